@@ -15,6 +15,7 @@ const parseJsonLines = (jsonl: string) =>
     .split('\n')
     .map((line) => JSON.parse(line));
 
+// The fixture folders of 0.1.0: its one-chapter and its twelve-chapter edition.
 describe.each(['f010230', '57905ab'])('files from release %s', (release) => {
   const workspace = new CliWorkspace();
   cpSync(join(PROJECT_ROOT, 'test/compat', release), workspace.path, { recursive: true });
@@ -58,8 +59,8 @@ describe.each(['f010230', '57905ab'])('files from release %s', (release) => {
 });
 
 /**
- * Results that release 57905ab changed when it began to model connections, which retransmit after a
- * short partition.
+ * Expectations of the one-chapter edition that no longer hold, because connections retransmit after
+ * a short partition.
  */
 const CORRECTED = [
   'cassandra-reads-2.cap:8: expect old',

@@ -6,9 +6,9 @@ export interface ChapterLayout {
 }
 
 /**
- * The order of parts and choices in release 57905ab, by chapter slug. That release stored bookmarks
- * and answers as indexes, and this table translates them. Never reorder it. If a chapter changes
- * one of these ids, change it here too.
+ * The order of parts and choices in the twelve-chapter edition of 0.1.0, by chapter slug. That
+ * release stored bookmarks and answers as indexes, and this table translates them. Never reorder
+ * it. If a chapter changes one of these ids, change it here too.
  */
 export const RELEASED_LAYOUT: ReadonlyMap<string, ChapterLayout> = new Map<string, ChapterLayout>([
   [

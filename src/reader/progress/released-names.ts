@@ -22,7 +22,7 @@ interface MovedSection {
   readonly exercise?: string;
 }
 
-/** The first release (f010230) had one chapter. Its sections are listed in order, from 1.1. */
+/** The one-chapter edition of 0.1.0. Its sections are listed in order, from 1.1. */
 export const FIRST_EDITION: { readonly slug: string; readonly sections: readonly MovedSection[] } = {
   slug: 'cap',
   sections: [
