@@ -1,7 +1,7 @@
 import { Command, CommanderError } from 'commander';
 import manifest from '../package.json' with { type: 'json' };
 import { didYouMean } from './core/suggest.ts';
-import { sanitizeForTerminal } from './core/units.ts';
+import { sanitizeForTerminal } from './core/text.ts';
 import { addAuthorCommand, addBookCommands } from './frontends/args/book-commands.ts';
 import { addCheckCommand } from './frontends/args/check.ts';
 import { addCompareCommand } from './frontends/args/compare.ts';

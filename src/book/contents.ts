@@ -1,7 +1,7 @@
 import { pushAll } from '../core/arrays.ts';
 import { compareCodeUnits } from '../core/order.ts';
 import { Problem } from '../core/problem.ts';
-import { clipText } from '../core/units.ts';
+import { clipInput } from '../core/text.ts';
 import { parseChapter } from './parse/chapter.ts';
 import type { Chapter, ChapterParseResult } from './types.ts';
 
@@ -48,7 +48,7 @@ export function parseBook(
       continue;
     }
     const same = duplicate.slug === chapter.slug ? `slug ${chapter.slug}` : `number ${chapter.number}`;
-    problems.push(new Problem(`${clipText(duplicate.file)} already has the ${same}`, 'choose another', { from: 0, to: 1, line: 1, file }));
+    problems.push(new Problem(`${clipInput(duplicate.file)} already has the ${same}`, 'choose another', { from: 0, to: 1, line: 1, file }));
   }
   return { chapters, problems };
 }

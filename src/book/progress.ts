@@ -1,5 +1,5 @@
 import { Problem } from '../core/problem.ts';
-import { clipText } from '../core/units.ts';
+import { clipInput } from '../core/text.ts';
 import { isSlug } from './parse/fields.ts';
 
 interface Extensible {
@@ -207,7 +207,7 @@ function parseRecord(json: Readonly<Record<string, unknown>>): ReaderProgress | 
   const chapters = new Map<string, ChapterProgress>();
   for (const [slug, value] of Object.entries(raw)) {
     const chapter = isSlug(slug) ? parseChapterProgress(value) : undefined;
-    if (chapter === undefined) return `chapter "${clipText(slug)}" is damaged`;
+    if (chapter === undefined) return `chapter "${clipInput(slug)}" is damaged`;
     chapters.set(slug, chapter);
   }
   const progress = { chapters, ...keepUnknown(rest) };

@@ -1,4 +1,4 @@
-import { clipText } from '../core/units.ts';
+import { clipInput } from '../core/text.ts';
 import { requiresValueArgument } from '../history/classify-operations.ts';
 import { CAS, CAS_MISMATCH, EFFECTS, FAIL, type HistoryColumns, REMOVE, TXN } from '../history/columns.ts';
 import type { Finding, Verdict } from './model.ts';
@@ -52,5 +52,5 @@ function isSource({ effect, value, expected, call, ret, dictionary }: HistoryCol
   const seen = effect[read] === CAS ? expected[read] : value[read];
   if (seen === value[write]) return true;
   const text = dictionary.text(value[write]) ?? '';
-  return dictionary.isCollection(seen) && (text === shown || clipText(text, 24) === shown);
+  return dictionary.isCollection(seen) && (text === shown || clipInput(text, 24) === shown);
 }

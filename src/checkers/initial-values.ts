@@ -1,5 +1,5 @@
 import { isProblem, Problem } from '../core/problem.ts';
-import { clipText } from '../core/units.ts';
+import { clipInput } from '../core/text.ts';
 import { APPEND, CAS, type HistoryColumns, OK, READ, TXN } from '../history/columns.ts';
 import { NO_VALUE, unquoteText, ValueDictionary } from '../history/value-dictionary.ts';
 import type { TypedHistory } from './model.ts';
@@ -61,14 +61,14 @@ function parseInitialValues({ keys, dictionary }: HistoryColumns, text: string):
   for (const part of text.split(',')) {
     const [name = '', token, ...rest] = part.split('=').map((side) => side.trim());
     if (token === undefined || token === '' || rest.length > 0)
-      return new Problem(`--initial: "${clipText(part)}" is not in the form key=value`, REMEDY);
+      return new Problem(`--initial: "${clipInput(part)}" is not in the form key=value`, REMEDY);
     const at = keys.findIndex((key) => key === name || key === `:${name}` || unquoteText(key) === name);
     if (at < 0)
       return new Problem(
-        `--initial: there is no key "${clipText(name)}"`,
+        `--initial: there is no key "${clipInput(name)}"`,
         `the keys are ${keys
           .slice(0, 8)
-          .map((key) => clipText(key))
+          .map((key) => clipInput(key))
           .join(', ')}`,
       );
     initialCodes[at] = codeOf(token);

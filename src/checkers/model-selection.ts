@@ -1,6 +1,7 @@
 import { isProblem, Problem, type SourceSpan } from '../core/problem.ts';
 import { didYouMean } from '../core/suggest.ts';
-import { clipText, parseDuration } from '../core/units.ts';
+import { clipInput } from '../core/text.ts';
+import { parseDuration } from '../core/units.ts';
 import { EFFECTS, type HistoryColumns, READ } from '../history/columns.ts';
 import { sortByTime } from '../history/sort-by-timestamp.ts';
 import { type DataType, dataTypes, findRegisterOpAmongAppends, findTypeConflict, fitsDataType, type TypeConflict } from './data-types.ts';
@@ -60,7 +61,7 @@ export function parseModel(name: string, bound: string | undefined, at?: SourceS
   if (model === undefined) {
     const suggestion = suggestModelName(name);
     return new Problem(
-      `there is no model "${clipText(name)}"`,
+      `there is no model "${clipInput(name)}"`,
       `${suggestion === undefined ? '' : `did you mean ${suggestion}? `}the models are ${models.map((candidate) => candidate.name).join(', ')}`,
       at,
     );
@@ -75,7 +76,7 @@ export function parseModel(name: string, bound: string | undefined, at?: SourceS
     return isProblem(us) ? (at === undefined ? us : us.withSpan(at)) : { model, bound: us };
   }
   if (/^\d{1,9}$/.test(bound) && Number(bound) >= 1) return { model, bound: Number(bound) };
-  return new Problem(`"${clipText(bound)}" is not a valid number of versions`, `for example ${model.name}=2; 1 means the newest`, at);
+  return new Problem(`"${clipInput(bound)}" is not a valid number of versions`, `for example ${model.name}=2; 1 means the newest`, at);
 }
 
 /** Allows a search of about a minute and under a gigabyte of memory. */
@@ -148,7 +149,7 @@ export function resolveDataTypes(columns: HistoryColumns, wanted: DataType | und
     unsupported === undefined
       ? `${file}: a ${wanted.name} ` +
         `${wanted.reads === 'collection' ? 'is read as a collection, but reads returned single values' : 'holds no collections, but reads returned some'}`
-      : `${file}:${unsupported[1].line}: a ${wanted.name} does not support ${clipText(unsupported[0])}`;
+      : `${file}:${unsupported[1].line}: a ${wanted.name} does not support ${clipInput(unsupported[0])}`;
   const fitting = dataTypes.filter((type) => fitsDataType(type, columns)).map(({ name }) => name);
   return new Problem(
     message,
@@ -164,7 +165,7 @@ export function resolveDataTypes(columns: HistoryColumns, wanted: DataType | und
 function typeConflictProblem({ line, effect, keys }: HistoryColumns, { key, row, before }: TypeConflict, file: string): Problem {
   const verb = (index: number): string => EFFECTS[effect[index]] ?? 'something else';
   return new Problem(
-    `${file}:${line[row]}: no data type supports both this ${verb(row)} of ${clipText(keys[key])} and the ` +
+    `${file}:${line[row]}: no data type supports both this ${verb(row)} of ${clipInput(keys[key])} and the ` +
       `${verb(before)} on line ${line[before]}`,
     `the data types are ${dataTypes.map(({ name, description }) => `${name} (${description})`).join('; ')}`,
   );
@@ -176,7 +177,7 @@ function mixedTransactionProblem(
   { row, m }: { readonly row: number; readonly m: number },
   file: string,
 ): Problem {
-  const value = clipText(dictionary.text(transactions?.value[m] ?? 0) ?? 'nil');
+  const value = clipInput(dictionary.text(transactions?.value[m] ?? 0) ?? 'nil');
   const action = transactions?.f[m] === READ ? `read ${value}, which is not a list` : `wrote ${value}`;
   return new Problem(
     `${file}:${line[row]}: other transactions append to lists, but this one ${action}`,
@@ -200,7 +201,7 @@ export function resolveModels(
       return new Problem(`${file}: ${model.name} checks the order within each process, but no operation has a "process"`, 'add that field');
     const unsupported = findUnsupportedKey(model, recorded);
     if (unsupported === undefined) continue;
-    const which = recorded.columns.keys.length === 1 ? '' : ` (key ${clipText(unsupported.key)})`;
+    const which = recorded.columns.keys.length === 1 ? '' : ` (key ${clipInput(unsupported.key)})`;
     return new Problem(
       `${file}: ${model.name} does not support the data type ${unsupported.type.name}${which}`,
       supported.length === 0 ? 'no model supports all the keys in this history' : `models that support this history: ${names}`,
@@ -213,7 +214,7 @@ export function resolveModels(
 
 /** Lists the operation names in a history, each with the line of its first use. */
 function formatOperationNames(columns: HistoryColumns): string {
-  const words = [...columns.operationNames].map(([word, { line }]) => `${clipText(word)} (line ${line})`);
+  const words = [...columns.operationNames].map(([word, { line }]) => `${clipInput(word)} (line ${line})`);
   const { collections: lists, dictionary } = columns;
   const collections = lists ? ', with reads that return collections' : dictionary.hasMaps ? ', with reads that return maps' : '';
   return `${words.slice(0, 8).join(', ')}${words.length > 8 ? ', …' : ''}${collections}`;

@@ -1,5 +1,5 @@
 import { isProblem, Problem } from '../core/problem.ts';
-import { clipText } from '../core/units.ts';
+import { clipInput } from '../core/text.ts';
 import { ArgumentReader, sourceSpanOf } from '../lang/argument-reader.ts';
 import { formatStatement } from '../lang/format.ts';
 import type { Statement } from '../lang/statement.ts';
@@ -33,7 +33,7 @@ function parseSaveArgs(statement: Statement): SaveArgs | Problem {
   if (word === undefined) return { path, force: undefined };
   const value = word.text.toLowerCase();
   if (value === 'true' || value === 'false') return { path, force: value === 'true' };
-  return new Problem(`force cannot be "${clipText(word.text)}"`, 'use force=true or force=false', sourceSpanOf(word));
+  return new Problem(`force cannot be "${clipInput(word.text)}"`, 'use force=true or force=false', sourceSpanOf(word));
 }
 
 /** Extensions that suggest a format other than a script. */
@@ -72,7 +72,7 @@ export const saveCommand: Command<SaveArgs> = {
     const written = files.write(path, context.session.recording(), force ?? inScript);
     if (isProblem(written)) return written;
     const backupNote = written.backup === undefined ? '' : `; its previous content is in the backup ${written.backup}`;
-    return { blocks: [textBlock([`saved ${clipText(path, 60)}${backupNote}`]), ...formatNote(path)], row: written };
+    return { blocks: [textBlock([`saved ${clipInput(path, 60)}${backupNote}`]), ...formatNote(path)], row: written };
   }),
 };
 
@@ -105,7 +105,7 @@ function* readFile(session: SessionInternals, file: string): Generator<void, rea
 }
 
 function locate(problem: Problem, { file, line }: LoadedReply['origin']): Problem {
-  return new Problem(`${clipText(file, 60)}:${line}:${(problem.at?.from ?? 0) + 1}: ${problem.what}`, problem.remedy);
+  return new Problem(`${clipInput(file, 60)}:${line}:${(problem.at?.from ?? 0) + 1}: ${problem.what}`, problem.remedy);
 }
 
 function* execute(context: CommandContext, statement: Statement): Generator<void, CommandReply> {

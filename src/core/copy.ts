@@ -64,7 +64,7 @@ export class SharedList<T> implements Copyable {
     this.own = items;
   }
   get items(): readonly T[] {
-    if (this.prefixLength > 0) this.#replace(this.slice(0));
+    if (this.prefixLength > 0) this.replace(this.slice(0));
     return this.own;
   }
   get length(): number {
@@ -85,11 +85,11 @@ export class SharedList<T> implements Copyable {
   /** Keeps the first `length` items. */
   truncate(length: number): void {
     if (length >= this.length) return;
-    if (this.prefixLength > 0 || length < this.#lent) this.#replace(this.slice(0, length));
+    if (this.prefixLength > 0 || length < this.#lent) this.replace(this.slice(0, length));
     else this.own.length = length;
   }
   dropFirst(count: number): void {
-    if (count > 0) this.#replace(this.slice(count));
+    if (count > 0) this.replace(this.slice(count));
   }
   copy(): this {
     const { items } = this;
@@ -101,7 +101,7 @@ export class SharedList<T> implements Copyable {
     return clone as this;
   }
 
-  #replace(items: T[]): void {
+  private replace(items: T[]): void {
     this.prefix = NO_ITEMS;
     this.prefixLength = 0;
     this.own = items;
@@ -149,25 +149,25 @@ export class SharedMap<K, V> implements Copyable {
     this.content = new Map(entries);
   }
   get map(): ReadonlyMap<K, V> {
-    return this.#entries();
+    return this.entries();
   }
   get size(): number {
-    return this.#entries().size;
+    return this.entries().size;
   }
   get(key: K): V | undefined {
-    return this.#sourceOf(key).get(key);
+    return this.sourceOf(key).get(key);
   }
   has(key: K): boolean {
-    return this.#sourceOf(key).has(key);
+    return this.sourceOf(key).has(key);
   }
   set(key: K, value: V): void {
     (this.content instanceof Map ? this.content : this.content.overlay).set(key, value);
-    this.#record(key, value);
+    this.record(key, value);
   }
   delete(key: K): boolean {
     if (!this.has(key)) return false;
-    this.#entries().delete(key);
-    this.#record(key, DELETED);
+    this.entries().delete(key);
+    this.record(key, DELETED);
     return true;
   }
   clear(): void {
@@ -175,7 +175,7 @@ export class SharedMap<K, V> implements Copyable {
     this.#journal = undefined;
   }
   copy(): this {
-    const original = this.#entries();
+    const original = this.entries();
     if (original.size < MIN_LAZY_SIZE) return new SharedMap(original) as this;
     this.#journal ??= { keys: [...original.keys()], values: [...original.values()], original };
     const clone = new SharedMap<K, V>();
@@ -183,20 +183,20 @@ export class SharedMap<K, V> implements Copyable {
     return clone as this;
   }
 
-  #entries(): Map<K, V> {
+  private entries(): Map<K, V> {
     if (!(this.content instanceof Map)) this.content = materialize(this.content);
     return this.content;
   }
 
   /** Returns the underlying map from which this key's current value can be read. */
-  #sourceOf(key: K): ReadonlyMap<K, V> {
+  private sourceOf(key: K): ReadonlyMap<K, V> {
     const { content } = this;
     if (content instanceof Map) return content;
     if (content.overlay.has(key)) return content.overlay;
-    return content.length === content.journal.keys.length ? content.journal.original : this.#entries();
+    return content.length === content.journal.keys.length ? content.journal.original : this.entries();
   }
 
-  #record(key: K, value: V | typeof DELETED): void {
+  private record(key: K, value: V | typeof DELETED): void {
     const journal = this.#journal;
     if (journal === undefined) return;
     journal.keys.push(key);

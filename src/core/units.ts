@@ -1,4 +1,5 @@
 import { Problem } from './problem.ts';
+import { clipInput } from './text.ts';
 
 /** Simulated time is measured in integer microseconds. */
 export const US_PER_MS = 1000;
@@ -30,11 +31,11 @@ function unitSymbol(unit: string): string {
  */
 export function parseDuration(text: string, signed = false): number | Problem {
   const match = DURATION.exec(text) ?? (/^[+-]?0$/.test(text) ? ['', '', '0', 's'] : null);
-  if (match === null) return new Problem(`"${clipText(text)}" is not a duration`, 'write a number with a unit: 500us 20ms 1.5s 2m 10d');
-  if (match[1] !== '' && !signed) return new Problem(`this duration cannot have a sign: "${clipText(text)}"`, 'for example: 20ms');
+  if (match === null) return new Problem(`"${clipInput(text)}" is not a duration`, 'write a number with a unit: 500us 20ms 1.5s 2m 10d');
+  if (match[1] !== '' && !signed) return new Problem(`this duration cannot have a sign: "${clipInput(text)}"`, 'for example: 20ms');
   const unit = UNITS[unitSymbol((match[3] ?? 's').toLowerCase())] ?? 1;
   const us = Math.round(Number(match[2]) * unit);
-  if (!(us <= MAX_DURATION_US)) return new Problem(`"${clipText(text)}" is longer than a hundred years`, 'choose a shorter time');
+  if (!(us <= MAX_DURATION_US)) return new Problem(`"${clipInput(text)}" is longer than a hundred years`, 'choose a shorter time');
   return match[1] === '-' ? -us : us;
 }
 
@@ -63,44 +64,6 @@ function roundForDisplay(n: number): number {
   return n >= 999.5 ? Math.round(n) : Number(n.toPrecision(n >= 100 ? 3 : 2));
 }
 
-/** Formats a count with its noun: `1 operation`, `2 operations`. */
-export function formatCount(n: number, singular: string, plural = `${singular}s`): string {
-  return `${n} ${n === 1 ? singular : plural}`;
-}
-
 export function toMs(us: number): number {
   return us / US_PER_MS;
-}
-
-/** Truncates user input to `length` characters and replaces control characters with `·`. */
-export function clipText(text: string, length = 40): string {
-  const safe = sanitizeForTerminal(text);
-  return safe.length > length ? `${safe.slice(0, length - 1)}…` : safe;
-}
-
-/**
- * Makes text safe to print: control characters (C0, DEL, C1), line separators, bidirectional
- * controls, U+FFFE, U+FFFF and lone surrogates become `·`.
- */
-export function sanitizeForTerminal(text: string): string {
-  return text.replace(UNSAFE_CHARACTERS, '·');
-}
-
-const UNSAFE_CHARACTERS =
-  /[\u0000-\u001f\u007f-\u009f\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069\ufeff\ufffe\uffff]|[\ud800-\udbff](?![\udc00-\udfff])|(?<![\ud800-\udbff])[\udc00-\udfff]/g;
-
-/**
- * Replaces unsafe characters with Unicode escapes, which preserves the meaning of a JSON or EDN
- * string.
- */
-export function escapeForTerminal(text: string): string {
-  return text.replace(UNSAFE_CHARACTERS, (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`);
-}
-
-/**
- * Serialises a value as one line of JSON that is safe to print. `JSON.stringify` does not escape
- * DEL or the C1 controls, which some terminals interpret.
- */
-export function toJsonLine(value: unknown): string {
-  return escapeForTerminal(JSON.stringify(value));
 }

@@ -7,7 +7,7 @@ import { lintChapter, lintMeasuredNumbers } from '../book/validate/lint.ts';
 import { openSession } from '../commands/index.ts';
 import { pushAll } from '../core/arrays.ts';
 import { isProblem, Problem } from '../core/problem.ts';
-import { sanitizeForTerminal } from '../core/units.ts';
+import { sanitizeForTerminal } from '../core/text.ts';
 import { formatDiagnostic, formatErrorMessage } from './diagnostics.ts';
 import { EXIT_CODE, mostSevereExitCode } from './exit-codes.ts';
 import { authorGuidePath } from './io/book-folder.ts';

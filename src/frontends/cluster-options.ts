@@ -1,5 +1,5 @@
-import { Problem } from '../core/problem.ts';
-import { clipText } from '../core/units.ts';
+import { isProblem, Problem } from '../core/problem.ts';
+import { clipInput } from '../core/text.ts';
 import { isValidName } from '../lang/validate-name.ts';
 import type { SessionOptions } from '../session/types.ts';
 import { findSystemInfo, unknownSystemProblem } from '../systems/index.ts';
@@ -14,11 +14,11 @@ export interface ClusterArgs {
 /** Validates the arguments that describe a session's initial cluster. */
 export function parseClusterArgs(args: ClusterArgs): SessionOptions | Problem {
   const system = args.system === undefined ? undefined : parseSystem(args.system);
-  if (system instanceof Problem) return system;
+  if (isProblem(system)) return system;
   const nodes = args.nodes === undefined ? undefined : parseNodes(args.nodes);
-  if (nodes instanceof Problem) return nodes;
+  if (isProblem(nodes)) return nodes;
   const seed = args.seed === undefined ? undefined : parseSeed(args.seed);
-  if (seed instanceof Problem) return seed;
+  if (isProblem(seed)) return seed;
   return {
     ...(system === undefined ? {} : { system }),
     ...(nodes === undefined ? {} : { nodes }),
@@ -42,14 +42,14 @@ function parseNodes(text: string): readonly string[] | Problem {
   for (const [i, name] of names.entries()) {
     if (name === 'you') return new Problem('--nodes: "you" is reserved for the default client', 'choose another name for the node');
     if (!isValidName(name)) {
-      return new Problem(`--nodes: "${clipText(name)}" is not a valid node name`, 'separate names with commas, for example --nodes a,b,c');
+      return new Problem(`--nodes: "${clipInput(name)}" is not a valid node name`, 'separate names with commas, for example --nodes a,b,c');
     }
-    if (names.indexOf(name) !== i) return new Problem(`--nodes: ${clipText(name)} is named twice`, 'give each node a unique name');
+    if (names.indexOf(name) !== i) return new Problem(`--nodes: ${clipInput(name)} is named twice`, 'give each node a unique name');
   }
   return names;
 }
 
 function parseSeed(text: string): number | Problem {
   if (/^\d{1,10}$/.test(text) && Number(text) <= 4_294_967_295) return Number(text);
-  return new Problem(`--seed: "${clipText(text)}" is not a whole number from 0 to 4294967295`, 'for example --seed 7');
+  return new Problem(`--seed: "${clipInput(text)}" is not a whole number from 0 to 4294967295`, 'for example --seed 7');
 }

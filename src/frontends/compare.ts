@@ -2,7 +2,7 @@ import { buildUseCommand, type ComparedCluster, renderComparison, runComparison 
 import { openSession } from '../commands/index.ts';
 import { pushAll } from '../core/arrays.ts';
 import { isProblem, Problem } from '../core/problem.ts';
-import { toJsonLine } from '../core/units.ts';
+import { toJsonLine } from '../core/text.ts';
 import type { Statement } from '../lang/statement.ts';
 import { checkScriptVersion } from '../session/script.ts';
 import { parseLineWithTools } from '../session/tools/parse-line.ts';

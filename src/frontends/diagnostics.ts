@@ -1,5 +1,5 @@
 import type { Problem } from '../core/problem.ts';
-import { sanitizeForTerminal } from '../core/units.ts';
+import { sanitizeForTerminal } from '../core/text.ts';
 import { errorRangeOf, underlineWithCarets } from '../view/error-display.ts';
 
 /** A line of a script and its location. */

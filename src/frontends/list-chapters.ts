@@ -3,7 +3,7 @@ import type { ChapterProgress } from '../book/progress.ts';
 import { chapterProgress } from '../book/progress.ts';
 import type { Chapter } from '../book/types.ts';
 import { isProblem } from '../core/problem.ts';
-import { sanitizeForTerminal } from '../core/units.ts';
+import { sanitizeForTerminal } from '../core/text.ts';
 import { migrateProgress } from '../reader/progress/migrate.ts';
 import { type Block, styled } from '../view/block.ts';
 import { render } from '../view/render.ts';

@@ -1,7 +1,7 @@
 import { compareCodeUnits } from '../core/order.ts';
 import { Problem, type SourceSpan } from '../core/problem.ts';
 import { didYouMean } from '../core/suggest.ts';
-import { clipText } from '../core/units.ts';
+import { clipInput } from '../core/text.ts';
 import { GLOSSARY } from './entries.ts';
 import type { GlossaryEntry } from './entry.ts';
 import { splitWords, stemWords } from './stemming.ts';
@@ -18,14 +18,14 @@ const stemKey = (name: string): string => stemWords(name).join('');
 export class Glossary {
   /** In alphabetical order. */
   readonly entries: readonly GlossaryEntry[];
-  readonly #bySpelling = new Map<string, GlossaryEntry>();
-  readonly #byStem = new Map<string, GlossaryEntry>();
+  private readonly bySpelling = new Map<string, GlossaryEntry>();
+  private readonly byStem = new Map<string, GlossaryEntry>();
 
   constructor(entries: readonly GlossaryEntry[]) {
     for (const entry of entries.toReversed()) {
       for (const name of termAndAliases(entry)) {
-        this.#bySpelling.set(spellingKey(name), entry);
-        this.#byStem.set(stemKey(name), entry);
+        this.bySpelling.set(spellingKey(name), entry);
+        this.byStem.set(stemKey(name), entry);
       }
     }
     this.entries = entries
@@ -36,7 +36,7 @@ export class Glossary {
   lookUp(name: string): GlossaryEntry | undefined {
     const key = spellingKey(name);
     const singular = key.length > 3 ? key.replace(/s$/, '') : key;
-    return this.#bySpelling.get(key) ?? this.#bySpelling.get(singular) ?? this.#byStem.get(stemKey(name));
+    return this.bySpelling.get(key) ?? this.bySpelling.get(singular) ?? this.byStem.get(stemKey(name));
   }
 
   /**
@@ -44,7 +44,7 @@ export class Glossary {
    * words.
    */
   suggest(name: string): readonly string[] {
-    const closest = this.#bySpelling.get(didYouMean(spellingKey(name), this.#bySpelling.keys()) ?? '');
+    const closest = this.bySpelling.get(didYouMean(spellingKey(name), this.bySpelling.keys()) ?? '');
     const stems = new Set(stemWords(name).filter((stem) => stem.length > 3));
     const shared = (text: string): number => stemWords(text).filter((stem) => stems.has(stem)).length;
     const related = this.entries
@@ -60,7 +60,7 @@ export class Glossary {
     if (entry !== undefined) return entry;
     const suggestions = this.suggest(name);
     const remedy = suggestions.length === 0 ? '`glossary` without a term lists all terms' : `did you mean ${suggestions.join(', ')}?`;
-    return new Problem(`the glossary has no entry for "${clipText(name)}"`, remedy, at);
+    return new Problem(`the glossary has no entry for "${clipInput(name)}"`, remedy, at);
   }
 }
 

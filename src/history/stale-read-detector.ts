@@ -24,31 +24,31 @@ interface KeyWrites {
  * history length. Operations are added as they complete, and open ones are passed to each check.
  */
 export class StaleReadDetector implements Copyable {
-  #keys = new SharedMap<string, KeyWrites>();
+  private keys = new SharedMap<string, KeyWrites>();
 
   /** Records a completed operation. Must be called in order of return. */
   add(operation: Operation): void {
     if (operation.effect === 'read' || operation.status === 'fail') return;
-    let { returned, unknown, register = true } = this.#keys.get(operation.key) ?? {};
+    let { returned, unknown, register = true } = this.keys.get(operation.key) ?? {};
     if (operation.effect !== 'write' && operation.effect !== 'cas') register = false;
     else if (operation.status === 'unknown') unknown = { item: operation, previous: unknown };
     else {
       const newestCall = Math.max(returned?.item.newestCall ?? Number.NEGATIVE_INFINITY, operation.callRank);
       returned = { item: { write: operation, newestCall }, previous: returned };
     }
-    this.#keys.set(operation.key, { returned, unknown, register });
+    this.keys.set(operation.key, { returned, unknown, register });
   }
 
   /** Checks whether a read was stale. Returns undefined if its key is not a register. */
   check(read: Operation, open: readonly Operation[]): ReadStaleness | undefined {
-    const key = this.#keys.get(read.key);
+    const key = this.keys.get(read.key);
     if (key === undefined) return { stale: false, latest: null };
     if (!key.register) return undefined;
     let last = key.returned;
     while (last !== undefined && last.item.write.returnRank > read.callRank) last = last.previous;
     if (last === undefined) return { stale: false, latest: null };
     const { write: latest, newestCall } = last.item;
-    const stale = this.#isOverwritten(key, read, open, newestCall);
+    const stale = this.isOverwritten(key, read, open, newestCall);
     return { stale, latest: latest.value, agoUs: read.returnUs - latest.returnUs, latestOp: latest.id };
   }
 
@@ -56,7 +56,7 @@ export class StaleReadDetector implements Copyable {
    * True if every write of the value read returned before the newest acknowledged write was
    * invoked.
    */
-  #isOverwritten({ returned, unknown }: KeyWrites, read: Operation, open: readonly Operation[], newestCall: number): boolean {
+  private isOverwritten({ returned, unknown }: KeyWrites, read: Operation, open: readonly Operation[], newestCall: number): boolean {
     const wrote = (op: Operation): boolean => op.value === read.value;
     if (open.some((op) => op.key === read.key && op.effect !== 'read' && wrote(op))) return false;
     for (let link = returned; link !== undefined; link = link.previous) {
@@ -71,7 +71,7 @@ export class StaleReadDetector implements Copyable {
 
   copy(): this {
     const clone = new StaleReadDetector();
-    clone.#keys = this.#keys.copy();
+    clone.keys = this.keys.copy();
     return clone as this;
   }
 }

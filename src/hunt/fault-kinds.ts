@@ -1,6 +1,6 @@
 import { Problem } from '../core/problem.ts';
 import { didYouMean } from '../core/suggest.ts';
-import { clipText } from '../core/units.ts';
+import { clipInput } from '../core/text.ts';
 
 /**
  * The faults that a hunt can inject, by command name, in the order of `help`. Allowing a fault also
@@ -51,7 +51,7 @@ export function parseFaultKinds(text: string): readonly FaultKind[] | Problem {
     if (kinds.length === 0 && word !== 'none') {
       const suggestion = didYouMean(word, known);
       return new Problem(
-        `there is no fault "${clipText(word)}"`,
+        `there is no fault "${clipInput(word)}"`,
         `${suggestion === undefined ? '' : `did you mean ${suggestion}? `}the faults are ${FAULT_KINDS.join(', ')}; or ${Object.keys(GROUPS).join(', ')}`,
       );
     }

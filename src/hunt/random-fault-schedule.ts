@@ -25,12 +25,12 @@ export class RandomSchedule implements FaultInjectionContext {
   readonly trial: Trial;
   readonly random: RunRandom;
   readonly profile: SwarmProfile;
-  readonly #monitor: RunMonitor;
-  readonly #timeUs: number;
-  #outcome: ScheduleOutcome | undefined;
-  #written = 0;
-  #operations = 0;
-  #values: string[] = [];
+  private readonly monitor: RunMonitor;
+  private readonly timeUs: number;
+  private outcome: ScheduleOutcome | undefined;
+  private written = 0;
+  private operations = 0;
+  private values: string[] = [];
   /** The most recently targeted node. */
   victim: MachineId = 0;
 
@@ -38,8 +38,8 @@ export class RandomSchedule implements FaultInjectionContext {
     this.trial = trial;
     this.random = random;
     this.profile = profile;
-    this.#monitor = monitor;
-    this.#timeUs = timeUs;
+    this.monitor = monitor;
+    this.timeUs = timeUs;
   }
 
   /** The number of nodes, excluding auxiliary machines, which are never targeted. */
@@ -54,9 +54,9 @@ export class RandomSchedule implements FaultInjectionContext {
   /** Generates and executes the random schedule, yielding after each step. */
   *run(): Generator<void, ScheduleOutcome> {
     const { weights, operations } = this.profile;
-    if (this.random.chance(0.8)) this.#issueOperation('write', false);
-    for (let step = 0; step < Math.max(MIN_STEP_LIMIT, STEPS_PER_OPERATION * operations) && this.#outcome === undefined; step++) {
-      if (this.#operations >= operations || this.trial.state.world.nowUs >= this.#timeUs) break;
+    if (this.random.chance(0.8)) this.issueOperation('write', false);
+    for (let step = 0; step < Math.max(MIN_STEP_LIMIT, STEPS_PER_OPERATION * operations) && this.outcome === undefined; step++) {
+      if (this.operations >= operations || this.trial.state.world.nowUs >= this.timeUs) break;
       const canFault = this.profile.faults.length > 0;
       const action = this.random.weightedIndex([
         weights.operation,
@@ -65,22 +65,22 @@ export class RandomSchedule implements FaultInjectionContext {
         weights.wait,
         weights.election,
       ]);
-      if (action === 0) this.#issueOperation(undefined, this.random.chance(this.profile.backgroundRate));
+      if (action === 0) this.issueOperation(undefined, this.random.chance(this.profile.backgroundRate));
       else if (action === 1) injectRandomFault(this);
       else if (action === 2) repairRandomFault(this);
-      else if (action === 3) this.#wait();
-      else this.#disruptElection();
+      else if (action === 3) this.wait();
+      else this.disruptElection();
       yield;
     }
-    if (this.#outcome === undefined && this.profile.hasFinalPhase) this.#runFinalPhase();
-    return this.#outcome ?? this.#monitor.checkAtEnd(this.trial) ?? 'no-violation';
+    if (this.outcome === undefined && this.profile.hasFinalPhase) this.runFinalPhase();
+    return this.outcome ?? this.monitor.checkAtEnd(this.trial) ?? 'no-violation';
   }
 
   /** Executes one script command and checks for a violation. */
   execute(line: string): void {
-    if (this.#outcome !== undefined) return;
+    if (this.outcome !== undefined) return;
     const outcome = this.trial.execute(line);
-    this.#outcome = outcome === 'done' ? this.#monitor.checkAfterLine(this.trial) : 'inconclusive';
+    this.outcome = outcome === 'done' ? this.monitor.checkAfterLine(this.trial) : 'inconclusive';
   }
 
   /** The leader with the highest term, or `NO_MACHINE`. */
@@ -103,38 +103,38 @@ export class RandomSchedule implements FaultInjectionContext {
     return this.random.int(0, this.size - 1);
   }
 
-  #issueOperation(kind: 'write' | undefined, background: boolean, at?: MachineId): void {
+  private issueOperation(kind: 'write' | undefined, background: boolean, at?: MachineId): void {
     const { random, profile } = this;
     const specs = kind === undefined ? profile.verbs : profile.verbs.filter(isWriteOperation);
     if (specs.length === 0) return;
     const spec = random.pick(specs);
     const key = random.pick(profile.keys);
     const client = random.pick(profile.clients);
-    const operation = this.#formatOperation(spec, key);
+    const operation = this.formatOperation(spec, key);
     const pickNode = (): MachineId => (random.chance(0.5) ? this.pickTarget() : random.int(0, this.size - 1));
     const node = at ?? (profile.stickyClients || random.chance(0.85) ? pickNode() : undefined);
-    this.#operations++;
-    this.execute(`${this.#formatCommand(client, operation, node)}${background ? ' &' : ''}`);
+    this.operations++;
+    this.execute(`${this.formatCommand(client, operation, node)}${background ? ' &' : ''}`);
   }
 
-  #formatCommand(client: string, operation: string, node: MachineId | undefined): string {
+  private formatCommand(client: string, operation: string, node: MachineId | undefined): string {
     const sender = this.profile.stickyClients && node !== undefined ? STICKY_CLIENT_PREFIX + this.name(node) : client;
     return `${sender === 'you' ? '' : `${sender}: `}${operation}${node === undefined ? '' : ` @${this.name(node)}`}`;
   }
 
-  #formatOperation({ verb, params, registerTemplate }: OperationSpec, key: string): string {
-    if (registerTemplate !== undefined) return registerTemplate.replace('{key}', key).replace('{value}', () => this.#nextValue());
+  private formatOperation({ verb, params, registerTemplate }: OperationSpec, key: string): string {
+    if (registerTemplate !== undefined) return registerTemplate.replace('{key}', key).replace('{value}', () => this.nextValue());
     const filled = params.map((word) => {
       if (word === 'key') return key;
-      if (word === 'value') return this.#nextValue();
-      return this.#values.length === 0 ? 'none' : this.random.pick(this.#values.slice(-3));
+      if (word === 'value') return this.nextValue();
+      return this.values.length === 0 ? 'none' : this.random.pick(this.values.slice(-3));
     });
     return [verb, ...filled].join(' ');
   }
 
-  #nextValue(): string {
-    const value = `v${++this.#written}`;
-    this.#values.push(value);
+  private nextValue(): string {
+    const value = `v${++this.written}`;
+    this.values.push(value);
     return value;
   }
 
@@ -143,28 +143,28 @@ export class RandomSchedule implements FaultInjectionContext {
    * injects or repairs faults as soon as a new leader is elected, before it has contacted the
    * others.
    */
-  #disruptElection(): void {
+  private disruptElection(): void {
     const { random } = this;
     const writeFirst = random.chance(0.5);
     const leader = this.leader();
     if (leader !== NO_MACHINE) this.victim = leader;
-    if (writeFirst) this.#issueOperation('write', true, this.victim);
+    if (writeFirst) this.issueOperation('write', true, this.victim);
     if (random.chance(0.7) && this.profile.faults.includes('partition') && this.size > 1)
       this.execute(`partition ${this.name(this.victim)}`);
     else injectRandomFault(this);
-    if (!writeFirst) this.#issueOperation('write', true, this.victim);
-    this.#waitForChange('leader');
-    for (let remaining = random.weightedIndex([3, 2, 2, 2]); remaining > 0 && this.#outcome === undefined; remaining--) {
+    if (!writeFirst) this.issueOperation('write', true, this.victim);
+    this.waitForChange('leader');
+    for (let remaining = random.weightedIndex([3, 2, 2, 2]); remaining > 0 && this.outcome === undefined; remaining--) {
       if (random.chance(0.4)) repairRandomFault(this);
       else injectRandomFault(this);
     }
   }
 
-  #wait(): void {
+  private wait(): void {
     const { random, profile } = this;
     const waitKind = random.weightedIndex(profile.waits);
     if (waitKind === 0 && this.trial.state.system.leaderProbe !== undefined) {
-      this.#waitForChange(random.chance(0.5) ? 'role' : 'leader');
+      this.waitForChange(random.chance(0.5) ? 'role' : 'leader');
       return;
     }
     if (waitKind === 1) this.advanceTime(random.logUniform(100, 20_000));
@@ -177,38 +177,38 @@ export class RandomSchedule implements FaultInjectionContext {
   }
 
   advanceTime(us: number): void {
-    if (this.#outcome !== undefined) return;
+    if (this.outcome !== undefined) return;
     const { world, system } = this.trial.state;
     // Cap the wait: the simulator may skip idle time in a longer one, so its replay could differ
     // from this event-by-event run.
     const longestUs = 4 * system.program.periodUs - 1;
-    const wantedUs = roundDuration(Math.min(us, Math.max(1000, this.#timeUs - world.nowUs)));
-    if (!this.#monitor.checksEveryEvent) this.execute(`wait ${formatExactDuration(wantedUs)}`);
-    else this.#waitUntil(world.nowUs + Math.min(wantedUs, longestUs), () => this.#monitor.observeLeaders(this.trial));
+    const wantedUs = roundDuration(Math.min(us, Math.max(1000, this.timeUs - world.nowUs)));
+    if (!this.monitor.checksEveryEvent) this.execute(`wait ${formatExactDuration(wantedUs)}`);
+    else this.waitUntil(world.nowUs + Math.min(wantedUs, longestUs), () => this.monitor.observeLeaders(this.trial));
   }
 
   /** Waits for a role or leader change, and sometimes slightly longer. */
-  #waitForChange(kind: 'role' | 'leader'): void {
-    if (this.#outcome !== undefined) return;
-    const change = this.trial.waitForChange(kind, () => this.#monitor.checksEveryEvent && this.#monitor.observeLeaders(this.trial));
+  private waitForChange(kind: 'role' | 'leader'): void {
+    if (this.outcome !== undefined) return;
+    const change = this.trial.waitForChange(kind, () => this.monitor.checksEveryEvent && this.monitor.observeLeaders(this.trial));
     if (change === 'budget-exhausted') {
-      this.#outcome = 'inconclusive';
+      this.outcome = 'inconclusive';
       return;
     }
     if (change.nodeId !== undefined && this.random.chance(0.5)) this.victim = change.nodeId;
-    this.#outcome = this.#monitor.checkAfterLine(this.trial);
+    this.outcome = this.monitor.checkAfterLine(this.trial);
     if (this.random.chance(0.4)) this.advanceTime(this.random.logUniform(100, 20_000));
   }
 
-  #waitUntil(limitUs: number, done: () => boolean): void {
-    if (this.#outcome !== undefined) return;
+  private waitUntil(limitUs: number, done: () => boolean): void {
+    if (this.outcome !== undefined) return;
     const waited = this.trial.waitUntil(limitUs, done);
-    this.#outcome = waited === undefined ? 'inconclusive' : this.#monitor.checkAfterLine(this.trial);
+    this.outcome = waited === undefined ? 'inconclusive' : this.monitor.checkAfterLine(this.trial);
   }
 
   // Clears the faults, settles, and then reads every key on every node if the goal needs reads.
 
-  #runFinalPhase(): void {
+  private runFinalPhase(): void {
     const { state } = this.trial;
     const { machines, clients, network } = state.world;
     if (network.rules.length > 0) this.execute('heal');
@@ -221,9 +221,9 @@ export class RandomSchedule implements FaultInjectionContext {
     }
     this.execute('settle');
     const read = this.profile.verbs.find(({ kind }) => kind === 'read');
-    if (!this.#monitor.needsFinalReads || read === undefined) return;
+    if (!this.monitor.needsFinalReads || read === undefined) return;
     for (const key of this.profile.keys)
-      for (let nodeId = 0; nodeId < this.size; nodeId++) this.execute(this.#formatCommand('you', this.#formatOperation(read, key), nodeId));
+      for (let nodeId = 0; nodeId < this.size; nodeId++) this.execute(this.formatCommand('you', this.formatOperation(read, key), nodeId));
   }
 }
 

@@ -5,15 +5,15 @@ const HUNT_STREAM = 71;
 
 /** The random source of one run, determined solely by the hunt's seed and the run number. */
 export class RunRandom {
-  readonly #stream: number;
-  #counter = 0;
+  private readonly stream: number;
+  private counter = 0;
 
   constructor(seed: number, run: number) {
-    this.#stream = randomStream(seed, HUNT_STREAM, run, 0);
+    this.stream = randomStream(seed, HUNT_STREAM, run, 0);
   }
 
   uint32(): number {
-    return sampleStream(this.#stream, this.#counter++);
+    return sampleStream(this.stream, this.counter++);
   }
 
   /** A random integer from `lo` to `hi`, inclusive. */

@@ -31,26 +31,26 @@ export type HuntTermination =
 export class RunResultCollector {
   readonly tally: HuntTotals = { runs: 0, events: 0, us: 0, operations: 0, faults: 0, inconclusive: 0 };
   end: HuntTermination | undefined;
-  readonly #bounds: HuntLimits;
-  readonly #pending = new Map<number, readonly RunOrError[]>();
+  private readonly bounds: HuntLimits;
+  private readonly pending = new Map<number, readonly RunOrError[]>();
 
   constructor(bounds: HuntLimits) {
-    this.#bounds = bounds;
+    this.bounds = bounds;
   }
 
   /** Adds the results of consecutive runs, starting at the 0-based run number `from`. */
   add(from: number, results: readonly RunOrError[]): void {
-    this.#pending.set(from, results);
+    this.pending.set(from, results);
     for (;;) {
       const at = this.tally.runs;
-      const block = this.#pending.get(at);
+      const block = this.pending.get(at);
       if (block === undefined || this.end !== undefined) return;
-      this.#pending.delete(at);
-      for (const result of block) if (this.end === undefined) this.#count(result);
+      this.pending.delete(at);
+      for (const result of block) if (this.end === undefined) this.count(result);
     }
   }
 
-  #count(result: RunOrError): void {
+  private count(result: RunOrError): void {
     const { tally } = this;
     const at = ++tally.runs;
     if ('error' in result) {
@@ -63,7 +63,7 @@ export class RunResultCollector {
     tally.faults += result.faults;
     if (result.inconclusive) tally.inconclusive++;
     if (result.found !== undefined) this.end = { kind: 'found', at, found: result.found };
-    else if (tally.events >= this.#bounds.events) this.end = { kind: 'none', because: 'events' };
-    else if (at >= this.#bounds.runs) this.end = { kind: 'none', because: 'runs' };
+    else if (tally.events >= this.bounds.events) this.end = { kind: 'none', because: 'events' };
+    else if (at >= this.bounds.runs) this.end = { kind: 'none', because: 'runs' };
   }
 }

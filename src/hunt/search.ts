@@ -1,5 +1,5 @@
 import { isProblem, Problem } from '../core/problem.ts';
-import { clipText } from '../core/units.ts';
+import { clipInput } from '../core/text.ts';
 import type { ClusterSetup } from '../session/state.ts';
 import { type HuntTermination, type HuntTotals, type RunOrError, RunResultCollector } from './result-collector.ts';
 import { type HuntConfig, parseClusterSetup, runRandomTrial, runTrialInSteps } from './run-trials.ts';
@@ -161,7 +161,7 @@ export function parseIntegerInRange(name: string, text: string, min: number, max
   const number = Number(text);
   if (/^\d{1,16}$/.test(text) && number >= min && number <= max) return number;
   return new Problem(
-    `${name}: "${clipText(text)}" is not a whole number from ${min} to ${max}`,
+    `${name}: "${clipInput(text)}" is not a whole number from ${min} to ${max}`,
     `for example ${Math.min(max, Math.max(min, 100))}`,
   );
 }

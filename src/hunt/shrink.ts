@@ -47,149 +47,149 @@ class Shrinker {
    * The working script: the lines of `best`, possibly with `WAIT_FOR_CHANGE` in place of fixed
    * waits.
    */
-  #lines: readonly string[];
-  readonly #hunt: HuntConfig;
+  private lines: readonly string[];
+  private readonly hunt: HuntConfig;
   /** If true, each `wait` runs to its end before the run is checked for the violation. */
-  #fullWaits = false;
-  readonly #seen = new Set<string>();
+  private fullWaits = false;
+  private readonly seen = new Set<string>();
 
   constructor(hunt: HuntConfig, found: HuntCounterexample) {
-    this.#hunt = hunt;
+    this.hunt = hunt;
     this.best = found;
-    this.#lines = found.lines;
+    this.lines = found.lines;
   }
 
-  get #exhausted(): boolean {
+  private get exhausted(): boolean {
     return this.tries >= MAX_ATTEMPTS || this.events >= MAX_EVENTS;
   }
 
   *run(): Generator<ShrinkProgress, void> {
     // Waiting for a change instead of a fixed time makes it possible to drop lines that only affect
     // timing.
-    yield* this.#generalizeWaits();
-    yield* this.#dropRanges();
-    yield* this.#dropPairs();
-    yield* this.#dropNodes();
-    yield* this.#lowerSeed(12);
-    this.#lines = this.best.lines;
+    yield* this.generalizeWaits();
+    yield* this.dropRanges();
+    yield* this.dropPairs();
+    yield* this.dropNodes();
+    yield* this.lowerSeed(12);
+    this.lines = this.best.lines;
     for (;;) {
       const before = this.best;
-      yield* this.#dropRanges();
-      yield* this.#collapseToWaits();
-      yield* this.#lowerSeed(5);
-      yield* this.#dropNodes();
-      yield* this.#simplify();
-      if (this.best === before || this.#exhausted) break;
+      yield* this.dropRanges();
+      yield* this.collapseToWaits();
+      yield* this.lowerSeed(5);
+      yield* this.dropNodes();
+      yield* this.simplify();
+      if (this.best === before || this.exhausted) break;
     }
-    yield* this.#dropPairs();
-    yield* this.#collapseToWaits();
-    yield* this.#dropRanges();
-    yield* this.#simplify();
+    yield* this.dropPairs();
+    yield* this.collapseToWaits();
+    yield* this.dropRanges();
+    yield* this.simplify();
     // From here on, run each `wait` to its end, so that durations that stopped exactly at the
     // violation can be rounded up.
-    this.#fullWaits = true;
-    yield* this.#simplify();
+    this.fullWaits = true;
+    yield* this.simplify();
     const renamed = withReadableValues(this.best.lines);
-    if (renamed !== undefined) yield* this.#try(this.best.setup, renamed, true);
+    if (renamed !== undefined) yield* this.try(this.best.setup, renamed, true);
   }
 
   /** Replays a candidate and adopts it if it still violates the property. */
-  *#try(setup: ClusterSetup, lines: readonly string[], ignoreBudget = false): Generator<ShrinkProgress, boolean> {
-    if (this.#exhausted && !ignoreBudget) return false;
-    const id = `${this.#fullWaits} ${setup.nodes.length} ${setup.seed}\n${lines.join('\n')}`;
-    if (this.#seen.has(id)) return false;
-    this.#seen.add(id);
+  private *try(setup: ClusterSetup, lines: readonly string[], ignoreBudget = false): Generator<ShrinkProgress, boolean> {
+    if (this.exhausted && !ignoreBudget) return false;
+    const id = `${this.fullWaits} ${setup.nodes.length} ${setup.seed}\n${lines.join('\n')}`;
+    if (this.seen.has(id)) return false;
+    this.seen.add(id);
     this.tries++;
-    const result = replayTrial(this.#hunt, setup, lines, this.#fullWaits);
+    const result = replayTrial(this.hunt, setup, lines, this.fullWaits);
     this.events += result.events;
     yield { tries: this.tries, events: this.events, best: this.best };
     if (result.found === undefined) return false;
     this.best = result.found;
     // Prefer the replayed script, which omits rejected lines and those after the violation. Keep
     // the candidate if it has `WAIT_FOR_CHANGE` lines, which replay turns into fixed waits.
-    this.#lines = lines.some(isWaitForChange) ? lines : result.found.lines;
+    this.lines = lines.some(isWaitForChange) ? lines : result.found.lines;
     return true;
   }
 
-  *#generalizeWaits(): Generator<ShrinkProgress, void> {
-    if (this.#hunt.clusters.setups[0]?.system.leaderProbe === undefined) return;
-    for (let i = 0; i < this.#lines.length; i++) {
-      if (this.#lines[i]?.startsWith('wait ') !== true) continue;
+  private *generalizeWaits(): Generator<ShrinkProgress, void> {
+    if (this.hunt.clusters.setups[0]?.system.leaderProbe === undefined) return;
+    for (let i = 0; i < this.lines.length; i++) {
+      if (this.lines[i]?.startsWith('wait ') !== true) continue;
       for (const wait of [WAIT_FOR_CHANGE.leader, WAIT_FOR_CHANGE.role])
-        if (yield* this.#try(this.best.setup, this.#lines.with(i, wait))) break;
+        if (yield* this.try(this.best.setup, this.lines.with(i, wait))) break;
     }
   }
 
   /** Tries removing ranges of lines, halving the range size in each pass. */
-  *#dropRanges(): Generator<ShrinkProgress, void> {
-    for (let size = this.#lines.length >> 1; size >= 1; size >>= 1) {
+  private *dropRanges(): Generator<ShrinkProgress, void> {
+    for (let size = this.lines.length >> 1; size >= 1; size >>= 1) {
       // Start at the end, where lines are most often unnecessary.
-      for (let at = this.#lines.length - size; at > -size; at -= size) {
+      for (let at = this.lines.length - size; at > -size; at -= size) {
         const from = Math.max(0, at);
-        if (from >= this.#lines.length) continue;
-        yield* this.#try(this.best.setup, this.#lines.toSpliced(from, size));
+        if (from >= this.lines.length) continue;
+        yield* this.try(this.best.setup, this.lines.toSpliced(from, size));
       }
     }
   }
 
   /** Tries replacing commands with waits of equal duration, and merging adjacent waits. */
-  *#collapseToWaits(): Generator<ShrinkProgress, void> {
+  private *collapseToWaits(): Generator<ShrinkProgress, void> {
     for (let i = 0; i < this.best.lines.length; i++) {
       const { setup, lines, durationsUs } = this.best;
       const us = durationsUs[i] ?? 0;
       const next = durationsUs[i + 1] ?? 0;
       const isWait = (at: number): boolean => lines[at]?.startsWith('wait ') === true;
-      if (us > 0 && !isWait(i)) yield* this.#try(setup, lines.with(i, `wait ${formatExactDuration(us)}`));
+      if (us > 0 && !isWait(i)) yield* this.try(setup, lines.with(i, `wait ${formatExactDuration(us)}`));
       else if (isWait(i) && isWait(i + 1)) {
-        if (yield* this.#try(setup, lines.toSpliced(i, 2, `wait ${formatExactDuration(us + next)}`))) i--;
+        if (yield* this.try(setup, lines.toSpliced(i, 2, `wait ${formatExactDuration(us + next)}`))) i--;
       }
     }
   }
 
-  *#dropPairs(): Generator<ShrinkProgress, void> {
-    for (let i = 0; i < this.#lines.length && this.#lines.length <= MAX_LINES_FOR_PAIRS; i++) {
-      for (let j = i + 1; j < this.#lines.length; j++) {
-        if (yield* this.#try(this.best.setup, this.#lines.toSpliced(j, 1).toSpliced(i, 1))) j = i;
+  private *dropPairs(): Generator<ShrinkProgress, void> {
+    for (let i = 0; i < this.lines.length && this.lines.length <= MAX_LINES_FOR_PAIRS; i++) {
+      for (let j = i + 1; j < this.lines.length; j++) {
+        if (yield* this.try(this.best.setup, this.lines.toSpliced(j, 1).toSpliced(i, 1))) j = i;
       }
     }
   }
 
-  *#lowerSeed(maxSeed: number): Generator<ShrinkProgress, void> {
+  private *lowerSeed(maxSeed: number): Generator<ShrinkProgress, void> {
     const { setup } = this.best;
-    for (let seed = 1; seed <= maxSeed && seed < setup.seed; seed++) if (yield* this.#try({ ...setup, seed }, this.#lines)) return;
+    for (let seed = 1; seed <= maxSeed && seed < setup.seed; seed++) if (yield* this.try({ ...setup, seed }, this.lines)) return;
   }
 
-  *#dropNodes(): Generator<ShrinkProgress, void> {
+  private *dropNodes(): Generator<ShrinkProgress, void> {
     for (let again = true; again; ) {
       again = false;
       const { setup } = this.best;
-      const fewer = this.#hunt.clusters.setups.find(({ nodes }) => nodes.length === setup.nodes.length - 1);
+      const fewer = this.hunt.clusters.setups.find(({ nodes }) => nodes.length === setup.nodes.length - 1);
       if (fewer === undefined) return;
       // Removing a node changes the timing and winner of elections, so try several seeds.
       for (const seed of new Set([setup.seed, 1, 2, 3, 4, 5])) {
         for (let removed = setup.nodes.length - 1; removed >= 0 && !again; removed--)
-          again = yield* this.#try({ ...fewer, seed }, withoutNode(this.#lines, setup.nodes, removed));
+          again = yield* this.try({ ...fewer, seed }, withoutNode(this.lines, setup.nodes, removed));
       }
     }
   }
 
-  *#simplify(): Generator<ShrinkProgress, void> {
-    for (let i = 0; i < this.#lines.length; i++) {
+  private *simplify(): Generator<ShrinkProgress, void> {
+    for (let i = 0; i < this.lines.length; i++) {
       for (let again = true; again; ) {
         again = false;
-        const line = this.#lines[i];
+        const line = this.lines[i];
         if (line === undefined) break;
         for (const other of simplerCommands(line)) {
-          again = yield* this.#try(this.best.setup, this.#lines.with(i, other));
+          again = yield* this.try(this.best.setup, this.lines.with(i, other));
           if (again) break;
         }
       }
     }
     // Try merging the two keys into one.
-    if (this.#lines.some((line) => / y\b/.test(line)))
-      yield* this.#try(
+    if (this.lines.some((line) => / y\b/.test(line)))
+      yield* this.try(
         this.best.setup,
-        this.#lines.map((line) => line.replace(/ y\b/, ' x')),
+        this.lines.map((line) => line.replace(/ y\b/, ' x')),
       );
   }
 }

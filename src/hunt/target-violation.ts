@@ -2,7 +2,8 @@ import { findModel, models, suggestModelName } from '../checkers/index.ts';
 import type { ConsistencyModel } from '../checkers/model.ts';
 import { isProblem, Problem } from '../core/problem.ts';
 import { didYouMean } from '../core/suggest.ts';
-import { clipText, parseDuration } from '../core/units.ts';
+import { clipInput } from '../core/text.ts';
+import { parseDuration } from '../core/units.ts';
 import type { CommandContext } from '../session/command.ts';
 import type { System } from '../systems/index.ts';
 import type { StatementCache } from './trial.ts';
@@ -78,7 +79,7 @@ export function parseHuntGoal(
   if (lower === 'lost write' || lower === 'lost writes') return goalOfModel('lost write', 'no-lost-write');
   const not = /^not ([a-z][\w+-]*)(?:=(\S+))?$/.exec(lower);
   if (not !== null) return goalOfModel(`not ${not[1]}${not[2] === undefined ? '' : `=${not[2]}`}`, not[1] as string, not[2]);
-  if (/^expect /i.test(text)) return goalOfExpectation(text, text, `a failure of "${clipText(text, 60)}"`, statementCache, expectations);
+  if (/^expect /i.test(text)) return goalOfExpectation(text, text, `a failure of "${clipInput(text, 60)}"`, statementCache, expectations);
   return unknownGoalProblem(text);
 }
 
@@ -86,9 +87,9 @@ function unknownGoalProblem(text: string): Problem {
   const suggestion = didYouMean(text, [...NAMED_GOALS, ...models.map(({ name }) => `not ${name}`)]);
   const model = findModel(text);
   if (model !== undefined)
-    return new Problem(`hunt searches for violations, so "${clipText(text)}" must be negated`, `did you mean not ${model.name}?`);
+    return new Problem(`hunt searches for violations, so "${clipInput(text)}" must be negated`, `did you mean not ${model.name}?`);
   return new Problem(
-    text === '' ? 'a hunt needs a property to look for' : `there is no property "${clipText(text)}" to hunt for`,
+    text === '' ? 'a hunt needs a property to look for' : `there is no property "${clipInput(text)}" to hunt for`,
     `${suggestion === undefined ? '' : `did you mean ${suggestion}? `}the properties are ${HUNT_PROPERTIES_HELP}`,
   );
 }
@@ -98,7 +99,7 @@ function goalOfModel(label: string, name: string, bound?: string): HuntGoal | Pr
   if (model === undefined) {
     const suggestion = suggestModelName(name);
     return new Problem(
-      `there is no model "${clipText(name)}"`,
+      `there is no model "${clipInput(name)}"`,
       `${suggestion === undefined ? '' : `did you mean not ${suggestion}? `}the models are ${models.map((candidate) => candidate.name).join(', ')}`,
     );
   }
@@ -130,7 +131,7 @@ function parseBound(model: ConsistencyModel, text: string): number | Problem {
   if (model.bound === 'us') return parseDuration(text);
   return /^\d{1,9}$/.test(text) && Number(text) >= 1
     ? Number(text)
-    : new Problem(`"${clipText(text)}" is not a valid number of versions`, `for example not ${model.name}=2`);
+    : new Problem(`"${clipInput(text)}" is not a valid number of versions`, `for example not ${model.name}=2`);
 }
 
 function goalOfExpectation(

@@ -15,23 +15,23 @@ const MAX_CACHE_SIZE = 20_000;
  */
 export class StatementCache {
   readonly session: SessionInternals;
-  readonly #system: string;
-  readonly #cache = new Map<string, ResolvedStatement>();
+  private readonly system: string;
+  private readonly cache = new Map<string, ResolvedStatement>();
 
   constructor(session: SessionInternals, system: string) {
     this.session = session;
-    this.#system = system;
+    this.system = system;
   }
 
   parse(line: string): ResolvedStatement | Problem {
-    const cached = this.#cache.get(line);
+    const cached = this.cache.get(line);
     if (cached !== undefined) return cached;
-    const statements = this.session.parse(line, { system: this.#system });
+    const statements = this.session.parse(line, { system: this.system });
     if (isProblem(statements)) return statements;
     const [statement] = statements;
     if (statement === undefined || statements.length > 1) throw new Error(`hunt expects one command per line: ${line}`);
-    if (this.#cache.size >= MAX_CACHE_SIZE) this.#cache.clear();
-    this.#cache.set(line, statement);
+    if (this.cache.size >= MAX_CACHE_SIZE) this.cache.clear();
+    this.cache.set(line, statement);
     return statement;
   }
 }
@@ -55,17 +55,17 @@ export class Trial {
   readonly durationsUs: number[] = [];
   /** The number of faults injected or repaired. */
   faults = 0;
-  readonly #statementCache: StatementCache;
-  #n = 1;
-  #eventsLeft: number;
+  private readonly statementCache: StatementCache;
+  private commandNumber = 1;
+  private eventsLeft: number;
 
   constructor(statementCache: StatementCache, setup: ClusterSetup, events: number) {
     const state = SessionState.start(setup, undefined);
     if (isProblem(state)) throw new Error(`a validated hunt setup failed: ${state.what}`);
-    this.#statementCache = statementCache;
+    this.statementCache = statementCache;
     this.setup = setup;
     this.state = state;
-    this.#eventsLeft = events;
+    this.eventsLeft = events;
   }
 
   get events(): number {
@@ -74,19 +74,19 @@ export class Trial {
 
   /** The number of the last command. */
   get n(): number {
-    return this.#n;
+    return this.commandNumber;
   }
 
   execute(line: string): LineOutcome {
-    const statement = this.#statementCache.parse(line);
+    const statement = this.statementCache.parse(line);
     if (isProblem(statement)) return 'refused';
     const { command, args } = statement;
     const fromUs = this.state.world.nowUs;
-    const context = this.createContext(statement, ++this.#n);
+    const context = this.createContext(statement, ++this.commandNumber);
     const end = this.finish(context, runCommand(context, command, args));
     if (end === undefined) return 'budget-exhausted';
     if (isProblem(end)) return 'refused';
-    this.#recordLine(line, this.state.world.nowUs - fromUs);
+    this.recordLine(line, this.state.world.nowUs - fromUs);
     if (command.group === 'faults') this.faults++;
     return 'done';
   }
@@ -98,17 +98,17 @@ export class Trial {
   waitUntil(limitUs: number, done: (machine: Machine | undefined) => boolean): number | undefined {
     const { world } = this.state;
     const fromUs = world.nowUs;
-    const statement = this.#statementCache.parse('wait 1s');
+    const statement = this.statementCache.parse('wait 1s');
     if (isProblem(statement)) throw new Error(`wait is a command of every system: ${statement.what}`);
-    const context = this.createContext(statement, ++this.#n);
+    const context = this.createContext(statement, ++this.commandNumber);
     const step = (untilUs: number, events: number): void => {
       const before = world.events;
       world.run(untilUs, 0, events);
-      this.#eventsLeft -= world.events - before;
+      this.eventsLeft -= world.events - before;
     };
     let machine: Machine | undefined;
     while (world.nowUs < limitUs && !done(machine)) {
-      if (this.#eventsLeft <= 0) return undefined;
+      if (this.eventsLeft <= 0) return undefined;
       const next = world.queue.peek();
       machine = next?.to.machine;
       // Stop at the time of the next event. With a later limit, the kernel would advance the clock
@@ -119,37 +119,37 @@ export class Trial {
     step(world.nowUs, Number.POSITIVE_INFINITY);
     context.collectFinished();
     const us = world.nowUs - fromUs;
-    if (us > 0) this.#recordLine(`wait ${formatExactDuration(us)}`, us);
-    else this.#n--;
+    if (us > 0) this.recordLine(`wait ${formatExactDuration(us)}`, us);
+    else this.commandNumber--;
     return us;
   }
 
-  #recordLine(line: string, us: number): void {
+  private recordLine(line: string, us: number): void {
     this.lines.push(line);
     this.durationsUs.push(us);
   }
 
   /** Creates a context for a line that only inspects the cluster. */
   readOnlyContext(line: string): CommandContext {
-    const statement = this.#statementCache.parse(line);
+    const statement = this.statementCache.parse(line);
     if (isProblem(statement)) throw new Error(`a previously valid line failed to parse: ${line}`);
-    return this.createContext(statement, this.#n + 1);
+    return this.createContext(statement, this.commandNumber + 1);
   }
 
   createContext(statement: Statement, n: number): CommandContext {
-    return new ExecutionContext(this.#statementCache.session, this.state, n, statement);
+    return new ExecutionContext(this.statementCache.session, this.state, n, statement);
   }
 
   /** Runs a command to completion. Returns undefined if the event budget runs out. */
   finish(context: CommandContext, steps: Generator<void, CommandResult | Problem>): CommandResult | Problem | undefined {
     for (;;) {
       const before = this.state.world.events;
-      context.budget = this.#eventsLeft;
+      context.budget = this.eventsLeft;
       const { done, value } = steps.next();
-      this.#eventsLeft -= this.state.world.events - before;
+      this.eventsLeft -= this.state.world.events - before;
       if (done === true) return value;
       // A yield does not always mean that the event budget ran out, so check it explicitly.
-      if (this.#eventsLeft <= 0) return undefined;
+      if (this.eventsLeft <= 0) return undefined;
     }
   }
 

@@ -24,21 +24,21 @@ export interface GoalViolation {
 
 /** Watches one run for the violation that the hunt seeks. */
 export class RunMonitor {
-  readonly #goal: HuntGoal;
-  readonly #expectations: ExpectationChecker;
+  private readonly goal: HuntGoal;
+  private readonly expectations: ExpectationChecker;
   /**
    * The leader of each term, and the last script line after which it was still leader (0 if it
    * gained and lost leadership within one command).
    */
-  readonly #leaderByTerm = new Map<number, { readonly nodeId: number; lastSeenLine: number }>();
-  #twoLeaders: GoalViolation | undefined;
-  #last: ResultRecord | undefined;
+  private readonly leaderByTerm = new Map<number, { readonly nodeId: number; lastSeenLine: number }>();
+  private twoLeaders: GoalViolation | undefined;
+  private last: ResultRecord | undefined;
   /** The number of the command since which the cluster has been healthy and quiescent. */
-  #quiescentSince: number | undefined;
+  private quiescentSince: number | undefined;
 
   constructor(goal: HuntGoal, expectations: ExpectationChecker) {
-    this.#goal = goal;
-    this.#expectations = expectations;
+    this.goal = goal;
+    this.expectations = expectations;
   }
 
   /**
@@ -46,11 +46,11 @@ export class RunMonitor {
    * commands.
    */
   get checksEveryEvent(): boolean {
-    return this.#goal.property.kind === 'leaders';
+    return this.goal.property.kind === 'leaders';
   }
 
   get needsFinalReads(): boolean {
-    const { property } = this.#goal;
+    const { property } = this.goal;
     return property.kind === 'stale' || property.kind === 'model' || (property.kind === 'expect' && property.subject === 'result');
   }
 
@@ -60,33 +60,32 @@ export class RunMonitor {
     for (let nodeId = 0; nodeId < size; nodeId++) {
       const term = trial.leaderTerm(nodeId);
       if (term === 0) continue;
-      const known = this.#leaderByTerm.get(term);
-      if (known === undefined) this.#leaderByTerm.set(term, { nodeId, lastSeenLine: 0 });
-      else if (known.nodeId !== nodeId && this.#twoLeaders === undefined)
-        this.#twoLeaders = twoLeadersViolation(trial, known, nodeId, term);
+      const known = this.leaderByTerm.get(term);
+      if (known === undefined) this.leaderByTerm.set(term, { nodeId, lastSeenLine: 0 });
+      else if (known.nodeId !== nodeId && this.twoLeaders === undefined) this.twoLeaders = twoLeadersViolation(trial, known, nodeId, term);
     }
-    return this.#twoLeaders !== undefined;
+    return this.twoLeaders !== undefined;
   }
 
   checkAfterLine(trial: Trial): GoalViolation | undefined {
-    const { property } = this.#goal;
-    if (property.kind === 'leaders') return this.#checkLeaders(trial);
+    const { property } = this.goal;
+    if (property.kind === 'leaders') return this.checkLeaders(trial);
     if (property.kind === 'model' && property.needsQuiescence)
-      this.#quiescentSince = isHealthyAndQuiescent(trial) ? (this.#quiescentSince ?? trial.n) : undefined;
-    if (property.kind !== 'expect' || property.subject !== 'result' || trial.state.lastResult === this.#last) return undefined;
-    this.#last = trial.state.lastResult;
-    return checkExpectation(trial, property, this.#expectations);
+      this.quiescentSince = isHealthyAndQuiescent(trial) ? (this.quiescentSince ?? trial.n) : undefined;
+    if (property.kind !== 'expect' || property.subject !== 'result' || trial.state.lastResult === this.last) return undefined;
+    this.last = trial.state.lastResult;
+    return checkExpectation(trial, property, this.expectations);
   }
 
-  #checkLeaders(trial: Trial): GoalViolation | undefined {
+  private checkLeaders(trial: Trial): GoalViolation | undefined {
     this.observeLeaders(trial);
-    if (this.#twoLeaders !== undefined) return { ...this.#twoLeaders, length: trial.lines.length };
-    for (const [term, leader] of this.#leaderByTerm) if (trial.leaderTerm(leader.nodeId) === term) leader.lastSeenLine = trial.lines.length;
+    if (this.twoLeaders !== undefined) return { ...this.twoLeaders, length: trial.lines.length };
+    for (const [term, leader] of this.leaderByTerm) if (trial.leaderTerm(leader.nodeId) === term) leader.lastSeenLine = trial.lines.length;
     return undefined;
   }
 
   checkAtEnd(trial: Trial): GoalViolation | undefined {
-    const { property } = this.#goal;
+    const { property } = this.goal;
     switch (property.kind) {
       case 'leaders':
         return undefined;
@@ -94,7 +93,7 @@ export class RunMonitor {
         return findStaleRead(trial);
       case 'expect':
         return property.subject === 'cluster' && isHealthyAndQuiescent(trial)
-          ? checkExpectation(trial, property, this.#expectations)
+          ? checkExpectation(trial, property, this.expectations)
           : undefined;
       case 'model': {
         const operations = operationHistoryOf(trial.state);
@@ -110,7 +109,7 @@ export class RunMonitor {
           (verdict.witness ?? []).map((row) => operations[row]?.id ?? 0),
           0,
         );
-        if (property.needsQuiescence && (this.#quiescentSince === undefined || last <= this.#quiescentSince)) return undefined;
+        if (property.needsQuiescence && (this.quiescentSince === undefined || last <= this.quiescentSince)) return undefined;
         const modelArgument = bound === undefined ? model.name : `${model.name}=${model.bound === 'us' ? `${bound}us` : bound}`;
         return {
           reason: verdict.reason ?? `the history is not ${modelArgument}`,

@@ -1,6 +1,7 @@
-import { Problem, type SourceSpan } from '../core/problem.ts';
+import { isProblem, Problem, type SourceSpan } from '../core/problem.ts';
 import { didYouMean } from '../core/suggest.ts';
-import { clipText, parseDuration } from '../core/units.ts';
+import { clipInput } from '../core/text.ts';
+import { parseDuration } from '../core/units.ts';
 import type { Statement, WordToken } from './statement.ts';
 import { withAsciiDashes } from './unicode-characters.ts';
 import { validateName } from './validate-name.ts';
@@ -28,7 +29,7 @@ export function findNode(word: WordToken, names: readonly string[]): number | Pr
   if (index >= 0) return index;
   if (word.quoted && names.includes(word.text)) {
     return new Problem(
-      `"${clipText(word.text)}" in quotes is a value`,
+      `"${clipInput(word.text)}" in quotes is a value`,
       `write node names without quotes: ${word.text}`,
       sourceSpanOf(word),
     );
@@ -36,7 +37,7 @@ export function findNode(word: WordToken, names: readonly string[]): number | Pr
   const suggestion = didYouMean(word.text, names);
   const all = names.length <= 12 ? names.join(' ') : `${names.slice(0, 5).join(' ')} … ${names.at(-1)}`;
   return new Problem(
-    `there is no node "${clipText(word.text)}" here`,
+    `there is no node "${clipInput(word.text)}" here`,
     `${suggestion === undefined ? '' : `did you mean ${suggestion}? `}the nodes are ${all}`,
     sourceSpanOf(word),
   );
@@ -117,24 +118,24 @@ export class ArgumentReader {
   /** Reads a value and returns its unquoted text. */
   value(description = 'a value'): string | Problem {
     const word = this.word(description);
-    return word instanceof Problem ? word : word.text;
+    return isProblem(word) ? word : word.text;
   }
 
   /** Reads a node name and returns its index in `names`. */
   node(names: readonly string[]): number | Problem {
     const word = this.word('a node');
-    if (word instanceof Problem) return word;
+    if (isProblem(word)) return word;
     const index = findNode(word, names);
-    if (index instanceof Problem) this.next -= 1;
+    if (isProblem(index)) this.next -= 1;
     return index;
   }
 
   /** Reads a duration and returns it in microseconds. */
   duration(description = 'a duration', signed = false): number | Problem {
     const word = this.word(description);
-    if (word instanceof Problem) return word;
+    if (isProblem(word)) return word;
     const us = parseDuration(word.text, signed);
-    if (!(us instanceof Problem)) return us;
+    if (!isProblem(us)) return us;
     this.next -= 1;
     return us.withSpan(sourceSpanOf(word));
   }
@@ -142,30 +143,30 @@ export class ArgumentReader {
   /** Reads an integer in the range `[lo, hi]`. */
   integer(description: string, lo: number, hi: number): number | Problem {
     const word = this.word(description);
-    if (word instanceof Problem) return word;
+    if (isProblem(word)) return word;
     const value = /^[+-]?\d{1,15}$/.test(word.text) ? Number(word.text) : Number.NaN;
     if (value >= lo && value <= hi) return value;
     this.next -= 1;
-    return this.syntaxError(`${description} must be a whole number from ${lo} to ${hi}, not "${clipText(word.text)}"`, word);
+    return this.syntaxError(`${description} must be a whole number from ${lo} to ${hi}, not "${clipInput(word.text)}"`, word);
   }
 
   /** Reads a percentage such as `20%` and returns a number from 0 to 100. Fractions are allowed. */
   percent(description: string): number | Problem {
     const word = this.word(description);
-    if (word instanceof Problem) return word;
+    if (isProblem(word)) return word;
     const value = /^\d{1,3}(?:\.\d{1,9})?%$/.test(word.text) ? Number(word.text.slice(0, -1)) : Number.NaN;
     if (value <= 100) return value;
     this.next -= 1;
-    return this.syntaxError(`${description} must be a percentage from 0% to 100%, not "${clipText(word.text)}"`, word);
+    return this.syntaxError(`${description} must be a percentage from 0% to 100%, not "${clipInput(word.text)}"`, word);
   }
 
   /** Reads a factor such as `0.25x` and returns a number in the range `[0, 1e9)`. */
   factor(description: string): number | Problem {
     const word = this.word(description);
-    if (word instanceof Problem) return word;
+    if (isProblem(word)) return word;
     if (/^\d{1,9}(?:\.\d{1,9})?x$/i.test(word.text)) return Number(word.text.slice(0, -1));
     this.next -= 1;
-    return this.syntaxError(`${description} must be a number followed by x, such as 0.25x, not "${clipText(word.text)}"`, word);
+    return this.syntaxError(`${description} must be a number followed by x, such as 0.25x, not "${clipInput(word.text)}"`, word);
   }
 
   /**
@@ -187,7 +188,7 @@ export class ArgumentReader {
     const attached = found[2] ?? '';
     if (attached !== '') return { operator, operand: { ...rest, text: attached, from: rest.to - attached.length } };
     const operand = this.word(`a value after ${operator}`);
-    if (!(operand instanceof Problem)) return { operator, operand };
+    if (!isProblem(operand)) return { operator, operand };
     this.next = from;
     return operand;
   }
@@ -202,7 +203,7 @@ export class ArgumentReader {
       : TAKES_VALUES.test(this.example)
         ? { before: 'a value of several words needs quotes; for example: ', example: this.example }
         : { before: 'for example: ', example: this.example };
-    return new Problem(`unexpected argument "${clipText(word.text)}" for ${this.statement.verb}`, remedy, sourceSpanOf(word));
+    return new Problem(`unexpected argument "${clipInput(word.text)}" for ${this.statement.verb}`, remedy, sourceSpanOf(word));
   }
 
   /**
@@ -218,7 +219,7 @@ export class ArgumentReader {
         : `${this.statement.verb} takes ${allowed.map((name) => `${name}=`).join(' ')}`;
     const hint = suggestion === undefined ? choice : `did you mean ${suggestion}=? ${choice}`;
     return new Problem(
-      `${this.statement.verb} has no option ${clipText(option.name.text)}=`,
+      `${this.statement.verb} has no option ${clipInput(option.name.text)}=`,
       `${hint}; a value with = in it needs quotes`,
       sourceSpanOf(option.name),
     );
@@ -231,7 +232,7 @@ export class ArgumentReader {
       at &&
       new Problem(
         `${verb} does not take an @node`,
-        { before: `remove @${clipText(at.text)}, or quote a value that contains @; for example: `, example: this.example },
+        { before: `remove @${clipInput(at.text)}, or quote a value that contains @; for example: `, example: this.example },
         sourceSpanOf(at),
       )
     );
@@ -259,7 +260,7 @@ export class ArgumentReader {
   private missingArgument(description: string): Problem {
     // The user may not realize that `x = apple` parses as an option, so point that out.
     const option = this.statement.options.at(-1);
-    const hint = option === undefined ? '' : `${clipText(option.name.text)}=${clipText(option.value.text)} is read as an option; `;
+    const hint = option === undefined ? '' : `${clipInput(option.name.text)}=${clipInput(option.value.text)} is read as an option; `;
     return new Problem(`${description} is missing`, { before: `${hint}for example: `, example: this.example }, this.endPosition());
   }
 

@@ -1,5 +1,5 @@
-import { Problem } from '../core/problem.ts';
-import { normalizeLine } from './normalize.ts';
+import { isProblem } from '../core/problem.ts';
+import { normalizeCommandLine } from './normalize.ts';
 
 export type BookVerb = 'next' | 'contents' | 'learn' | 'find' | 'back' | 'glossary' | 'review' | 'keep' | 'sources' | ExerciseVerb | 'quit';
 export type ExerciseVerb = 'hint' | 'solution' | 'skip' | 'reset';
@@ -36,8 +36,8 @@ export const bookCommandNamed = (name: string): BookCommand | undefined =>
 export const bookUsage = ({ verb, argument }: BookCommand): string => (argument === undefined ? verb : `${verb} ${argument}`);
 
 export function parseBookCommand(line: string): { readonly verb: BookVerb; readonly argument: string } | undefined {
-  const normalized = normalizeLine(line);
-  const text = normalized instanceof Problem ? line : normalized.text;
+  const normalized = normalizeCommandLine(line);
+  const text = isProblem(normalized) ? line : normalized.text;
   const [name = '', ...rest] = text.trim().replace(/^\//, 'find ').trim().split(/\s+/);
   const command = bookCommandNamed(name.toLowerCase());
   if (command === undefined || (rest.length > 0 && command.argument === undefined)) return undefined;

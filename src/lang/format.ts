@@ -1,5 +1,5 @@
-import { Problem } from '../core/problem.ts';
-import { normalizeLine } from './normalize.ts';
+import { isProblem } from '../core/problem.ts';
+import { normalizeCommandLine } from './normalize.ts';
 import { OPENING_QUOTE } from './normalize-quotes.ts';
 import { isWellFormedUnicode, quote } from './quoted-strings.ts';
 import type { Statement, WordToken } from './statement.ts';
@@ -15,8 +15,8 @@ export function formatValue(text: string): string {
 }
 
 function isStandard(line: string): boolean {
-  const normalized = normalizeLine(line);
-  return !(normalized instanceof Problem) && normalized.text === line;
+  const normalized = normalizeCommandLine(line);
+  return !isProblem(normalized) && normalized.text === line;
 }
 
 /** Formats a token, with quotes if it was quoted in the source. */

@@ -1,4 +1,4 @@
-import { Problem } from '../core/problem.ts';
+import { isProblem, Problem } from '../core/problem.ts';
 import { DURATION_UNIT_PATTERN } from '../core/units.ts';
 import { OPENING_QUOTE, readQuotation } from './normalize-quotes.ts';
 import { isCommandNumberPrefix, rewriteRulesFor, type SyntaxRewriteRule } from './syntax-rewrite-rules.ts';
@@ -40,11 +40,11 @@ const SETTING = /^'[^']*'(?:$|[\s;&])/;
  * invisible characters, and with ASCII quotes, dashes and arrows. Text in ASCII double quotes is
  * never changed.
  */
-export function normalizeLine(source: string): NormalizedLine | Problem {
+export function normalizeCommandLine(source: string): NormalizedLine | Problem {
   if (!MAY_DIFFER.test(source)) return { text: source };
   const all = source.split('').map((char, from): Unit => ({ char, from, to: from + 1 }));
   const units = new Normalizer(all, replaceMatches(all, source, { pattern: INVISIBLE_CHARACTERS, standard: '' })).commands();
-  return units instanceof Problem ? units : { text: textOf(units), origins: units };
+  return isProblem(units) ? units : { text: textOf(units), origins: units };
 }
 
 class Normalizer {
@@ -64,7 +64,7 @@ class Normalizer {
     while (this.position < this.line.length) {
       this.match(PROMPTS);
       const command = this.codeSpan() ?? this.command();
-      if (command instanceof Problem) return command;
+      if (isProblem(command)) return command;
       parts.push(command, this.visible.slice(this.position, ++this.position));
     }
     return parts.flat();
@@ -100,7 +100,7 @@ class Normalizer {
         return applySpellings(units).concat(comment);
       }
       const quotation = char === '"' || (wordStart && OPENING_QUOTE.test(char)) ? this.quotation(maskQuoted(units.slice(-64))) : undefined;
-      if (quotation instanceof Problem) return quotation;
+      if (isProblem(quotation)) return quotation;
       const space = /\s/.test(char);
       if (space) equalsSigns = 0;
       wordStart = space || (char === '=' && ++equalsSigns === 1);

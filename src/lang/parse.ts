@@ -1,5 +1,5 @@
-import { Problem } from '../core/problem.ts';
-import { clipText } from '../core/units.ts';
+import { isProblem, Problem } from '../core/problem.ts';
+import { clipInput } from '../core/text.ts';
 import { sourceSpanOf } from './argument-reader.ts';
 import { Scanner, type Token } from './scanner.ts';
 import type { SourceLocation, Statement, StatementOption, WordToken } from './statement.ts';
@@ -12,7 +12,7 @@ import type { SourceLocation, Statement, StatementOption, WordToken } from './st
 export function parseLine(source: string, location: SourceLocation = {}): readonly Statement[] | Problem {
   const scanner = new Scanner(source, location);
   const tokens = scanner.scan();
-  if (tokens instanceof Problem) return tokens;
+  if (isProblem(tokens)) return tokens;
   const statements: Statement[] = [];
   let start = 0;
   for (let i = 0; i <= tokens.length; i++) {
@@ -20,7 +20,7 @@ export function parseLine(source: string, location: SourceLocation = {}): readon
     if (end !== undefined && end.kind !== 'end') continue;
     if (i > start) {
       const statement = parseStatement(tokens.slice(start, i), end?.background ?? false, scanner.texts[statements.length] ?? '', location);
-      if (statement instanceof Problem) return statement;
+      if (isProblem(statement)) return statement;
       const written = sourceOf(statement, source);
       statements.push(written === statement.text ? statement : { ...statement, written });
     }
@@ -35,7 +35,7 @@ export function parseCommentLine(source: string): string | undefined {
   if (!source.includes('#')) return undefined;
   const scanner = new Scanner(source, {});
   const tokens = scanner.scan();
-  return tokens instanceof Problem || tokens.some(({ kind }) => kind !== 'end') ? undefined : scanner.comment;
+  return isProblem(tokens) || tokens.some(({ kind }) => kind !== 'end') ? undefined : scanner.comment;
 }
 
 /** The source text of a statement, including trailing punctuation that is not part of any token. */
@@ -54,7 +54,7 @@ function parseStatement(tokens: readonly Token[], background: boolean, text: str
   const first = rest[0];
   if (first === undefined)
     return new Problem(
-      `a command is missing after "${clipText(client?.name.text ?? '')}:"`,
+      `a command is missing after "${clipInput(client?.name.text ?? '')}:"`,
       { before: 'for example, alice: ', example: 'read x' },
       place,
     );
@@ -68,8 +68,8 @@ function parseStatement(tokens: readonly Token[], background: boolean, text: str
   const second = rest[1];
   if (second?.kind === 'operator' && second.word.text === '=') {
     return new Problem(
-      `${clipText(first.word.text)} = … is not a command`,
-      `to write a value: set ${clipText(first.word.text)} apple; to change an option: config ${clipText(first.word.text)}=…`,
+      `${clipInput(first.word.text)} = … is not a command`,
+      `to write a value: set ${clipInput(first.word.text)} apple; to change an option: config ${clipInput(first.word.text)}=…`,
       place,
     );
   }
@@ -81,14 +81,14 @@ function parseStatement(tokens: readonly Token[], background: boolean, text: str
     if (token.kind === 'word' || token.kind === 'operator') words.push(token.word);
     else if (token.kind === 'option') {
       const { name } = token.option;
-      if (seen.has(name.text)) return new Problem(`${clipText(name.text)}= is given twice`, 'keep one of the two', sourceSpanOf(name));
+      if (seen.has(name.text)) return new Problem(`${clipInput(name.text)}= is given twice`, 'keep one of the two', sourceSpanOf(name));
       seen.add(name.text);
       options.push(token.option);
     } else if (token.kind === 'at') {
       if (at !== undefined)
         return new Problem(
           'a command can be sent to only one node',
-          `keep @${clipText(at.text)} or @${clipText(token.node.text)}`,
+          `keep @${clipInput(at.text)} or @${clipInput(token.node.text)}`,
           sourceSpanOf(token.node),
         );
       at = token.node;

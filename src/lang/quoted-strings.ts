@@ -1,5 +1,5 @@
 import { Problem } from '../core/problem.ts';
-import { clipText, toJsonLine } from '../core/units.ts';
+import { clipInput, toJsonLine } from '../core/text.ts';
 import type { SourceLocation } from './statement.ts';
 
 const SHORT_ESCAPES: Readonly<Record<string, string>> = { '"': '"', '\\': '\\', '/': '/', b: '\b', f: '\f', n: '\n', r: '\r', t: '\t' };
@@ -50,7 +50,7 @@ export function unquote(source: string, from: number, to: number, location: Sour
       pieces.push(String.fromCharCode(Number.parseInt(source.slice(i + 2, i + 6), 16)));
       i += 5;
     } else {
-      return escapeError(`"${clipText(`\\${letter}`)}" is not a valid escape`, i, i + 2);
+      return escapeError(`"${clipInput(`\\${letter}`)}" is not a valid escape`, i, i + 2);
     }
     start = i + 1;
   }

@@ -1,6 +1,6 @@
-import { Problem, type SourceSpan } from '../core/problem.ts';
-import { clipText } from '../core/units.ts';
-import { type NormalizedLine, normalizeLine, originalSpanOf } from './normalize.ts';
+import { isProblem, Problem, type SourceSpan } from '../core/problem.ts';
+import { clipInput } from '../core/text.ts';
+import { type NormalizedLine, normalizeCommandLine, originalSpanOf } from './normalize.ts';
 import { endOfQuoted, unquote } from './quoted-strings.ts';
 import type { SourceLocation, StatementOption, WordToken } from './statement.ts';
 import { validateName } from './validate-name.ts';
@@ -65,8 +65,8 @@ export class Scanner {
   scan(): readonly Token[] | Problem {
     const invalid = this.validateLine();
     if (invalid !== undefined) return invalid;
-    const line = normalizeLine(this.source);
-    if (line instanceof Problem) return this.problem(line.what, line.remedy ?? '', line.at?.from ?? 0, line.at?.to ?? 1);
+    const line = normalizeCommandLine(this.source);
+    if (isProblem(line)) return this.problem(line.what, line.remedy ?? '', line.at?.from ?? 0, line.at?.to ?? 1);
     this.source = line.text;
     this.origins = line.origins;
     let start = 0;
@@ -157,7 +157,7 @@ export class Scanner {
 
   private scanQuoted(): Problem | undefined {
     const word = this.readQuoted();
-    if (word instanceof Problem) return word;
+    if (isProblem(word)) return word;
     this.tokens.push({ kind: 'word', word });
     return undefined;
   }
@@ -167,7 +167,7 @@ export class Scanner {
     const to = endOfQuoted(this.source, from);
     if (to === undefined) return this.problem('this quote is not closed', 'end the value with "', from, this.source.length);
     const text = unquote(this.source, from, to, this.location);
-    if (text instanceof Problem) return this.problem(text.what, text.remedy ?? '', text.at?.from ?? from, text.at?.to ?? to);
+    if (isProblem(text)) return this.problem(text.what, text.remedy ?? '', text.at?.from ?? from, text.at?.to ?? to);
     this.position = to;
     AFTER_QUOTE.lastIndex = to;
     if (!AFTER_QUOTE.test(this.source)) {
@@ -206,7 +206,7 @@ export class Scanner {
     const start = this.position;
     if (this.source[start] === '"') {
       const value = this.readQuoted();
-      if (value instanceof Problem) return value;
+      if (isProblem(value)) return value;
       this.tokens.push({ kind: 'option', option: { name, written, value } });
       return undefined;
     }
@@ -220,7 +220,7 @@ export class Scanner {
     }
     const text = this.match(NO_VALUE) !== undefined ? '' : this.take(OPTION_VALUE);
     if (text === '')
-      return new Problem(`${clipText(name.text)}= has no value`, `write ${clipText(name.text)}=value, or "" for an empty one`, {
+      return new Problem(`${clipInput(name.text)}= has no value`, `write ${clipInput(name.text)}=value, or "" for an empty one`, {
         ...this.place(start - 1, start),
         from: name.from,
       });

@@ -1,5 +1,5 @@
 import { Problem } from '../core/problem.ts';
-import { clipText } from '../core/units.ts';
+import { clipInput } from '../core/text.ts';
 import type { WordToken } from './statement.ts';
 import { revealInvisible } from './unicode-characters.ts';
 
@@ -16,7 +16,7 @@ export function validateName(word: WordToken, noun: string): Problem | undefined
   const { from, to } = word;
   const at = { from, to, ...(word.line === undefined ? {} : { line: word.line }), ...(word.file === undefined ? {} : { file: word.file }) };
   return new Problem(
-    `"${clipText(revealInvisible(word.text))}" is not a valid ${noun} name`,
+    `"${clipInput(revealInvisible(word.text))}" is not a valid ${noun} name`,
     noun === 'key'
       ? 'keys begin with a letter or /, end in a letter or digit, and contain only A-Z a-z 0-9 _ - . / :'
       : 'names begin with a letter, end in a letter or digit, and contain only A-Z a-z 0-9 _ - . /',

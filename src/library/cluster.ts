@@ -2,7 +2,7 @@ import { withInitialCounterValues } from '../commands/check/session-history.ts';
 import { openSession } from '../commands/index.ts';
 import { isProblem, Problem } from '../core/problem.ts';
 import { runToCompletion } from '../core/run-to-completion.ts';
-import { sanitizeForTerminal } from '../core/units.ts';
+import { sanitizeForTerminal } from '../core/text.ts';
 import { formatJsonHistory } from '../history/serialize.ts';
 import { originalTextOf, type Statement } from '../lang/statement.ts';
 import { runStatement } from '../session/run-statement.ts';

@@ -181,10 +181,10 @@ const CLOSE_DESCRIPTIONS: Readonly<Record<CloseReason, string>> = {
 const NO_CALLS: readonly OpId[] = [];
 
 class ClientLibrary<Q, A, C, S> implements Process<ClientState<Q, S>, never, ClientInvocation<Q> | Outcome, C> {
-  readonly #dialect: ClientDialect<Q, A, C, S>;
+  private readonly dialect: ClientDialect<Q, A, C, S>;
 
   constructor(dialect: ClientDialect<Q, A, C, S>) {
-    this.#dialect = dialect;
+    this.dialect = dialect;
   }
 
   boot(): ClientState<Q, S> {
@@ -199,7 +199,7 @@ class ClientLibrary<Q, A, C, S> implements Process<ClientState<Q, S>, never, Cli
     invocation: ClientInvocation<Q> | Outcome,
   ): void {
     const { request, at: home, pinned } = invocation as ClientInvocation<Q>;
-    const dialect = this.#dialect;
+    const dialect = this.dialect;
     let session = memory.sessions.get(home);
     if (session === undefined) {
       session = dialect.session(env, home);
@@ -226,11 +226,11 @@ class ClientLibrary<Q, A, C, S> implements Process<ClientState<Q, S>, never, Cli
     const timeoutUs = dialect.timeoutUs(request);
     if (timeoutUs > 0) effects.timer(clientTimers.clientTimeout, op, timeoutUs, timeoutUs);
     if (targets !== undefined) {
-      pending.calls = targets.map((at) => this.#send(env, memory, effects, Object.assign(pending, { at })));
+      pending.calls = targets.map((at) => this.send(env, memory, effects, Object.assign(pending, { at })));
       return;
     }
-    if (memory.unresponsive.length > 0 && !pinned) this.#skipUnresponsive(env, memory, effects, pending);
-    this.#send(env, memory, effects, pending);
+    if (memory.unresponsive.length > 0 && !pinned) this.skipUnresponsive(env, memory, effects, pending);
+    this.send(env, memory, effects, pending);
   }
 
   onResponse(env: ClientEnv<C>, memory: ClientState<Q, S>, effects: ClientEffects<Q>, call: OpId, reply: unknown): void {
@@ -241,23 +241,23 @@ class ClientLibrary<Q, A, C, S> implements Process<ClientState<Q, S>, never, Cli
     if (pending.call !== call && !pending.calls.includes(call)) return;
     const action =
       pending.directoryProcess === undefined
-        ? this.#dialect.handleReply(reply as A, pending, env, effects.because)
-        : this.#resolveRoute(reply, pending, env);
+        ? this.dialect.handleReply(reply as A, pending, env, effects.because)
+        : this.resolveRoute(reply, pending, env);
     if (action === undefined) return;
     if (action === 'found') {
-      this.#send(env, memory, effects, pending);
+      this.send(env, memory, effects, pending);
       return;
     }
-    if ('again' in action) this.#retry(env, memory, effects, pending, action);
+    if ('again' in action) this.retry(env, memory, effects, pending, action);
     else {
       if (pending.calls.length > 0) pending.calls = pending.calls.filter((other) => other !== call);
-      if (action.status !== 'ok') this.#complete(memory, effects, pending, { serverResponded: true, ...action });
-      else if (pending.calls.length === 0) this.#complete(memory, effects, pending, action);
+      if (action.status !== 'ok') this.complete(memory, effects, pending, { serverResponded: true, ...action });
+      else if (pending.calls.length === 0) this.complete(memory, effects, pending, action);
     }
   }
 
-  #resolveRoute(reply: unknown, pending: PendingRequest<Q, S>, env: ClientEnv<C>): ReplyAction | 'found' {
-    const target = assertDefined(this.#dialect.directory, 'a lookup requires a directory').resolve(reply, pending, env);
+  private resolveRoute(reply: unknown, pending: PendingRequest<Q, S>, env: ClientEnv<C>): ReplyAction | 'found' {
+    const target = assertDefined(this.dialect.directory, 'a lookup requires a directory').resolve(reply, pending, env);
     if (typeof target !== 'number') return target;
     Object.assign(pending, { at: target, directoryProcess: undefined, found: true, silence: false });
     return 'found';
@@ -267,26 +267,26 @@ class ClientLibrary<Q, A, C, S> implements Process<ClientState<Q, S>, never, Cli
     const pending = memory.pending.get(op);
     if (pending === undefined) return;
     if (kind === clientTimers.retry) {
-      this.#send(env, memory, effects, pending);
+      this.send(env, memory, effects, pending);
       return;
     }
-    effects.because?.(clientRules.timedOut, { limit: this.#dialect.timeoutUs(pending.request), server: pending.at });
-    this.#complete(memory, effects, pending, { status: 'unknown', error: this.#dialect.errorText('clientTimeout', pending.request) });
+    effects.because?.(clientRules.timedOut, { limit: this.dialect.timeoutUs(pending.request), server: pending.at });
+    this.complete(memory, effects, pending, { status: 'unknown', error: this.dialect.errorText('clientTimeout', pending.request) });
   }
 
   onClose(env: ClientEnv<C>, memory: ClientState<Q, S>, effects: ClientEffects<Q>, call: OpId, reason: CloseReason): void {
     const pending = memory.pending.get(effects.op);
     if (pending === undefined) return;
-    const dialect = this.#dialect;
+    const dialect = this.dialect;
     if (call === effects.op) {
-      this.#cancel(memory, effects, pending);
+      this.cancel(memory, effects, pending);
       return;
     }
     if (pending.call !== call && !pending.calls.includes(call)) return;
     const error = dialect.errorText(reason, pending.request);
     pending.call = NO_OP;
     if (reason === 'silent') {
-      effects.because?.(clientRules.silent, { server: pending.at, limit: this.#callTimeouts(env).silenceUs ?? 0 });
+      effects.because?.(clientRules.silent, { server: pending.at, limit: this.callTimeouts(env).silenceUs ?? 0 });
     }
     if (reason === 'unreachable' || reason === 'silent') {
       pending.silence = true;
@@ -297,68 +297,68 @@ class ClientLibrary<Q, A, C, S> implements Process<ClientState<Q, S>, never, Cli
     const wasDelivered = pending.directoryProcess === undefined && reason !== 'refused' && reason !== 'unreachable';
     const resumed = wasDelivered || pending.found ? dialect.resume?.(pending.request, pending.pinned, reason) : undefined;
     if (resumed !== undefined) {
-      this.#retry(env, memory, effects, pending, resumed);
+      this.retry(env, memory, effects, pending, resumed);
       return;
     }
     if (wasDelivered && !dialect.isRetryable(pending.request)) {
       if (reason !== 'silent') effects.because?.(clientRules.connectionBroken, { server: pending.at });
-      this.#complete(memory, effects, pending, { status: 'unknown', error });
+      this.complete(memory, effects, pending, { status: 'unknown', error });
       return;
     }
     pending.refusals++;
-    const next = this.#nextServer(env, memory, pending);
+    const next = this.nextServer(env, memory, pending);
     if (next === undefined) {
       // Only explicit refusals make the failure definite. Any timeout, even while connecting, is
       // reported as unknown.
       if (!pending.silence) effects.because?.(clientRules.noServerAvailable, {});
-      this.#complete(memory, effects, pending, { status: pending.silence ? 'unknown' : 'fail', error });
+      this.complete(memory, effects, pending, { status: pending.silence ? 'unknown' : 'fail', error });
       return;
     }
     effects.because?.(clientRules.nextServer, { server: pending.at, next, why: CLOSE_DESCRIPTIONS[reason] });
     pending.at = next;
-    this.#send(env, memory, effects, pending);
+    this.send(env, memory, effects, pending);
   }
 
-  #cancel(memory: ClientState<Q, S>, effects: ClientEffects<Q>, pending: PendingRequest<Q, S>): void {
-    const { cancel, cancelledText, errorText } = this.#dialect;
+  private cancel(memory: ClientState<Q, S>, effects: ClientEffects<Q>, pending: PendingRequest<Q, S>): void {
+    const { cancel, cancelledText, errorText } = this.dialect;
     if (cancel !== undefined && pending.call !== NO_OP) effects.sendOnCall(pending.call, cancel(pending) as Outcome);
     else
-      this.#complete(memory, effects, pending, { status: 'unknown', error: cancelledText ?? errorText('clientTimeout', pending.request) });
+      this.complete(memory, effects, pending, { status: 'unknown', error: cancelledText ?? errorText('clientTimeout', pending.request) });
   }
 
   /**
    * The next responsive server. Undefined if the request is tied to one server or all have been
    * tried.
    */
-  #nextServer(env: ClientEnv<C>, memory: ClientState<Q, S>, pending: PendingRequest<Q, S>): MachineId | undefined {
-    const servers = env.machinesRunning(pending.directoryProcess ?? this.#server(env, pending));
+  private nextServer(env: ClientEnv<C>, memory: ClientState<Q, S>, pending: PendingRequest<Q, S>): MachineId | undefined {
+    const servers = env.machinesRunning(pending.directoryProcess ?? this.server(env, pending));
     if (pending.pinned || pending.found || pending.refusals >= servers.length) return undefined;
     const at = servers.indexOf(pending.at);
     const others = servers.map((_, i) => servers[(at + 1 + i) % servers.length] as MachineId);
     return others.find((server) => !memory.unresponsive.includes(server));
   }
 
-  #server({ config }: ClientEnv<C>, { request }: PendingRequest<Q, S>): string {
-    return this.#dialect.serverOf?.(request, config) ?? this.#dialect.server;
+  private server({ config }: ClientEnv<C>, { request }: PendingRequest<Q, S>): string {
+    return this.dialect.serverOf?.(request, config) ?? this.dialect.server;
   }
 
-  #send(env: ClientEnv<C>, memory: ClientState<Q, S>, effects: ClientEffects<Q>, pending: PendingRequest<Q, S>): OpId {
-    const { directory } = this.#dialect;
+  private send(env: ClientEnv<C>, memory: ClientState<Q, S>, effects: ClientEffects<Q>, pending: PendingRequest<Q, S>): OpId {
+    const { directory } = this.dialect;
     pending.attempts++;
     const message =
       pending.directoryProcess === undefined
-        ? this.#dialect.message(pending, env, memory.sessions)
+        ? this.dialect.message(pending, env, memory.sessions)
         : directory?.lookupMessage(pending.request);
-    pending.call = effects.call(pending.directoryProcess ?? this.#server(env, pending), pending.at, message, this.#callTimeouts(env));
+    pending.call = effects.call(pending.directoryProcess ?? this.server(env, pending), pending.at, message, this.callTimeouts(env));
     return pending.call;
   }
 
-  #callTimeouts(env: ClientEnv<C>): CallTimeouts {
-    const { callTimeouts } = this.#dialect;
+  private callTimeouts(env: ClientEnv<C>): CallTimeouts {
+    const { callTimeouts } = this.dialect;
     return typeof callTimeouts === 'function' ? callTimeouts(env.config) : callTimeouts;
   }
 
-  #retry(
+  private retry(
     env: ClientEnv<C>,
     memory: ClientState<Q, S>,
     effects: ClientEffects<Q>,
@@ -367,7 +367,7 @@ class ClientLibrary<Q, A, C, S> implements Process<ClientState<Q, S>, never, Cli
   ): void {
     if (error !== undefined) effects.because?.(clientRules.retried, { error });
     if (again === 'ask') {
-      const directoryProcess = this.#dialect.directory?.server(pending.request, pending.pinned);
+      const directoryProcess = this.dialect.directory?.server(pending.request, pending.pinned);
       Object.assign(pending, {
         at: directoryProcess === undefined ? pending.at : pending.home,
         directoryProcess,
@@ -376,30 +376,30 @@ class ClientLibrary<Q, A, C, S> implements Process<ClientState<Q, S>, never, Cli
       });
     }
     if (again === 'next') {
-      const servers = env.machinesRunning(this.#server(env, pending));
+      const servers = env.machinesRunning(this.server(env, pending));
       pending.at = assertDefined(servers[(servers.indexOf(pending.at) + 1) % servers.length], 'there are servers');
     }
-    if (afterUs === undefined) this.#send(env, memory, effects, pending);
+    if (afterUs === undefined) this.send(env, memory, effects, pending);
     else effects.timer(clientTimers.retry, effects.op, afterUs[0], afterUs[1]);
   }
 
   /**
    * If the chosen server is marked unresponsive, probes it and routes the request to the next one.
    */
-  #skipUnresponsive(env: ClientEnv<C>, memory: ClientState<Q, S>, effects: ClientEffects<Q>, pending: PendingRequest<Q, S>): void {
+  private skipUnresponsive(env: ClientEnv<C>, memory: ClientState<Q, S>, effects: ClientEffects<Q>, pending: PendingRequest<Q, S>): void {
     if (!memory.unresponsive.includes(pending.at)) return;
-    const next = this.#nextServer(env, memory, pending);
+    const next = this.nextServer(env, memory, pending);
     if (next === undefined) return;
-    const { probe, server } = this.#dialect;
+    const { probe, server } = this.dialect;
     effects.because?.(clientRules.nextServer, { server: pending.at, next, why: CLOSE_DESCRIPTIONS.silent });
-    if (probe !== undefined) effects.call(server, pending.at, probe, this.#callTimeouts(env));
+    if (probe !== undefined) effects.call(server, pending.at, probe, this.callTimeouts(env));
     pending.at = next;
   }
 
-  #complete(memory: ClientState<Q, S>, effects: ClientEffects<Q>, pending: PendingRequest<Q, S>, outcome: FinalOutcome): void {
+  private complete(memory: ClientState<Q, S>, effects: ClientEffects<Q>, pending: PendingRequest<Q, S>, outcome: FinalOutcome): void {
     const { op } = effects;
     memory.pending.delete(op);
-    if (this.#dialect.timeoutUs(pending.request) > 0) effects.cancel(clientTimers.clientTimeout, op);
+    if (this.dialect.timeoutUs(pending.request) > 0) effects.cancel(clientTimers.clientTimeout, op);
     if (pending.call !== NO_OP) effects.close(pending.call);
     outcome.node = pending.at;
     effects.reply(op, outcome);

@@ -107,10 +107,10 @@ const CLOSE_DESCRIPTIONS: Readonly<Record<CloseReason, string>> = {
 type ClientEnv = Env<never, unknown>;
 
 export class OwnerRoutingClient<Q> implements Process<OwnerClientState<Q>, never, unknown, unknown> {
-  readonly #dialect: OwnerClientDialect<Q>;
+  private readonly dialect: OwnerClientDialect<Q>;
 
   constructor(dialect: OwnerClientDialect<Q>) {
-    this.#dialect = dialect;
+    this.dialect = dialect;
   }
 
   boot(): OwnerClientState<Q> {
@@ -119,7 +119,7 @@ export class OwnerRoutingClient<Q> implements Process<OwnerClientState<Q>, never
 
   onCall(env: ClientEnv, memory: OwnerClientState<Q>, effects: Effects<unknown>, op: OpId, invocation: unknown): void {
     const { request, at: home } = invocation as ClientInvocation<OwnerClientRequest<Q>>;
-    const servers = env.machinesRunning(this.#dialect.server);
+    const servers = env.machinesRunning(this.dialect.server);
     const at = servers.includes(home) ? home : (servers[0] as MachineId);
     const calls = { call: NO_OP, awaitingLookup: false, lastRefusedBy: NO_MACHINE, lookups: new Map(), hedges: new Map() };
     const pending: PendingRequest<Q> = {
@@ -134,7 +134,7 @@ export class OwnerRoutingClient<Q> implements Process<OwnerClientState<Q>, never
     memory.open.set(op, pending);
     effects.timer(ownerClientTimers.clientTimeout, op, request.timeoutUs, request.timeoutUs);
     if (request.hedgeUs !== undefined) effects.timer(ownerClientTimers.hedge, op, request.hedgeUs, request.hedgeUs);
-    this.#lookUpOwner(effects, pending, [at]);
+    this.lookUpOwner(effects, pending, [at]);
     effects.timer(ownerClientTimers.retry, op, LOCAL_LOOKUP_TIMEOUT_US, LOCAL_LOOKUP_TIMEOUT_US);
   }
 
@@ -145,85 +145,85 @@ export class OwnerRoutingClient<Q> implements Process<OwnerClientState<Q>, never
     if (reply.kind === 'owner') {
       pending.lookups.delete(call);
       if (reply.epoch > pending.owner.epoch) pending.owner = reply;
-      if (pending.awaitingLookup) this.#attempt(memory, effects, pending);
+      if (pending.awaitingLookup) this.attempt(memory, effects, pending);
     } else if (reply.kind === 'outcome') {
       pending.at = pending.hedges.get(call) ?? pending.at;
-      this.#complete(memory, effects, pending, reply.outcome);
-    } else if (call === pending.call) this.#onFailure(memory, effects, pending, reply.error, reply.indeterminate === true);
+      this.complete(memory, effects, pending, reply.outcome);
+    } else if (call === pending.call) this.onFailure(memory, effects, pending, reply.error, reply.indeterminate === true);
   }
 
   onClose(env: ClientEnv, memory: OwnerClientState<Q>, effects: Effects<unknown>, call: OpId, reason: CloseReason): void {
     const pending = memory.open.get(effects.op);
     if (pending === undefined) return;
     if (reason === 'refused') pending.lastRefusedBy = pending.lookups.get(call) ?? pending.at;
-    if (call === effects.op) this.#complete(memory, effects, pending, { status: 'unknown', error: 'java.lang.InterruptedException' });
+    if (call === effects.op) this.complete(memory, effects, pending, { status: 'unknown', error: 'java.lang.InterruptedException' });
     else if (call === pending.call) {
       effects.because?.(ownerClientRules.ownerUnreachable, { server: pending.at, why: CLOSE_DESCRIPTIONS[reason] });
-      this.#onFailure(memory, effects, pending, this.#dialect.errorText(reason), reason !== 'refused');
+      this.onFailure(memory, effects, pending, this.dialect.errorText(reason), reason !== 'refused');
     } else if (pending.lookups.delete(call) && pending.awaitingLookup && pending.lookups.size === 0) {
       // No attempt has failed yet, so only the local server has been asked who owns the data.
       if (pending.error === undefined) {
-        pending.error = this.#dialect.errorText(reason);
-        this.#lookUpOwner(effects, pending, env.machinesRunning(this.#dialect.server));
+        pending.error = this.dialect.errorText(reason);
+        this.lookUpOwner(effects, pending, env.machinesRunning(this.dialect.server));
         return;
       }
       effects.because?.(ownerClientRules.ownerUnknown, {});
-      this.#onFailure(memory, effects, pending, this.#dialect.errorText(reason), false);
+      this.onFailure(memory, effects, pending, this.dialect.errorText(reason), false);
     }
   }
 
   onTimer(env: ClientEnv, memory: OwnerClientState<Q>, effects: Effects<unknown>, kind: number, op: OpId): void {
     const pending = memory.open.get(op);
     if (pending === undefined) return;
-    const servers = env.machinesRunning(this.#dialect.server);
-    if (kind === ownerClientTimers.retry) this.#lookUpOwner(effects, pending, servers);
+    const servers = env.machinesRunning(this.dialect.server);
+    if (kind === ownerClientTimers.retry) this.lookUpOwner(effects, pending, servers);
     else if (kind === ownerClientTimers.hedge) {
-      for (const at of servers) if (at !== pending.at || pending.call === NO_OP) pending.hedges.set(this.#send(effects, pending, at), at);
+      for (const at of servers) if (at !== pending.at || pending.call === NO_OP) pending.hedges.set(this.send(effects, pending, at), at);
     } else {
       if (pending.call !== NO_OP || pending.failures === 0) {
         effects.because?.(clientRules.timedOut, { limit: pending.request.timeoutUs, server: pending.at });
         pending.indeterminate = true;
       }
-      this.#complete(memory, effects, pending, this.#dialect.failureOutcome(pending.request, pending));
+      this.complete(memory, effects, pending, this.dialect.failureOutcome(pending.request, pending));
     }
   }
 
-  #lookUpOwner(effects: Effects<unknown>, pending: PendingRequest<Q>, servers: readonly MachineId[]): void {
-    const { server, callTimeouts } = this.#dialect;
+  private lookUpOwner(effects: Effects<unknown>, pending: PendingRequest<Q>, servers: readonly MachineId[]): void {
+    const { server, callTimeouts } = this.dialect;
     const queried = [...pending.lookups.values()];
     pending.awaitingLookup = true;
     for (const at of servers)
       if (!queried.includes(at)) pending.lookups.set(effects.call(server, at, { kind: 'owner?' }, callTimeouts), at);
   }
 
-  #attempt(memory: OwnerClientState<Q>, effects: Effects<unknown>, pending: PendingRequest<Q>): void {
+  private attempt(memory: OwnerClientState<Q>, effects: Effects<unknown>, pending: PendingRequest<Q>): void {
     const { at } = pending.owner;
     pending.awaitingLookup = false;
     effects.cancel(ownerClientTimers.retry, effects.op);
     if (at === NO_MACHINE) {
-      this.#onFailure(memory, effects, pending, this.#dialect.errorText('no owner'), false);
+      this.onFailure(memory, effects, pending, this.dialect.errorText('no owner'), false);
       return;
     }
     pending.at = at;
-    pending.call = this.#send(effects, pending, at);
+    pending.call = this.send(effects, pending, at);
     // Even a fire-and-forget request needs a connection.
     if (pending.request.fireAndForget !== true || at === pending.lastRefusedBy) return;
     effects.because?.(ownerClientRules.sentWithoutAck, { server: at });
-    this.#complete(memory, effects, pending, { status: 'ok', note: 'sent; not acknowledged' });
+    this.complete(memory, effects, pending, { status: 'ok', note: 'sent; not acknowledged' });
   }
 
-  #send(effects: Effects<unknown>, { request }: PendingRequest<Q>, at: MachineId): OpId {
-    return effects.call(this.#dialect.server, at, { kind: 'query', id: effects.op, query: request.query }, this.#dialect.callTimeouts);
+  private send(effects: Effects<unknown>, { request }: PendingRequest<Q>, at: MachineId): OpId {
+    return effects.call(this.dialect.server, at, { kind: 'query', id: effects.op, query: request.query }, this.dialect.callTimeouts);
   }
 
-  #onFailure(
+  private onFailure(
     memory: OwnerClientState<Q>,
     effects: Effects<unknown>,
     pending: PendingRequest<Q>,
     error: string,
     indeterminate: boolean,
   ): void {
-    const { backoffUs, failureOutcome } = this.#dialect;
+    const { backoffUs, failureOutcome } = this.dialect;
     const pauseUs = backoffUs[Math.min(pending.failures, backoffUs.length - 1)] as number;
     Object.assign(pending, {
       call: NO_OP,
@@ -233,10 +233,10 @@ export class OwnerRoutingClient<Q> implements Process<OwnerClientState<Q>, never
       failures: pending.failures + 1,
     });
     if (pending.failures <= pending.request.retries) effects.timer(ownerClientTimers.retry, effects.op, pauseUs, pauseUs);
-    else this.#complete(memory, effects, pending, failureOutcome(pending.request, pending));
+    else this.complete(memory, effects, pending, failureOutcome(pending.request, pending));
   }
 
-  #complete(
+  private complete(
     memory: OwnerClientState<Q>,
     effects: Effects<unknown>,
     { call, lookups, hedges, at }: PendingRequest<Q>,

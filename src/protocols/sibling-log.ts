@@ -9,12 +9,12 @@ export class SiblingLog<T extends { readonly dot: Dot }> {
   readonly length: number;
   readonly #items: T[];
   /** For each server, the dot (update id) of its oldest sibling in the list. */
-  readonly #oldest: readonly Dot[];
+  private readonly oldest: readonly Dot[];
 
   private constructor(items: T[], oldest: readonly Dot[]) {
     this.length = items.length;
     this.#items = items;
-    this.#oldest = oldest;
+    this.oldest = oldest;
   }
 
   static of<T extends { readonly dot: Dot }>(items: readonly T[]): SiblingLog<T> {
@@ -28,12 +28,12 @@ export class SiblingLog<T extends { readonly dot: Dot }> {
     // Append in place only if no other version has extended the shared array; otherwise copy it.
     const items = this.length === this.#items.length ? this.#items : this.toArray();
     items.push(item);
-    return new SiblingLog(items, withOldest(this.#oldest, item.dot));
+    return new SiblingLog(items, withOldest(this.oldest, item.dot));
   }
 
   /** True if a writer with this causal context has seen at least one sibling. */
   anySeenBy(context: VersionVector): boolean {
-    return this.#oldest.some(({ server, count }) => vectorCountOf(context, server) >= count);
+    return this.oldest.some(({ server, count }) => vectorCountOf(context, server) >= count);
   }
 
   /** True if this list is known to be `other` plus appended items. False negatives are possible. */

@@ -69,10 +69,10 @@ export class TokenRing implements Copyable {
   readonly #replicaCache = new Map<string, readonly MachineId[]>();
   readonly #localFirstCache = new Map<number, readonly MachineId[]>();
 
-  readonly #token: typeof murmur3Token;
+  private readonly token: typeof murmur3Token;
 
   constructor(size: number, rf: number, hash = murmur3Token) {
-    this.#token = hash;
+    this.token = hash;
     this.size = size;
     this.rf = Math.min(rf, size);
   }
@@ -94,7 +94,7 @@ export class TokenRing implements Copyable {
   replicas(key: string): readonly MachineId[] {
     const cached = this.#replicaCache.get(key);
     if (cached !== undefined) return cached;
-    const at = this.#token([...key].map((c) => c.codePointAt(0) ?? 0).flatMap(encodeUtf8));
+    const at = this.token([...key].map((c) => c.codePointAt(0) ?? 0).flatMap(encodeUtf8));
     let owner = 0;
     for (let node = this.size - 1; node >= 0; node--) if (this.tokenOf(node) >= at) owner = node;
     const replicas = this.replicasOfRange(owner);

@@ -11,25 +11,25 @@ export interface Timeline<Entry> {
  */
 export class Branches<Entry> {
   current = 'main';
-  readonly #others = new Map<string, Timeline<Entry>>();
+  private readonly others = new Map<string, Timeline<Entry>>();
 
   constructor(source?: Branches<Entry>) {
     if (source === undefined) return;
     this.current = source.current;
-    for (const [name, timeline] of source.#others) this.#others.set(name, timeline);
+    for (const [name, timeline] of source.others) this.others.set(name, timeline);
   }
 
   get names(): readonly string[] {
-    return [...this.#others.keys(), this.current];
+    return [...this.others.keys(), this.current];
   }
 
   /** Looks up a timeline other than the current one. */
   get(name: string): Timeline<Entry> | undefined {
-    return this.#others.get(name);
+    return this.others.get(name);
   }
 
   save(name: string, timeline: Timeline<Entry>): void {
-    this.#others.set(name, timeline);
+    this.others.set(name, timeline);
   }
 
   /**
@@ -37,10 +37,10 @@ export class Branches<Entry> {
    * not exist.
    */
   switchTo(to: string, timeline: Timeline<Entry>): Timeline<Entry> | undefined {
-    const target = this.#others.get(to);
+    const target = this.others.get(to);
     if (target === undefined) return undefined;
-    this.#others.delete(to);
-    this.#others.set(this.current, timeline);
+    this.others.delete(to);
+    this.others.set(this.current, timeline);
     this.current = to;
     return target;
   }

@@ -13,27 +13,27 @@ const COMMAND_OVERHEAD_EVENTS = 20;
  */
 export class Checkpoints {
   /** Timeline entries that have a checkpoint, oldest first. */
-  #entries: TimelineEntry[] = [];
-  #eventsSinceLast = 0;
+  private entries: TimelineEntry[] = [];
+  private eventsSinceLast = 0;
 
   /**
    * Takes a checkpoint if enough work has accumulated. `events` is the number of handler calls in
    * the command just run.
    */
   saveIfDue(entry: TimelineEntry, state: SessionState, events: number): void {
-    this.#eventsSinceLast += events + COMMAND_OVERHEAD_EVENTS;
-    if (this.#eventsSinceLast < 6 * copyCost(state)) return;
+    this.eventsSinceLast += events + COMMAND_OVERHEAD_EVENTS;
+    if (this.eventsSinceLast < 6 * copyCost(state)) return;
     this.save(entry, state);
   }
 
   save(entry: TimelineEntry, state: SessionState): void {
     if (entry.checkpoint !== undefined) return;
-    this.#eventsSinceLast = 0;
+    this.eventsSinceLast = 0;
     entry.checkpoint = state.copy();
-    let at = this.#entries.length;
-    while (at > 0 && (this.#entries[at - 1] as TimelineEntry).n > entry.n) at--;
-    this.#entries.splice(at, 0, entry);
-    if (this.#entries.length > MAX_CHECKPOINTS) this.#evictOne(entry);
+    let at = this.entries.length;
+    while (at > 0 && (this.entries[at - 1] as TimelineEntry).n > entry.n) at--;
+    this.entries.splice(at, 0, entry);
+    if (this.entries.length > MAX_CHECKPOINTS) this.evictOne(entry);
   }
 
   /**
@@ -43,8 +43,8 @@ export class Checkpoints {
   take(entry: TimelineEntry): SessionState | undefined {
     const state = entry.checkpoint;
     delete entry.checkpoint;
-    const at = this.#entries.indexOf(entry);
-    if (at >= 0) this.#entries.splice(at, 1);
+    const at = this.entries.indexOf(entry);
+    if (at >= 0) this.entries.splice(at, 1);
     return state;
   }
 
@@ -53,8 +53,8 @@ export class Checkpoints {
    * replays forward anyway. Otherwise drops the one that leaves the smallest gap relative to its
    * distance, so that short undos stay cheap.
    */
-  #evictOne(current: TimelineEntry): void {
-    const entries = this.#entries;
+  private evictOne(current: TimelineEntry): void {
+    const entries = this.entries;
     const last = entries.length - 1;
     let victim = last;
     if ((entries[last] as TimelineEntry).n - current.n <= MAX_CHECKPOINTS) {

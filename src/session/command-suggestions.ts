@@ -1,5 +1,5 @@
 import { Problem } from '../core/problem.ts';
-import { clipText } from '../core/units.ts';
+import { clipInput } from '../core/text.ts';
 import { sourceSpanOf } from '../lang/argument-reader.ts';
 import type { Statement } from '../lang/statement.ts';
 import type { System } from '../systems/index.ts';
@@ -67,5 +67,5 @@ export function listCommands(system: System): string {
  * command, since the user named the tool.
  */
 export function unsupportedToolCommand({ verb: tool }: Statement, { verb, verbAt }: Statement, { verbs }: System): Problem {
-  return new Problem(`unknown command "${clipText(verb)}" for "${tool}" in this model`, `supported commands: ${verbs.join(', ')}`, verbAt);
+  return new Problem(`unknown command "${clipInput(verb)}" for "${tool}" in this model`, `supported commands: ${verbs.join(', ')}`, verbAt);
 }

@@ -1,6 +1,6 @@
 import { FIRST_CLIENT_ID, type MachineId, NO_OP, type OpId } from '../core/ids.ts';
 import { isProblem, Problem } from '../core/problem.ts';
-import { clipText } from '../core/units.ts';
+import { clipInput } from '../core/text.ts';
 import { assertDefined } from '../core/unreachable.ts';
 import type { Operation } from '../history/operation.ts';
 import { findNode, sourceSpanOf } from '../lang/argument-reader.ts';
@@ -83,9 +83,9 @@ export class ExecutionContext<Session> {
   getOrCreateClient(name: WordToken, home: WordToken | undefined): SessionClient | Problem {
     const { state } = this;
     if (state.nodes.includes(name.text))
-      return new Problem(`${clipText(name.text)} is a node, not a client`, 'clients and nodes need different names', sourceSpanOf(name));
+      return new Problem(`${clipInput(name.text)} is a node, not a client`, 'clients and nodes need different names', sourceSpanOf(name));
     const at = home === undefined ? undefined : this.resolveNode(home);
-    if (at instanceof Problem) return at;
+    if (isProblem(at)) return at;
     const existing = state.clients.get(name.text);
     if (existing === undefined) return state.addClient(name.text, at ?? 0);
     if (at !== undefined && at !== existing.home) {
@@ -191,7 +191,7 @@ export class ExecutionContext<Session> {
   *drainInFlight(): Generator<void, void> {
     const { world } = this.state;
     const untilUs = Math.min(this.timeLimitUs, world.nowUs + DRAIN_TIMEOUT_US);
-    while (world.pending > 0 && (world.open.size === 0 || this.#allOperationsBlocked()) && world.nowUs < untilUs) {
+    while (world.pending > 0 && (world.open.size === 0 || this.allOperationsBlocked()) && world.nowUs < untilUs) {
       const next = world.queue.peek();
       if (next === undefined) return;
       yield* this.run(Math.min(next.at, untilUs));
@@ -202,7 +202,7 @@ export class ExecutionContext<Session> {
    * True if no pending operation can race with the next command: each either needs another command
    * to finish, or has already been waiting for a lock or a replica for some time.
    */
-  #allOperationsBlocked(): boolean {
+  private allOperationsBlocked(): boolean {
     const { open, system, world } = this.state;
     for (const { waitsFor, call, sinceUs } of open.values()) {
       if (waitsFor !== undefined) continue;
@@ -224,13 +224,13 @@ export class ExecutionContext<Session> {
     state.world.systemWrites = [];
     for (const [i, done] of finished.entries()) {
       while ((systemWrites[0]?.returnRank ?? Number.POSITIVE_INFINITY) < done.returnRank)
-        this.#record(toSystemWrite(systemWrites.shift() as SystemWrite));
+        this.record(toSystemWrite(systemWrites.shift() as SystemWrite));
       const pending = assertDefined(state.open.get(done.op), `operation ${done.op} was begun by a command`);
       state.open.delete(done.op);
       const operation = toHistoryOperation(state, pending, done);
       if (pending.txn !== undefined)
-        for (const transaction of recordTransactionStep(state, pending, done, operation)) this.#record(transaction);
-      else if (operation !== undefined) this.#record(operation);
+        for (const transaction of recordTransactionStep(state, pending, done, operation)) this.record(transaction);
+      else if (operation !== undefined) this.record(operation);
       const client = state.client(pending.client);
       if (done.outcome.status === 'unknown' && client.process === pending.process) client.process = undefined;
       const row = finishedOperationRecord(state, pending, done, operation, finished.slice(i + 1));
@@ -238,10 +238,10 @@ export class ExecutionContext<Session> {
       state.lastResult = row;
       if (done.op !== this.n) this.completions.push(row);
     }
-    for (const change of systemWrites) this.#record(toSystemWrite(change));
+    for (const change of systemWrites) this.record(toSystemWrite(change));
   }
 
-  #record(operation: Operation): void {
+  private record(operation: Operation): void {
     this.state.history.push(operation);
     // A transaction's writes count as acknowledged when it commits.
     for (const write of operation.parts ?? [operation]) this.state.stalenessChecker.add(write);

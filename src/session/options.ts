@@ -1,6 +1,7 @@
 import { isProblem, Problem } from '../core/problem.ts';
 import { didYouMean } from '../core/suggest.ts';
-import { clipText, parseDuration } from '../core/units.ts';
+import { clipInput } from '../core/text.ts';
+import { parseDuration } from '../core/units.ts';
 import type { StatementOption } from '../lang/statement.ts';
 import { withAsciiDashes } from '../lang/unicode-characters.ts';
 import type { OptionSpec, Options, System } from '../systems/index.ts';
@@ -34,9 +35,9 @@ function unknownOption(system: System, verb: string, name: string): Problem {
   const suggestion = didYouMean(name, known);
   const elsewhere = system.options.find((spec) => spec.name === name.toLowerCase() && spec.hidden !== true);
   const where = elsewhere === undefined ? '' : ` (it applies to ${elsewhere.on.slice(0, 3).join(', ')})`;
-  if (known.length === 0) return new Problem(`${verb} has no option "${clipText(name)}" on ${system.title}${where}`, 'leave it out');
+  if (known.length === 0) return new Problem(`${verb} has no option "${clipInput(name)}" on ${system.title}${where}`, 'leave it out');
   return new Problem(
-    `${verb} has no option "${clipText(name)}" on ${system.title}${where}`,
+    `${verb} has no option "${clipInput(name)}" on ${system.title}${where}`,
     suggestion === undefined ? `options: ${known.join(', ')}` : `did you mean ${suggestion}=? Options: ${known.join(', ')}`,
   );
 }
@@ -55,7 +56,7 @@ function parseValue(spec: OptionSpec, text: string, verb: string, system: System
     const found = values.find((value) => value.toLowerCase() === (alias === undefined ? lower : aliases[alias]?.toLowerCase()));
     if (found !== undefined) return found;
     return new Problem(
-      `${spec.name} cannot be "${clipText(text)}" on ${system.title}`,
+      `${spec.name} cannot be "${clipInput(text)}" on ${system.title}`,
       spec.remedy ?? `${verb === 'use' ? '' : `${verb} accepts `}${spec.name}= ${values.join(' | ')}`,
     );
   }
@@ -70,7 +71,7 @@ function parseTypedValue(spec: OptionSpec, kind: Exclude<OptionSpec['values'], r
       const word = text.toLowerCase();
       if (['true', 'on', 'yes', '1'].includes(word)) return 'true';
       if (['false', 'off', 'no', '0'].includes(word)) return 'false';
-      return new Problem(`${spec.name} must be true or false, not "${clipText(text)}"`, `write ${spec.name}=true or ${spec.name}=false`);
+      return new Problem(`${spec.name} must be true or false, not "${clipInput(text)}"`, `write ${spec.name}=true or ${spec.name}=false`);
     }
     case 'duration': {
       const us = parseDuration(text);
@@ -82,7 +83,7 @@ function parseTypedValue(spec: OptionSpec, kind: Exclude<OptionSpec['values'], r
       const shape = kind === 'integer' ? /^-?\d{1,16}$/ : /^-?\d{1,15}(\.\d{1,9})?$/;
       if (!shape.test(text))
         return new Problem(
-          `${spec.name} must be a ${kind === 'integer' ? 'whole ' : ''}number, not "${clipText(text)}"`,
+          `${spec.name} must be a ${kind === 'integer' ? 'whole ' : ''}number, not "${clipInput(text)}"`,
           rangeRemedy(spec),
         );
       const [lo, hi] = spec.range ?? [Number.NEGATIVE_INFINITY, Number.POSITIVE_INFINITY];

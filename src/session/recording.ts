@@ -1,5 +1,5 @@
 import { isProblem } from '../core/problem.ts';
-import { clipText, sanitizeForTerminal } from '../core/units.ts';
+import { clipInput, sanitizeForTerminal } from '../core/text.ts';
 import { formatStatement } from '../lang/format.ts';
 import { parseLine } from '../lang/parse.ts';
 import { MAX_LINE_LENGTH } from '../lang/scanner.ts';
@@ -85,7 +85,7 @@ function formatCommand(
   });
   const text = formatAsTyped(renumbered);
   if (reason === undefined) return { text, runs: true };
-  return { text: formatComment(`# ${clipText(text, MAX_QUOTED_LENGTH)} (${clipText(reason, MAX_QUOTED_LENGTH)})`), runs: false };
+  return { text: formatComment(`# ${clipInput(text, MAX_QUOTED_LENGTH)} (${clipInput(reason, MAX_QUOTED_LENGTH)})`), runs: false };
 }
 
 /** Keeps the user's word order and aliases, unless the text would read differently on its own. */

@@ -1,6 +1,7 @@
 import { NO_MACHINE } from '../core/ids.ts';
 import { Problem } from '../core/problem.ts';
-import { clipText, toMs } from '../core/units.ts';
+import { clipInput } from '../core/text.ts';
+import { toMs } from '../core/units.ts';
 import { formatStatement, formatValue } from '../lang/format.ts';
 import type { TimelineEntry } from './command.ts';
 import { renumberCommandReference } from './renumber.ts';
@@ -26,7 +27,7 @@ export function checkScriptVersion(text: string, file: string): Problem | undefi
     const version = declaredScriptVersion(line);
     if (version !== undefined && Number.parseFloat(version) > SCRIPT_VERSION)
       return new Problem(
-        `${clipText(file, 200)}: script format version ${clipText(version)} is newer than this cap-tutor supports (version ${SCRIPT_VERSION})`,
+        `${clipInput(file, 200)}: script format version ${clipInput(version)} is newer than this cap-tutor supports (version ${SCRIPT_VERSION})`,
         `upgrade cap-tutor, or change the header to "${SCRIPT_HEADER}" to try the script anyway`,
       );
   }

@@ -29,13 +29,13 @@ export class Disk<R> implements Copyable {
    * The versions of each named file: the durable one first, then unflushed ones. Allocated on first
    * use.
    */
-  #files: Map<string, readonly FileVersion[]> | undefined;
+  private files: Map<string, readonly FileVersion[]> | undefined = undefined;
   /**
    * Counts of started and completed flushes. A flush makes durable everything saved before it
    * started.
    */
-  #begun = 0;
-  #done = 0;
+  private begun = 0;
+  private done = 0;
 
   constructor(log: SharedList<R> = new SharedList(), durable = 0, generation = 0) {
     this.log = log;
@@ -72,31 +72,31 @@ export class Disk<R> implements Copyable {
    */
   save(name: string, content: object): void {
     this.dirty = true;
-    this.#files ??= new Map();
+    this.files ??= new Map();
     // A flush covers all versions saved since the previous one began, so only the last of them
     // matters.
-    const earlier = this.#files.get(name)?.filter(({ flushesBefore }) => flushesBefore !== this.#begun) ?? [];
-    this.#files.set(name, [...earlier, { content, flushesBefore: this.#begun }]);
+    const earlier = this.files.get(name)?.filter(({ flushesBefore }) => flushesBefore !== this.begun) ?? [];
+    this.files.set(name, [...earlier, { content, flushesBefore: this.begun }]);
   }
 
   /** Returns the latest content of a named file. The type `T` is not checked. */
   read<T extends object>(name: string): T | undefined {
-    return this.#files?.get(name)?.at(-1)?.content as T | undefined;
+    return this.files?.get(name)?.at(-1)?.content as T | undefined;
   }
 
   // Starts a flush. Only the simulator calls this; handlers use `Effects.flush`.
 
   beginFlush(): void {
-    this.#begun++;
+    this.begun++;
     this.dirty = false;
   }
 
   /** Marks `length` records, and all files saved before the flush began, as durable. */
   endFlush(length: number, generation: number): void {
     if (generation === this.generation) this.durable = Math.max(this.durable, length);
-    this.#done++;
-    this.#files?.forEach((versions, name, files) => {
-      const lastDurable = versions.findLastIndex(({ flushesBefore }) => flushesBefore < this.#done);
+    this.done++;
+    this.files?.forEach((versions, name, files) => {
+      const lastDurable = versions.findLastIndex(({ flushesBefore }) => flushesBefore < this.done);
       if (lastDurable > 0) files.set(name, versions.slice(lastDurable));
     });
   }
@@ -108,11 +108,11 @@ export class Disk<R> implements Copyable {
 
   /** Cancels the flushes in progress when the process dies. */
   abortFlushes(): void {
-    this.#begun = this.#done;
-    this.#files?.forEach((versions, name, files) => {
+    this.begun = this.done;
+    this.files?.forEach((versions, name, files) => {
       files.set(
         name,
-        versions.map(({ content, flushesBefore }) => ({ content, flushesBefore: Math.min(flushesBefore, this.#done) })),
+        versions.map(({ content, flushesBefore }) => ({ content, flushesBefore: Math.min(flushesBefore, this.done) })),
       );
     });
   }
@@ -120,8 +120,8 @@ export class Disk<R> implements Copyable {
   /** Simulates a power loss. */
   loseUnflushed(): void {
     this.log.truncate(this.durable);
-    this.#files?.forEach((versions, name, files) => {
-      const lastDurable = versions.findLastIndex(({ flushesBefore }) => flushesBefore < this.#done);
+    this.files?.forEach((versions, name, files) => {
+      const lastDurable = versions.findLastIndex(({ flushesBefore }) => flushesBefore < this.done);
       if (lastDurable < 0) files.delete(name);
       else files.set(name, versions.slice(lastDurable, lastDurable + 1));
     });
@@ -129,10 +129,10 @@ export class Disk<R> implements Copyable {
 
   copy(): this {
     const clone = new Disk(this.log.copy(), this.durable, this.generation);
-    if (this.#files !== undefined) clone.#files = new Map(this.#files);
+    if (this.files !== undefined) clone.files = new Map(this.files);
     clone.dirty = this.dirty;
-    clone.#begun = this.#begun;
-    clone.#done = this.#done;
+    clone.begun = this.begun;
+    clone.done = this.done;
     return clone as this;
   }
 }

@@ -157,12 +157,12 @@ export class ProcessInstance {
   incarnation = 0;
   timers = new TimerTable<SimEvent>();
   flushDoneUs = 0;
-  readonly #handlerStream: number;
-  readonly #timerStream: number;
-  readonly #flushStream: number;
-  #handlerSamples = 0;
-  #timerSamples = 0;
-  #flushSamples = 0;
+  private readonly handlerStream: number;
+  private readonly timerStream: number;
+  private readonly flushStream: number;
+  private handlerSamples = 0;
+  private timerSamples = 0;
+  private flushSamples = 0;
 
   constructor(machine: Machine, kind: ProcessKind, seed: number) {
     this.machine = machine;
@@ -172,18 +172,18 @@ export class ProcessInstance {
     this.self = machine.self;
     this.isClient = machine.isClient;
     const processIndex = machine.isClient ? 0 : kind.index;
-    this.#handlerStream = randomStream(seed, STREAM_HANDLER, machine.networkIndex, processIndex);
-    this.#timerStream = randomStream(seed, STREAM_TIMER, machine.networkIndex, processIndex);
-    this.#flushStream = randomStream(seed, STREAM_FLUSH, machine.networkIndex, processIndex);
+    this.handlerStream = randomStream(seed, STREAM_HANDLER, machine.networkIndex, processIndex);
+    this.timerStream = randomStream(seed, STREAM_TIMER, machine.networkIndex, processIndex);
+    this.flushStream = randomStream(seed, STREAM_FLUSH, machine.networkIndex, processIndex);
   }
 
   randomInt(lo: number, hi: number): number {
-    return scaleToRange(sampleStream(this.#handlerStream, this.#handlerSamples++), lo, hi);
+    return scaleToRange(sampleStream(this.handlerStream, this.handlerSamples++), lo, hi);
   }
 
   /** Samples a delay on the machine's clock and converts it to simulation time. */
   timerUs(minUs: number, maxUs: number): number {
-    const localUs = minUs === maxUs ? minUs : scaleToRange(sampleStream(this.#timerStream, this.#timerSamples++), minUs, maxUs);
+    const localUs = minUs === maxUs ? minUs : scaleToRange(sampleStream(this.timerStream, this.timerSamples++), minUs, maxUs);
     const { rate } = this.machine;
     return rate === 1 ? localUs : Math.ceil(localUs / rate);
   }
@@ -194,7 +194,7 @@ export class ProcessInstance {
    */
   flushUs(nowUs: number): number {
     const { slowDiskUs } = this.machine;
-    const healthyUs = scaleToRange(sampleStream(this.#flushStream, this.#flushSamples++), FLUSH_US[0], FLUSH_US[1]);
+    const healthyUs = scaleToRange(sampleStream(this.flushStream, this.flushSamples++), FLUSH_US[0], FLUSH_US[1]);
     const us = slowDiskUs === 0 ? healthyUs : this.disk.dirty ? slowDiskUs : 0;
     this.flushDoneUs = Math.max(nowUs + us, this.flushDoneUs);
     return this.flushDoneUs;
@@ -209,9 +209,9 @@ export class ProcessInstance {
     clone.downBy = this.downBy;
     clone.incarnation = this.incarnation;
     clone.flushDoneUs = this.flushDoneUs;
-    clone.#handlerSamples = this.#handlerSamples;
-    clone.#timerSamples = this.#timerSamples;
-    clone.#flushSamples = this.#flushSamples;
+    clone.handlerSamples = this.handlerSamples;
+    clone.timerSamples = this.timerSamples;
+    clone.flushSamples = this.flushSamples;
     return clone;
   }
 }

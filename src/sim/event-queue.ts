@@ -9,7 +9,7 @@ import { EVENT_DELIVER } from './event-kinds.ts';
  */
 export class EventQueue {
   readonly heap: SimEvent[] = [];
-  #free: SimEvent[] = [];
+  private free: SimEvent[] = [];
 
   get length(): number {
     return this.heap.length;
@@ -17,14 +17,14 @@ export class EventQueue {
 
   /** Returns a pooled or new event for the caller to initialise. */
   allocate(): SimEvent {
-    return this.#free.pop() ?? new SimEvent();
+    return this.free.pop() ?? new SimEvent();
   }
 
   /** Returns an event to the pool. No references to it may remain. */
   release(event: SimEvent): void {
     event.body = undefined;
     event.call = undefined;
-    this.#free.push(event);
+    this.free.push(event);
   }
 
   peek(): SimEvent | undefined {
@@ -34,7 +34,7 @@ export class EventQueue {
   push(event: SimEvent): void {
     event.pos = this.heap.length;
     this.heap.push(event);
-    this.#siftUp(event, event.pos);
+    this.siftUp(event, event.pos);
   }
 
   /** Removes the earliest event. The queue must not be empty. */
@@ -43,7 +43,7 @@ export class EventQueue {
     const top = heap[0] as SimEvent;
     const last = heap.pop() as SimEvent;
     top.pos = -1;
-    if (last !== top) this.#siftDown(last, 0);
+    if (last !== top) this.siftDown(last, 0);
     return top;
   }
 
@@ -52,8 +52,8 @@ export class EventQueue {
     const last = this.heap.pop() as SimEvent;
     event.pos = -1;
     if (last === event) return;
-    if (at > 0 && isEarlier(last, this.heap[(at - 1) >> 1] as SimEvent)) this.#siftUp(last, at);
-    else this.#siftDown(last, at);
+    if (at > 0 && isEarlier(last, this.heap[(at - 1) >> 1] as SimEvent)) this.siftUp(last, at);
+    else this.siftDown(last, at);
   }
 
   /** Removes all call messages in flight and returns them in send order. */
@@ -65,10 +65,10 @@ export class EventQueue {
 
   /** Restores the heap order after event times were changed in place. */
   rebuild(): void {
-    for (let i = (this.heap.length >> 1) - 1; i >= 0; i--) this.#siftDown(this.heap[i] as SimEvent, i);
+    for (let i = (this.heap.length >> 1) - 1; i >= 0; i--) this.siftDown(this.heap[i] as SimEvent, i);
   }
 
-  #siftUp(event: SimEvent, from: number): void {
+  private siftUp(event: SimEvent, from: number): void {
     const heap = this.heap;
     let at = from;
     while (at > 0) {
@@ -83,7 +83,7 @@ export class EventQueue {
     event.pos = at;
   }
 
-  #siftDown(event: SimEvent, from: number): void {
+  private siftDown(event: SimEvent, from: number): void {
     const heap = this.heap;
     const length = heap.length;
     let at = from;

@@ -38,28 +38,28 @@ export class HandlerContext implements Env<unknown, unknown>, Effects<unknown> {
   awaits: ((op: OpId, need: WaitCondition) => void) | undefined;
   /** When the current message was sent. */
   sentUs = 0;
-  readonly #world: Kernel;
-  #process!: ProcessInstance;
-  #kind: ProcessKind | undefined;
-  #row = 0;
+  private readonly world: Kernel;
+  private process!: ProcessInstance;
+  private kind: ProcessKind | undefined = undefined;
+  private row = 0;
   /** True once the handler has requested a flush. Later effects are deferred until it completes. */
-  #flushing = false;
-  #first: DeferredEffect | undefined;
-  #last: DeferredEffect | undefined;
-  #free: DeferredEffect | undefined;
+  private flushing = false;
+  private first: DeferredEffect | undefined = undefined;
+  private last: DeferredEffect | undefined = undefined;
+  private free: DeferredEffect | undefined = undefined;
 
   constructor(world: Kernel) {
-    this.#world = world;
+    this.world = world;
   }
 
   setTracing(on: boolean): void {
-    this.because = on ? (rule, facts) => this.#addTraceRow(TRACE_REASON, this.op, { rule, facts }) : undefined;
-    this.awaits = on ? (op, need) => this.#addTraceRow(TRACE_AWAITS, op, need) : undefined;
+    this.because = on ? (rule, facts) => this.addTraceRow(TRACE_REASON, this.op, { rule, facts }) : undefined;
+    this.awaits = on ? (op, need) => this.addTraceRow(TRACE_AWAITS, op, need) : undefined;
   }
 
-  #addTraceRow(kind: number, op: OpId, data: unknown): void {
-    const world = this.#world;
-    if (this.#row !== 0) world.trace?.add(kind, world.nowUs, this.self, NO_MACHINE, this.#row, op, 0, data);
+  private addTraceRow(kind: number, op: OpId, data: unknown): void {
+    const world = this.world;
+    if (this.row !== 0) world.trace?.add(kind, world.nowUs, this.self, NO_MACHINE, this.row, op, 0, data);
   }
 
   /** Binds the context to the process whose handler is about to run. */
@@ -67,14 +67,14 @@ export class HandlerContext implements Env<unknown, unknown>, Effects<unknown> {
     this.self = process.self;
     this.disk = process.disk;
     this.op = op;
-    this.#process = process;
-    this.#row = row;
-    if (process.kind !== this.#kind) this.loadKind(process.kind);
+    this.process = process;
+    this.row = row;
+    if (process.kind !== this.kind) this.loadKind(process.kind);
   }
 
   /** Loads the peers and configuration of a process kind. */
   loadKind(kind: ProcessKind): void {
-    this.#kind = kind;
+    this.kind = kind;
     this.peers = kind.peers;
     this.size = kind.peers.length;
     this.config = kind.config;
@@ -82,18 +82,18 @@ export class HandlerContext implements Env<unknown, unknown>, Effects<unknown> {
 
   /** Call after the handler returns. Starts the flush, if one was requested. */
   leave(): void {
-    if (this.#flushing) this.#beginFlush();
+    if (this.flushing) this.beginFlush();
   }
 
-  #beginFlush(): void {
-    const world = this.#world;
-    const process = this.#process;
-    const first = this.#first;
-    this.#flushing = false;
-    this.#first = undefined;
-    this.#last = undefined;
+  private beginFlush(): void {
+    const world = this.world;
+    const process = this.process;
+    const first = this.first;
+    this.flushing = false;
+    this.first = undefined;
+    this.last = undefined;
     const idle = first === undefined;
-    const event = world.createEvent(EVENT_FLUSHED, process, process, this.op, this.#row, idle, idle ? 0 : 1);
+    const event = world.createEvent(EVENT_FLUSHED, process, process, this.op, this.row, idle, idle ? 0 : 1);
     event.at = process.flushUs(world.nowUs);
     event.a = process.disk.length;
     event.b = process.disk.generation;
@@ -103,9 +103,9 @@ export class HandlerContext implements Env<unknown, unknown>, Effects<unknown> {
     world.push(event);
   }
 
-  #defer(kind: number, op: OpId, to: MachineId, message: unknown, timer = 0, tag = 0, minUs = 0, maxUs = 0): void {
-    const effect = this.#free ?? new DeferredEffect();
-    this.#free = effect.next;
+  private defer(kind: number, op: OpId, to: MachineId, message: unknown, timer = 0, tag = 0, minUs = 0, maxUs = 0): void {
+    const effect = this.free ?? new DeferredEffect();
+    this.free = effect.next;
     effect.next = undefined;
     effect.kind = kind;
     effect.op = op;
@@ -115,87 +115,87 @@ export class HandlerContext implements Env<unknown, unknown>, Effects<unknown> {
     effect.tag = tag;
     effect.minUs = minUs;
     effect.maxUs = maxUs;
-    if (this.#last === undefined) this.#first = effect;
-    else this.#last.next = effect;
-    this.#last = effect;
+    if (this.last === undefined) this.first = effect;
+    else this.last.next = effect;
+    this.last = effect;
   }
 
   machinesRunning(process: string): readonly MachineId[] {
-    return this.#world.kindNamed(process).peers;
+    return this.world.kindNamed(process).peers;
   }
 
   connected(peer: MachineId): boolean {
-    const { machines, network } = this.#world;
+    const { machines, network } = this.world;
     const machine = assertDefined(machines[peer], 'peers are machines');
-    return machine.process(this.#process.kind.spec.name).up || !machine.power || !network.areConnected(this.self, peer);
+    return machine.process(this.process.kind.spec.name).up || !machine.power || !network.areConnected(this.self, peer);
   }
 
   /**
    * A client uses the clock of the machine that it is co-located with for the current operation.
    */
   clockUs(): number {
-    const process = this.#process;
-    return (this.#world.clientHostOf(process, this.op) ?? process.machine).clockUs(this.#world.nowUs);
+    const process = this.process;
+    return (this.world.clientHostOf(process, this.op) ?? process.machine).clockUs(this.world.nowUs);
   }
 
   monotonicUs(): number {
-    return this.#process.machine.monotonicUs(this.#world.nowUs);
+    return this.process.machine.monotonicUs(this.world.nowUs);
   }
 
   activeUs(): number {
-    const { machine } = this.#process;
-    return machine.monotonicUs(this.#world.nowUs) - machine.skippedUs;
+    const { machine } = this.process;
+    return machine.monotonicUs(this.world.nowUs) - machine.skippedUs;
   }
 
   messageAgeUs(): number {
-    return this.#world.nowUs - this.sentUs;
+    return this.world.nowUs - this.sentUs;
   }
 
   send(to: MachineId, message: unknown): void {
-    if (this.#flushing) this.#defer(EFFECT_SEND, this.op, to, message);
-    else sendToPeer(this.#world, this.#process, to, message, this.op, this.#row, false);
+    if (this.flushing) this.defer(EFFECT_SEND, this.op, to, message);
+    else sendToPeer(this.world, this.process, to, message, this.op, this.row, false);
   }
 
   heartbeat(to: MachineId, message: unknown): void {
-    if (this.#flushing) this.#defer(EFFECT_HEARTBEAT, this.op, to, message);
-    else sendToPeer(this.#world, this.#process, to, message, this.op, this.#row, true);
+    if (this.flushing) this.defer(EFFECT_HEARTBEAT, this.op, to, message);
+    else sendToPeer(this.world, this.process, to, message, this.op, this.row, true);
   }
 
   call(process: string, at: MachineId, message: unknown, limits?: CallTimeouts): OpId {
-    const call = openCall(this.#world, this.#process, process, at, limits, this.op);
+    const call = openCall(this.world, this.process, process, at, limits, this.op);
     this.sendOnCall(call, message);
     return call;
   }
 
   sendOnCall(call: OpId, message: unknown): void {
-    if (this.#flushing) this.#defer(EFFECT_SEND_ON_CALL, call, NO_MACHINE, message);
-    else sendCallMessage(this.#world, call, message, this.#row, false);
+    if (this.flushing) this.defer(EFFECT_SEND_ON_CALL, call, NO_MACHINE, message);
+    else sendCallMessage(this.world, call, message, this.row, false);
   }
 
   /**
    * Ids below `FIRST_CALL_ID` are user operations; replying to one completes it with an outcome.
    */
   reply(call: OpId, message: unknown): void {
-    if (call < FIRST_CALL_ID) this.#world.finish(call, message as Outcome, this.#row);
-    else if (this.#flushing) this.#defer(EFFECT_REPLY, call, NO_MACHINE, message);
-    else sendCallMessage(this.#world, call, message, this.#row, true);
+    if (call < FIRST_CALL_ID) this.world.finish(call, message as Outcome, this.row);
+    else if (this.flushing) this.defer(EFFECT_REPLY, call, NO_MACHINE, message);
+    else sendCallMessage(this.world, call, message, this.row, true);
   }
 
   close(call: OpId): void {
-    if (this.#flushing) this.#defer(EFFECT_CLOSE, call, NO_MACHINE, undefined);
-    else closeCall(this.#world, call, this.#row);
+    if (this.flushing) this.defer(EFFECT_CLOSE, call, NO_MACHINE, undefined);
+    else closeCall(this.world, call, this.row);
   }
 
   timer(timer: number, tag: number, minUs: number, maxUs: number): void {
-    if (this.#flushing) {
-      this.#defer(EFFECT_SET_TIMER, this.op, NO_MACHINE, undefined, timer, tag, minUs, maxUs);
+    if (this.flushing) {
+      this.defer(EFFECT_SET_TIMER, this.op, NO_MACHINE, undefined, timer, tag, minUs, maxUs);
       return;
     }
     this.cancel(timer, tag);
-    const world = this.#world;
-    const process = this.#process;
+    const world = this.world;
+    const process = this.process;
     const background = isBackgroundTimer(timer);
-    const event = world.createEvent(EVENT_TIMER, process, process, background ? NO_OP : this.op, this.#row, background, 0);
+    const event = world.createEvent(EVENT_TIMER, process, process, background ? NO_OP : this.op, this.row, background, 0);
     event.at = world.nowUs + process.timerUs(minUs, maxUs);
     event.a = timer;
     event.b = tag;
@@ -205,24 +205,24 @@ export class HandlerContext implements Env<unknown, unknown>, Effects<unknown> {
   }
 
   cancel(timer: number, tag: number): void {
-    if (this.#flushing) {
-      this.#defer(EFFECT_CANCEL_TIMER, this.op, NO_MACHINE, undefined, timer, tag);
+    if (this.flushing) {
+      this.defer(EFFECT_CANCEL_TIMER, this.op, NO_MACHINE, undefined, timer, tag);
       return;
     }
-    const event = this.#process.timers.take(timer, tag);
-    if (event !== undefined) this.#world.withdraw(event);
+    const event = this.process.timers.take(timer, tag);
+    if (event !== undefined) this.world.withdraw(event);
   }
 
   exit(command: number): void {
-    const event = this.#world.createEvent(EVENT_EXIT, this.#process, this.#process, NO_OP, this.#row, false, 1);
-    event.at = this.#world.nowUs;
-    event.incarnation = this.#process.incarnation;
+    const event = this.world.createEvent(EVENT_EXIT, this.process, this.process, NO_OP, this.row, false, 1);
+    event.at = this.world.nowUs;
+    event.incarnation = this.process.incarnation;
     event.a = command;
-    this.#world.push(event);
+    this.world.push(event);
   }
 
   recordSystemWrite(key: string, value: Value, id?: string): void {
-    const world = this.#world;
+    const world = this.world;
     if (id !== undefined) {
       if (world.systemWriteIds.has(id)) return;
       world.systemWriteIds.set(id, true);
@@ -231,18 +231,18 @@ export class HandlerContext implements Env<unknown, unknown>, Effects<unknown> {
   }
 
   recordWriteValue(value: Value): void {
-    const { open } = this.#world;
+    const { open } = this.world;
     // Cloned simulations share pending operation records, so replace the record instead of mutating
     // it.
     open.set(this.op, { ...assertDefined(open.get(this.op), 'a client library reports only on an open operation'), wrote: value });
   }
 
   flush(): void {
-    this.#flushing = true;
+    this.flushing = true;
   }
 
   randomInt(lo: number, hi: number): number {
-    return this.#process.randomInt(lo, hi);
+    return this.process.randomInt(lo, hi);
   }
 
   serving(op: OpId): void {
@@ -258,14 +258,14 @@ export class HandlerContext implements Env<unknown, unknown>, Effects<unknown> {
       switch (effect.kind) {
         case EFFECT_SEND:
         case EFFECT_HEARTBEAT:
-          sendToPeer(this.#world, process, effect.to, effect.message, effect.op, row, effect.kind === EFFECT_HEARTBEAT);
+          sendToPeer(this.world, process, effect.to, effect.message, effect.op, row, effect.kind === EFFECT_HEARTBEAT);
           break;
         case EFFECT_SEND_ON_CALL:
         case EFFECT_REPLY:
-          sendCallMessage(this.#world, effect.op, effect.message, row, effect.kind === EFFECT_REPLY);
+          sendCallMessage(this.world, effect.op, effect.message, row, effect.kind === EFFECT_REPLY);
           break;
         case EFFECT_CLOSE:
-          closeCall(this.#world, effect.op, row);
+          closeCall(this.world, effect.op, row);
           break;
         case EFFECT_SET_TIMER:
           this.timer(effect.timer, effect.tag, effect.minUs, effect.maxUs);
@@ -276,8 +276,8 @@ export class HandlerContext implements Env<unknown, unknown>, Effects<unknown> {
       }
       const { next } = effect;
       effect.message = undefined;
-      effect.next = this.#free;
-      this.#free = effect;
+      effect.next = this.free;
+      this.free = effect;
       effect = next;
     }
   }

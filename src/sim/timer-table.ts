@@ -16,10 +16,10 @@ const BUCKETS = 32;
  * events, so setting a timer allocates nothing.
  */
 export class TimerTable<Timer extends TimerLink<Timer>> {
-  readonly #heads: (Timer | undefined)[] = new Array<Timer | undefined>(BUCKETS).fill(undefined);
+  private readonly heads: (Timer | undefined)[] = new Array<Timer | undefined>(BUCKETS).fill(undefined);
 
   get(kind: number, tag: number): Timer | undefined {
-    let event = this.#heads[bucketOf(kind, tag)];
+    let event = this.heads[bucketOf(kind, tag)];
     while (event !== undefined && (event.b !== tag || event.a !== kind)) event = event.nextTimer;
     return event;
   }
@@ -27,17 +27,17 @@ export class TimerTable<Timer extends TimerLink<Timer>> {
   /** Adds a timer; there must be none of its kind and tag. */
   add(event: Timer): void {
     const at = bucketOf(event.a, event.b);
-    event.nextTimer = this.#heads[at];
-    this.#heads[at] = event;
+    event.nextTimer = this.heads[at];
+    this.heads[at] = event;
   }
 
   /** Removes and returns a timer, if it exists. */
   take(kind: number, tag: number): Timer | undefined {
     const at = bucketOf(kind, tag);
     let previous: Timer | undefined;
-    for (let event = this.#heads[at]; event !== undefined; previous = event, event = event.nextTimer) {
+    for (let event = this.heads[at]; event !== undefined; previous = event, event = event.nextTimer) {
       if (event.b !== tag || event.a !== kind) continue;
-      if (previous === undefined) this.#heads[at] = event.nextTimer;
+      if (previous === undefined) this.heads[at] = event.nextTimer;
       else previous.nextTimer = event.nextTimer;
       event.nextTimer = undefined;
       return event;
@@ -48,12 +48,12 @@ export class TimerTable<Timer extends TimerLink<Timer>> {
   /** Returns a new array, so the caller may remove timers while iterating. */
   all(): Timer[] {
     const out: Timer[] = [];
-    for (const head of this.#heads) for (let event = head; event !== undefined; event = event.nextTimer) out.push(event);
+    for (const head of this.heads) for (let event = head; event !== undefined; event = event.nextTimer) out.push(event);
     return out;
   }
 
   clear(): void {
-    this.#heads.fill(undefined);
+    this.heads.fill(undefined);
   }
 }
 

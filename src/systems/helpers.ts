@@ -3,7 +3,8 @@ import type { Json } from '../core/json-value-type.ts';
 import { compareCodeUnits } from '../core/order.ts';
 import { isProblem, Problem } from '../core/problem.ts';
 import type { ResultMessageFormat } from '../core/result-message-types.ts';
-import { clipText, parseDuration } from '../core/units.ts';
+import { clipInput } from '../core/text.ts';
+import { parseDuration } from '../core/units.ts';
 import type { SqlStatement } from '../protocols/mvcc/sql-statement.ts';
 import type { HandoffHint, QuorumLogRecord, QuorumState } from '../protocols/quorum/types.ts';
 import type { Disk } from '../sim/disk.ts';
@@ -33,7 +34,9 @@ export function parseMillisOption(name: string, text: string): number | Problem 
 export function parseDurationOption(name: string, text: string, unit: 'ms' | 's'): number | Problem {
   const us = parseDuration(/^\d+$/.test(text) ? `${text}${unit}` : text);
   const unitName = unit === 's' ? 'seconds' : 'milliseconds';
-  return isProblem(us) ? new Problem(`${name} cannot be "${clipText(text)}"`, `write ${unitName}: ${name}=${unit === 's' ? 5 : 5000}`) : us;
+  return isProblem(us)
+    ? new Problem(`${name} cannot be "${clipInput(text)}"`, `write ${unitName}: ${name}=${unit === 's' ? 5 : 5000}`)
+    : us;
 }
 
 /** Quotes a value if the command parser would otherwise misread it. */

@@ -1,5 +1,5 @@
 import type { Problem } from '../core/problem.ts';
-import { sanitizeForTerminal } from '../core/units.ts';
+import { sanitizeForTerminal } from '../core/text.ts';
 import { type Block, styled } from './block.ts';
 import { textWidth } from './text-width.ts';
 

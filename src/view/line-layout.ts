@@ -1,4 +1,4 @@
-import { sanitizeForTerminal } from '../core/units.ts';
+import { sanitizeForTerminal } from '../core/text.ts';
 import type { Line, StyledSpan, TextStyle } from './block.ts';
 import { hasOnlySimpleCharacters, splitIntoCells, textWidth } from './text-width.ts';
 
@@ -49,7 +49,7 @@ export function cellsToLine(cells: readonly Pick<StyledCell, 'text' | 'style'>[]
 }
 
 /** Sanitizes a line and merges adjacent spans of the same style. */
-export function normalizeLine(line: Line): Line {
+export function mergeSpans(line: Line): Line {
   const pieces = line.map((piece) =>
     typeof piece === 'string' ? { text: sanitizeText(piece), style: undefined } : { text: sanitizeText(piece.text), style: piece.style },
   );
@@ -85,7 +85,7 @@ export function clipLine(line: Line, width: number): Line {
 }
 
 /** Sanitizes user text and truncates it to at most `width` columns. */
-export function clipText(text: string, width: number): string {
+export function clipToWidth(text: string, width: number): string {
   const safe = sanitizeText(text);
   if (textWidth(safe) <= width) return safe;
   return clipCells(toStyledCells([safe]), width)
@@ -105,7 +105,7 @@ export function fitLine(line: Line, width: number): Line {
  * `hangingIndent` columns more than the first.
  */
 export function wrapLine(line: Line, width: number, hangingIndent = 0): Line[] {
-  if (lineWidth(line) <= width) return [normalizeLine(line)];
+  if (lineWidth(line) <= width) return [mergeSpans(line)];
   const cells = toStyledCells(line);
   const isSpace = (i: number): boolean => cells[i]?.text === ' ';
   let leadingSpaces = 0;

@@ -4,7 +4,7 @@ import { formatDuration } from '../core/units.ts';
 import { unreachable } from '../core/unreachable.ts';
 import type { ResultTable, Value } from '../sim/process.ts';
 import type { Line, StyledSpan, TextStyle } from './block.ts';
-import { clipText, sanitizeText } from './line-layout.ts';
+import { clipToWidth, sanitizeText } from './line-layout.ts';
 import { formatRoundedTime } from './rounded-time.ts';
 import { type ClusterOverview, isConverged, type ResultRecord } from './view-model.ts';
 
@@ -18,9 +18,9 @@ const MAX_VALUE_WIDTH = 40;
 export function displayValue(value: Value, columns = MAX_VALUE_WIDTH): string {
   if (value === null) return 'none';
   if (typeof value === 'number') return String(value);
-  if (typeof value !== 'string') return clipText(`[${value.map((item) => displayValue(item)).join(', ')}]`, columns);
+  if (typeof value !== 'string') return clipToWidth(`[${value.map((item) => displayValue(item)).join(', ')}]`, columns);
   const isUnambiguous = value !== '' && value !== 'none' && value.trim() === value && sanitizeText(value) === value;
-  return clipText(isUnambiguous ? value : JSON.stringify(value), columns);
+  return clipToWidth(isUnambiguous ? value : JSON.stringify(value), columns);
 }
 
 const OUTCOME_SYMBOLS: Readonly<Record<ResultRecord['outcome'], readonly [sign: string, style: TextStyle]>> = {
@@ -90,7 +90,7 @@ function returnedValueParts(row: ResultRecord): readonly Line[] {
  */
 export function outcomeLines(row: ResultRecord, late: boolean): readonly Line[] {
   const line = outcomeLine(row);
-  const first = late ? [{ text: `[${row.n}] ${clipText(row.command, 40)} &`, style: 'dim' as const }, '  ', ...line] : line;
+  const first = late ? [{ text: `[${row.n}] ${clipToWidth(row.command, 40)} &`, style: 'dim' as const }, '  ', ...line] : line;
   return [first, ...tableLines(row.table ?? [])];
 }
 

@@ -1,7 +1,7 @@
 import { unreachable } from '../core/unreachable.ts';
 import { toAscii } from './ascii-fallback.ts';
 import type { Block, Line, TextStyle } from './block.ts';
-import { clipLine, normalizeLine, wrapLine } from './line-layout.ts';
+import { clipLine, mergeSpans, wrapLine } from './line-layout.ts';
 import { outcomeLines } from './operation-result.ts';
 import { layOutTable } from './table.ts';
 import { applyStyle } from './theme.ts';
@@ -51,7 +51,7 @@ export function layOutBlock(block: Block, width: number): readonly Line[] {
  * from transcripts.
  */
 export function renderLine(line: Line, options: Pick<RenderOptions, 'colour' | 'ascii'>): string {
-  const pieces = normalizeLine(line).map((piece) => {
+  const pieces = mergeSpans(line).map((piece) => {
     const [text, style]: [string, TextStyle | undefined] = typeof piece === 'string' ? [piece, undefined] : [piece.text, piece.style];
     return { text: options.ascii ? toAscii(text) : text, style };
   });

@@ -58,12 +58,12 @@ export class ExplanationBuilder {
   readonly context: TraceContext;
   readonly index: TraceIndex;
   readonly blamed: BlamedFault[] = [];
-  readonly #faults: readonly InjectedFault[];
+  private readonly injectedFaults: readonly InjectedFault[];
 
   constructor(context: TraceContext, index: TraceIndex) {
     this.context = context;
     this.index = index;
-    this.#faults = collectFaults(context, index);
+    this.injectedFaults = collectFaults(context, index);
   }
 
   name(proc: MachineId): string {
@@ -122,7 +122,7 @@ export class ExplanationBuilder {
     for (const fault of this.blamed.splice(0)) if (fault.why === 'command' || commands.includes(fault.command)) this.blamed.push(fault);
     for (const command of commands) {
       if (this.blamedCommands.includes(command)) continue;
-      const faults = this.#faults.filter((fault) => fault.command === command);
+      const faults = this.injectedFaults.filter((fault) => fault.command === command);
       this.blame(
         FAULT_EFFECTS[faults[0]?.verb ?? ''] ?? 'command',
         command,
@@ -181,11 +181,11 @@ export class ExplanationBuilder {
       const link = [group.from, group.to];
       this.blame(group.explainLosses.why, group.explainLosses.command, isNodeFailure(group.explainLosses.why) ? node : link);
     }
-    const lines = [...parts.values()].map((same) => this.#lossPart(same));
+    const lines = [...parts.values()].map((same) => this.lossPart(same));
     return line(...lines.slice(0, 2).flatMap((part, i) => (i === 0 ? [part] : ['; ', part])));
   }
 
-  #lossPart(groups: readonly LostMessageGroup[]): Line {
+  private lossPart(groups: readonly LostMessageGroup[]): Line {
     const loss = (groups[0] as LostMessageGroup).explainLosses;
     const cause = (preposition: string): Line => (loss.command === 0 ? [] : line(` ${preposition} `, this.citeCommand(loss.command)));
     const links = this.formatLinks(groups);
@@ -225,7 +225,7 @@ export class ExplanationBuilder {
    * so it is inferred from later activity.
    */
   pausedBy(proc: MachineId, row = this.index.lastRow): InjectedFault | undefined {
-    const last = this.#faults.findLast(
+    const last = this.injectedFaults.findLast(
       (f) => f.row <= row && f.nodes.includes(proc) && ['pause', 'resume', 'crash', 'powerloss', 'restart'].includes(f.verb),
     );
     if (last?.verb !== 'pause') return undefined;
@@ -241,7 +241,7 @@ export class ExplanationBuilder {
 
   /** The `slow` fault in effect on a machine, if any. */
   slowedBy(proc: MachineId, row = this.index.lastRow): InjectedFault | undefined {
-    return this.#activeFault('slow', (f) => f.nodes.includes(proc), row);
+    return this.activeFault('slow', (f) => f.nodes.includes(proc), row);
   }
 
   /**
@@ -250,7 +250,7 @@ export class ExplanationBuilder {
    */
   slowDisks(row = this.index.lastRow): readonly InjectedFault[] {
     const all = Array.from({ length: this.context.machineCount }, (_, proc) =>
-      this.#activeFault('slow disk', (f) => f.nodes.includes(proc), row),
+      this.activeFault('slow disk', (f) => f.nodes.includes(proc), row),
     );
     return [...new Set(all.filter((fault) => fault !== undefined))];
   }
@@ -260,9 +260,9 @@ export class ExplanationBuilder {
     const ends = [this.linkEndpoint(from, to, 0), this.linkEndpoint(to, from, 0)];
     const { trace, faults } = this.index;
     const change = faults.findLast((at) => at <= row && trace.fault(at).rules !== undefined);
-    if (change === undefined) return this.#activeFault('delay', (f) => ends.every((end) => f.nodes.includes(end)), row);
+    if (change === undefined) return this.activeFault('delay', (f) => ends.every((end) => f.nodes.includes(end)), row);
     const delay = trace.fault(change).rules?.find((rule) => rule.kind === 'delay' && ends.includes(rule.from) && ends.includes(rule.to));
-    return this.#faults.find(({ command }) => command === delay?.command);
+    return this.injectedFaults.find(({ command }) => command === delay?.command);
   }
 
   /** The clock skews and drifts in effect. */
@@ -270,21 +270,21 @@ export class ExplanationBuilder {
     const result: InjectedFault[] = [];
     for (const verb of ['skew', 'drift'] as const) {
       for (let proc = 0; proc < this.context.machineCount; proc++) {
-        const fault = this.#activeFault(verb, (f) => f.nodes.includes(proc), row);
+        const fault = this.activeFault(verb, (f) => f.nodes.includes(proc), row);
         if (fault !== undefined) result.push(fault);
       }
     }
     return result;
   }
 
-  #activeFault(verb: string, matches: (fault: InjectedFault) => boolean, row: number): InjectedFault | undefined {
-    const last = this.#faults.findLast((f) => f.row <= row && f.verb === verb && matches(f));
+  private activeFault(verb: string, matches: (fault: InjectedFault) => boolean, row: number): InjectedFault | undefined {
+    const last = this.injectedFaults.findLast((f) => f.row <= row && f.verb === verb && matches(f));
     return last === undefined || clearsFault(last.text) ? undefined : last;
   }
 
   /** A machine's last crash or power loss between two rows, if any. */
   findOutage(proc: MachineId, after: number, before = this.index.lastRow): InjectedFault | undefined {
-    return this.#faults.findLast(
+    return this.injectedFaults.findLast(
       (f) => f.row > after && f.row <= before && f.nodes.includes(proc) && (f.verb === 'crash' || f.verb === 'powerloss'),
     );
   }
@@ -292,12 +292,12 @@ export class ExplanationBuilder {
   /** The machine's last crash or power loss, unless it has restarted since. */
   downBy(proc: MachineId, at = this.index.lastRow): InjectedFault | undefined {
     const outage = this.findOutage(proc, -1, at);
-    const since = outage === undefined ? [] : this.#faults.slice(this.#faults.indexOf(outage));
+    const since = outage === undefined ? [] : this.injectedFaults.slice(this.injectedFaults.indexOf(outage));
     return since.some(({ verb, nodes, row }) => verb === 'restart' && row <= at && nodes.includes(proc)) ? undefined : outage;
   }
 
   get faults(): readonly InjectedFault[] {
-    return this.#faults;
+    return this.injectedFaults;
   }
 }
 

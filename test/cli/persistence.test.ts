@@ -38,25 +38,25 @@ const withFileSizeLimit = (args: readonly string[]): readonly [string, readonly 
 
 /** A child process that saves progress on request. */
 class WriterProcess {
-  readonly #child: ChildProcessWithoutNullStreams;
-  readonly #output: AsyncIterator<string>;
+  private readonly child: ChildProcessWithoutNullStreams;
+  private readonly output: AsyncIterator<string>;
 
   constructor([file, args]: readonly [string, readonly string[]] = [process.execPath, [writerScript]]) {
     const env = { ...process.env, ...home.env, XDG_STATE_HOME: join(home.path, 'state') };
-    this.#child = spawn(file, [...args], { env });
-    this.#output = createInterface({ input: this.#child.stdout })[Symbol.asyncIterator]();
+    this.child = spawn(file, [...args], { env });
+    this.output = createInterface({ input: this.child.stdout })[Symbol.asyncIterator]();
   }
 
   solve(exercise: string): void {
-    this.#child.stdin.write(`${exercise}\n`);
+    this.child.stdin.write(`${exercise}\n`);
   }
 
   async nextLine(): Promise<string> {
-    return (await this.#output.next()).value;
+    return (await this.output.next()).value;
   }
 
   close(): void {
-    this.#child.stdin.end();
+    this.child.stdin.end();
   }
 }
 

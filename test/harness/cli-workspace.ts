@@ -45,32 +45,32 @@ export class CliWorkspace {
 export class CliProcess {
   stdout = '';
   stderr = '';
-  readonly #child;
-  readonly #waiters = new Set<() => void>();
+  private readonly child;
+  private readonly waiters = new Set<() => void>();
   readonly ended: Promise<CliResult>;
 
   constructor(cwd: string, args: readonly string[]) {
-    this.#child = spawn(process.execPath, [CLI_PATH, ...args], { cwd, env: { ...process.env, NO_COLOR: '' } });
-    this.#child.stdout.on('data', (chunk: Buffer) => this.#onOutput('stdout', chunk));
-    this.#child.stderr.on('data', (chunk: Buffer) => this.#onOutput('stderr', chunk));
+    this.child = spawn(process.execPath, [CLI_PATH, ...args], { cwd, env: { ...process.env, NO_COLOR: '' } });
+    this.child.stdout.on('data', (chunk: Buffer) => this.onOutput('stdout', chunk));
+    this.child.stderr.on('data', (chunk: Buffer) => this.onOutput('stderr', chunk));
     // Some tests deliberately make the process exit before all input is written.
-    this.#child.stdin.on('error', () => {});
+    this.child.stdin.on('error', () => {});
     this.ended = new Promise((resolve) => {
-      this.#child.on('close', (code) => resolve({ stdout: this.stdout, stderr: this.stderr, code }));
+      this.child.on('close', (code) => resolve({ stdout: this.stdout, stderr: this.stderr, code }));
     });
   }
 
   write(text: string): void {
-    this.#child.stdin.write(text);
+    this.child.stdin.write(text);
   }
 
   kill(signal: NodeJS.Signals): void {
-    this.#child.kill(signal);
+    this.child.kill(signal);
   }
 
   /** Closes the reading end of the output pipe, as `| head` does. */
   closeStdout(): void {
-    this.#child.stdout.destroy();
+    this.child.stdout.destroy();
   }
 
   /** Resolves when standard output contains the text. Only the test's own timeout applies. */
@@ -78,16 +78,16 @@ export class CliProcess {
     return new Promise((resolve) => {
       const check = (): void => {
         if (!this.stdout.includes(text)) return;
-        this.#waiters.delete(check);
+        this.waiters.delete(check);
         resolve();
       };
-      this.#waiters.add(check);
+      this.waiters.add(check);
       check();
     });
   }
 
-  #onOutput(stream: 'stdout' | 'stderr', chunk: Buffer): void {
+  private onOutput(stream: 'stdout' | 'stderr', chunk: Buffer): void {
     this[stream] += chunk.toString();
-    for (const check of [...this.#waiters]) check();
+    for (const check of [...this.waiters]) check();
   }
 }

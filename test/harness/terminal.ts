@@ -59,8 +59,8 @@ export class TestTerminal {
   /** All raw output, for checking things that the screen does not show, such as terminal modes. */
   raw = '';
   exited: ExitStatus | undefined;
-  readonly #pty: IPty;
-  readonly #waiters = new Set<() => void>();
+  private readonly pty: IPty;
+  private readonly waiters = new Set<() => void>();
 
   constructor(file: string, args: readonly string[], options: TestTerminalOptions = {}) {
     const { cols = 100, rows = 30, cwd = PROJECT_ROOT } = options;
@@ -70,18 +70,18 @@ export class TestTerminal {
     }
     this.xterm = new Terminal({ cols, rows, allowProposedApi: true, scrollback: 1000 });
     // node-pty sets TERM from `name`, overriding the environment.
-    this.#pty = spawn(file, [...args], { cols, rows, cwd, env, name: env['TERM'] ?? 'dumb' });
-    this.#pty.onData((data) => {
+    this.pty = spawn(file, [...args], { cols, rows, cwd, env, name: env['TERM'] ?? 'dumb' });
+    this.pty.onData((data) => {
       this.raw += data;
-      this.xterm.write(data, () => this.#notifyWaiters());
+      this.xterm.write(data, () => this.notifyWaiters());
     });
-    this.#pty.onExit(({ exitCode, signal }) => {
+    this.pty.onExit(({ exitCode, signal }) => {
       // Queue the exit behind pending output, so that the final screen is complete when the exit is
       // observed.
       this.xterm.write('', () => {
         this.exited = { code: exitCode, signal: signal ?? 0 };
         running.delete(this);
-        this.#notifyWaiters();
+        this.notifyWaiters();
       });
     });
     // Forward the emulator's replies to cursor-position and device queries.
@@ -91,7 +91,7 @@ export class TestTerminal {
 
   /** The program's PID, for sending signals: `process.kill(term.pid, 'SIGTERM')`. */
   get pid(): number {
-    return this.#pty.pid;
+    return this.pty.pid;
   }
 
   /** The visible rows, without trailing blanks. */
@@ -128,7 +128,7 @@ export class TestTerminal {
   waitUntil(condition: (screen: string) => boolean, description = String(condition), timeoutMs = WAIT_TIMEOUT_MS): Promise<void> {
     return new Promise((resolve, reject) => {
       const cleanUp = (): void => {
-        this.#waiters.delete(check);
+        this.waiters.delete(check);
         clearTimeout(timer);
       };
       const check = (): void => {
@@ -141,7 +141,7 @@ export class TestTerminal {
         const end = this.exited === undefined ? 'is still running' : `exited with ${this.exited.code}`;
         reject(new Error(`waited ${timeoutMs} ms for ${description}; the program ${end}, the screen:\n${this.screen()}`));
       }, timeoutMs);
-      this.#waiters.add(check);
+      this.waiters.add(check);
       check();
     });
   }
@@ -155,12 +155,12 @@ export class TestTerminal {
   }
 
   send(text: string): void {
-    if (this.exited === undefined) this.#pty.write(text);
+    if (this.exited === undefined) this.pty.write(text);
   }
 
   resize(cols: number, rows: number): void {
     this.xterm.resize(cols, rows);
-    this.#pty.resize(cols, rows);
+    this.pty.resize(cols, rows);
   }
 
   async waitForExit(timeoutMs = WAIT_TIMEOUT_MS): Promise<ExitStatus> {
@@ -171,7 +171,7 @@ export class TestTerminal {
   kill(): void {
     if (this.exited !== undefined) return;
     try {
-      this.#pty.kill('SIGKILL');
+      this.pty.kill('SIGKILL');
     } catch {
       // The process has already exited.
     }
@@ -186,8 +186,8 @@ export class TestTerminal {
     running.clear();
   }
 
-  #notifyWaiters(): void {
-    for (const check of [...this.#waiters]) check();
+  private notifyWaiters(): void {
+    for (const check of [...this.waiters]) check();
   }
 }
 

@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
-import { Problem } from '../../src/core/problem.ts';
+import { isProblem, Problem } from '../../src/core/problem.ts';
 import { ArgumentReader } from '../../src/lang/argument-reader.ts';
 import { parseLine } from '../../src/lang/parse.ts';
 
 function readerFor(line: string): ArgumentReader {
   const found = parseLine(line);
-  if (found instanceof Problem || found[0] === undefined) throw new Error(String(found));
+  if (isProblem(found) || found[0] === undefined) throw new Error(String(found));
   return new ArgumentReader(found[0], 'delay a b 50ms');
 }
 
-const errorSpan = (found: unknown): unknown => (found instanceof Problem ? [found.at?.from, found.at?.to] : found);
+const errorSpan = (found: unknown): unknown => (isProblem(found) ? [found.at?.from, found.at?.to] : found);
 
 describe('ArgumentReader', () => {
   it('reads each kind of argument', () => {

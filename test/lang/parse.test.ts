@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { Problem } from '../../src/core/problem.ts';
+import { isProblem, type Problem } from '../../src/core/problem.ts';
 import { parseLine } from '../../src/lang/parse.ts';
 import type { Statement } from '../../src/lang/statement.ts';
 
 function parseAll(line: string): readonly Statement[] {
   const parsed = parseLine(line);
-  if (parsed instanceof Problem) throw new Error(`${parsed} at ${JSON.stringify(parsed.at)}`);
+  if (isProblem(parsed)) throw new Error(`${parsed} at ${JSON.stringify(parsed.at)}`);
   return parsed;
 }
 
@@ -19,7 +19,7 @@ function parseOne(line: string): Statement {
 
 function parseError(line: string): Problem {
   const parsed = parseLine(line);
-  if (!(parsed instanceof Problem)) throw new Error(`expected a parse error: ${line}`);
+  if (!isProblem(parsed)) throw new Error(`expected a parse error: ${line}`);
   return parsed;
 }
 
@@ -143,7 +143,7 @@ describe('values', () => {
 
 it('records the file and line number, ignoring a byte order mark and carriage return', () => {
   const parsed = parseLine('\ufeffset x 1; read x\r', { file: 'a.cap', line: 4 });
-  if (parsed instanceof Problem) throw new Error(parsed.what);
+  if (isProblem(parsed)) throw new Error(parsed.what);
   expect(parsed.map((s) => [s.text, s.place.line, s.place.file])).toEqual([
     ['set x 1', 4, 'a.cap'],
     ['read x', 4, 'a.cap'],

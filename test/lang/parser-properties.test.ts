@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { Problem } from '../../src/core/problem.ts';
+import { isProblem } from '../../src/core/problem.ts';
 import { formatStatement, formatValue } from '../../src/lang/format.ts';
 import { parseLine } from '../../src/lang/parse.ts';
 import type { Statement } from '../../src/lang/statement.ts';
@@ -62,10 +62,9 @@ describe('for any line', () => {
     fc.assert(
       fc.property(arbitraryLine, (line) => {
         const parsed = parseLine(line);
-        const places =
-          parsed instanceof Problem
-            ? [parsed.at]
-            : parsed.flatMap((s) => [s.place, s.verbAt, ...s.words, ...s.options.flatMap((o) => [o.name, o.value])]);
+        const places = isProblem(parsed)
+          ? [parsed.at]
+          : parsed.flatMap((s) => [s.place, s.verbAt, ...s.words, ...s.options.flatMap((o) => [o.name, o.value])]);
         for (const place of places) {
           if (place === undefined) throw new Error('a problem without a place');
           expect(place.from).toBeGreaterThanOrEqual(0);
@@ -81,7 +80,7 @@ describe('for any line', () => {
     fc.assert(
       fc.property(printableLine, (line) => {
         const parsed = parseLine(line);
-        if (parsed instanceof Problem) return;
+        if (isProblem(parsed)) return;
         for (const s of parsed) {
           expect(line.slice(s.place.from, s.place.to)).toBe(s.text);
           for (const word of s.words) if (!word.quoted) expect(line.slice(word.from, word.to)).toBe(word.text);
@@ -95,10 +94,10 @@ describe('for any line', () => {
     fc.assert(
       fc.property(printableLine, (line) => {
         const parsed = parseLine(line);
-        if (parsed instanceof Problem) return;
+        if (isProblem(parsed)) return;
         for (const s of parsed) {
           const reparsed = parseLine(formatStatement(s));
-          if (reparsed instanceof Problem) throw new Error(`${formatStatement(s)}: ${reparsed}`);
+          if (isProblem(reparsed)) throw new Error(`${formatStatement(s)}: ${reparsed}`);
           expect(reparsed.map(withoutPositions)).toEqual([withoutPositions(s)]);
         }
       }),
@@ -116,7 +115,7 @@ it('any value round-trips through formatValue and parseLine', () => {
   fc.assert(
     fc.property(value, (text) => {
       const parsed = parseLine(`set x ${formatValue(text)}`);
-      if (parsed instanceof Problem) throw new Error(String(parsed));
+      if (isProblem(parsed)) throw new Error(String(parsed));
       expect(parsed.map((s) => s.words.map((w) => w.text))).toEqual([['x', text]]);
     }),
     { numRuns: 3000 },

@@ -65,7 +65,7 @@ export class SceneCache {
 /** Drives the book without a terminal, using the real reducer, job runner and renderer. */
 export class HeadlessReader {
   state: TuiState;
-  readonly #jobs: JobRunner;
+  private readonly jobs: JobRunner;
 
   constructor(
     chapters: readonly Chapter[],
@@ -99,7 +99,7 @@ export class HeadlessReader {
       notice: undefined,
     };
     this.state = createTuiState(opening);
-    this.#jobs = new JobRunner(openSession, NODE_HOST, (action) => this.dispatch(action), sceneCache.runners);
+    this.jobs = new JobRunner(openSession, NODE_HOST, (action) => this.dispatch(action), sceneCache.runners);
     this.dispatch({ type: 'opened', at });
   }
 
@@ -112,7 +112,7 @@ export class HeadlessReader {
     this.state = state;
     for (const effect of effects)
       if (effect.type !== 'save-history' && effect.type !== 'suspend' && effect.type !== 'cancel')
-        this.#jobs.enqueue(effect, currentChapter(state));
+        this.jobs.enqueue(effect, currentChapter(state));
   }
 
   /** Sends each argument as a named key, or else as typed text. */
@@ -150,7 +150,7 @@ export class HeadlessReader {
   /** Waits until all queued simulations have finished. */
   async waitUntilIdle(): Promise<void> {
     for (let turns = 0; turns < 100_000; turns++) {
-      if (!this.#isBusy()) return;
+      if (!this.isBusy()) return;
       await new Promise((resolve) => setImmediate(resolve));
     }
     throw new Error('the job runner never became idle');
@@ -164,14 +164,14 @@ export class HeadlessReader {
     }
   }
 
-  #isBusy(): boolean {
+  private isBusy(): boolean {
     const { reading, running } = this.state;
     const part = currentInteractivePart(reading);
     const unplayed = revealedParts(reading).some(
       (candidate) => candidate.kind === 'run' && runStateOf(reading, candidate).recording === undefined,
     );
     return (
-      this.#jobs.busy || running !== undefined || unplayed || (part?.kind === 'command-exercise' && !reading.commandExercises.has(part))
+      this.jobs.busy || running !== undefined || unplayed || (part?.kind === 'command-exercise' && !reading.commandExercises.has(part))
     );
   }
 }

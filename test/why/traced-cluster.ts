@@ -61,10 +61,10 @@ export class TracedCluster {
             .map((name) => this.machineId(name)),
         );
         const group = new Map(Array.from({ length: world.size }, (_, i) => [i, side.has(i) ? 0 : 1] as const));
-        return this.#setRules([{ command: n, kind: 'partition', group, open: [] }], n, [...group.keys()]);
+        return this.setRules([{ command: n, kind: 'partition', group, open: [] }], n, [...group.keys()]);
       }
       case 'cut':
-        return this.#setRules(
+        return this.setRules(
           [
             ...this.rules,
             { command: n, kind: 'cut', from: this.machineId(a), to: this.machineId(b) },
@@ -74,7 +74,7 @@ export class TracedCluster {
           [this.machineId(a), this.machineId(b)],
         );
       case 'heal':
-        return this.#setRules([], n, []);
+        return this.setRules([], n, []);
       case 'crash':
         crashMachine(world, this.machineId(a), n);
         return n;
@@ -107,7 +107,7 @@ export class TracedCluster {
     }
   }
 
-  #setRules(rules: readonly NetworkFaultRule[], n: number, nodes: readonly MachineId[]): number {
+  private setRules(rules: readonly NetworkFaultRule[], n: number, nodes: readonly MachineId[]): number {
     this.rules = rules;
     setNetworkRules(this.world, rules, n, nodes);
     return n;

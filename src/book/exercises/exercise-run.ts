@@ -31,36 +31,36 @@ export interface ExerciseState {
  */
 export class ExerciseRun {
   readonly exercise: CommandExercise;
-  readonly #open: SessionFactory;
-  #session: SessionApi;
-  #baseline: readonly string[] = [];
-  #state: ExerciseState;
+  private readonly open: SessionFactory;
+  private currentSession: SessionApi;
+  private baseline: readonly string[] = [];
+  private currentState: ExerciseState;
 
   /** `saved` restores the progress of earlier attempts, including the hints already shown. */
   constructor(exercise: CommandExercise, open: SessionFactory, saved: ExerciseProgress = EMPTY_EXERCISE_PROGRESS) {
     this.exercise = exercise;
-    this.#open = open;
-    this.#session = open({});
+    this.open = open;
+    this.currentSession = open({});
     const { state, attempts, sawSolution } = saved;
-    this.#state = { status: state, attempts, sawSolution, hints: exercise.hints.slice(0, saved.hints), goal: [], commandCount: 0 };
+    this.currentState = { status: state, attempts, sawSolution, hints: exercise.hints.slice(0, saved.hints), goal: [], commandCount: 0 };
   }
 
   get state(): ExerciseState {
-    return this.#state;
+    return this.currentState;
   }
 
   /** The exercise's session. Do not cache it: `start` and `reset` replace it. */
   get session(): SessionApi {
-    return this.#session;
+    return this.currentSession;
   }
 
   /** Runs the setup in a new session. Call it before the reader types, and again after `reset`. */
   *start(): Task<readonly StatementResult[]> {
-    this.#session = this.#open({});
-    const ran = yield* runLines(this.#session, this.exercise.setup);
-    this.#baseline = parseSessionScript(this.#session).map(formatStatement);
+    this.currentSession = this.open({});
+    const ran = yield* runLines(this.currentSession, this.exercise.setup);
+    this.baseline = parseSessionScript(this.currentSession).map(formatStatement);
     const problem = firstRejection(ran);
-    if (problem !== undefined) this.#update({ problem });
+    if (problem !== undefined) this.update({ problem });
     return ran;
   }
 
@@ -69,38 +69,38 @@ export class ExerciseRun {
    * count as a new attempt.
    */
   *grade(replayed: boolean = false): Task<ExerciseVerdict> {
-    const typed = this.#typedStatements();
+    const typed = this.typedStatements();
     const { most = Number.POSITIVE_INFINITY } = this.exercise;
-    const graded = yield* gradeCommandExercise(this.exercise, this.#session, this.#open);
+    const graded = yield* gradeCommandExercise(this.exercise, this.currentSession, this.open);
     const exceedsLimit = graded.solved && typed.length > most;
     const verdict = exceedsLimit ? { ...graded, solved: false } : graded;
     const feedback = exceedsLimit
       ? `You reached the goal in ${typed.length} commands, but the limit is ${most}. Type \`reset\` to try a shorter way.`
-      : graded.nearMiss !== undefined && isNearMissAttempt(graded.nearMiss, typed, this.#session.system)
+      : graded.nearMiss !== undefined && isNearMissAttempt(graded.nearMiss, typed, this.currentSession.system)
         ? graded.nearMiss.feedback
         : undefined;
-    const { feedback: _, ...rest } = this.#state;
+    const { feedback: _, ...rest } = this.currentState;
     const isNewAttempt = typed.length > rest.commandCount && !replayed;
-    this.#state = {
+    this.currentState = {
       ...rest,
       goal: verdict.goal,
       commandCount: typed.length,
       ...(feedback === undefined ? {} : { feedback }),
     };
-    if (verdict.solved) this.#update({ status: 'solved' });
-    else if (this.#state.status === 'open' && isNewAttempt) this.#update({ attempts: this.#state.attempts + 1 });
+    if (verdict.solved) this.update({ status: 'solved' });
+    else if (this.currentState.status === 'open' && isNewAttempt) this.update({ attempts: this.currentState.attempts + 1 });
     return verdict;
   }
 
   /** Reveals the next hint, if any is left. */
   hint(): string | undefined {
-    const next = this.exercise.hints[this.#state.hints.length];
-    if (next !== undefined) this.#update({ hints: [...this.#state.hints, next] });
+    const next = this.exercise.hints[this.currentState.hints.length];
+    if (next !== undefined) this.update({ hints: [...this.currentState.hints, next] });
     return next;
   }
 
   skip(): void {
-    if (this.#state.status === 'open') this.#update({ status: 'skipped' });
+    if (this.currentState.status === 'open') this.update({ status: 'skipped' });
   }
 
   /**
@@ -108,21 +108,21 @@ export class ExerciseRun {
    * afterwards.
    */
   solution(): readonly string[] {
-    this.#update({ sawSolution: true });
+    this.update({ sawSolution: true });
     return this.exercise.solution.map(({ source }) => source);
   }
 
   /** Restarts the exercise, keeping its hints and attempt count. Call `start` next. */
   reset(): void {
-    const { hints, attempts, sawSolution } = this.#state;
-    this.#session = this.#open({});
-    this.#baseline = [];
-    this.#state = { status: 'open', hints, attempts, sawSolution, goal: [], commandCount: 0 };
+    const { hints, attempts, sawSolution } = this.currentState;
+    this.currentSession = this.open({});
+    this.baseline = [];
+    this.currentState = { status: 'open', hints, attempts, sawSolution, goal: [], commandCount: 0 };
   }
 
   /** The part of the state that is saved to the progress file. */
   get progress(): ExerciseProgress {
-    const { status, attempts, hints, sawSolution } = this.#state;
+    const { status, attempts, hints, sawSolution } = this.currentState;
     return { state: status, attempts, hints: hints.length, sawSolution };
   }
 
@@ -130,14 +130,14 @@ export class ExerciseRun {
    * Returns the statements after the setup, or the whole script if the reader started a new
    * cluster.
    */
-  #typedStatements(): readonly Statement[] {
-    const script = parseSessionScript(this.#session);
-    const continued = this.#baseline.every((line, i) => script[i] !== undefined && formatStatement(script[i]) === line);
-    return continued ? script.slice(this.#baseline.length) : script;
+  private typedStatements(): readonly Statement[] {
+    const script = parseSessionScript(this.currentSession);
+    const continued = this.baseline.every((line, i) => script[i] !== undefined && formatStatement(script[i]) === line);
+    return continued ? script.slice(this.baseline.length) : script;
   }
 
-  #update(change: Partial<ExerciseState>): void {
-    this.#state = { ...this.#state, ...change };
+  private update(change: Partial<ExerciseState>): void {
+    this.currentState = { ...this.currentState, ...change };
   }
 }
 

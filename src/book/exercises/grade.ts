@@ -1,4 +1,4 @@
-import { Problem } from '../../core/problem.ts';
+import { isProblem, type Problem } from '../../core/problem.ts';
 import { parseLine } from '../../lang/parse.ts';
 import type { Statement } from '../../lang/statement.ts';
 import type { SessionApi } from '../../session/types.ts';
@@ -91,7 +91,7 @@ export function parseSessionScript(session: SessionApi): readonly Statement[] {
     .split('\n')
     .flatMap((line) => {
       const parsed = parseLine(line);
-      if (parsed instanceof Problem) throw new Error(`invariant violated: a saved script can be read back: ${parsed.what}`);
+      if (isProblem(parsed)) throw new Error(`invariant violated: a saved script can be read back: ${parsed.what}`);
       return parsed;
     });
 }

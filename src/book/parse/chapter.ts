@@ -1,6 +1,6 @@
 import { pushAll } from '../../core/arrays.ts';
-import { Problem, type SourceSpan } from '../../core/problem.ts';
-import { clipText, sanitizeForTerminal } from '../../core/units.ts';
+import { isProblem, Problem, type SourceSpan } from '../../core/problem.ts';
+import { clipInput, sanitizeForTerminal } from '../../core/text.ts';
 import type { TrackedWrite } from '../../view/tracked-writes.ts';
 import type { ChapterParseResult, ClaimMarker, PageBlock, Prediction, Section } from '../types.ts';
 import { parsePrediction } from './choices.ts';
@@ -43,7 +43,7 @@ export function parseChapter(text: string, file: string, defaults?: ChapterDefau
   const number = CHAPTER_FILE_NAME.exec(file)?.[1] ?? defaults?.number;
   if (number === undefined) {
     return {
-      problems: [inFile(new Problem(`${clipText(file)} is not a valid chapter file name`, 'use a name such as 02-replication.md'))],
+      problems: [inFile(new Problem(`${clipInput(file)} is not a valid chapter file name`, 'use a name such as 02-replication.md'))],
     };
   }
   if (text.length > MAX_CHARACTERS) return { problems: [inFile(new Problem('this file is larger than 1 MB', 'split the chapter'))] };
@@ -154,7 +154,7 @@ function parseFrontMatter(lines: readonly string[], optional: boolean): FrontMat
       lineCount: 1,
     };
   const yaml = parseYaml(lines.slice(1, end).join('\n'), 2);
-  if (yaml instanceof Problem) return { problems: [yaml], lineCount: end + 1 };
+  if (isProblem(yaml)) return { problems: [yaml], lineCount: end + 1 };
   if (yaml.kind !== 'map') {
     return {
       problems: [new Problem('the front matter must be written as key: value', 'for example title: The CAP theorem', yaml.at)],
@@ -186,7 +186,7 @@ function parsePromises(fields: YamlFieldReader): readonly TrackedWrite[] {
   const example = 'for example promises: { seat: { ana: Ana paid } }';
   if (keys.kind !== 'map') return fields.reject('promises', 'promises: must map each key to its values and their labels', example) ?? [];
   return keys.entries.flatMap(({ key, value: values }) => {
-    if (values.kind !== 'map') return fields.reject('promises', `promises: has no values for ${clipText(key.text)}`, example) ?? [];
+    if (values.kind !== 'map') return fields.reject('promises', `promises: has no values for ${clipInput(key.text)}`, example) ?? [];
     return values.entries.map(({ key: value, value: text }) => ({
       key: key.text,
       value: value.text,
@@ -227,22 +227,22 @@ interface SectionDraft {
 /** Groups Markdown segments into sections and checks that slugs are unique. */
 class SectionBuilder {
   readonly problems: Problem[] = [];
-  readonly #chapter: { readonly title: string; readonly number: number };
-  readonly #source: readonly string[];
-  readonly #sections: Section[] = [];
-  readonly #exercises = new Set<string>();
+  private readonly chapter: { readonly title: string; readonly number: number };
+  private readonly source: readonly string[];
+  private readonly sections: Section[] = [];
+  private readonly exercises = new Set<string>();
   /** Whether missing and duplicate names are generated instead of reported. */
-  readonly #lenient: boolean;
-  #section: SectionDraft;
+  private readonly lenient: boolean;
+  private section: SectionDraft;
   /** A prediction waiting to be attached to the next run block. */
-  #pendingPrediction: Prediction | undefined;
+  private pendingPrediction: Prediction | undefined;
 
   constructor(chapter: { readonly title: string; readonly number: number }, source: readonly string[], lenient: boolean) {
-    this.#lenient = lenient;
-    this.#chapter = chapter;
-    this.#source = source;
+    this.lenient = lenient;
+    this.chapter = chapter;
+    this.source = source;
     const at = { from: 0, to: 1, line: 1 };
-    this.#section = {
+    this.section = {
       slug: 'start',
       title: chapter.title,
       level: 1,
@@ -255,66 +255,65 @@ class SectionBuilder {
   }
 
   add(segment: MarkdownSegment): void {
-    const at = wholeLineSpan(this.#source[segment.line - 1] ?? '', segment.line);
+    const at = wholeLineSpan(this.source[segment.line - 1] ?? '', segment.line);
     switch (segment.kind) {
       case 'prose': {
         const long = checkParagraphLength(segment.lines, segment.line);
-        if (long === undefined) this.#addProse(sanitizeText(segment.lines.join('\n')), at);
-        else this.#addBrokenBlock([long], at);
+        if (long === undefined) this.addProse(sanitizeText(segment.lines.join('\n')), at);
+        else this.addBrokenBlock([long], at);
         return;
       }
       case 'comment':
-        this.#addClaims(segment.text, at);
+        this.addClaims(segment.text, at);
         return;
       case 'heading':
-        if (segment.level === 1) this.#addTopHeading(segment.title, segment.slug, at);
-        else this.#openSection(segment.title, segment.slug, at);
+        if (segment.level === 1) this.addTopHeading(segment.title, segment.slug, at);
+        else this.openSection(segment.title, segment.slug, at);
         return;
       case 'fence':
-        this.#addFence(segment, at);
+        this.addFence(segment, at);
     }
   }
 
   /** Adds a prose block, stripping the HTML comments that mark defined terms and claims. */
-  #addProse(source: string, at: SourceSpan): void {
-    pushAll(this.#section.terms, findDefinedTerms(source));
+  private addProse(source: string, at: SourceSpan): void {
+    pushAll(this.section.terms, findDefinedTerms(source));
     const markdown = source.replace(INLINE_COMMENT, '').trim();
-    if (markdown !== '') this.#section.blocks.push({ kind: 'prose', markdown, at });
+    if (markdown !== '') this.section.blocks.push({ kind: 'prose', markdown, at });
     // A claim marker (an HTML comment such as `<!-- S7 -->`) refers to the block after this prose,
     // which demonstrates the claim.
     for (const { 1: comment = '', index } of source.matchAll(INLINE_COMMENT)) {
       const line = (at.line ?? 1) + source.slice(0, index).split('\n').length - 1;
-      this.#addClaims(comment, wholeLineSpan(this.#source[line - 1] ?? '', line));
+      this.addClaims(comment, wholeLineSpan(this.source[line - 1] ?? '', line));
     }
   }
 
-  #addClaims(comment: string, at: SourceSpan): void {
-    const block = this.#section.blocks.length;
+  private addClaims(comment: string, at: SourceSpan): void {
+    const block = this.section.blocks.length;
     const cited = /\bcited\b/.test(comment);
-    for (const [id] of comment.matchAll(CLAIM)) this.#section.claims.push({ id, cited, at, block });
+    for (const [id] of comment.matchAll(CLAIM)) this.section.claims.push({ id, cited, at, block });
   }
 
   end(): readonly Section[] {
-    this.#closeSection();
-    return this.#sections;
+    this.closeSection();
+    return this.sections;
   }
 
   /**
    * Allows a leading `# Title` that repeats the front matter's title, for people who view the file
    * on the web. In a lesson, any other `#` heading starts a section.
    */
-  #addTopHeading(title: string, slug: string | undefined, at: SourceSpan): void {
-    if (this.#section.level === 1 && this.#section.blocks.length === 0 && (title === this.#chapter.title || this.#chapter.title === ''))
-      return;
-    if (this.#lenient) this.#openSection(title, slug, at);
+  private addTopHeading(title: string, slug: string | undefined, at: SourceSpan): void {
+    if (this.section.level === 1 && this.section.blocks.length === 0 && (title === this.chapter.title || this.chapter.title === '')) return;
+    if (this.lenient) this.openSection(title, slug, at);
     else this.problems.push(new Problem('a # heading is allowed only for the chapter title', 'sections begin with ##', at));
   }
 
-  #openSection(title: string, slug: string | undefined, at: SourceSpan): void {
-    this.#closeSection();
-    const isTaken = (name: string): boolean => name === 'start' || this.#sections.some((other) => other.slug === name);
-    const sectionSlug = slug ?? (this.#lenient ? unusedName(slugify(title) || 'scene', isTaken) : slugify(title));
-    const number = `${this.#chapter.number}.${this.#sections.filter(({ level }) => level === 2).length + 1}`;
+  private openSection(title: string, slug: string | undefined, at: SourceSpan): void {
+    this.closeSection();
+    const isTaken = (name: string): boolean => name === 'start' || this.sections.some((other) => other.slug === name);
+    const sectionSlug = slug ?? (this.lenient ? unusedName(slugify(title) || 'scene', isTaken) : slugify(title));
+    const number = `${this.chapter.number}.${this.sections.filter(({ level }) => level === 2).length + 1}`;
     if (!isSlug(sectionSlug)) {
       this.problems.push(new Problem('this section needs an explicit slug', 'give it one: ## Title <!-- #my-slug -->', at));
     } else if (isTaken(sectionSlug)) {
@@ -322,49 +321,49 @@ class SectionBuilder {
         new Problem(`the slug ${sectionSlug} is taken by an earlier section`, 'give this one another: ## Title <!-- #my-slug -->', at),
       );
     }
-    this.#section = { slug: sectionSlug, title, level: 2, number, at, blocks: [], claims: [], terms: [] };
+    this.section = { slug: sectionSlug, title, level: 2, number, at, blocks: [], claims: [], terms: [] };
   }
 
-  #closeSection(): void {
-    if (this.#pendingPrediction !== undefined) {
-      this.problems.push(new Problem('this guess has nothing to run', 'put a cap block after it', this.#pendingPrediction.at));
-      this.#pendingPrediction = undefined;
+  private closeSection(): void {
+    if (this.pendingPrediction !== undefined) {
+      this.problems.push(new Problem('this guess has nothing to run', 'put a cap block after it', this.pendingPrediction.at));
+      this.pendingPrediction = undefined;
     }
-    const { level, blocks } = this.#section;
+    const { level, blocks } = this.section;
     const [first] = blocks.flatMap((block) => (block.kind === 'run' ? block.lines.flatMap(({ statements }) => statements) : []));
     // In a lesson, a section without commands passes the cluster on to the next one.
-    const continues = this.#sections.length > 0 && (first === undefined ? this.#lenient : first.verb !== 'use');
-    if (level === 2 || blocks.length > 0) this.#sections.push({ ...this.#section, continues });
+    const continues = this.sections.length > 0 && (first === undefined ? this.lenient : first.verb !== 'use');
+    if (level === 2 || blocks.length > 0) this.sections.push({ ...this.section, continues });
   }
 
-  #addFence(fence: CodeFence, at: SourceSpan): void {
+  private addFence(fence: CodeFence, at: SourceSpan): void {
     if (fence.info === 'guess') {
       const guess = parsePrediction(fence.body, fence.line);
-      if ('ask' in guess) this.#pendingPrediction = guess;
-      else this.#addBrokenBlock(guess, at);
+      if ('ask' in guess) this.pendingPrediction = guess;
+      else this.addBrokenBlock(guess, at);
       return;
     }
-    const parsed = parseFence(fence, at, this.#exercises);
-    if (!('kind' in parsed)) this.#addBrokenBlock(parsed, at);
-    else if (parsed.kind === 'run' && this.#pendingPrediction !== undefined) {
-      const named = this.#lenient && parsed.name === undefined ? { name: this.#generateName(this.#pendingPrediction) } : {};
-      this.#section.blocks.push({ ...parsed, ...named, guess: this.#pendingPrediction });
-      this.#pendingPrediction = undefined;
-    } else this.#section.blocks.push(parsed);
+    const parsed = parseFence(fence, at, this.exercises);
+    if (!('kind' in parsed)) this.addBrokenBlock(parsed, at);
+    else if (parsed.kind === 'run' && this.pendingPrediction !== undefined) {
+      const named = this.lenient && parsed.name === undefined ? { name: this.generateName(this.pendingPrediction) } : {};
+      this.section.blocks.push({ ...parsed, ...named, guess: this.pendingPrediction });
+      this.pendingPrediction = undefined;
+    } else this.section.blocks.push(parsed);
   }
 
   /**
    * Derives a prediction's name from its question text, so that saved answers survive edits
    * elsewhere in the file.
    */
-  #generateName({ ask }: Prediction): string {
-    const name = unusedName(slugify(`guess ${ask}`), (candidate) => this.#exercises.has(candidate));
-    this.#exercises.add(name);
+  private generateName({ ask }: Prediction): string {
+    const name = unusedName(slugify(`guess ${ask}`), (candidate) => this.exercises.has(candidate));
+    this.exercises.add(name);
     return name;
   }
 
-  #addBrokenBlock(problems: readonly Problem[], at: SourceSpan): void {
+  private addBrokenBlock(problems: readonly Problem[], at: SourceSpan): void {
     pushAll(this.problems, problems);
-    this.#section.blocks.push({ kind: 'broken', problem: problems[0] ?? new Problem('this block cannot be read', undefined, at), at });
+    this.section.blocks.push({ kind: 'broken', problem: problems[0] ?? new Problem('this block cannot be read', undefined, at), at });
   }
 }

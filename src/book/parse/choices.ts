@@ -1,5 +1,5 @@
-import { Problem, type SourceSpan } from '../../core/problem.ts';
-import { clipText } from '../../core/units.ts';
+import { isProblem, Problem, type SourceSpan } from '../../core/problem.ts';
+import { clipInput } from '../../core/text.ts';
 import { formatValue } from '../../lang/format.ts';
 import { quote } from '../../lang/quoted-strings.ts';
 import type { AnswerChoice, CommandLine, Prediction } from '../types.ts';
@@ -13,7 +13,7 @@ const OUTCOMES = ['ok', 'fail', 'unknown'];
 export function parsePrediction(body: readonly string[], line: number): Prediction | readonly Problem[] {
   const at: SourceSpan = { from: 0, to: 3, line };
   const yaml = parseYaml(body.join('\n'), line + 1);
-  if (yaml instanceof Problem) return [yaml];
+  if (isProblem(yaml)) return [yaml];
   if (yaml.kind !== 'map') return [new Problem('a guess must be written as key: value', 'begin with ask:', yaml.at)];
   const fields = new YamlFieldReader(yaml, 'a guess', ['ask', 'choices']);
   const ask = fields.text('ask', 'What does c tell Ben?');
@@ -58,12 +58,12 @@ function expandShorthands(fields: YamlFieldReader): readonly CommandLine[] {
     if (text === undefined) return [];
     const at = fields.get(key)?.at ?? fields.at;
     const line = parseCommandLine(`expect ${write(text)}`, at.line ?? 1, 0);
-    if (line instanceof Problem) fields.problems.push(new Problem(line.what, line.remedy, at));
-    return line instanceof Problem ? [] : [line];
+    if (isProblem(line)) fields.problems.push(new Problem(line.what, line.remedy, at));
+    return isProblem(line) ? [] : [line];
   };
   const outcome = fields.optional('outcome');
   if (outcome !== undefined && !OUTCOMES.includes(outcome)) {
-    fields.reject('outcome', `"${clipText(outcome)}" is not an outcome`, `one of ${OUTCOMES.join(', ')}`);
+    fields.reject('outcome', `"${clipInput(outcome)}" is not an outcome`, `one of ${OUTCOMES.join(', ')}`);
     return [];
   }
   // Quote values such as `ok` and `none`, which `expect` would otherwise treat as keywords.
@@ -89,7 +89,7 @@ export function parseExpectations(fields: YamlFieldReader, key: string): readonl
       if (verb === 'expect' && !background) continue;
       fields.problems.push(
         new Problem(
-          `${key}: accepts only expect lines, not ${clipText(verb)}`,
+          `${key}: accepts only expect lines, not ${clipInput(verb)}`,
           'for example expect apple',
           toFilePosition(verbAt, line, column),
         ),

@@ -1,5 +1,5 @@
-import { Problem, type SourceSpan } from '../../core/problem.ts';
-import { clipText } from '../../core/units.ts';
+import { isProblem, type Problem, type SourceSpan } from '../../core/problem.ts';
+import { clipInput } from '../../core/text.ts';
 import type { DesignExercise, DesignIncident, NearMissAnswer } from '../types.ts';
 import { COMMON_EXERCISE_KEYS, flattenYamlStrings, parseCommonFields, parseNearMissAnswers } from './exercise-fields.ts';
 import { parseCommandLine, sanitizeText, YamlFieldReader } from './fields.ts';
@@ -37,7 +37,7 @@ function parseSettings(fields: YamlFieldReader): DesignSettings {
     options: flattenYamlStrings(options).map(sanitizeText),
   }));
   const invalid = choose.find(({ name, options }) => !/^[a-z]\w*$/i.test(name) || options.length < 2 || options.length > 9);
-  if (invalid !== undefined) fields.reject('choose', `${clipText(invalid.name)}: needs a plain name, and two to nine options`, example);
+  if (invalid !== undefined) fields.reject('choose', `${clipInput(invalid.name)}: needs a plain name, and two to nine options`, example);
   const answers = choose.reduce((all, { options }) => all * options.length, 1);
   if (answers > MAX_COMBINATIONS)
     fields.reject('choose', `the options allow ${answers} combinations`, `remove some options: the limit is ${MAX_COMBINATIONS}`);
@@ -57,7 +57,7 @@ function parseIncident(item: YamlNode, parent: YamlFieldReader, choose: DesignSe
   const first = choose.map(({ options }) => options[0] ?? '');
   for (const line of [...(recorded ? [] : run), ...goal]) {
     const parsed = parseCommandLine(substituteChoices(line.source, choose, first), line.line, line.column);
-    if (parsed instanceof Problem) fields.problems.push(parsed);
+    if (isProblem(parsed)) fields.problems.push(parsed);
   }
   parent.problems.push(...fields.problems);
   const text = fields.optional('text') ?? [...run, ...goal].map(({ source }) => source.trim()).join('; ');

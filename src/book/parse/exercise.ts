@@ -1,6 +1,6 @@
-import { Problem, type SourceSpan } from '../../core/problem.ts';
+import { isProblem, Problem, type SourceSpan } from '../../core/problem.ts';
 import { didYouMean } from '../../core/suggest.ts';
-import { clipText } from '../../core/units.ts';
+import { clipInput } from '../../core/text.ts';
 import type { CommandExercise, Exercise, ExplainExercise, NearMiss, PredictExercise } from '../types.ts';
 import { parseChoices, parseExpectations, parseRequiredCommands } from './choices.ts';
 import { parseDesignExercise } from './design-exercise.ts';
@@ -26,10 +26,10 @@ type Kind = (typeof KINDS)[number];
 export function parseExercise(body: readonly string[], line: number): Exercise | readonly Problem[] {
   const at: SourceSpan = { from: 0, to: 3, line };
   const yaml = parseYaml(body.join('\n'), line + 1);
-  if (yaml instanceof Problem) return [yaml];
+  if (isProblem(yaml)) return [yaml];
   if (yaml.kind !== 'map') return [new Problem('an exercise must be written as key: value', 'begin with kind: predict', yaml.at)];
   const kind = parseKind(yaml, at);
-  if (kind instanceof Problem) return [kind];
+  if (isProblem(kind)) return [kind];
   switch (kind) {
     case 'predict':
       return parsePredictExercise(yaml, at);
@@ -56,7 +56,7 @@ function parseKind(map: YamlMap, at: SourceSpan): Kind | Problem {
   if (known !== undefined) return known;
   const suggestion = didYouMean(kind, KINDS);
   const remedy = suggestion === undefined ? `one of ${KINDS.join(', ')}` : `did you mean ${suggestion}?`;
-  return new Problem(`there is no exercise kind "${clipText(kind)}"`, remedy, entry.value.at);
+  return new Problem(`there is no exercise kind "${clipInput(kind)}"`, remedy, entry.value.at);
 }
 
 function parsePredictExercise(map: YamlMap, at: SourceSpan): PredictExercise | readonly Problem[] {

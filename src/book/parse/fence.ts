@@ -1,5 +1,5 @@
-import { Problem, type SourceSpan } from '../../core/problem.ts';
-import { clipText } from '../../core/units.ts';
+import { isProblem, Problem, type SourceSpan } from '../../core/problem.ts';
+import { clipInput } from '../../core/text.ts';
 import { parseTranscriptFence } from '../transcripts/transcript.ts';
 import type { CommandLine, PageBlock } from '../types.ts';
 import { parseExercise } from './exercise.ts';
@@ -24,7 +24,7 @@ export function parseFence(fence: CodeFence, at: SourceSpan, taken: Set<string>)
   const recorded = isTranscriptFence(fence.info);
   if (!recorded && !isCommandFence(fence.info)) {
     const remedy = 'write cap, cap name=…, cap transcript, cap picture, cap twins NODE, cap timeline, guess or exercise after the ```';
-    return [new Problem(`unknown block type "${clipText(fence.info)}"`, remedy, at)];
+    return [new Problem(`unknown block type "${clipInput(fence.info)}"`, remedy, at)];
   }
   const parsed = recorded ? parseTranscriptFence(fence.body, fence.line + 1) : parseLines(fence.body, fence.line + 1);
   if ('problems' in parsed) return parsed.problems;
@@ -39,16 +39,16 @@ export function parseFence(fence: CodeFence, at: SourceSpan, taken: Set<string>)
 
 /** Names must be unique within a chapter because progress is keyed by them. */
 function reserveName(name: string, at: SourceSpan, taken: Set<string>): readonly Problem[] | undefined {
-  if (taken.has(name)) return [new Problem(`the name ${clipText(name)} is taken by an earlier exercise or block`, 'choose another', at)];
+  if (taken.has(name)) return [new Problem(`the name ${clipInput(name)} is taken by an earlier exercise or block`, 'choose another', at)];
   taken.add(name);
   return undefined;
 }
 
 function parseLines(body: readonly string[], first: number): ParsedLines {
   const parsed = body.map((source, i) => parseCommandLine(source, first + i, 0));
-  const problems = parsed.filter((line) => line instanceof Problem);
+  const problems = parsed.filter(isProblem);
   if (problems.length > 0) return { problems };
-  return { lines: parsed.filter((line): line is CommandLine => !(line instanceof Problem) && line.source !== '') };
+  return { lines: parsed.filter((line): line is CommandLine => !isProblem(line) && line.source !== '') };
 }
 
 /** Splits a fence into scenarios, each starting with a `# title` line. */

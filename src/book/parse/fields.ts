@@ -1,7 +1,7 @@
 import { md5, toHex } from '../../core/md5.ts';
-import { Problem, type SourceSpan } from '../../core/problem.ts';
+import { isProblem, Problem, type SourceSpan } from '../../core/problem.ts';
 import { didYouMean } from '../../core/suggest.ts';
-import { clipText, sanitizeForTerminal } from '../../core/units.ts';
+import { clipInput, sanitizeForTerminal } from '../../core/text.ts';
 import { parseLineWithTools } from '../../session/tools/parse-line.ts';
 import type { CommandLine, SourceLine } from '../types.ts';
 import type { YamlMap, YamlNode, YamlText } from './yaml.ts';
@@ -56,24 +56,24 @@ export function sanitizeText(text: string): string {
 export class YamlFieldReader {
   readonly problems: Problem[] = [];
   readonly at: SourceSpan;
-  readonly #entries: YamlMap['entries'];
-  readonly #description: string;
+  private readonly entries: YamlMap['entries'];
+  private readonly description: string;
 
   /** `what` names the mapping for messages: `the front matter`, `a predict exercise`. */
   constructor(map: YamlMap, what: string, keys: readonly string[]) {
     this.at = map.at;
-    this.#entries = map.entries;
-    this.#description = what;
+    this.entries = map.entries;
+    this.description = what;
     for (const { key } of map.entries) {
       if (keys.includes(key.text)) continue;
       const suggestion = didYouMean(key.text, keys);
       const remedy = suggestion === undefined ? `valid keys: ${keys.join(', ')}` : `did you mean ${suggestion}:?`;
-      this.problems.push(new Problem(`${what} does not accept the key ${clipText(key.text)}:`, remedy, key.at));
+      this.problems.push(new Problem(`${what} does not accept the key ${clipInput(key.text)}:`, remedy, key.at));
     }
   }
 
   get(key: string): YamlNode | undefined {
-    return this.#entries.find((entry) => entry.key.text === key)?.value;
+    return this.entries.find((entry) => entry.key.text === key)?.value;
   }
 
   has(key: string): boolean {
@@ -82,11 +82,11 @@ export class YamlFieldReader {
 
   /** Reads a required, non-empty string. */
   text(key: string, example: string): string | undefined {
-    return this.#required(key, example, this.optional(key));
+    return this.required(key, example, this.optional(key));
   }
 
   optional(key: string): string | undefined {
-    const value = this.#textOf(this.get(key), key);
+    const value = this.textOf(this.get(key), key);
     const text = value === undefined ? undefined : sanitizeText(value.text).trim();
     return text === '' ? undefined : text;
   }
@@ -96,7 +96,7 @@ export class YamlFieldReader {
     if (slug === undefined || isSlug(slug)) return slug;
     return this.reject(
       key,
-      `"${clipText(slug)}" is not a slug`,
+      `"${clipInput(slug)}" is not a slug`,
       `lower-case letters, digits and single dashes, at most ${MAX_SLUG}: ${example}`,
     );
   }
@@ -109,7 +109,7 @@ export class YamlFieldReader {
     if (value >= min && value <= max) return value;
     return this.reject(
       key,
-      `${key}: must be a whole number from ${min} to ${max}, not "${clipText(text)}"`,
+      `${key}: must be a whole number from ${min} to ${max}, not "${clipInput(text)}"`,
       `for example ${key}: ${example}`,
     );
   }
@@ -118,14 +118,14 @@ export class YamlFieldReader {
     const text = this.optional(key);
     if (text === undefined) return fallback;
     if (text !== 'true' && text !== 'false')
-      this.reject(key, `${key}: must be true or false, not "${clipText(text)}"`, `for example ${key}: true`);
+      this.reject(key, `${key}: must be true or false, not "${clipInput(text)}"`, `for example ${key}: true`);
     return text === 'true';
   }
 
   /** Reads a list of strings. A single string counts as a list of one. */
   texts(key: string): readonly string[] {
     return this.items(key).flatMap((item) => {
-      const text = this.#textOf(item, key)?.text;
+      const text = this.textOf(item, key)?.text;
       return text === undefined ? [] : [sanitizeText(text).trim()];
     });
   }
@@ -143,18 +143,18 @@ export class YamlFieldReader {
 
   /** Parses commands given as a list or as a block with one per line. */
   commandsOf(value: YamlNode, key: string): readonly CommandLine[] {
-    return this.#sourcesOf(value, key).flatMap(({ source, line, column }) => this.#parseLine(source, line, column));
+    return this.sourcesOf(value, key).flatMap(({ source, line, column }) => this.parseLine(source, line, column));
   }
 
   /** Returns the non-blank lines under `key` without parsing them. */
   sources(key: string): readonly SourceLine[] {
     const value = this.get(key);
-    return value === undefined ? [] : this.#sourcesOf(value, key).filter(({ source }) => source.trim() !== '');
+    return value === undefined ? [] : this.sourcesOf(value, key).filter(({ source }) => source.trim() !== '');
   }
 
-  #sourcesOf(value: YamlNode, key: string): readonly SourceLine[] {
-    if (value.kind === 'list') return value.items.flatMap((item) => this.#sourcesOf(item, key));
-    const text = this.#textOf(value, key);
+  private sourcesOf(value: YamlNode, key: string): readonly SourceLine[] {
+    if (value.kind === 'list') return value.items.flatMap((item) => this.sourcesOf(item, key));
+    const text = this.textOf(value, key);
     return text === undefined ? [] : textLines(text);
   }
 
@@ -162,23 +162,23 @@ export class YamlFieldReader {
     this.problems.push(new Problem(what, remedy, this.get(key)?.at ?? this.at));
   }
 
-  #parseLine(source: string, line: number, from: number): readonly CommandLine[] {
+  private parseLine(source: string, line: number, from: number): readonly CommandLine[] {
     const parsed = parseCommandLine(source, line, from);
-    if (parsed instanceof Problem) {
+    if (isProblem(parsed)) {
       this.problems.push(parsed);
       return [];
     }
     return parsed.source === '' ? [] : [parsed];
   }
 
-  #required<T>(key: string, example: string, value: T | undefined): T | undefined {
+  private required<T>(key: string, example: string, value: T | undefined): T | undefined {
     if (value === undefined && !this.problems.some(({ at }) => at === this.get(key)?.at && at !== undefined)) {
-      this.reject(key, this.has(key) ? `${key}: is empty` : `${this.#description} needs ${key}:`, `for example ${key}: ${example}`);
+      this.reject(key, this.has(key) ? `${key}: is empty` : `${this.description} needs ${key}:`, `for example ${key}: ${example}`);
     }
     return value;
   }
 
-  #textOf(value: YamlNode | undefined, key: string): YamlText | undefined {
+  private textOf(value: YamlNode | undefined, key: string): YamlText | undefined {
     if (value === undefined || value.kind === 'text') return value;
     const remedy = value.kind === 'map' ? 'quote it: a colon followed by a space makes a mapping' : 'give a single string';
     this.problems.push(new Problem(`${key}: must be a string`, remedy, value.at));
@@ -191,7 +191,7 @@ export function parseCommandLine(source: string, line: number, from: number): Co
   const clean = sanitizeText(source).trim();
   const column = from + source.length - source.trimStart().length;
   const statements = parseLineWithTools(clean, { line });
-  if (!(statements instanceof Problem)) {
+  if (!isProblem(statements)) {
     const remark = /^\s*#\s*(.+)$/.exec(clean.slice(statements.at(-1)?.place.to ?? clean.length))?.[1];
     return { source: clean, statements, line, column, ...(remark === undefined ? {} : { remark }) };
   }
@@ -202,7 +202,7 @@ export function parseCommandLine(source: string, line: number, from: number): Co
 /** Parses a command built by the program. A syntax error is a bug, so it throws. */
 export function parseGeneratedCommand(source: string): CommandLine {
   const parsed = parseCommandLine(source, 1, 0);
-  if (parsed instanceof Problem) throw new Error(`a generated command failed to parse: ${parsed.what}`);
+  if (isProblem(parsed)) throw new Error(`a generated command failed to parse: ${parsed.what}`);
   return parsed;
 }
 

@@ -1,6 +1,6 @@
 import { pushAll } from '../../core/arrays.ts';
-import { Problem, type SourceSpan } from '../../core/problem.ts';
-import { clipText } from '../../core/units.ts';
+import { isProblem, Problem, type SourceSpan } from '../../core/problem.ts';
+import { clipInput } from '../../core/text.ts';
 import type { SpeakerNote } from '../types.ts';
 import { extractNotes } from './speaker-notes.ts';
 
@@ -51,7 +51,7 @@ export function splitMarkdown(input: readonly string[], first: number): SplitMar
   for (let i = 0; i < lines.length; i++) {
     const line = first + i;
     const found = lines[i]?.includes('<!--') ? extractNotes(lines, i, line) : [];
-    if (found instanceof Problem) problems.push(found);
+    if (isProblem(found)) problems.push(found);
     else pushAll(notes, found);
     // Like any comment on its own line, a note ends the prose before it.
     if (lines[i] === '' && input[i] !== '') endProse();
@@ -61,7 +61,7 @@ export function splitMarkdown(input: readonly string[], first: number): SplitMar
       const end = findClosingFence(lines, i, opening[1] ?? '');
       if (end === undefined)
         problems.push(
-          new Problem('this fence is never closed', `end it with a line ${clipText(opening[1] ?? '')}`, wholeLineSpan(source, line)),
+          new Problem('this fence is never closed', `end it with a line ${clipInput(opening[1] ?? '')}`, wholeLineSpan(source, line)),
         );
       const info = (opening[2] ?? '').replace(/\s+/g, ' ').toLowerCase();
       const body = lines.slice(i + 1, end ?? lines.length);

@@ -1,4 +1,4 @@
-import { Problem, type SourceSpan } from '../../core/problem.ts';
+import { isProblem, Problem, type SourceSpan } from '../../core/problem.ts';
 import type { Statement } from '../../lang/statement.ts';
 import { parseLineWithTools } from '../../session/tools/parse-line.ts';
 import type { ChapterParseResult, CommandLine, PageBlock, Section } from '../types.ts';
@@ -25,7 +25,7 @@ export function parseScriptAsChapter(text: string, file: string, defaults: Chapt
     const at = wholeLineSpan(source, line);
     // Parse before sanitising, which would change values that contain tabs.
     const statements = parseLineWithTools(source, { line });
-    if (statements instanceof Problem) {
+    if (isProblem(statements)) {
       problems.push(new Problem(statements.what, statements.remedy, { ...at, ...statements.at, file }));
       if (problems.length === MAX_PROBLEMS) break;
     } else if (statements.length > 0) {
@@ -51,79 +51,79 @@ function toCommandLine(source: string, all: readonly Statement[], line: number):
 }
 
 class ScriptSectionBuilder {
-  readonly #chapter: ChapterDefaults;
-  readonly #sections: Section[] = [];
-  readonly #slugs = new Set<string>();
+  private readonly chapter: ChapterDefaults;
+  private readonly sections: Section[] = [];
+  private readonly slugs = new Set<string>();
   /** The blocks of the current section, and the lines of its last run block. */
-  #blocks: PageBlock[] = [];
-  #run: CommandLine[] = [];
+  private blocks: PageBlock[] = [];
+  private run: CommandLine[] = [];
   /** The comment lines since the last command, as written. */
-  readonly #commentSources: string[] = [];
+  private readonly commentSources: string[] = [];
   /**
    * Comment lines are buffered until the next command, because those before a `use` command belong
    * to the section that it starts.
    */
-  #comment: { readonly lines: string[]; readonly at: SourceSpan } | undefined;
+  private comment: { readonly lines: string[]; readonly at: SourceSpan } | undefined;
 
   constructor(chapter: ChapterDefaults) {
-    this.#chapter = chapter;
+    this.chapter = chapter;
   }
 
   /** Adds a comment or a blank line. */
   addText(source: string, at: SourceSpan): void {
     const text = /^\s*#+ ?(.*)$/s.exec(source)?.[1];
-    if (text !== undefined) this.#comment ??= { lines: [], at };
-    if (text !== undefined) this.#commentSources.push(source);
-    this.#comment?.lines.push(sanitizeText(text ?? ''));
+    if (text !== undefined) this.comment ??= { lines: [], at };
+    if (text !== undefined) this.commentSources.push(source);
+    this.comment?.lines.push(sanitizeText(text ?? ''));
     // A paragraph directly below a command and above a blank line is about that command.
-    const last = this.#run.at(-1);
-    if (text === undefined && last !== undefined && this.#comment?.at.line === last.line + 1) this.#flushComment();
+    const last = this.run.at(-1);
+    if (text === undefined && last !== undefined && this.comment?.at.line === last.line + 1) this.flushComment();
   }
 
   addCommands(line: CommandLine, at: SourceSpan): void {
     if (line.statements.length === 0) return;
     const use = line.statements.findLast(({ verb }) => verb === 'use');
-    if (use !== undefined || this.#sections.length === 0) this.#openSection(use?.words[0]?.text, at);
-    this.#flushComment();
+    if (use !== undefined || this.sections.length === 0) this.openSection(use?.words[0]?.text, at);
+    this.flushComment();
     // An `expect` stays in the block of the command that it checks.
-    const checksPrevious = this.#run.length > 0 && line.statements.every(({ verb }) => verb === 'expect');
-    if (!checksPrevious && this.#blocks.at(-1)?.kind !== 'run') {
-      this.#run = [];
-      this.#blocks.push({ kind: 'run', lines: this.#run, recorded: false, at });
+    const checksPrevious = this.run.length > 0 && line.statements.every(({ verb }) => verb === 'expect');
+    if (!checksPrevious && this.blocks.at(-1)?.kind !== 'run') {
+      this.run = [];
+      this.blocks.push({ kind: 'run', lines: this.run, recorded: false, at });
     }
-    this.#run.push(this.#commentSources.length === 0 ? line : { ...line, comments: this.#commentSources.splice(0) });
+    this.run.push(this.commentSources.length === 0 ? line : { ...line, comments: this.commentSources.splice(0) });
   }
 
   end(): readonly Section[] {
-    if (this.#sections.length === 0 && this.#comment !== undefined) this.#openSection(undefined, this.#comment.at);
-    this.#flushComment();
-    return this.#sections;
+    if (this.sections.length === 0 && this.comment !== undefined) this.openSection(undefined, this.comment.at);
+    this.flushComment();
+    return this.sections;
   }
 
-  #openSection(system: string | undefined, at: SourceSpan): void {
+  private openSection(system: string | undefined, at: SourceSpan): void {
     const name = slugify(system ?? '') || 'start';
-    const slug = unusedName(name, (candidate) => this.#slugs.has(candidate));
-    this.#slugs.add(slug);
-    this.#blocks = [];
-    this.#run = [];
-    this.#sections.push({
+    const slug = unusedName(name, (candidate) => this.slugs.has(candidate));
+    this.slugs.add(slug);
+    this.blocks = [];
+    this.run = [];
+    this.sections.push({
       slug,
-      title: sanitizeText(system ?? this.#chapter.title),
+      title: sanitizeText(system ?? this.chapter.title),
       level: 2,
-      number: `${this.#chapter.number}.${this.#sections.length + 1}`,
-      blocks: this.#blocks,
+      number: `${this.chapter.number}.${this.sections.length + 1}`,
+      blocks: this.blocks,
       claims: [],
       terms: [],
       // A script is one session: command numbers, `undo` and `switch` reach across `use`.
-      continues: this.#sections.length > 0,
-      at: this.#comment?.at ?? at,
+      continues: this.sections.length > 0,
+      at: this.comment?.at ?? at,
     });
   }
 
-  #flushComment(): void {
-    if (this.#comment === undefined) return;
-    const { lines, at } = this.#comment;
-    for (const markdown of lines.join('\n').trim().match(PROSE_CHUNK) ?? []) this.#blocks.push({ kind: 'prose', markdown, at });
-    this.#comment = undefined;
+  private flushComment(): void {
+    if (this.comment === undefined) return;
+    const { lines, at } = this.comment;
+    for (const markdown of lines.join('\n').trim().match(PROSE_CHUNK) ?? []) this.blocks.push({ kind: 'prose', markdown, at });
+    this.comment = undefined;
   }
 }

@@ -9,8 +9,8 @@ import {
   type SequenceEvent,
   YAMLException,
 } from 'js-yaml';
-import { Problem, type SourceSpan } from '../../core/problem.ts';
-import { clipText } from '../../core/units.ts';
+import { isProblem, Problem, type SourceSpan } from '../../core/problem.ts';
+import { clipInput } from '../../core/text.ts';
 
 /**
  * A YAML tree with source positions, built directly from parser events. It has only strings, lists
@@ -58,7 +58,7 @@ export function parseYaml(source: string, firstLine: number): YamlNode | Problem
     if (!(error instanceof YAMLException)) throw error;
     const from = Math.min(error.mark?.position ?? 0, source.length);
     return new Problem(
-      `YAML: ${clipText(error.reason, 120)}`,
+      `YAML: ${clipInput(error.reason, 120)}`,
       'quote strings that contain : # [ { or quotes, or use a | block',
       lines.place(from, from + 1),
     );
@@ -66,29 +66,29 @@ export function parseYaml(source: string, firstLine: number): YamlNode | Problem
 }
 
 class LineTable {
-  readonly #starts: number[] = [0];
-  readonly #firstLine: number;
+  private readonly starts: number[] = [0];
+  private readonly firstLine: number;
 
   constructor(source: string, firstLine: number) {
-    this.#firstLine = firstLine;
-    for (let at = source.indexOf('\n'); at >= 0; at = source.indexOf('\n', at + 1)) this.#starts.push(at + 1);
+    this.firstLine = firstLine;
+    for (let at = source.indexOf('\n'); at >= 0; at = source.indexOf('\n', at + 1)) this.starts.push(at + 1);
   }
 
   lineOf(offset: number): number {
-    return this.#firstLine + this.#index(offset);
+    return this.firstLine + this.index(offset);
   }
 
   place(from: number, to: number): SourceSpan {
-    const index = this.#index(from);
-    const start = this.#starts[index] ?? 0;
-    const end = this.#starts[index + 1] ?? Number.MAX_SAFE_INTEGER;
+    const index = this.index(from);
+    const start = this.starts[index] ?? 0;
+    const end = this.starts[index + 1] ?? Number.MAX_SAFE_INTEGER;
     // A span cannot cross lines, so clip a multi-line range to its first line.
     const stop = to >= end ? end - 1 : to;
-    return { from: from - start, to: Math.max(stop - start, from - start + 1), line: this.#firstLine + index };
+    return { from: from - start, to: Math.max(stop - start, from - start + 1), line: this.firstLine + index };
   }
 
-  #index(offset: number): number {
-    return this.#starts.findLastIndex((start) => start <= offset);
+  private index(offset: number): number {
+    return this.starts.findLastIndex((start) => start <= offset);
   }
 }
 
@@ -96,40 +96,40 @@ class LineTable {
  * Builds the tree from parser events. Recursion is bounded because the parser enforces MAX_DEPTH.
  */
 class TreeBuilder {
-  readonly #source: string;
-  readonly #events: readonly Event[];
-  readonly #lines: LineTable;
-  #next = 0;
+  private readonly source: string;
+  private readonly events: readonly Event[];
+  private readonly lines: LineTable;
+  private next = 0;
 
   constructor(source: string, events: readonly Event[], lines: LineTable) {
-    this.#source = source;
-    this.#events = events;
-    this.#lines = lines;
+    this.source = source;
+    this.events = events;
+    this.lines = lines;
   }
 
   document(): YamlNode | Problem {
-    const documents = this.#events.filter(({ type }) => type === EVENT_ID.DOCUMENT).length;
-    if (documents > 1) return new Problem('there are several YAML documents here', 'remove the --- lines', this.#lines.place(0, 1));
-    this.#next = 1;
-    const first = this.#events[1];
-    if (first === undefined || first.type === EVENT_ID.POP) return { kind: 'map', entries: [], at: this.#lines.place(0, 1) };
-    return this.#value();
+    const documents = this.events.filter(({ type }) => type === EVENT_ID.DOCUMENT).length;
+    if (documents > 1) return new Problem('there are several YAML documents here', 'remove the --- lines', this.lines.place(0, 1));
+    this.next = 1;
+    const first = this.events[1];
+    if (first === undefined || first.type === EVENT_ID.POP) return { kind: 'map', entries: [], at: this.lines.place(0, 1) };
+    return this.value();
   }
 
-  #value(): YamlNode | Problem {
-    const event = this.#events[this.#next++];
+  private value(): YamlNode | Problem {
+    const event = this.events[this.next++];
     switch (event?.type) {
       case EVENT_ID.SCALAR:
-        return this.#rejectTagOrAnchor(event) ?? this.#text(event);
+        return this.rejectTagOrAnchor(event) ?? this.text(event);
       case EVENT_ID.SEQUENCE:
-        return this.#rejectTagOrAnchor(event) ?? this.#list(event);
+        return this.rejectTagOrAnchor(event) ?? this.list(event);
       case EVENT_ID.MAPPING:
-        return this.#rejectTagOrAnchor(event) ?? this.#map(event);
+        return this.rejectTagOrAnchor(event) ?? this.map(event);
       case EVENT_ID.ALIAS:
         return new Problem(
           'YAML aliases (*name) are not supported',
           'write the value in full',
-          this.#lines.place(event.anchorStart, event.anchorEnd),
+          this.lines.place(event.anchorStart, event.anchorEnd),
         );
       default:
         throw new Error('the YAML parser returned a document without a value');
@@ -137,63 +137,63 @@ class TreeBuilder {
   }
 
   /** Chapters need neither tags nor anchors, and tags can construct arbitrary objects. */
-  #rejectTagOrAnchor(event: ScalarEvent | SequenceEvent | MappingEvent): Problem | undefined {
+  private rejectTagOrAnchor(event: ScalarEvent | SequenceEvent | MappingEvent): Problem | undefined {
     if (event.tagEnd > event.tagStart) {
       return new Problem(
         'YAML tags (!name) are not supported',
         'quote the text if it begins with !',
-        this.#lines.place(event.tagStart, event.tagEnd),
+        this.lines.place(event.tagStart, event.tagEnd),
       );
     }
     if (event.anchorEnd > event.anchorStart) {
       return new Problem(
         'YAML anchors (&name) are not supported',
         'quote the text if it begins with &',
-        this.#lines.place(event.anchorStart, event.anchorEnd),
+        this.lines.place(event.anchorStart, event.anchorEnd),
       );
     }
     return undefined;
   }
 
-  #text(event: ScalarEvent): YamlText {
+  private text(event: ScalarEvent): YamlText {
     // An empty value has no position, so `#map` gives it the position of its key.
-    if (event.valueStart < 0) return { kind: 'text', text: '', at: this.#lines.place(0, 1) };
-    const text = getScalarValue(this.#source, event);
-    const at = this.#lines.place(event.valueStart, event.valueEnd);
+    if (event.valueStart < 0) return { kind: 'text', text: '', at: this.lines.place(0, 1) };
+    const text = getScalarValue(this.source, event);
+    const at = this.lines.place(event.valueStart, event.valueEnd);
     const block = event.style === SCALAR_STYLE.LITERAL_BLOCK || event.style === SCALAR_STYLE.FOLDED_BLOCK;
     return {
       kind: 'text',
       text,
       at,
-      ...(block ? { block: { line: this.#lines.lineOf(event.valueStart), indent: Math.max(0, event.indent) } } : {}),
+      ...(block ? { block: { line: this.lines.lineOf(event.valueStart), indent: Math.max(0, event.indent) } } : {}),
     };
   }
 
-  #list(event: SequenceEvent): YamlList | Problem {
+  private list(event: SequenceEvent): YamlList | Problem {
     const items: YamlNode[] = [];
-    while (this.#events[this.#next]?.type !== EVENT_ID.POP) {
-      const item = this.#value();
-      if (item instanceof Problem) return item;
+    while (this.events[this.next]?.type !== EVENT_ID.POP) {
+      const item = this.value();
+      if (isProblem(item)) return item;
       items.push(item);
     }
-    this.#next++;
-    return { kind: 'list', items, at: this.#lines.place(event.start, event.start + 1) };
+    this.next++;
+    return { kind: 'list', items, at: this.lines.place(event.start, event.start + 1) };
   }
 
-  #map(event: MappingEvent): YamlMap | Problem {
+  private map(event: MappingEvent): YamlMap | Problem {
     const entries: { key: YamlText; value: YamlNode }[] = [];
-    while (this.#events[this.#next]?.type !== EVENT_ID.POP) {
-      const key = this.#value();
-      if (key instanceof Problem) return key;
+    while (this.events[this.next]?.type !== EVENT_ID.POP) {
+      const key = this.value();
+      if (isProblem(key)) return key;
       if (key.kind !== 'text') return new Problem('a key must be a word', 'for example slug: stale-follower', key.at);
-      const value = this.#value();
-      if (value instanceof Problem) return value;
+      const value = this.value();
+      if (isProblem(value)) return value;
       const placed: YamlNode = value.kind === 'text' && value.text === '' ? { ...value, at: key.at } : value;
       if (entries.some((entry) => entry.key.text === key.text))
-        return new Problem(`${clipText(key.text)}: is given twice`, 'keep one of the two', key.at);
+        return new Problem(`${clipInput(key.text)}: is given twice`, 'keep one of the two', key.at);
       entries.push({ key, value: placed });
     }
-    this.#next++;
-    return { kind: 'map', entries, at: this.#lines.place(event.start, event.start + 1) };
+    this.next++;
+    return { kind: 'map', entries, at: this.lines.place(event.start, event.start + 1) };
   }
 }

@@ -5,11 +5,11 @@ import type { SessionFactory } from '../types.ts';
  * because its seed or options may differ.
  */
 export class RunCache<K, V> {
-  readonly #byFactory = new WeakMap<SessionFactory, Map<K, V>>();
+  private readonly byFactory = new WeakMap<SessionFactory, Map<K, V>>();
 
   forFactory(open: SessionFactory): Map<K, V> {
-    const entries = this.#byFactory.get(open) ?? new Map<K, V>();
-    this.#byFactory.set(open, entries);
+    const entries = this.byFactory.get(open) ?? new Map<K, V>();
+    this.byFactory.set(open, entries);
     return entries;
   }
 }

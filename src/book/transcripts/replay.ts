@@ -71,13 +71,13 @@ export async function replayTranscript(text: string, file: string, options: Repl
 /** Collects the results of named blocks, keyed by block name and command number. */
 class MeasurementCollector {
   readonly measured = new Map<string, ResultRecord>();
-  readonly #counts = new Map<string, number>();
+  private readonly counts = new Map<string, number>();
 
   add({ block }: TranscriptStep, rows: readonly (ResultRecord | undefined)[]): void {
     if (block === undefined) return;
     for (const row of rows) {
-      const n = (this.#counts.get(block) ?? 0) + 1;
-      this.#counts.set(block, n);
+      const n = (this.counts.get(block) ?? 0) + 1;
+      this.counts.set(block, n);
       if (row !== undefined) this.measured.set(`${block} ${n}`, row);
     }
   }

@@ -1,5 +1,5 @@
 import { pushAll } from '../../core/arrays.ts';
-import { Problem } from '../../core/problem.ts';
+import { isProblem, Problem } from '../../core/problem.ts';
 import { parseCommandLine, sanitizeText } from '../parse/fields.ts';
 import { isCommandFence, isTranscriptFence, splitMarkdown, wholeLineSpan } from '../parse/markdown-segments.ts';
 import type { CommandLine } from '../types.ts';
@@ -109,7 +109,7 @@ export function parseTranscriptFence(
   const lines: CommandLine[] = [];
   for (const { source, line, column, output } of steps) {
     const command = parseCommandLine(source, first + line - 1, column);
-    if (command instanceof Problem) problems.push(command);
+    if (isProblem(command)) problems.push(command);
     else lines.push({ ...command, output: body.slice(output?.from, output?.to).map(sanitizeText) });
   }
   return problems.length > 0 ? { problems } : { lines };

@@ -1,4 +1,4 @@
-import { clipText } from '../../core/units.ts';
+import { clipInput } from '../../core/text.ts';
 import { ACQUIRE, ADD, APPEND, DEQUEUE, ENQUEUE, type HistoryColumns, OK, READ, RELEASE, REMOVE, UNKNOWN } from '../../history/columns.ts';
 import { NO_VALUE } from '../../history/value-dictionary.ts';
 import { describeRegisterViolation } from '../registers/describe.ts';
@@ -76,7 +76,7 @@ class ViolationDescriber {
   }
 
   private format(code: number): string {
-    return clipText(this.columns.dictionary.text(code) ?? 'nothing', 24);
+    return clipInput(this.columns.dictionary.text(code) ?? 'nothing', 24);
   }
 
   private amountOf(op: WitnessRow): number {

@@ -1,4 +1,4 @@
-import { clipText } from '../../core/units.ts';
+import { clipInput } from '../../core/text.ts';
 import { formatColumnValue, type HistoryColumns, operationAt } from '../../history/columns.ts';
 import type { Operation } from '../../history/operation.ts';
 import { NO_VALUE, unquoteText } from '../../history/value-dictionary.ts';
@@ -116,7 +116,7 @@ function describeReadInversion(
 }
 
 function formatValue(value: Operation['value']): string {
-  return value === null ? 'no value' : clipText(String(value), 24);
+  return value === null ? 'no value' : clipInput(String(value), 24);
 }
 
 function formatIds(operations: readonly Operation[]): string {

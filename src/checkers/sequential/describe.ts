@@ -1,4 +1,4 @@
-import { clipText } from '../../core/units.ts';
+import { clipInput } from '../../core/text.ts';
 import { type HistoryColumns, READ } from '../../history/columns.ts';
 import { formatOperationIds } from '../objects/describe-violation.ts';
 import type { Explanation } from '../shared/explanation.ts';
@@ -12,7 +12,7 @@ export function describeSequentialViolation(columns: HistoryColumns, witness: re
   const [only, more] = witness;
   if (only !== undefined && more === undefined && columns.effect[only] === READ) {
     const id = columns.id[only];
-    const value = clipText(formatRowValue(columns, only), 24);
+    const value = clipInput(formatRowValue(columns, only), 24);
     const clause = `#${id} read ${value}`;
     return { reason: `${clause}, which was never written`, unsourcedRead: { id, value, clause, suggestsInitial: false } };
   }

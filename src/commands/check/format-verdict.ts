@@ -1,7 +1,8 @@
 import { weakestViolatedModels } from '../../checkers/implications.ts';
 import { linearizable } from '../../checkers/linearizable.ts';
 import type { Metric } from '../../checkers/model.ts';
-import { formatCount, formatDuration } from '../../core/units.ts';
+import { formatCount } from '../../core/text.ts';
+import { formatDuration } from '../../core/units.ts';
 import type { Operation } from '../../history/operation.ts';
 import { type Block, type Line, styled } from '../../view/block.ts';
 import { displayValue } from '../../view/operation-result.ts';

@@ -4,7 +4,7 @@ import type { TypedHistory, Verdict } from '../../checkers/model.ts';
 import { checkRequestedModel, type RequestedModel } from '../../checkers/model-selection.ts';
 import { strictSerializable } from '../../checkers/transactions/serializable.ts';
 import type { OpId } from '../../core/ids.ts';
-import { Problem } from '../../core/problem.ts';
+import { isProblem, Problem } from '../../core/problem.ts';
 import { runToCompletion } from '../../core/run-to-completion.ts';
 import type { Operation } from '../../history/operation.ts';
 import { operationsToColumns } from '../../history/operations-to-columns.ts';
@@ -119,7 +119,7 @@ export function* checkSessionHistory(requested: RequestedModel, history: Checkab
  */
 export function checkSessionHistorySync(state: SessionState, requested: RequestedModel): SessionVerdict {
   const history = toCheckableHistory(state);
-  if (history instanceof Problem) return { valid: 'undecided', reason: history.what, requested, operations: operationHistoryOf(state) };
+  if (isProblem(history)) return { valid: 'undecided', reason: history.what, requested, operations: operationHistoryOf(state) };
   const mismatch = validateModelApplies(requested, history);
   if (mismatch !== undefined) return { valid: 'undecided', reason: mismatch.what, requested, operations: history.operations };
   const { operations, recorded } = history;

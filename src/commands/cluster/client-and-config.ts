@@ -1,5 +1,5 @@
 import { isProblem, Problem } from '../../core/problem.ts';
-import { clipText } from '../../core/units.ts';
+import { clipInput } from '../../core/text.ts';
 import { ArgumentReader, sourceSpanOf } from '../../lang/argument-reader.ts';
 import type { Statement, WordToken } from '../../lang/statement.ts';
 import { validateName } from '../../lang/validate-name.ts';
@@ -66,7 +66,7 @@ function parseConfig(statement: Statement, { system }: CommandScope): ConfigArgs
   if (named === undefined) return { mode: mode === 'reload' || statement.options.length > 0 ? mode : undefined, changes };
   const spec = findOptionSpec(system, named.text, 'config');
   if (spec === undefined)
-    return new Problem(`${system.title} has no runtime setting "${clipText(named.text)}" here`, 'config lists them', named);
+    return new Problem(`${system.title} has no runtime setting "${clipInput(named.text)}" here`, 'config lists them', named);
   if (mode === 'stage' && spec.default === undefined) return new Problem(`${spec.name} has no default`, `write ${spec.name}=value`, named);
   return { mode, changes: { [spec.name]: spec.default ?? '', ...changes } };
 }
@@ -78,7 +78,7 @@ function parseSettings(statement: Statement, system: System): Options | Problem 
   const known = system.options.find((spec) => spec.name.toLowerCase() === first?.text);
   if (first === undefined || known === undefined || known.on.includes('config')) return options;
   return new Problem(
-    `${system.title} cannot change ${clipText(first.text)} at runtime`,
+    `${system.title} cannot change ${clipInput(first.text)} at runtime`,
     `set it when starting a cluster: use ${system.name} ${known.name}=…`,
     sourceSpanOf(first),
   );

@@ -1,6 +1,6 @@
 import { type MachineId, NO_MACHINE } from '../../core/ids.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
-import { clipText } from '../../core/units.ts';
+import { clipInput } from '../../core/text.ts';
 import { ArgumentReader, sourceSpanOf } from '../../lang/argument-reader.ts';
 import type { WordToken } from '../../lang/statement.ts';
 import { validateName } from '../../lang/validate-name.ts';
@@ -21,7 +21,7 @@ interface MemberArgs {
 function validateNewNodeName(state: SessionState, word: WordToken): Problem | undefined {
   const problem = validateName(word, 'node');
   if (problem !== undefined) return problem;
-  const name = clipText(word.text);
+  const name = clipInput(word.text);
   const known = state.world.machines[state.nodeId(word.text)];
   if (known?.removed === true)
     return new Problem(`${name} has been permanently removed from the cluster`, 'give the new node another name', sourceSpanOf(word));
@@ -79,7 +79,7 @@ export const memberCommand: Command<MemberArgs> = {
       return isProblem(word)
         ? word
         : new Problem(
-            `member has no subcommand "${clipText(word.text)}"`,
+            `member has no subcommand "${clipInput(word.text)}"`,
             'write member add d, or member remove c; show lists the members',
             sourceSpanOf(word),
           );

@@ -1,6 +1,7 @@
 import { NO_MACHINE } from '../../core/ids.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
-import { clipText, parseDuration } from '../../core/units.ts';
+import { clipInput } from '../../core/text.ts';
+import { parseDuration } from '../../core/units.ts';
 import { ArgumentReader, sourceSpanOf } from '../../lang/argument-reader.ts';
 import type { Statement, StatementOption, WordToken } from '../../lang/statement.ts';
 import { withAsciiDashes } from '../../lang/unicode-characters.ts';
@@ -81,7 +82,7 @@ function parseSeed(word: WordToken): number | Problem {
   return /^\d{1,10}$/.test(word.text) && Number(word.text) <= 4294967295
     ? Number(word.text)
     : new Problem(
-        `the seed must be a whole number from 0 to 4294967295, not "${clipText(word.text)}"`,
+        `the seed must be a whole number from 0 to 4294967295, not "${clipInput(word.text)}"`,
         'for example: seed=7',
         sourceSpanOf(word),
       );
@@ -92,7 +93,7 @@ function parseChoice(option: StatementOption | undefined, known: readonly string
   const value = option.value.text.toLowerCase();
   if (known.includes(value)) return value;
   return new Problem(
-    `${option.name.text} cannot be "${clipText(option.value.text)}"`,
+    `${option.name.text} cannot be "${clipInput(option.value.text)}"`,
     `use ${known.join(' or ')}`,
     sourceSpanOf(option.value),
   );
@@ -119,7 +120,7 @@ function parseNetwork(option: StatementOption | undefined, nodes: readonly strin
     const roundTripUs = parseDuration(time);
     if (between === undefined || isProblem(roundTripUs))
       return new Problem(
-        `net cannot be "${clipText((option as StatementOption).value.text)}"`,
+        `net cannot be "${clipInput((option as StatementOption).value.text)}"`,
         'use lan, wan or the round-trip time between two nodes: net="a-c 50ms"',
         sourceSpanOf((option as StatementOption).value),
       );
@@ -135,7 +136,7 @@ function parseLeader(system: System, nodes: readonly string[], option: Statement
   return at >= 0
     ? at
     : new Problem(
-        `leader=${clipText(option.value.text)} does not name a node`,
+        `leader=${clipInput(option.value.text)} does not name a node`,
         `the nodes are ${nodes.slice(0, 12).join(' ')}`,
         sourceSpanOf(option.value),
       );
@@ -166,7 +167,7 @@ function parseNodeNames(words: readonly WordToken[]): readonly string[] | Proble
     if (word.text === 'you')
       return new Problem('the name "you" is reserved for the default client', 'choose another name', sourceSpanOf(word));
     if (names.includes(word.text))
-      return new Problem(`node ${clipText(word.text)} is named twice`, 'name each node once', sourceSpanOf(word));
+      return new Problem(`node ${clipInput(word.text)} is named twice`, 'name each node once', sourceSpanOf(word));
     names.push(word.text);
   }
   return names.length <= MAX_NODES ? names : new Problem(`${names.length} nodes are too many`, `a cluster has at most ${MAX_NODES}`);
@@ -175,7 +176,7 @@ function parseNodeNames(words: readonly WordToken[]): readonly string[] | Proble
 function parseNodeCount(word: WordToken): readonly string[] | Problem {
   const count = Number(word.text);
   if (!(count >= 1 && count <= MAX_NODES))
-    return new Problem(`a cluster has 1 to ${MAX_NODES} nodes, not ${clipText(word.text)}`, 'for example: nodes=5', sourceSpanOf(word));
+    return new Problem(`a cluster has 1 to ${MAX_NODES} nodes, not ${clipInput(word.text)}`, 'for example: nodes=5', sourceSpanOf(word));
   return defaultNodeNames(count);
 }
 

@@ -3,7 +3,8 @@ import { deepEqual } from '../../core/copy.ts';
 import type { OpId } from '../../core/ids.ts';
 import { compareCodeUnits } from '../../core/order.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
-import { clipText, parseDuration, toMs } from '../../core/units.ts';
+import { clipInput } from '../../core/text.ts';
+import { parseDuration, toMs } from '../../core/units.ts';
 import { unreachable } from '../../core/unreachable.ts';
 import { type ArgumentReader, type Comparison, sourceSpanOf } from '../../lang/argument-reader.ts';
 import type { Statement, WordToken } from '../../lang/statement.ts';
@@ -81,8 +82,8 @@ export function parseOptionAsAssertion(statement: Statement): Assertion | Proble
 
 function missingReplica(key: string, value: WordToken, at: WordToken): Problem {
   return new Problem(
-    `expect needs to know which replica of ${clipText(key)} to check`,
-    `name the node: expect ${clipText(key)}@c = ${clipText(value.text)}; or check the last read: expect ${clipText(value.text)}`,
+    `expect needs to know which replica of ${clipInput(key)} to check`,
+    `name the node: expect ${clipInput(key)}@c = ${clipInput(value.text)}; or check the last read: expect ${clipInput(value.text)}`,
     sourceSpanOf(at),
   );
 }
@@ -414,9 +415,9 @@ function compare(a: number, operator: Comparison['operator'], b: number): boolea
 function describeValue(value: Value): string {
   if (value === null) return 'no value';
   return typeof value === 'string'
-    ? clipText(revealInvisible(value))
+    ? clipInput(revealInvisible(value))
     : Array.isArray(value)
-      ? `[${value.map((sibling) => (typeof sibling === 'string' ? clipText(sibling) : `{${clipText(formatSibling(sibling))}}`)).join(', ')}]`
+      ? `[${value.map((sibling) => (typeof sibling === 'string' ? clipInput(sibling) : `{${clipInput(formatSibling(sibling))}}`)).join(', ')}]`
       : String(value);
 }
 

@@ -1,6 +1,7 @@
 import type { MachineId } from '../../core/ids.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
-import { clipText, formatDuration } from '../../core/units.ts';
+import { clipInput } from '../../core/text.ts';
+import { formatDuration } from '../../core/units.ts';
 import { ArgumentReader, sourceSpanOf } from '../../lang/argument-reader.ts';
 import type { Statement, WordToken } from '../../lang/statement.ts';
 import { nodeConditionOf } from '../../session/cluster-overview.ts';
@@ -128,7 +129,7 @@ function findProcess(context: CommandContext, machineId: MachineId, word: WordTo
   const names = machineOf(context, machineId).processes.flatMap((process) => (world.runsHere(process) ? [process.kind.spec.name] : []));
   if (names.includes(word.text)) return word.text;
   const name = context.state.name(machineId);
-  return new Problem(`no process "${clipText(word.text)}" runs on ${name}`, `its processes: ${names.join(', ')}`, sourceSpanOf(word));
+  return new Problem(`no process "${clipInput(word.text)}" runs on ${name}`, `its processes: ${names.join(', ')}`, sourceSpanOf(word));
 }
 
 /** Processes that are down although their machine is up. */

@@ -2,7 +2,7 @@ import { findModel, models } from '../../checkers/index.ts';
 import { isolationLevels } from '../../checkers/transactions/isolation/models.ts';
 import { Problem } from '../../core/problem.ts';
 import { didYouMean } from '../../core/suggest.ts';
-import { clipText } from '../../core/units.ts';
+import { clipInput } from '../../core/text.ts';
 import { standardGlossary } from '../../glossary/glossary.ts';
 import { BOOK_COMMANDS, type BookCommand, bookCommandNamed, bookUsage } from '../../lang/book-commands.ts';
 import { type Command, type CommandContext, type CommandResult, synchronousCommand } from '../../session/command.ts';
@@ -214,7 +214,7 @@ function unknownTopic(context: CommandContext, { name, at }: HelpTopic): Problem
   const suggestion = (builtIn === undefined ? standardGlossary().suggest(name) : [builtIn]).map((candidate) => `help ${candidate}`);
   const remedy =
     suggestion.length === 0 ? '`help all` lists the commands, and `glossary` lists the terms' : `did you mean ${suggestion.join(', ')}?`;
-  return new Problem(`there is no help about "${clipText(name)}"`, remedy, at);
+  return new Problem(`there is no help about "${clipInput(name)}"`, remedy, at);
 }
 
 export const helpCommand: Command<HelpTopic | null> = {

@@ -1,6 +1,6 @@
 import { linearizable } from '../../checkers/linearizable.ts';
 import { isProblem } from '../../core/problem.ts';
-import { escapeForTerminal } from '../../core/units.ts';
+import { escapeForTerminal } from '../../core/text.ts';
 import type { Operation } from '../../history/operation.ts';
 import { formatEdnHistory, formatJsonHistory } from '../../history/serialize.ts';
 import { ArgumentReader } from '../../lang/argument-reader.ts';

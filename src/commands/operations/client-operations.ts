@@ -1,6 +1,6 @@
 import type { MachineId } from '../../core/ids.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
-import { clipText } from '../../core/units.ts';
+import { clipInput } from '../../core/text.ts';
 import { ArgumentReader } from '../../lang/argument-reader.ts';
 import type { Statement, WordToken } from '../../lang/statement.ts';
 import { withAsciiDashes } from '../../lang/unicode-characters.ts';
@@ -77,7 +77,7 @@ function describeParameter(name: string, kind: OperationSpec['kind']): string {
 }
 
 function unsupportedOperation(statement: Statement, system: System): Problem {
-  return new Problem(`${system.title} has no command "${clipText(statement.verb)}"`, listCommands(system), statement.verbAt);
+  return new Problem(`${system.title} has no command "${clipInput(statement.verb)}"`, listCommands(system), statement.verbAt);
 }
 
 /**

@@ -56,15 +56,15 @@ const isOk = ({ outcome }: ResultRecord): boolean => outcome === 'ok';
  */
 class WorkloadRunner {
   problem: Problem | undefined;
-  readonly #session: SessionInternals;
-  readonly #acknowledged: string[] = [];
+  private readonly session: SessionInternals;
+  private readonly acknowledged: string[] = [];
 
   constructor(session: SessionInternals) {
-    this.#session = session.fork();
+    this.session = session.fork();
   }
 
   *run(line: string): Generator<void, ResultRecord> {
-    const row = yield* runCommandLine(this.#session, line);
+    const row = yield* runCommandLine(this.session, line);
     if (!isProblem(row)) return assertDefined(row, 'an operation with a timeout always finishes');
     this.problem ??= new Problem(`the workload command "${line}" was rejected: ${row.what}`, row.remedy);
     return { n: 0, command: line, kind: '', atUs: 0, tookUs: 0, outcome: 'invalid' };
@@ -75,15 +75,21 @@ class WorkloadRunner {
    * require before an update.
    */
   *prepare(keys: readonly string[]): Generator<void, void> {
-    const { nodes } = this.#session.state.setup;
+    const { nodes } = this.session.state.setup;
     for (const [i, client] of CLIENTS.entries()) yield* this.run(`as ${client}@${nodes[i] ?? nodes.at(-1)}`);
-    for (const key of keys) yield* this.#put('ana', key, 'old');
+    for (const key of keys) yield* this.put('ana', key, 'old');
     yield* this.run('wait 2s');
     for (const key of keys) for (const client of CLIENTS) yield* this.read(client, key);
   }
 
-  #request(client: Client, kinds: readonly string[], defaultTemplate: string, key: string, value = ''): Generator<void, ResultRecord> {
-    const spec = this.#session.state.system.operations.find(
+  private request(
+    client: Client,
+    kinds: readonly string[],
+    defaultTemplate: string,
+    key: string,
+    value = '',
+  ): Generator<void, ResultRecord> {
+    const spec = this.session.state.system.operations.find(
       ({ kind, registerTemplate }) => registerTemplate !== undefined && kinds.includes(kind),
     );
     return this.run(
@@ -91,18 +97,18 @@ class WorkloadRunner {
     );
   }
 
-  #put(client: Client, key: string, value: string): Generator<void, ResultRecord> {
-    return this.#request(client, ['write', 'merge'], 'set {key} {value}', key, value);
+  private put(client: Client, key: string, value: string): Generator<void, ResultRecord> {
+    return this.request(client, ['write', 'merge'], 'set {key} {value}', key, value);
   }
 
   *write(client: Client, key: string): Generator<void, ResultRecord> {
-    const row = yield* this.#put(client, key, 'new');
-    if (isOk(row)) this.#acknowledged.push(key);
+    const row = yield* this.put(client, key, 'new');
+    if (isOk(row)) this.acknowledged.push(key);
     return row;
   }
 
   read(client: Client, key: string): Generator<void, ResultRecord> {
-    return this.#request(client, ['read'], 'read {key}', key);
+    return this.request(client, ['read'], 'read {key}', key);
   }
 
   /**
@@ -111,17 +117,17 @@ class WorkloadRunner {
    */
   *checkConsistency(): Generator<void, Pick<PartitionedRunResult, 'model' | 'lost'>> {
     yield* this.run('wait 1m');
-    for (const line of this.#session.state.system.repairCommands ?? []) yield* this.run(line);
+    for (const line of this.session.state.system.repairCommands ?? []) yield* this.run(line);
     yield* this.run('settle');
     let [lost, converged] = [0, true];
-    for (const key of this.#acknowledged) {
+    for (const key of this.acknowledged) {
       const answers: ResultRecord[] = [];
       for (const client of CLIENTS) answers.push(yield* this.read(client, key));
       const missed = answers.filter(({ stale }) => stale === true).length;
       if (missed === CLIENTS.length) lost++;
       converged &&= missed === 0;
     }
-    const operations = this.#session.operations();
+    const operations = this.session.operations();
     const holds = (name: string): boolean =>
       checkOperations(assertDefined(findModel(name), 'a model'), operations, { steps: 1_000_000 }).valid === true;
     return { model: converged ? (MODELS_BY_STRENGTH.slice(0, 3).find(holds) ?? 'eventual') : 'none', lost };

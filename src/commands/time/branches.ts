@@ -1,7 +1,8 @@
 import { compareCodeUnits } from '../../core/order.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
 import { didYouMean } from '../../core/suggest.ts';
-import { clipText, formatDuration } from '../../core/units.ts';
+import { clipInput } from '../../core/text.ts';
+import { formatDuration } from '../../core/units.ts';
 import { ArgumentReader, sourceSpanOf } from '../../lang/argument-reader.ts';
 import type { Statement, WordToken } from '../../lang/statement.ts';
 import { type Command, type CommandContext, type CommandResult, synchronousCommand, type TimelineEntry } from '../../session/command.ts';
@@ -31,8 +32,8 @@ export const forkCommand: Command<WordToken> = {
     const { branches } = context.session;
     if (branches.names.includes(word.text))
       return new Problem(
-        `timeline ${clipText(word.text)} already exists`,
-        `choose another name, or move to it: switch ${clipText(word.text)}`,
+        `timeline ${clipInput(word.text)} already exists`,
+        `choose another name, or move to it: switch ${clipInput(word.text)}`,
         sourceSpanOf(word),
       );
     context.session.saveBranch(word.text);
@@ -54,16 +55,16 @@ export const switchCommand: Command<WordToken> = {
     const { branches } = context.session;
     if (word.text === branches.current)
       return new Problem(
-        `you are already on timeline ${clipText(word.text)}`,
+        `you are already on timeline ${clipInput(word.text)}`,
         `the timelines are ${timelineNames(context).join(', ')}`,
         sourceSpanOf(word),
       );
     const state = yield* context.session.switchTo(word.text, context);
     if (state === undefined) {
       const suggestion = didYouMean(word.text, branches.names);
-      const known = `the timelines are ${timelineNames(context).join(', ')}; fork ${clipText(word.text)} creates it`;
+      const known = `the timelines are ${timelineNames(context).join(', ')}; fork ${clipInput(word.text)} creates it`;
       return new Problem(
-        `there is no timeline ${clipText(word.text)}`,
+        `there is no timeline ${clipInput(word.text)}`,
         suggestion === undefined ? known : `did you mean ${suggestion}? ${known}`,
         sourceSpanOf(word),
       );

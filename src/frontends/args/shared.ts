@@ -1,4 +1,4 @@
-import { sanitizeForTerminal } from '../../core/units.ts';
+import { sanitizeForTerminal } from '../../core/text.ts';
 import { loadSystems } from '../../systems/index.ts';
 import { EXIT_CODE } from '../exit-codes.ts';
 

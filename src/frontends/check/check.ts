@@ -9,7 +9,7 @@ import {
   resolveModels,
 } from '../../checkers/model-selection.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
-import { clipText, sanitizeForTerminal } from '../../core/units.ts';
+import { clipInput, sanitizeForTerminal } from '../../core/text.ts';
 import type { HistoryColumns } from '../../history/columns.ts';
 import type { HistoryFormat } from '../../history/read.ts';
 import { HistoryProblem } from '../../history/syntax/cursor.ts';
@@ -92,7 +92,7 @@ export async function runCheckCommand(options: CheckOptions): Promise<number> {
 function parseSteps(text: string | undefined): number | Problem {
   if (text === undefined) return DEFAULT_STEP_BUDGET;
   if (/^\d{1,10}$/.test(text)) return Number(text);
-  return new Problem(`--steps: "${clipText(text)}" is not a whole number of up to ten digits`, 'for example --steps 1000000');
+  return new Problem(`--steps: "${clipInput(text)}" is not a whole number of up to ten digits`, 'for example --steps 1000000');
 }
 
 async function checkModel(

@@ -3,7 +3,7 @@ import { type HistoryColumns, NEVER, operationAt } from '../../history/columns.t
 import type { Operation } from '../../history/operation.ts';
 import type { Line } from '../../view/block.ts';
 import { drawTimeline } from '../../view/diagram/timeline.ts';
-import { clipText } from '../../view/line-layout.ts';
+import { clipToWidth } from '../../view/line-layout.ts';
 import type { VerdictPart } from './model-verdict.ts';
 
 /** Limits on the operations and faults drawn in one timeline. */
@@ -12,7 +12,7 @@ const MAX_FAULTS = 6;
 
 /** Formats a value from a recorded history, in which strings are already quoted. */
 function formatRecordedValue(value: Operation['value'], columns = 40): string {
-  return value === null ? 'none' : clipText(value === 'none' ? '"none"' : String(value), columns);
+  return value === null ? 'none' : clipToWidth(value === 'none' ? '"none"' : String(value), columns);
 }
 
 /**

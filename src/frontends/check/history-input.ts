@@ -1,7 +1,7 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { Socket } from 'node:net';
-import { Problem } from '../../core/problem.ts';
-import { clipText } from '../../core/units.ts';
+import { isProblem, Problem } from '../../core/problem.ts';
+import { clipInput } from '../../core/text.ts';
 import type { HistoryColumns } from '../../history/columns.ts';
 import { type HistoryFormat, HistoryReader } from '../../history/read.ts';
 import { HistoryProblem } from '../../history/syntax/cursor.ts';
@@ -34,14 +34,14 @@ export interface HistoryInput {
 /** Opens a history for reading. For a named pipe, blocks until it has a writer. */
 export function openHistoryInput(path: string): HistoryInput | Problem {
   if (path === '-') return { path, file: 0, size: 0, stream: process.stdin };
-  if (path.includes('\0')) return new Problem(`${clipText(path, 200)}: invalid file name`);
+  if (path.includes('\0')) return new Problem(`${clipInput(path, 200)}: invalid file name`);
   try {
     const file = openSync(path, 'r');
     const stats = fstatSync(file);
     const stream = stats.isFIFO() ? new Socket({ fd: file, readable: true, writable: false }) : undefined;
     return { path, file, size: stats.size, stream };
   } catch (error) {
-    return new Problem(`${clipText(path, 200)}: ${describeSystemError(error)}`);
+    return new Problem(`${clipInput(path, 200)}: ${describeSystemError(error)}`);
   }
 }
 
@@ -55,7 +55,7 @@ export async function readHistoryInput(
   if (stream === undefined) return readFile(input, format, onProgress);
   const reader = new HistoryReader(path, format);
   for await (const chunk of toUtf8(stream)) {
-    if (chunk instanceof Problem) return withPath(path, chunk);
+    if (isProblem(chunk)) return withPath(path, chunk);
     const problem = reader.push(chunk) ?? checkHistoryFitsInMemory(path, reader.bytesNeeded);
     if (problem !== undefined) return problem;
     onProgress(reader.operations, undefined);
@@ -72,7 +72,7 @@ async function readFile(
     const reader = new HistoryReader(path, format, size);
     let read = 0;
     for await (const chunk of toUtf8(readChunks(file, size > 0))) {
-      if (chunk instanceof Problem) return withPath(path, chunk);
+      if (isProblem(chunk)) return withPath(path, chunk);
       read = Math.min(size, read + CHUNK_BYTES);
       const problem = reader.push(chunk) ?? checkHistoryFitsInMemory(path, reader.bytesNeeded);
       if (problem !== undefined) return problem;
@@ -81,14 +81,14 @@ async function readFile(
     }
     return size > 0 ? await withSource(reader.finish(), file) : reader.finish();
   } catch (error) {
-    return new Problem(`${clipText(path, 200)}: ${describeSystemError(error)}`);
+    return new Problem(`${clipInput(path, 200)}: ${describeSystemError(error)}`);
   } finally {
     closeSync(file);
   }
 }
 
 function withPath(path: string, { what, remedy }: Problem): Problem {
-  return new Problem(`${clipText(path, 200)}: ${what}`, remedy);
+  return new Problem(`${clipInput(path, 200)}: ${what}`, remedy);
 }
 
 /**
@@ -126,7 +126,7 @@ async function readLine(file: number, line: number): Promise<string> {
   let linesToSkip = line - 1;
   let shown = Buffer.alloc(0);
   for await (const chunk of toUtf8(readChunks(file, true))) {
-    if (chunk instanceof Problem || shown.length === MAX_SOURCE_LINE_BYTES) break;
+    if (isProblem(chunk) || shown.length === MAX_SOURCE_LINE_BYTES) break;
     let from = 0;
     while (linesToSkip > 0) {
       const newline = chunk.indexOf(10, from);

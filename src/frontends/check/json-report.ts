@@ -1,5 +1,5 @@
 import type { Validity } from '../../checkers/model.ts';
-import { toJsonLine } from '../../core/units.ts';
+import { toJsonLine } from '../../core/text.ts';
 import type { HistoryColumns } from '../../history/columns.ts';
 import type { ModelVerdict } from './model-verdict.ts';
 

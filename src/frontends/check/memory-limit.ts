@@ -1,6 +1,6 @@
 import { getHeapStatistics } from 'node:v8';
 import { Problem } from '../../core/problem.ts';
-import { clipText } from '../../core/units.ts';
+import { clipInput } from '../../core/text.ts';
 
 const MB = 1024 * 1024;
 /**
@@ -21,7 +21,7 @@ export function checkHistoryFitsInMemory(path: string, reserve = 0): Problem | u
   if (used + reserve <= USABLE_HEAP * capacity) return undefined;
   const megabytes = Math.round(capacity / MB);
   return new Problem(
-    `${clipText(path, 200)}: the history is too large for the memory limit of ${megabytes} MB`,
+    `${clipInput(path, 200)}: the history is too large for the memory limit of ${megabytes} MB`,
     `set NODE_OPTIONS=--max-old-space-size=${4 * megabytes}, or record a shorter history`,
   );
 }

@@ -1,6 +1,6 @@
 import type { Validity } from '../../checkers/model.ts';
 import { formatMeasurement } from '../../commands/check/format-verdict.ts';
-import { formatCount } from '../../core/units.ts';
+import { formatCount } from '../../core/text.ts';
 import { type HistoryColumns, operationAt } from '../../history/columns.ts';
 import { type Block, type Line, styled, textBlock } from '../../view/block.ts';
 import { drawCounterexample } from './counterexample-timeline.ts';

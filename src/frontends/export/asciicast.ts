@@ -65,32 +65,32 @@ function isAsking({ state }: HeadlessPresentation): boolean {
 type CastEvent = readonly [number, 'o' | 'm', string];
 
 class CastWriter {
-  readonly #events: CastEvent[] = [];
-  #nowMs = 0;
-  #rows: readonly string[] | undefined;
+  private readonly events: CastEvent[] = [];
+  private nowMs = 0;
+  private rows: readonly string[] | undefined;
 
   /** Adds a marker. The next screen is drawn in full. */
   startScene(label: string): void {
-    this.#add('m', label);
-    this.#rows = undefined;
+    this.add('m', label);
+    this.rows = undefined;
   }
 
   /** Draws the rows that have changed, then waits. */
   show(rows: readonly string[], durationMs: number): void {
-    const changes = rows.map((row, i) => (row === (this.#rows?.[i] ?? '') ? '' : `${moveToRow(i)}\u001b[K${row}`));
-    const output = (this.#rows === undefined ? CLEAR_AND_HIDE_CURSOR : '') + changes.join('');
-    if (output !== '') this.#add('o', output);
-    this.#rows = rows;
-    this.#nowMs += durationMs;
+    const changes = rows.map((row, i) => (row === (this.rows?.[i] ?? '') ? '' : `${moveToRow(i)}\u001b[K${row}`));
+    const output = (this.rows === undefined ? CLEAR_AND_HIDE_CURSOR : '') + changes.join('');
+    if (output !== '') this.add('o', output);
+    this.rows = rows;
+    this.nowMs += durationMs;
   }
 
   /** The last event keeps players from ending before the last screen has been read. */
   end(): readonly CastEvent[] {
-    this.#add('o', moveToRow(SCREEN_SIZE.rows - 1) + SHOW_CURSOR);
-    return this.#events;
+    this.add('o', moveToRow(SCREEN_SIZE.rows - 1) + SHOW_CURSOR);
+    return this.events;
   }
 
-  #add(code: CastEvent[1], data: string): void {
-    this.#events.push([this.#nowMs / 1000, code, data]);
+  private add(code: CastEvent[1], data: string): void {
+    this.events.push([this.nowMs / 1000, code, data]);
   }
 }

@@ -1,6 +1,6 @@
 import { extname } from 'node:path';
 import { isProblem, Problem } from '../../core/problem.ts';
-import { clipText, sanitizeForTerminal } from '../../core/units.ts';
+import { clipInput, sanitizeForTerminal } from '../../core/text.ts';
 import { loadSystems } from '../../systems/index.ts';
 import { formatChapterProblem } from '../diagnostics.ts';
 import { EXIT_CODE } from '../exit-codes.ts';
@@ -24,7 +24,7 @@ export async function runExportCommand({ file, book, output, scene: sceneName, f
   const render = EXPORT_FORMATS.get(extension);
   if (render === undefined) {
     const known = [...EXPORT_FORMATS.keys()].join(', ');
-    return reject(new Problem(`"${clipText(output, 200)}" has no known extension`, `use one of ${known}`));
+    return reject(new Problem(`"${clipInput(output, 200)}" has no known extension`, `use one of ${known}`));
   }
   await loadSystems();
   const input = loadExportInput(file ?? book);

@@ -1,12 +1,12 @@
 import { existsSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { Problem } from '../../core/problem.ts';
-import { clipText } from '../../core/units.ts';
+import { clipInput } from '../../core/text.ts';
 import { isSameFile, wouldReplaceFile, writeFileAtomically } from '../io/atomic-write.ts';
 import { describeSystemError } from '../io/output.ts';
 
 const cannotWrite = (path: string, reason: string, remedy = 'choose another file with -o'): Problem =>
-  new Problem(`cannot write ${clipText(path, 200)}: ${reason}`, remedy);
+  new Problem(`cannot write ${clipInput(path, 200)}: ${reason}`, remedy);
 
 /** Refuses to replace an input, even through a link, or any other file without `force`. */
 export function checkOutput(path: string, inputs: readonly string[], force: boolean): Problem | undefined {

@@ -1,4 +1,4 @@
-import { sanitizeForTerminal } from '../../core/units.ts';
+import { sanitizeForTerminal } from '../../core/text.ts';
 import { splitIntoCells } from '../../view/text-width.ts';
 import { AnsiStyleTracker } from '../tui/markdown/ansi-style.ts';
 

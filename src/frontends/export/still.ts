@@ -1,5 +1,5 @@
 import type { Chapter } from '../../book/types.ts';
-import { clipText } from '../../core/units.ts';
+import { clipInput } from '../../core/text.ts';
 import { withForcedColour } from '../tui/markdown/force-colour.ts';
 import { hasMoreBelow } from '../tui/state/scroll.ts';
 import { screenToSvg } from './screen-to-svg.ts';
@@ -12,6 +12,6 @@ export function renderStill(chapter: Chapter, scene: number = Infinity): string 
     while (hasMoreBelow(show.state)) show.press('pagedown');
     const rows = audienceRows(show);
     const height = rows.findLastIndex((row) => row !== '') + 1;
-    return screenToSvg(rows.slice(0, height), SCREEN_SIZE.columns, clipText(chapter.title, SCREEN_SIZE.columns));
+    return screenToSvg(rows.slice(0, height), SCREEN_SIZE.columns, clipInput(chapter.title, SCREEN_SIZE.columns));
   });
 }

@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { type HuntOptionName, parseHuntBounds } from '../../commands/hunt/hunt.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
-import { clipText, sanitizeForTerminal, toJsonLine } from '../../core/units.ts';
+import { clipInput, sanitizeForTerminal, toJsonLine } from '../../core/text.ts';
 import {
   describeHunt,
   describeNoViolation,
@@ -139,7 +139,7 @@ async function reportResult(
     await print(lines.map((line) => `${sanitizeForTerminal(line)}\n`).join(''));
     if (script !== undefined && args.output !== undefined && !isProblem(written))
       await print(
-        `# written to ${clipText(sanitizeForTerminal(args.output), 200)}: cap-tutor run ${clipText(sanitizeForTerminal(args.output), 200)}\n`,
+        `# written to ${clipInput(sanitizeForTerminal(args.output), 200)}: cap-tutor run ${clipInput(sanitizeForTerminal(args.output), 200)}\n`,
       );
   }
   // Reported last, so that a failed write does not lose the counterexample.

@@ -4,7 +4,7 @@ import { type Book, listChapters, parseBook } from '../../book/contents.ts';
 import { parseChapterLazily } from '../../book/parse/chapter.ts';
 import { parseLesson } from '../../book/parse/lesson.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
-import { clipText } from '../../core/units.ts';
+import { clipInput } from '../../core/text.ts';
 import { findLocation } from '../../reader/controller/locations.ts';
 import { builtInChaptersFolder } from './built-in-files.ts';
 import { isFile, LESSON_EXTENSION, listWorkshops, readLessonText, selectLessonFiles } from './lesson-file.ts';
@@ -27,7 +27,7 @@ export function loadBookFolder(folder: string | undefined): LoadedBook | Problem
     const text = readLessonText(path);
     return isProblem(text) ? text : { ...parseBook([{ file: path, text }], parseLesson), texts: new Map([[path, text]]) };
   }
-  const name = clipText(path, 200);
+  const name = clipInput(path, 200);
   let names: readonly string[];
   try {
     names = readdirSync(path);

@@ -1,7 +1,7 @@
 import { accessSync, constants, readFileSync, realpathSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { Problem } from '../../core/problem.ts';
-import { clipText, sanitizeForTerminal } from '../../core/units.ts';
+import { isProblem, Problem } from '../../core/problem.ts';
+import { clipInput, sanitizeForTerminal } from '../../core/text.ts';
 import { formatValue } from '../../lang/format.ts';
 import type { FileAccess, FileWriteResult } from '../../session/types.ts';
 import { replaceWithBackup, wouldReplaceFile, writeFileAtomically } from './atomic-write.ts';
@@ -15,33 +15,33 @@ import { readText } from './text-file.ts';
  */
 export class DiskFiles implements FileAccess {
   /** The content that this session last wrote to each file, by real path. */
-  readonly #written = new Map<string, string>();
+  private readonly written = new Map<string, string>();
 
   read(path: string, parse?: (line: string) => unknown): string | Problem {
     const text = readText(path);
-    return text instanceof Problem || parse === undefined ? text : (checkScriptFitsInMemory(text, parse) ?? text);
+    return isProblem(text) || parse === undefined ? text : (checkScriptFitsInMemory(text, parse) ?? text);
   }
 
   write(path: string, text: string, overwrite: boolean): FileWriteResult | Problem {
     try {
       const exists = wouldReplaceFile(path);
-      const refusal = exists && !overwrite ? this.#checkOwnership(path) : undefined;
+      const refusal = exists && !overwrite ? this.checkOwnership(path) : undefined;
       if (refusal !== undefined) return refusal;
       let written: FileWriteResult = {};
       if (exists && overwrite && !hasContent(path, text) && !hasContent(path, '')) written = { backup: replaceWithBackup(path, text) };
       else writeFileAtomically(path, text);
-      if (wouldReplaceFile(path)) this.#written.set(realpathSync.native(path), text);
+      if (wouldReplaceFile(path)) this.written.set(realpathSync.native(path), text);
       return written;
     } catch (error) {
       return toWriteProblem(path, error);
     }
   }
 
-  #checkOwnership(path: string): Problem | undefined {
-    const last = this.#written.get(realpathSync.native(path));
+  private checkOwnership(path: string): Problem | undefined {
+    const last = this.written.get(realpathSync.native(path));
     if (last !== undefined && hasContent(path, last)) return undefined;
     return new Problem(
-      `${clipText(path, 200)} ${last === undefined ? 'already exists' : 'has changed since you saved it'}; nothing was saved`,
+      `${clipInput(path, 200)} ${last === undefined ? 'already exists' : 'has changed since you saved it'}; nothing was saved`,
       `choose another name, or replace it and keep a backup: save ${formatValue(path)} force=true`,
     );
   }
@@ -74,5 +74,5 @@ function toWriteProblem(path: string, error: unknown): Problem {
   if (path === '') return new Problem('the file name is empty', 'give a name, such as tour.cap');
   const reason = errorCodeOf(error) === 'ENOENT' ? 'its directory does not exist' : describeSystemError(error);
   const remedy = path.startsWith('~/') ? '~ is not expanded; give the full path' : 'choose another path';
-  return new Problem(`${clipText(path, 200)}: cannot be written: ${reason}`, remedy);
+  return new Problem(`${clipInput(path, 200)}: cannot be written: ${reason}`, remedy);
 }

@@ -1,6 +1,6 @@
 import { TextDecoder } from 'node:util';
 import { detectEncoding, ENCODING_SAMPLE_BYTES, type Encoding, UTF8 } from '../../core/detect-text-encoding.ts';
-import { Problem } from '../../core/problem.ts';
+import { isProblem, Problem } from '../../core/problem.ts';
 
 export { detectEncoding, type Encoding, UTF8 };
 
@@ -33,32 +33,32 @@ export function encodeText(text: string, { name, bom }: Encoding): Uint8Array {
  */
 class Utf8Transcoder {
   /** The bytes received before the encoding is known; undefined afterwards. */
-  #head: Uint8Array | undefined = new Uint8Array();
-  #decoder: TextDecoder | undefined;
+  private head: Uint8Array | undefined = new Uint8Array();
+  private decoder: TextDecoder | undefined;
 
   push(chunk: Uint8Array): Uint8Array | Problem {
-    return this.#convert(chunk, true);
+    return this.convert(chunk, true);
   }
 
   end(): Uint8Array | Problem {
-    return this.#convert(new Uint8Array(), false);
+    return this.convert(new Uint8Array(), false);
   }
 
-  #convert(chunk: Uint8Array, more: boolean): Uint8Array | Problem {
-    const bytes = this.#head === undefined ? chunk : Buffer.concat([this.#head, chunk]);
-    if (this.#head !== undefined) {
+  private convert(chunk: Uint8Array, more: boolean): Uint8Array | Problem {
+    const bytes = this.head === undefined ? chunk : Buffer.concat([this.head, chunk]);
+    if (this.head !== undefined) {
       // A complete line is never held back, because its writer may be waiting for the reply.
       if (more && bytes.length < ENCODING_SAMPLE_BYTES && !bytes.includes(10)) {
-        this.#head = bytes;
+        this.head = bytes;
         return new Uint8Array();
       }
-      this.#head = undefined;
+      this.head = undefined;
       const { name } = detectEncoding(bytes);
-      if (name !== 'utf-8') this.#decoder = new TextDecoder(name, { fatal: true });
+      if (name !== 'utf-8') this.decoder = new TextDecoder(name, { fatal: true });
     }
-    if (this.#decoder === undefined) return bytes;
-    const text = decodeWith(this.#decoder, bytes, more);
-    return text instanceof Problem ? text : Buffer.from(text);
+    if (this.decoder === undefined) return bytes;
+    const text = decodeWith(this.decoder, bytes, more);
+    return isProblem(text) ? text : Buffer.from(text);
   }
 }
 
@@ -67,9 +67,9 @@ export async function* toUtf8(input: AsyncIterable<Uint8Array> | Iterable<Uint8A
   const transcoder = new Utf8Transcoder();
   for await (const chunk of input) {
     const bytes = transcoder.push(chunk);
-    if (bytes instanceof Problem || bytes.length > 0) yield bytes;
-    if (bytes instanceof Problem) return;
+    if (isProblem(bytes) || bytes.length > 0) yield bytes;
+    if (isProblem(bytes)) return;
   }
   const rest = transcoder.end();
-  if (rest instanceof Problem || rest.length > 0) yield rest;
+  if (isProblem(rest) || rest.length > 0) yield rest;
 }

@@ -1,4 +1,4 @@
-import { Problem } from '../../core/problem.ts';
+import { isProblem, Problem } from '../../core/problem.ts';
 import { decodeText, toUtf8, UTF8 } from './encoding.ts';
 
 /** Far longer than any valid command; input with a longer line is not a script. */
@@ -9,26 +9,26 @@ const MAX_LINE_BYTES = 8 * 1024 * 1024;
  * not text produces a Problem as the last item.
  */
 export class LineSplitter {
-  #parts: Uint8Array[] = [];
-  #size = 0;
-  #sawLineFeed = false;
+  private parts: Uint8Array[] = [];
+  private size = 0;
+  private sawLineFeed = false;
 
   /** Returns the lines that this chunk completes, without their line endings. */
   push(chunk: Uint8Array): (string | Problem)[] {
     const out: (string | Problem)[] = [];
     let from = 0;
     for (let at = chunk.indexOf(10); at >= 0; at = chunk.indexOf(10, from)) {
-      this.#append(chunk.subarray(from, at));
-      this.#sawLineFeed = true;
-      const line = this.#takeLine();
+      this.append(chunk.subarray(from, at));
+      this.sawLineFeed = true;
+      const line = this.takeLine();
       out.push(line);
-      if (line instanceof Problem) return out;
+      if (isProblem(line)) return out;
       from = at + 1;
     }
-    this.#append(chunk.subarray(from));
+    this.append(chunk.subarray(from));
     // Binary input may never contain a newline, so report it before it fills the memory.
-    const suspect = this.#size > MAX_LINE_BYTES || chunk.subarray(from).includes(0) ? this.#takeLine() : undefined;
-    if (suspect instanceof Problem) out.push(suspect);
+    const suspect = this.size > MAX_LINE_BYTES || chunk.subarray(from).includes(0) ? this.takeLine() : undefined;
+    if (isProblem(suspect)) out.push(suspect);
     return out;
   }
 
@@ -37,24 +37,24 @@ export class LineSplitter {
    * endings.
    */
   end(): (string | Problem)[] {
-    if (this.#size === 0) return [];
-    const rest = this.#takeLine();
-    return rest instanceof Problem || this.#sawLineFeed ? [rest] : rest.split('\r');
+    if (this.size === 0) return [];
+    const rest = this.takeLine();
+    return isProblem(rest) || this.sawLineFeed ? [rest] : rest.split('\r');
   }
 
-  #append(part: Uint8Array): void {
+  private append(part: Uint8Array): void {
     if (part.length === 0) return;
-    this.#parts.push(part);
-    this.#size += part.length;
+    this.parts.push(part);
+    this.size += part.length;
   }
 
-  #takeLine(): string | Problem {
-    if (this.#size > MAX_LINE_BYTES)
+  private takeLine(): string | Problem {
+    if (this.size > MAX_LINE_BYTES)
       return new Problem(`a line is longer than ${MAX_LINE_BYTES / 1024 / 1024} MB`, 'put each command on its own line');
-    const text = decodeText(Buffer.concat(this.#parts), UTF8);
-    this.#parts = [];
-    this.#size = 0;
-    if (text instanceof Problem) return text;
+    const text = decodeText(Buffer.concat(this.parts), UTF8);
+    this.parts = [];
+    this.size = 0;
+    if (isProblem(text)) return text;
     return text.endsWith('\r') ? text.slice(0, -1) : text;
   }
 }
@@ -63,9 +63,9 @@ export class LineSplitter {
 export async function* readLines(input: AsyncIterable<Uint8Array>): AsyncGenerator<string | Problem> {
   const splitter = new LineSplitter();
   for await (const chunk of toUtf8(input)) {
-    for (const line of chunk instanceof Problem ? [chunk] : splitter.push(chunk)) {
+    for (const line of isProblem(chunk) ? [chunk] : splitter.push(chunk)) {
       yield line;
-      if (line instanceof Problem) return;
+      if (isProblem(line)) return;
     }
   }
   yield* splitter.end();

@@ -1,6 +1,6 @@
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { Problem } from '../../core/problem.ts';
+import { isProblem, Problem } from '../../core/problem.ts';
 
 const MB = 1024 * 1024;
 const CHECK_INTERVAL_MS = 20;
@@ -50,7 +50,7 @@ export function checkScriptFitsInMemory(text: string, parse: (line: string) => u
     (_, i) => lines[Math.floor(((i * GOLDEN_RATIO) % 1) * lines.length)] ?? '',
   );
   const before = liveBytes();
-  const parsed = sample.map((line) => parse(line)).map((result) => (result instanceof Problem ? undefined : result));
+  const parsed = sample.map((line) => parse(line)).map((result) => (isProblem(result) ? undefined : result));
   const sampleBytes = liveBytes() - before;
   // The smaller ratio keeps one unusually long line in the sample from inflating the estimate.
   const needed = before + sampleBytes * Math.min(lines.length / parsed.length, text.length / sample.join('\n').length);
@@ -65,24 +65,24 @@ export function checkScriptFitsInMemory(text: string, parse: (line: string) => u
 export class MemoryGuard {
   /** Set once the heap has been found nearly full. */
   problem: Problem | undefined;
-  #checkedMs = 0;
-  readonly #advice: string;
+  private checkedMs = 0;
+  private readonly advice: string;
 
   /**
    * `advice` is the first suggestion in the out-of-memory error, before the setting that raises the
    * heap limit.
    */
   constructor(advice = 'split the script, or set') {
-    this.#advice = advice;
+    this.advice = advice;
   }
 
   isFull(): boolean {
     const nowMs = performance.now();
-    if (this.problem === undefined && nowMs - this.#checkedMs >= CHECK_INTERVAL_MS) {
-      this.#checkedMs = nowMs;
+    if (this.problem === undefined && nowMs - this.checkedMs >= CHECK_INTERVAL_MS) {
+      this.checkedMs = nowMs;
       const limit = heapLimit();
       if (getHeapStatistics().used_heap_size > MEASURE_SHARE * limit && liveBytes() > USABLE_SHARE * limit)
-        this.problem = new Problem(`the memory limit of ${limitMb()} MB is nearly reached`, `${this.#advice} ${higherLimitSetting()}`);
+        this.problem = new Problem(`the memory limit of ${limitMb()} MB is nearly reached`, `${this.advice} ${higherLimitSetting()}`);
     }
     return this.problem !== undefined;
   }

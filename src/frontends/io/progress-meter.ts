@@ -9,31 +9,31 @@ const REDRAW_INTERVAL_MS = 100;
  * is a terminal.
  */
 export class ProgressMeter {
-  readonly #stream: NodeJS.WriteStream;
-  readonly #showAfterMs: number;
-  readonly #startMs = performance.now();
-  #shownAtMs = 0;
-  #shown = false;
+  private readonly stream: NodeJS.WriteStream;
+  private readonly showAfterMs: number;
+  private readonly startMs = performance.now();
+  private shownAtMs = 0;
+  private shown = false;
 
   constructor(stream: NodeJS.WriteStream, showAfterMs = SHOW_AFTER_MS) {
-    this.#showAfterMs = showAfterMs;
-    this.#stream = stream;
+    this.showAfterMs = showAfterMs;
+    this.stream = stream;
   }
 
   clear(): void {
-    if (this.#shown) this.#stream.write('\r\u001b[K');
-    this.#shown = false;
+    if (this.shown) this.stream.write('\r\u001b[K');
+    this.shown = false;
   }
 
   protected get elapsedMs(): number {
-    return performance.now() - this.#startMs;
+    return performance.now() - this.startMs;
   }
 
   protected draw(message: string, cancelHint = 'Ctrl-C stops'): void {
     const nowMs = performance.now();
-    if (!canRedraw(this.#stream) || this.elapsedMs < this.#showAfterMs || nowMs - this.#shownAtMs < REDRAW_INTERVAL_MS) return;
-    this.#shownAtMs = nowMs;
-    this.#shown = true;
-    this.#stream.write(`\r${`${message}; ${cancelHint}`.slice(0, Math.max(1, (this.#stream.columns || 80) - 1))}\u001b[K`);
+    if (!canRedraw(this.stream) || this.elapsedMs < this.showAfterMs || nowMs - this.shownAtMs < REDRAW_INTERVAL_MS) return;
+    this.shownAtMs = nowMs;
+    this.shown = true;
+    this.stream.write(`\r${`${message}; ${cancelHint}`.slice(0, Math.max(1, (this.stream.columns || 80) - 1))}\u001b[K`);
   }
 }

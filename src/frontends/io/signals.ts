@@ -10,23 +10,23 @@ export class SignalHandler {
   /** The exit code for the signal received, if any. */
   exitCode: number | undefined;
   busy = false;
-  readonly #exit: (code: number) => void;
-  readonly #handlers: readonly (readonly [NodeJS.Signals, () => void])[];
+  private readonly exit: (code: number) => void;
+  private readonly handlers: readonly (readonly [NodeJS.Signals, () => void])[];
 
   constructor(exit: (code: number) => void) {
-    this.#exit = exit;
-    this.#handlers = Object.entries(SIGNAL_EXIT_CODES).map(([signal, code]) => [signal as NodeJS.Signals, () => this.#onSignal(code)]);
-    for (const [signal, handler] of this.#handlers) process.on(signal, handler);
+    this.exit = exit;
+    this.handlers = Object.entries(SIGNAL_EXIT_CODES).map(([signal, code]) => [signal as NodeJS.Signals, () => this.onSignal(code)]);
+    for (const [signal, handler] of this.handlers) process.on(signal, handler);
   }
 
   /** Removes the signal handlers. */
   release(): void {
-    for (const [signal, handler] of this.#handlers) process.off(signal, handler);
+    for (const [signal, handler] of this.handlers) process.off(signal, handler);
   }
 
-  #onSignal(code: number): void {
+  private onSignal(code: number): void {
     const isRepeat = this.exitCode !== undefined;
     this.exitCode = code;
-    if (isRepeat || !this.busy) this.#exit(code);
+    if (isRepeat || !this.busy) this.exit(code);
   }
 }

@@ -1,6 +1,6 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
-import { Problem } from '../../core/problem.ts';
-import { clipText } from '../../core/units.ts';
+import { isProblem, Problem } from '../../core/problem.ts';
+import { clipInput } from '../../core/text.ts';
 import { suggestShippedExample } from './built-in-files.ts';
 import { decodeText, detectEncoding, type Encoding, encodeText } from './encoding.ts';
 import { describeSystemError, errorCodeOf } from './output.ts';
@@ -12,7 +12,7 @@ import { checkScriptLength, FILE_TOO_LARGE, MAX_SCRIPT_BYTES } from './script-li
  */
 export function readText(path: string): string | Problem {
   const file = readTextFile(path);
-  return file instanceof Problem ? file : file.text;
+  return isProblem(file) ? file : file.text;
 }
 
 export interface TextFile {
@@ -29,7 +29,7 @@ export function encodeLikeOriginal({ encoding, crOnly }: TextFile, text: string)
 
 /** Like `readText`, with the encoding that is needed to write the file back. */
 export function readTextFile(path: string): TextFile | Problem {
-  const problemWithPath = (what: string, remedy?: string): Problem => new Problem(`${clipText(path, 200)}: ${what}`, remedy);
+  const problemWithPath = (what: string, remedy?: string): Problem => new Problem(`${clipInput(path, 200)}: ${what}`, remedy);
   if (path.includes('\0')) return problemWithPath('invalid file name');
   let bytes: Buffer | undefined;
   try {
@@ -43,7 +43,7 @@ export function readTextFile(path: string): TextFile | Problem {
   if (bytes === undefined) return problemWithPath(FILE_TOO_LARGE.what, FILE_TOO_LARGE.remedy);
   const encoding = detectEncoding(bytes);
   const decoded = decodeText(bytes, encoding);
-  if (decoded instanceof Problem) return problemWithPath(decoded.what, decoded.remedy);
+  if (isProblem(decoded)) return problemWithPath(decoded.what, decoded.remedy);
   // In a file that has any LF, a lone CR is a stray control character.
   const crOnly = !decoded.includes('\n') && decoded.includes('\r');
   const text = crOnly ? withLineFeeds(decoded) : decoded;

@@ -9,13 +9,13 @@ const POLL_INTERVAL_MS = 100;
  * is missed in between.
  */
 export class FileWatcher {
-  readonly #path: string;
-  #reported: string | undefined;
-  #timer: NodeJS.Timeout | undefined;
+  private readonly path: string;
+  private reported: string | undefined;
+  private timer: NodeJS.Timeout | undefined;
 
   constructor(path: string) {
-    this.#path = path;
-    this.#reported = fingerprint(path);
+    this.path = path;
+    this.reported = fingerprint(path);
   }
 
   /**
@@ -23,11 +23,11 @@ export class FileWatcher {
    * truncate or remove a file while saving it.
    */
   start(onChange: () => void): void {
-    let previous = this.#reported;
-    this.#timer = setInterval(() => {
-      const current = fingerprint(this.#path);
-      if (current !== undefined && current === previous && current !== this.#reported) {
-        this.#reported = current;
+    let previous = this.reported;
+    this.timer = setInterval(() => {
+      const current = fingerprint(this.path);
+      if (current !== undefined && current === previous && current !== this.reported) {
+        this.reported = current;
         onChange();
       }
       previous = current;
@@ -35,7 +35,7 @@ export class FileWatcher {
   }
 
   stop(): void {
-    clearInterval(this.#timer);
+    clearInterval(this.timer);
   }
 }
 

@@ -1,7 +1,7 @@
 import type { Chapter } from '../../book/types.ts';
 import { Problem } from '../../core/problem.ts';
 import { didYouMean } from '../../core/suggest.ts';
-import { clipText } from '../../core/units.ts';
+import { clipInput } from '../../core/text.ts';
 import type { PresentationPosition } from '../../reader/presentation/state.ts';
 import { contentSectionsOf } from '../../reader/reference/back-matter.ts';
 
@@ -15,6 +15,6 @@ export function findScene(chapter: Chapter, query: string): PresentationPosition
   if (sections[scene] !== undefined) return { scene, step: 0 };
   const slugs = sections.map(({ slug }) => slug);
   const suggestion = didYouMean(wanted, slugs);
-  const choices = `give a number from 1 to ${sections.length}, or a name: ${clipText(slugs.join(', '), 300)}`;
-  return new Problem(`there is no scene "${clipText(query)}"`, suggestion === undefined ? choices : `did you mean ${suggestion}?`);
+  const choices = `give a number from 1 to ${sections.length}, or a name: ${clipInput(slugs.join(', '), 300)}`;
+  return new Problem(`there is no scene "${clipInput(query)}"`, suggestion === undefined ? choices : `did you mean ${suggestion}?`);
 }

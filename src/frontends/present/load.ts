@@ -4,7 +4,7 @@ import type { Chapter, CommandLine, Section } from '../../book/types.ts';
 import { openSession } from '../../commands/index.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
 import { didYouMean } from '../../core/suggest.ts';
-import { clipText } from '../../core/units.ts';
+import { clipInput } from '../../core/text.ts';
 import { loadSystems } from '../../systems/index.ts';
 import { builtInChaptersFolder } from '../io/built-in-files.ts';
 import { listWorkshops, loadLesson } from '../io/lesson-file.ts';
@@ -27,7 +27,7 @@ export function checkLessonExists(path: string): Problem | undefined {
   const names = listWorkshops().map(({ name }) => name);
   const suggestion = didYouMean(path.replace(/\.\w+$/, ''), names);
   const remedy = suggestion === undefined ? '`cap-tutor present` lists the built-in workshops' : `did you mean ${suggestion}?`;
-  return new Problem(`there is no file or workshop "${clipText(path, 200)}"`, remedy);
+  return new Problem(`there is no file or workshop "${clipInput(path, 200)}"`, remedy);
 }
 
 const commandLinesOf = ({ blocks }: Section): readonly CommandLine[] =>

@@ -20,27 +20,27 @@ export interface SavedPresentation {
 
 /** The stored state of one presented file, which `--resume` and `--notes` read. */
 export class PresentationStateFile {
-  readonly #lessonPath: string;
-  readonly #name: string;
+  private readonly lessonPath: string;
+  private readonly name: string;
 
   constructor(lessonPath: string) {
-    this.#lessonPath = existsSync(lessonPath) ? realpathSync(lessonPath) : resolve(lessonPath);
-    this.#name = `presentations/${toHex(md5(Buffer.from(this.#lessonPath)))}.json`;
+    this.lessonPath = existsSync(lessonPath) ? realpathSync(lessonPath) : resolve(lessonPath);
+    this.name = `presentations/${toHex(md5(Buffer.from(this.lessonPath)))}.json`;
   }
 
   /** Returns undefined if the file has never been presented. */
   read(): SavedPresentation | Problem | undefined {
-    const text = readStateFile(this.#name);
+    const text = readStateFile(this.name);
     return text === undefined || isProblem(text) ? text : parse(text);
   }
 
   /** Moves a damaged file aside, and leaves one from a newer release unchanged. */
   write(saved: SavedPresentation): Problem | undefined {
-    return updateStateFile(this.#name, (text, moveAside) => {
+    return updateStateFile(this.name, (text, moveAside) => {
       const before = text === undefined ? undefined : parse(text);
       if (before === TOO_NEW) return TOO_NEW;
       if (before === DAMAGED) moveAside();
-      return `${JSON.stringify({ version: VERSION, file: this.#lessonPath, ...saved }, undefined, 1)}\n`;
+      return `${JSON.stringify({ version: VERSION, file: this.lessonPath, ...saved }, undefined, 1)}\n`;
     });
   }
 }

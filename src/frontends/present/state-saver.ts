@@ -21,45 +21,45 @@ export interface StateSaverOptions {
 
 /** Keeps a presentation's state file up to date. Call `close` before exiting. */
 export class StateSaver {
-  readonly #options: StateSaverOptions;
-  readonly #openedAtMs = performance.now();
-  #timer: NodeJS.Timeout | undefined;
-  #written = '';
-  #reportedError = false;
-  #hasMoved = false;
+  private readonly options: StateSaverOptions;
+  private readonly openedAtMs = performance.now();
+  private timer: NodeJS.Timeout | undefined;
+  private written = '';
+  private reportedError = false;
+  private hasMoved = false;
 
   constructor(options: StateSaverOptions) {
-    this.#options = options;
+    this.options = options;
   }
 
   scheduleSave(): void {
-    this.#timer ??= setTimeout(() => {
-      this.#timer = undefined;
-      this.#save(process.pid);
+    this.timer ??= setTimeout(() => {
+      this.timer = undefined;
+      this.save(process.pid);
     }, SAVE_DELAY_MS);
   }
 
   close(): void {
-    clearTimeout(this.#timer);
-    this.#save(0);
-    const { file, previous } = this.#options;
-    if (!this.#hasMoved && previous !== undefined) file.write(previous);
+    clearTimeout(this.timer);
+    this.save(0);
+    const { file, previous } = this.options;
+    if (!this.hasMoved && previous !== undefined) file.write(previous);
   }
 
-  #save(pid: number): void {
-    const { file, elapsedMs, snapshot, onError } = this.#options;
+  private save(pid: number): void {
+    const { file, elapsedMs, snapshot, onError } = this.options;
     const current = { ...snapshot(), pid };
-    this.#hasMoved ||= current.position.scene > 0 || current.position.step > 0;
+    this.hasMoved ||= current.position.scene > 0 || current.position.step > 0;
     const text = JSON.stringify(current);
-    if (text === this.#written) return;
+    if (text === this.written) return;
     const problem = file.write({
       ...current,
-      elapsedMs: elapsedMs + Math.round(performance.now() - this.#openedAtMs),
+      elapsedMs: elapsedMs + Math.round(performance.now() - this.openedAtMs),
       savedAtMs: Date.now(),
     });
-    if (problem === undefined) this.#written = text;
-    else if (!this.#reportedError) {
-      this.#reportedError = true;
+    if (problem === undefined) this.written = text;
+    else if (!this.reportedError) {
+      this.reportedError = true;
       onError(`--resume and --notes will not work: ${problem.what}`);
     }
   }

@@ -21,20 +21,20 @@ export class ReplDriver {
   /** Set by Ctrl-C to cancel and roll back the running command. */
   interrupted = false;
   running = false;
-  #hasWarned = false;
-  #memory: MemoryGuard | undefined;
-  readonly #session: SessionApi;
-  readonly #ascii: boolean;
-  readonly #progress = new JobProgressMeter(process.stdout);
-  readonly #observer: JobObserver;
+  private hasWarned = false;
+  private memory: MemoryGuard | undefined;
+  private readonly session: SessionApi;
+  private readonly ascii: boolean;
+  private readonly progress = new JobProgressMeter(process.stdout);
+  private readonly observer: JobObserver;
 
   constructor(options: SessionOptions, ascii: boolean) {
-    this.#session = openSession({ ...options, files: new DiskFiles() });
-    this.#ascii = ascii;
-    this.#observer = {
-      shouldCancel: () => this.interrupted || this.#memory?.isFull() === true,
-      onProgress: (progress) => this.#progress.show(progress, 'Ctrl-C cancels the command'),
-      onFinish: () => this.#progress.clear(),
+    this.session = openSession({ ...options, files: new DiskFiles() });
+    this.ascii = ascii;
+    this.observer = {
+      shouldCancel: () => this.interrupted || this.memory?.isFull() === true,
+      onProgress: (progress) => this.progress.show(progress, 'Ctrl-C cancels the command'),
+      onFinish: () => this.progress.clear(),
     };
   }
 
@@ -43,16 +43,16 @@ export class ReplDriver {
    * virtual time.
    */
   get prompt(): string {
-    const { system, client, nowUs } = this.#session;
+    const { system, client, nowUs } = this.session;
     return `${system}${client === 'you' ? '' : ` ${client}`} ${formatDuration(nowUs)}> `;
   }
 
   /** Prints the banner. `note` is an optional warning about the command history file. */
   greet(note?: string): void {
-    if (note !== undefined) this.#warn(note);
-    const { system, nodes } = this.#session.overview();
+    if (note !== undefined) this.warn(note);
+    const { system, nodes } = this.session.overview();
     const names = nodes.length > 26 ? `${nodes.length} nodes` : nodes.map(({ name }) => name).join(' ');
-    this.#print([
+    this.print([
       textBlock([
         styled(system, 'strong'),
         ` on ${names}. `,
@@ -65,36 +65,36 @@ export class ReplDriver {
   /** Appends lines to the command history file, warning at most once on failure. */
   saveHistory(lines: readonly string[]): void {
     const problem = appendCommandHistory(lines);
-    if (problem !== undefined && !this.#hasWarned) this.#warn(`command history cannot be saved: ${problem}`);
+    if (problem !== undefined && !this.hasWarned) this.warn(`command history cannot be saved: ${problem}`);
   }
 
-  #warn(message: string): void {
-    this.#hasWarned = true;
+  private warn(message: string): void {
+    this.hasWarned = true;
     process.stderr.write(formatErrorMessage(new Problem(message)));
   }
 
   /** Runs one input line. Returns true if the user asked to quit. */
   async runLine(source: string): Promise<boolean> {
     this.interrupted = false;
-    const statements = this.#session.parse(source);
+    const statements = this.session.parse(source);
     if (isProblem(statements)) {
-      this.#print(problemBlocks(statements, source));
+      this.print(problemBlocks(statements, source));
       return false;
     }
-    this.#session.recordComment(source);
+    this.session.recordComment(source);
     this.running = true;
     try {
       for (const statement of statements) {
-        this.#memory = MEMORY_GUARD_EXEMPT.includes(statement.verb) ? undefined : new MemoryGuard('save your work, then restart with');
-        const reply = await runJob(this.#session.execute(statement), this.#observer);
+        this.memory = MEMORY_GUARD_EXEMPT.includes(statement.verb) ? undefined : new MemoryGuard('save your work, then restart with');
+        const reply = await runJob(this.session.execute(statement), this.observer);
         if (reply === undefined) {
           const outcome = statement.verb === 'load' ? 'stopped; the commands that had finished remain in effect' : 'cancelled and undone';
-          this.#print([textBlock([styled('interrupted', 'unknown'), `  ${outcome}: `, styled(statement.text, 'command')])]);
-          if (this.#memory?.problem !== undefined) this.#print(problemBlocks(this.#memory.problem, source));
+          this.print([textBlock([styled('interrupted', 'unknown'), `  ${outcome}: `, styled(statement.text, 'command')])]);
+          if (this.memory?.problem !== undefined) this.print(problemBlocks(this.memory.problem, source));
           return false;
         }
-        this.#print(reply.blocks);
-        if (reply.problem !== undefined) this.#print(problemBlocks(reply.problem, source));
+        this.print(reply.blocks);
+        if (reply.problem !== undefined) this.print(problemBlocks(reply.problem, source));
         if (reply.quit === true) return true;
       }
     } finally {
@@ -104,12 +104,12 @@ export class ReplDriver {
   }
 
   complete(line: string, cursor: number): Completion {
-    const { from, to, candidates } = this.#session.complete(line, cursor);
+    const { from, to, candidates } = this.session.complete(line, cursor);
     // Add a space after a completed word, but not after `option=`, which needs a value.
     return { from, to, candidates: candidates.map((word) => ({ text: word.endsWith('=') ? word : `${word} ` })) };
   }
 
-  #print(blocks: readonly Block[]): void {
-    for (const line of render(blocks, renderOptionsFor(process.stdout, this.#ascii))) process.stdout.write(`${line}\n`);
+  private print(blocks: readonly Block[]): void {
+    for (const line of render(blocks, renderOptionsFor(process.stdout, this.ascii))) process.stdout.write(`${line}\n`);
   }
 }

@@ -1,6 +1,6 @@
 import { Problem } from '../../core/problem.ts';
 import { didYouMean } from '../../core/suggest.ts';
-import { toJsonLine } from '../../core/units.ts';
+import { toJsonLine } from '../../core/text.ts';
 import { type Block, type Line, styled, textBlock } from '../../view/block.ts';
 import { render } from '../../view/render.ts';
 import { formatErrorMessage } from '../diagnostics.ts';

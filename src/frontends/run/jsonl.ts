@@ -1,4 +1,5 @@
-import { toJsonLine, toMs } from '../../core/units.ts';
+import { toJsonLine } from '../../core/text.ts';
+import { toMs } from '../../core/units.ts';
 import { resultToJson } from '../../view/result-json.ts';
 import type { ResultRecord } from '../../view/view-model.ts';
 import type { Reporter, ScriptSummary, TextWriter } from './reporter.ts';

@@ -1,5 +1,6 @@
 import { Problem } from '../../core/problem.ts';
-import { sanitizeForTerminal, US_PER_MS } from '../../core/units.ts';
+import { sanitizeForTerminal } from '../../core/text.ts';
+import { US_PER_MS } from '../../core/units.ts';
 import { errorTestCase, type Reporter, type TestCase, type TextWriter, testCasesOf, withLoadedReplies } from './reporter.ts';
 
 interface TimedCase extends TestCase {

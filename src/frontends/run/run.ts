@@ -52,142 +52,142 @@ interface PreparedScript {
 }
 
 class ScriptRunner {
-  readonly #options: RunOptions;
-  readonly #reporter: Reporter;
-  readonly #signals: SignalHandler;
-  readonly #progress = new JobProgressMeter(process.stderr);
-  readonly #memory = new MemoryGuard();
-  readonly #observer: JobObserver;
-  readonly #exitCodes = new Set<number>();
+  private readonly options: RunOptions;
+  private readonly reporter: Reporter;
+  private readonly signals: SignalHandler;
+  private readonly progress = new JobProgressMeter(process.stderr);
+  private readonly memory = new MemoryGuard();
+  private readonly observer: JobObserver;
+  private readonly exitCodes = new Set<number>();
   /** The wall-clock deadline of the current script. */
-  #deadlineMs = Number.POSITIVE_INFINITY;
+  private deadlineMs = Number.POSITIVE_INFINITY;
   /** True if the current script exceeded the time or memory limit. */
-  #limitReached = false;
+  private limitReached = false;
   /** The source line of the most recently started command. */
-  #currentLine: SourceLine = { file: '', line: 1, source: '' };
-  #failed = 0;
-  #expectations = 0;
+  private currentLine: SourceLine = { file: '', line: 1, source: '' };
+  private failed = 0;
+  private expectations = 0;
 
   constructor(options: RunOptions) {
-    this.#options = options;
-    this.#reporter = createReporter(options);
-    this.#signals = new SignalHandler((code) => {
-      this.#reporter.finish(true);
+    this.options = options;
+    this.reporter = createReporter(options);
+    this.signals = new SignalHandler((code) => {
+      this.reporter.finish(true);
       process.exit(code);
     });
-    this.#observer = {
-      shouldCancel: () => this.#signals.exitCode !== undefined || this.#isOverLimit,
-      onProgress: (progress) => this.#progress.show(progress, 'Ctrl-C stops'),
-      onFinish: () => this.#progress.clear(),
+    this.observer = {
+      shouldCancel: () => this.signals.exitCode !== undefined || this.isOverLimit,
+      onProgress: (progress) => this.progress.show(progress, 'Ctrl-C stops'),
+      onFinish: () => this.progress.clear(),
     };
   }
 
   async run(): Promise<number> {
-    const prepared = await this.#prepare();
+    const prepared = await this.prepare();
     if (prepared !== undefined) {
       for (const script of prepared) {
-        await this.#runScript(script);
-        if (this.#signals.exitCode !== undefined) break;
+        await this.runScript(script);
+        if (this.signals.exitCode !== undefined) break;
       }
     }
-    const { exitCode } = this.#signals;
-    this.#reporter.finish(exitCode !== undefined);
+    const { exitCode } = this.signals;
+    this.reporter.finish(exitCode !== undefined);
     await waitForDrain(process.stdout);
-    this.#signals.release();
-    if (this.#failed > 0 && this.#options.format === 'text') {
-      process.stderr.write(`cap-tutor: ${this.#failed} of ${this.#expectations} expectations failed\n`);
+    this.signals.release();
+    if (this.failed > 0 && this.options.format === 'text') {
+      process.stderr.write(`cap-tutor: ${this.failed} of ${this.expectations} expectations failed\n`);
     }
-    return exitCode ?? mostSevereExitCode(this.#exitCodes);
+    return exitCode ?? mostSevereExitCode(this.exitCodes);
   }
 
   /**
    * Parses all scripts before any runs. Returns undefined if one has errors, in which case none may
    * run.
    */
-  async #prepare(): Promise<readonly PreparedScript[] | undefined> {
+  private async prepare(): Promise<readonly PreparedScript[] | undefined> {
     const prepared: PreparedScript[] = [];
-    await loadSystems(this.#options.session.system ?? '');
-    for (const file of this.#options.scripts) {
-      const session = openSession({ ...this.#options.session, files: new DiskFiles() });
+    await loadSystems(this.options.session.system ?? '');
+    for (const file of this.options.scripts) {
+      const session = openSession({ ...this.options.session, files: new DiskFiles() });
       const text = file === '-' ? undefined : readScriptFile(file);
       if (isProblem(text)) {
-        this.#reporter.begin(file, this.#options.scripts.length > 1);
-        this.#reportFileError(text, file);
-        this.#reporter.end(undefined);
+        this.reporter.begin(file, this.options.scripts.length > 1);
+        this.reportFileError(text, file);
+        this.reporter.end(undefined);
         continue;
       }
       await loadSystems(text ?? '');
-      this.#deadlineMs = performance.now() + (this.#options.limitMs ?? Number.POSITIVE_INFINITY);
-      this.#memory.problem ??= checkScriptFitsInMemory(text ?? '', (line) => session.parse(line));
-      const parsed = text === undefined ? undefined : await parseScript(session, text, file, () => this.#isOverLimit);
-      prepared.push({ file, session, parsed, remainingMs: this.#deadlineMs - performance.now() });
+      this.deadlineMs = performance.now() + (this.options.limitMs ?? Number.POSITIVE_INFINITY);
+      this.memory.problem ??= checkScriptFitsInMemory(text ?? '', (line) => session.parse(line));
+      const parsed = text === undefined ? undefined : await parseScript(session, text, file, () => this.isOverLimit);
+      prepared.push({ file, session, parsed, remainingMs: this.deadlineMs - performance.now() });
     }
     for (const { file, parsed } of prepared) {
       if (parsed === undefined || parsed.problems.length === 0) continue;
-      this.#reporter.begin(file, this.#options.scripts.length > 1);
-      for (const { problem, origin } of parsed.problems) this.#reportLineError(problem, origin);
-      this.#reporter.end(undefined);
+      this.reporter.begin(file, this.options.scripts.length > 1);
+      for (const { problem, origin } of parsed.problems) this.reportLineError(problem, origin);
+      this.reporter.end(undefined);
     }
-    return this.#exitCodes.size > 0 ? undefined : prepared;
+    return this.exitCodes.size > 0 ? undefined : prepared;
   }
 
-  get #isOverLimit(): boolean {
-    return performance.now() >= this.#deadlineMs || this.#memory.isFull();
+  private get isOverLimit(): boolean {
+    return performance.now() >= this.deadlineMs || this.memory.isFull();
   }
 
-  async #runScript({ file, session, parsed, remainingMs }: PreparedScript): Promise<void> {
-    this.#reporter.begin(file, this.#options.scripts.length > 1);
-    this.#currentLine = { file, line: 1, source: '' };
-    this.#limitReached = false;
-    this.#deadlineMs = performance.now() + remainingMs;
-    const stopped = parsed === undefined ? await this.#runStandardInput(session) : await this.#runParsedScript(session, parsed);
+  private async runScript({ file, session, parsed, remainingMs }: PreparedScript): Promise<void> {
+    this.reporter.begin(file, this.options.scripts.length > 1);
+    this.currentLine = { file, line: 1, source: '' };
+    this.limitReached = false;
+    this.deadlineMs = performance.now() + remainingMs;
+    const stopped = parsed === undefined ? await this.runStandardInput(session) : await this.runParsedScript(session, parsed);
     if (stopped !== 'interrupted') {
-      const reply = await this.#runJob(session.close());
-      if (reply !== undefined) this.#reportReply(reply, { file, line: 0, source: '' });
-      else if (this.#signals.exitCode === undefined) this.#reportLimit('pending operations were abandoned');
+      const reply = await this.runJob(session.close());
+      if (reply !== undefined) this.reportReply(reply, { file, line: 0, source: '' });
+      else if (this.signals.exitCode === undefined) this.reportLimit('pending operations were abandoned');
     }
     const { held, failed } = session.expectations;
-    this.#failed += failed;
-    this.#expectations += held + failed;
+    this.failed += failed;
+    this.expectations += held + failed;
     const { system, seed, commands, nowUs } = session;
-    const summary = { system, seed, commands, held, failed, nowUs, ...(this.#limitReached ? { limit: true } : {}) };
-    this.#reporter.end(this.#signals.exitCode === undefined ? summary : undefined);
+    const summary = { system, seed, commands, held, failed, nowUs, ...(this.limitReached ? { limit: true } : {}) };
+    this.reporter.end(this.signals.exitCode === undefined ? summary : undefined);
   }
 
-  async #runParsedScript(session: SessionApi, { statements, stoppedAt }: ParsedScript): Promise<'quit' | 'interrupted' | undefined> {
-    if (stoppedAt === undefined) return this.#runStatements(session, statements);
-    this.#currentLine = stoppedAt;
-    this.#reportLimit('the script was still being parsed, and no command was run');
+  private async runParsedScript(session: SessionApi, { statements, stoppedAt }: ParsedScript): Promise<'quit' | 'interrupted' | undefined> {
+    if (stoppedAt === undefined) return this.runStatements(session, statements);
+    this.currentLine = stoppedAt;
+    this.reportLimit('the script was still being parsed, and no command was run');
     return 'interrupted';
   }
 
   /** Reports that the time or memory limit stopped the script. */
-  #reportLimit(consequence: string, at?: SourceSpan): void {
-    this.#limitReached = true;
-    const limit = formatDuration((this.#options.limitMs ?? 0) * US_PER_MS);
-    const { what, remedy } = this.#memory.problem ?? new Problem(`the time limit of ${limit} was reached`);
-    this.#reportLineError(new Problem(`${what}; ${consequence}`, remedy, at), this.#currentLine, EXIT_CODE.undecided);
+  private reportLimit(consequence: string, at?: SourceSpan): void {
+    this.limitReached = true;
+    const limit = formatDuration((this.options.limitMs ?? 0) * US_PER_MS);
+    const { what, remedy } = this.memory.problem ?? new Problem(`the time limit of ${limit} was reached`);
+    this.reportLineError(new Problem(`${what}; ${consequence}`, remedy, at), this.currentLine, EXIT_CODE.undecided);
   }
 
-  async #runStatements(session: SessionApi, statements: readonly LocatedStatement[]): Promise<'quit' | 'interrupted' | undefined> {
+  private async runStatements(session: SessionApi, statements: readonly LocatedStatement[]): Promise<'quit' | 'interrupted' | undefined> {
     for (const { statement, origin } of statements) {
       if (statement === undefined) {
         session.recordComment(origin.source);
-        this.#reporter.comment?.(origin.source);
+        this.reporter.comment?.(origin.source);
         await waitForDrain(process.stdout);
         continue;
       }
-      this.#currentLine = origin;
-      this.#reporter.command?.(session.commands + 1, statement);
-      const reply = await this.#runJob(session.execute(statement, origin.line));
+      this.currentLine = origin;
+      this.reporter.command?.(session.commands + 1, statement);
+      const reply = await this.runJob(session.execute(statement, origin.line));
       if (reply === undefined) {
         const command = statement.text.slice(0, 200);
         const location = `${origin.file}:${origin.line}`;
-        if (this.#signals.exitCode === undefined) this.#reportLimit(`cancelled: ${command}`, statement.place);
+        if (this.signals.exitCode === undefined) this.reportLimit(`cancelled: ${command}`, statement.place);
         else process.stderr.write(formatErrorMessage(new Problem(`interrupted; the command on ${location} was cancelled: ${command}`)));
         return 'interrupted';
       }
-      this.#reportReply(reply, origin);
+      this.reportReply(reply, origin);
       await waitForDrain(process.stdout);
       if (reply.quit === true) return 'quit';
     }
@@ -195,91 +195,91 @@ class ScriptRunner {
   }
 
   /** Runs lines as they arrive. An invalid line is reported, and later lines still run. */
-  async #runStandardInput(session: SessionApi): Promise<'quit' | 'interrupted' | undefined> {
+  private async runStandardInput(session: SessionApi): Promise<'quit' | 'interrupted' | undefined> {
     let line = 0;
     // Node treats a directory on standard input as an empty file.
     if (fstatSync(0).isDirectory()) {
-      this.#reportFileError(new Problem('standard input cannot be read: it is a directory'));
+      this.reportFileError(new Problem('standard input cannot be read: it is a directory'));
       return undefined;
     }
     // The deadline is not polled while waiting for input, so a timer enforces it. Timers are
     // limited to about 24 days.
-    const { limitMs = Number.POSITIVE_INFINITY } = this.#options;
+    const { limitMs = Number.POSITIVE_INFINITY } = this.options;
     const timer = limitMs < 2 ** 31 ? setTimeout(() => process.stdin.destroy(), limitMs) : undefined;
     try {
       for await (const source of readLines(process.stdin)) {
         line++;
         if (isProblem(source)) {
-          this.#reportFileError(new Problem(`-:${line}: ${source.what}`, source.remedy));
+          this.reportFileError(new Problem(`-:${line}: ${source.what}`, source.remedy));
           return undefined;
         }
         const versionProblem = session.commands === 0 ? checkScriptVersion(source, 'standard input') : undefined;
         if (versionProblem !== undefined) {
-          this.#reportFileError(versionProblem);
+          this.reportFileError(versionProblem);
           return undefined;
         }
         const origin = { file: '-', line, source };
-        if (this.#isOverLimit) {
-          this.#reportLimit('the remaining input was not read');
+        if (this.isOverLimit) {
+          this.reportLimit('the remaining input was not read');
           return 'interrupted';
         }
         await loadSystems(source);
         const statements = session.parse(source, { system: session.system }, { file: '-', line });
-        if (isProblem(statements)) this.#reportLineError(statements, origin);
+        if (isProblem(statements)) this.reportLineError(statements, origin);
         else {
-          const stopped = await this.#runStatements(session, locateStatements(statements, origin));
+          const stopped = await this.runStatements(session, locateStatements(statements, origin));
           if (stopped !== undefined) return stopped;
         }
       }
     } catch (error) {
       if (errorCodeOf(error) === 'ERR_STREAM_PREMATURE_CLOSE') {
-        this.#reportLimit('the remaining input was not read');
+        this.reportLimit('the remaining input was not read');
         return 'interrupted';
       }
       if (!(error instanceof Error && 'syscall' in error)) throw error;
-      this.#reportFileError(new Problem(`standard input cannot be read: ${describeSystemError(error)}`));
+      this.reportFileError(new Problem(`standard input cannot be read: ${describeSystemError(error)}`));
     } finally {
       clearTimeout(timer);
     }
     return undefined;
   }
 
-  async #runJob(job: ReturnType<SessionApi['close']>): Promise<CommandReply | undefined> {
-    this.#signals.busy = true;
-    const reply = await runJob(job, this.#observer);
-    if (reply === undefined) for (const entry of job.loaded ?? []) this.#reportReply(entry.reply, entry.origin);
-    this.#signals.busy = false;
+  private async runJob(job: ReturnType<SessionApi['close']>): Promise<CommandReply | undefined> {
+    this.signals.busy = true;
+    const reply = await runJob(job, this.observer);
+    if (reply === undefined) for (const entry of job.loaded ?? []) this.reportReply(entry.reply, entry.origin);
+    this.signals.busy = false;
     return reply;
   }
 
-  #reportReply(reply: CommandReply, origin: SourceLine): void {
+  private reportReply(reply: CommandReply, origin: SourceLine): void {
     for (const entry of withLoadedReplies(reply, origin)) {
       if (entry.reply.problem === undefined) continue;
       process.stderr.write(formatDiagnostic(entry.reply.problem, entry.origin));
-      this.#recordExitCode(EXIT_CODE.usage);
+      this.recordExitCode(EXIT_CODE.usage);
     }
-    if (this.#options.format !== 'text')
+    if (this.options.format !== 'text')
       for (const { backup } of reply.rows) if (backup !== undefined) process.stderr.write(formatBackupNotice(backup));
-    if (reply.rows.some((row) => row.held === false)) this.#recordExitCode(EXIT_CODE.checkFailed);
-    this.#reporter.reply(reply, origin);
+    if (reply.rows.some((row) => row.held === false)) this.recordExitCode(EXIT_CODE.checkFailed);
+    this.reporter.reply(reply, origin);
   }
 
-  #reportLineError(problem: Problem, origin: SourceLine, code: number = EXIT_CODE.usage): void {
+  private reportLineError(problem: Problem, origin: SourceLine, code: number = EXIT_CODE.usage): void {
     process.stderr.write(formatDiagnostic(problem, origin));
-    this.#reporter.refused(problem, origin);
-    this.#recordExitCode(code);
+    this.reporter.refused(problem, origin);
+    this.recordExitCode(code);
   }
 
-  #reportFileError(problem: Problem, file = '-'): void {
-    this.#reporter.refused(problem, { file, line: 0, source: '' });
+  private reportFileError(problem: Problem, file = '-'): void {
+    this.reporter.refused(problem, { file, line: 0, source: '' });
     process.stderr.write(formatErrorMessage(problem));
-    this.#recordExitCode(EXIT_CODE.usage);
+    this.recordExitCode(EXIT_CODE.usage);
   }
 
   /** Also updates `process.exitCode`, which is used if a closed pipe ends the program early. */
-  #recordExitCode(code: number): void {
-    this.#exitCodes.add(code);
-    process.exitCode = mostSevereExitCode(this.#exitCodes);
+  private recordExitCode(code: number): void {
+    this.exitCodes.add(code);
+    process.exitCode = mostSevereExitCode(this.exitCodes);
   }
 }
 

@@ -1,4 +1,4 @@
-import { sanitizeForTerminal, toJsonLine } from '../../core/units.ts';
+import { sanitizeForTerminal, toJsonLine } from '../../core/text.ts';
 import { errorTestCase, type Reporter, type TestCase, type TextWriter, testCasesOf, withLoadedReplies } from './reporter.ts';
 
 /**

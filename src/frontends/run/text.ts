@@ -1,4 +1,4 @@
-import { sanitizeForTerminal } from '../../core/units.ts';
+import { sanitizeForTerminal } from '../../core/text.ts';
 import { originalTextOf, type Statement } from '../../lang/statement.ts';
 import { declaredScriptVersion } from '../../session/script.ts';
 import { type Block, styled, textBlock } from '../../view/block.ts';

@@ -18,7 +18,7 @@ const hasWords = (event: InputEvent): boolean => event.type === 'text' && /[^\d 
  */
 export class PasteDetector {
   /** True if the last chunk was a long paste that stopped in the middle of a line. */
-  #unfinished = false;
+  private unfinished = false;
 
   /** Takes the events of one input chunk and marks those that belong to a paste. */
   mark(events: readonly InputEvent[]): readonly InputEvent[] {
@@ -27,8 +27,8 @@ export class PasteDetector {
     const length = events.reduce((sum, event) => sum + (event.type === 'text' ? event.text.length : 1), 0);
     const isText = events.every((event) => event.type === 'text' || isKey(event, 'return') || isKey(event, 'tab'));
     const isIndented = events[0]?.type === 'text' && /^ +\S+ \S/.test(events[0].text);
-    const isPaste = isText && (this.#unfinished || (first >= 0 && (isIndented || events.some((event) => isKey(event, 'return')))));
-    this.#unfinished = isPaste && length >= FULL_CHUNK && !isKey(events.at(-1), 'return');
+    const isPaste = isText && (this.unfinished || (first >= 0 && (isIndented || events.some((event) => isKey(event, 'return')))));
+    this.unfinished = isPaste && length >= FULL_CHUNK && !isKey(events.at(-1), 'return');
     if (!isPaste) return first < last ? markInnerLineEnds(events, last) : events;
     const isMultiline = events.slice(first, last).some((event) => isKey(event, 'return'));
     return events.map((event, i): InputEvent => {

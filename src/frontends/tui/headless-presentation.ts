@@ -18,10 +18,12 @@ export interface HeadlessOptions extends Partial<Pick<TuiState, 'size' | 'look'>
  * to completion, and animations advance only on `tick` actions. The systems must be loaded first.
  */
 export class HeadlessPresentation {
-  #state: Presenting<TuiState>;
-  readonly #tasks: (() => void)[] = [];
-  readonly #jobs = new JobRunner(openSession, { ...NODE_HOST, nowMs: () => 0, schedule: (task) => void this.#tasks.push(task) }, (action) =>
-    this.#apply(action),
+  private currentState: Presenting<TuiState>;
+  private readonly tasks: (() => void)[] = [];
+  private readonly jobs = new JobRunner(
+    openSession,
+    { ...NODE_HOST, nowMs: () => 0, schedule: (task) => void this.tasks.push(task) },
+    (action) => this.apply(action),
   );
 
   constructor(
@@ -29,21 +31,21 @@ export class HeadlessPresentation {
     { size = { columns: 80, rows: 24 }, look = { colour: false, ascii: false }, position }: HeadlessOptions = {},
   ) {
     const start = startPresentation(chapter, position);
-    this.#state = { ...createTuiState({ ...start, size, look, history: [] }), presentation: start.presentation };
+    this.currentState = { ...createTuiState({ ...start, size, look, history: [] }), presentation: start.presentation };
     this.dispatch({ type: 'opened', at: undefined });
   }
 
   get state(): Presenting<TuiState> {
-    return this.#state;
+    return this.currentState;
   }
 
   get screen(): string {
-    return renderScreenText(this.#state);
+    return renderScreenText(this.currentState);
   }
 
   dispatch(action: TuiAction): void {
-    this.#apply(action);
-    while (this.#tasks.length > 0) this.#tasks.shift()?.();
+    this.apply(action);
+    while (this.tasks.length > 0) this.tasks.shift()?.();
   }
 
   /** Presses a named key, such as `pagedown`, and skips the animation that it starts. */
@@ -52,9 +54,9 @@ export class HeadlessPresentation {
     this.dispatch({ type: 'skip-animation' });
   }
 
-  #apply(action: TuiAction): void {
-    const { state, effects } = reduce(this.#state, action);
-    this.#state = { ...this.#state, ...state };
-    for (const effect of effects) if (effect.type !== 'save-history' && effect.type !== 'suspend') this.#jobs.perform(effect, state);
+  private apply(action: TuiAction): void {
+    const { state, effects } = reduce(this.currentState, action);
+    this.currentState = { ...this.currentState, ...state };
+    for (const effect of effects) if (effect.type !== 'save-history' && effect.type !== 'suspend') this.jobs.perform(effect, state);
   }
 }

@@ -1,7 +1,7 @@
 import { withBookmark } from '../../book/progress.ts';
 import { openSession } from '../../commands/index.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
-import { sanitizeForTerminal } from '../../core/units.ts';
+import { sanitizeForTerminal } from '../../core/text.ts';
 import { activeCommandExercise } from '../../reader/controller/book-commands.ts';
 import type { CommandLogEntry } from '../../reader/controller/book-state.ts';
 import { createBookmark } from '../../reader/controller/bookmark.ts';

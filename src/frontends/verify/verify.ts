@@ -4,7 +4,7 @@ import { type ReplayOptions, type ReplayResult, replayTranscript } from '../../b
 import { openSession } from '../../commands/index.ts';
 import { maxOf, pushAll } from '../../core/arrays.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
-import { sanitizeForTerminal } from '../../core/units.ts';
+import { sanitizeForTerminal } from '../../core/text.ts';
 import { styled, textBlock } from '../../view/block.ts';
 import { render } from '../../view/render.ts';
 import { formatDiagnostic, formatErrorMessage } from '../diagnostics.ts';

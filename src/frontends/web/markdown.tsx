@@ -1,7 +1,7 @@
 // biome-ignore-all lint/suspicious/noArrayIndexKey: these lists are never reordered
 import { Lexer, type MarkedToken, type Token, type Tokens } from 'marked';
 import { createElement, Fragment, type ReactNode, useMemo } from 'react';
-import { sanitizeForTerminal } from '../../core/units.ts';
+import { sanitizeForTerminal } from '../../core/text.ts';
 import { decodeCharacterReferences } from '../../reader/format/character-references.ts';
 import './styles/markdown.css';
 

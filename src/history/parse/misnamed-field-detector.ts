@@ -1,4 +1,4 @@
-import { clipText } from '../../core/units.ts';
+import { clipInput } from '../../core/text.ts';
 import { type ByteCursor, decodeUtf8, HistoryProblem } from '../syntax/cursor.ts';
 import { type FieldName, fieldIndicatesFailure, isMetadataField, mayBeKeyField, resemblesField } from './field-name-heuristics.ts';
 import { KeyFieldDetector } from './key-field-detector.ts';
@@ -86,7 +86,7 @@ export class MisnamedFieldDetector {
   }
 
   private quote(name: string): string {
-    return this.edn ? clipText(name) : `"${clipText(name)}"`;
+    return this.edn ? clipInput(name) : `"${clipInput(name)}"`;
   }
 
   /** A suffix for a message that lists the unused fields of the current record. */
@@ -167,7 +167,7 @@ export class MisnamedFieldDetector {
     const found = this.extras.find(
       (extra) => this.resembles(extra.name, 'status') && fieldIndicatesFailure(extra.name, this.valueOf(extra)),
     );
-    return found && `${this.quote(found.name)}:${clipText(this.valueOf(found))}`;
+    return found && `${this.quote(found.name)}:${clipInput(this.valueOf(found))}`;
   }
 
   /** Returns an error for the first unknown field so far that appears to be a misnamed `field`. */

@@ -1,4 +1,4 @@
-import { clipText } from '../../core/units.ts';
+import { clipInput } from '../../core/text.ts';
 import { microOpEffectOf, operationEffectOf, requiresValueArgument } from '../classify-operations.ts';
 import { CAS, EFFECTS, RELEASE, TXN } from '../columns.ts';
 import type { HistoryBuilder } from '../storage/builder.ts';
@@ -35,7 +35,7 @@ export function compareCompletion(
   const name = EFFECTS[effect] ?? 'another function';
   // The completion must name the same operation type, except that some tools label a transaction as
   // a read or write.
-  if (f !== '' && operationEffectOf(f) !== effect && !(effect === TXN && microOpEffectOf(f) !== undefined)) return [name, clipText(f)];
+  if (f !== '' && operationEffectOf(f) !== effect && !(effect === TXN && microOpEffectOf(f) !== undefined)) return [name, clipInput(f)];
   if (effect === TXN) {
     if (!values.present || (!ok && !values.startsWithMicroOp())) return undefined;
     const read = values.readTransaction();
@@ -44,7 +44,7 @@ export function compareCompletion(
     if (!ok || difference !== undefined) builder.micro.count = values.micro;
     return difference;
   }
-  const show = (code: number): string => clipText(dictionary.text(code) ?? 'nil');
+  const show = (code: number): string => clipInput(dictionary.text(code) ?? 'nil');
   const invoked = builder.argumentsOf(row);
   const otherKey = (code: number): CompletionMismatch => [
     invoked.key === NONE ? 'no key' : `key ${show(invoked.key)}`,

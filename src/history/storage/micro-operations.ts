@@ -1,4 +1,4 @@
-import { clipText, formatCount } from '../../core/units.ts';
+import { clipInput, formatCount } from '../../core/text.ts';
 import { MICRO_OP_NAMES, READ, type TransactionColumns, WRITE } from '../columns.ts';
 import { NO_VALUE, type ValueDictionary } from '../value-dictionary.ts';
 
@@ -65,7 +65,7 @@ export class MicroOperationBuffer {
     if (length === 0) return undefined;
     if (length !== this.count - from) return [formatCount(length, 'micro-operation'), formatCount(this.count - from, 'micro-operation')];
     const show = (m: number): string =>
-      `[${MICRO_OP_NAMES.get(f[m])} ${clipText(keys[key[m]])} ${clipText(dictionary.text(value[m]) ?? 'nil')}]`;
+      `[${MICRO_OP_NAMES.get(f[m])} ${clipInput(keys[key[m]])} ${clipInput(dictionary.text(value[m]) ?? 'nil')}]`;
     for (let a = this.from[row], b = from; b < this.count; a++, b++)
       if (f[a] !== f[b] || key[a] !== key[b] || (f[a] !== READ && value[a] !== value[b])) return [show(a), show(b)];
     return undefined;

@@ -51,14 +51,14 @@ const CLOSE_DESCRIPTIONS: Readonly<Record<CloseReason, string>> = {
  * enough acknowledgements. The primary is chosen elsewhere, by an administrator or an election.
  */
 export class LogShipping<C, S extends LogShippingState<C>, G, M> {
-  readonly #hooks: ReplicationHooks<C, S, G, M>;
+  private readonly hooks: ReplicationHooks<C, S, G, M>;
 
   constructor(hooks: ReplicationHooks<C, S, G, M>) {
-    this.#hooks = hooks;
+    this.hooks = hooks;
   }
 
-  #isEager({ config }: Env<ReplicationLogEntry<C>, G>): boolean {
-    const { eager } = this.#hooks;
+  private isEager({ config }: Env<ReplicationLogEntry<C>, G>): boolean {
+    const { eager } = this.hooks;
     return typeof eager === 'function' ? eager(config) : eager;
   }
 
@@ -73,7 +73,7 @@ export class LogShipping<C, S extends LogShippingState<C>, G, M> {
   ): S {
     const { source, term } = disk.read<LogSource>(SOURCE_KEY) ?? { source: NO_MACHINE, term: 0 };
     const memory = createState(disk.records, source, term);
-    this.#replay(memory, memory.log.length);
+    this.replayUpTo(memory, memory.log.length);
     return memory;
   }
 
@@ -85,13 +85,13 @@ export class LogShipping<C, S extends LogShippingState<C>, G, M> {
   /** Call after boot. Replays the log and, on a replica, connects to the source. */
   start(env: Env<ReplicationLogEntry<C>, G>, memory: S, effects: LogShippingEffects<C, M>): void {
     memory.startedUs = env.monotonicUs();
-    this.#replay(memory, memory.log.length);
+    this.replayUpTo(memory, memory.log.length);
     this.connect(env, memory, effects);
   }
 
   becomePrimary(env: Env<ReplicationLogEntry<C>, G>, memory: S, effects: LogShippingEffects<C, M>, term: number): void {
-    this.#changeSource(env, memory, effects, { source: env.self, term });
-    this.#replay(memory, memory.log.length);
+    this.changeSource(env, memory, effects, { source: env.self, term });
+    this.replayUpTo(memory, memory.log.length);
   }
 
   /**
@@ -99,12 +99,12 @@ export class LogShipping<C, S extends LogShippingState<C>, G, M> {
    * reject this replica as diverged.
    */
   follow(env: Env<ReplicationLogEntry<C>, G>, memory: S, effects: LogShippingEffects<C, M>, source: MachineId): void {
-    this.#changeSource(env, memory, effects, { source, term: memory.term });
+    this.changeSource(env, memory, effects, { source, term: memory.term });
     memory.rewinds = true;
     this.connect(env, memory, effects);
   }
 
-  #changeSource(env: Env<ReplicationLogEntry<C>, G>, memory: S, effects: LogShippingEffects<C, M>, logSource: LogSource): void {
+  private changeSource(env: Env<ReplicationLogEntry<C>, G>, memory: S, effects: LogShippingEffects<C, M>, logSource: LogSource): void {
     if (memory.stream !== NO_OP) effects.close(memory.stream);
     memory.stream = NO_OP;
     // Disconnect downstream replicas, so that they find their position in the new source's log.
@@ -115,7 +115,7 @@ export class LogShipping<C, S extends LogShippingState<C>, G, M> {
     memory.retryingAfterReset = false;
     memory.source = logSource.source;
     memory.term = logSource.term;
-    if (this.#hooks.sourceIsVolatile !== true) this.saveSource(env, effects, logSource);
+    if (this.hooks.sourceIsVolatile !== true) this.saveSource(env, effects, logSource);
   }
 
   connect(env: Env<ReplicationLogEntry<C>, G>, memory: S, effects: LogShippingEffects<C, M>, tag = 0): void {
@@ -128,10 +128,10 @@ export class LogShipping<C, S extends LogShippingState<C>, G, M> {
       termStarts: termStartsOf(log),
       applied,
       retryingAfterReset: memory.retryingAfterReset,
-      needsFullResync: this.#hooks.needsFullResync?.(memory) === true,
+      needsFullResync: this.hooks.needsFullResync?.(memory) === true,
     };
     const handshake: LogShippingMessage<C> = { kind: 'follow', at: env.self, ...position, rewinds, waited: tag === RESYNC_READY_TAG };
-    memory.stream = effects.call(this.#hooks.server, source, handshake, this.#hooks.callTimeouts(env.config));
+    memory.stream = effects.call(this.hooks.server, source, handshake, this.hooks.callTimeouts(env.config));
   }
 
   /** Appends an entry on the primary and returns its position. */
@@ -152,17 +152,17 @@ export class LogShipping<C, S extends LogShippingState<C>, G, M> {
     const { log } = memory;
     if (env.disk.length === log.length) return;
     for (const entry of log.slice(env.disk.length)) env.disk.write(entry);
-    if (this.#isEager(env)) this.#ship(memory, effects, log.length);
-    this.#flush(env, memory, effects);
+    if (this.isEager(env)) this.ship(memory, effects, log.length);
+    this.flushIfEnabled(env, memory, effects);
   }
 
   /** Makes all of the primary's entries visible to readers. */
   applyAll(memory: S): void {
-    this.#replay(memory, memory.log.length);
+    this.replayUpTo(memory, memory.log.length);
   }
 
-  #flush(env: Env<ReplicationLogEntry<C>, G>, memory: S, effects: LogShippingEffects<C, M>): void {
-    if (this.#hooks.flushes?.(env.config) !== false) this.flush(env, memory, effects);
+  private flushIfEnabled(env: Env<ReplicationLogEntry<C>, G>, memory: S, effects: LogShippingEffects<C, M>): void {
+    if (this.hooks.flushes?.(env.config) !== false) this.flush(env, memory, effects);
   }
 
   /** Syncs the log to stable storage. */
@@ -194,7 +194,7 @@ export class LogShipping<C, S extends LogShippingState<C>, G, M> {
 
   /** Re-evaluates waiting operations after a configuration change or the loss of a replica. */
   onQuorumChanged(env: Env<ReplicationLogEntry<C>, G>, memory: S, effects: LogShippingEffects<C, M>): void {
-    const { status } = this.#hooks;
+    const { status } = this.hooks;
     this.releaseWaiters(env, memory, effects, status === undefined ? undefined : NO_MACHINE);
     if (status === undefined || memory.waiting.length === 0) return;
     const everyUs = status.everyUs(env.config);
@@ -212,10 +212,10 @@ export class LogShipping<C, S extends LogShippingState<C>, G, M> {
   releaseWaiters(env: Env<ReplicationLogEntry<C>, G>, memory: S, effects: LogShippingEffects<C, M>, by?: MachineId): void {
     if (memory.waiting.length === 0) return;
     const previousOp = effects.op;
-    const replicas = [...(this.#hooks.knownProgress?.(memory) ?? memory.replicas.values())];
+    const replicas = [...(this.hooks.knownProgress?.(memory) ?? memory.replicas.values())];
     const remaining = memory.waiting.filter((wait) => {
-      if (!this.#isEager(env) && wait.at > memory.flushed) return true;
-      const { need, of, stage, lacking } = this.#hooks.quorum(env, memory, wait) ?? { need: 0, of: [], stage: 'received' };
+      if (!this.isEager(env) && wait.at > memory.flushed) return true;
+      const { need, of, stage, lacking } = this.hooks.quorum(env, memory, wait) ?? { need: 0, of: [], stage: 'received' };
       const have = of.filter((node) => replicas.some((replica) => replica.at === node && replica[stage] >= wait.at));
       effects.serving(wait.op);
       if (lacking !== undefined) {
@@ -241,12 +241,12 @@ export class LogShipping<C, S extends LogShippingState<C>, G, M> {
     memory.waiting = remaining;
     for (const wait of done) {
       effects.serving(wait.op);
-      this.#hooks.onReplicated(env, memory, effects, wait);
+      this.hooks.onReplicated(env, memory, effects, wait);
     }
     effects.serving(previousOp);
   }
 
-  #ship(memory: S, effects: LogShippingEffects<C, M>, upTo: number): void {
+  private ship(memory: S, effects: LogShippingEffects<C, M>, upTo: number): void {
     for (const [call, replica] of memory.replicas) {
       if (replica.sent >= upTo) continue;
       effects.sendOnCall(call, { kind: 'entries', after: replica.sent, entries: memory.log.slice(replica.sent, upTo) });
@@ -262,7 +262,7 @@ export class LogShipping<C, S extends LogShippingState<C>, G, M> {
     call: OpId,
     message: LogShippingMessage<C>,
   ): void {
-    if (message.kind === 'follow') this.#onFollow(env, memory, effects, call, message);
+    if (message.kind === 'follow') this.onFollow(env, memory, effects, call, message);
     const replica = memory.replicas.get(call);
     if (replica === undefined || message.kind !== 'progress') return;
     const { received, flushed, applied } = message;
@@ -270,20 +270,26 @@ export class LogShipping<C, S extends LogShippingState<C>, G, M> {
     this.releaseWaiters(env, memory, effects, replica.at);
   }
 
-  #onFollow(env: Env<ReplicationLogEntry<C>, G>, memory: S, effects: LogShippingEffects<C, M>, call: OpId, follow: FollowRequest): void {
+  private onFollow(
+    env: Env<ReplicationLogEntry<C>, G>,
+    memory: S,
+    effects: LogShippingEffects<C, M>,
+    call: OpId,
+    follow: FollowRequest,
+  ): void {
     const { at, length, termStarts, applied, rewinds, waited } = follow;
     if (follow.retryingAfterReset && env.monotonicUs() - memory.startedUs < MIN_RESTART_US) {
       effects.close(call);
       return;
     }
     const common = commonPrefixLength(memory.log, termStarts, length);
-    const text = common < length && !rewinds ? this.#hooks.divergenceError?.(common, length, termStarts) : undefined;
+    const text = common < length && !rewinds ? this.hooks.divergenceError?.(common, length, termStarts) : undefined;
     if (text !== undefined) {
       effects.because?.(logShippingRules.forked, { node: at, source: env.self, text });
       effects.reply(call, { kind: 'forked', text });
       return;
     }
-    const afterUs = waited ? undefined : this.#hooks.resyncDelayUs?.(env, memory, common, follow);
+    const afterUs = waited ? undefined : this.hooks.resyncDelayUs?.(env, memory, common, follow);
     if (afterUs !== undefined) {
       effects.because?.(logShippingRules.fullResyncStarted, { node: at, source: env.self });
       effects.reply(call, { kind: 'later', afterUs });
@@ -292,7 +298,7 @@ export class LogShipping<C, S extends LogShippingState<C>, G, M> {
     const progress: ReplicaProgress = { received: common, flushed: common, applied: Math.min(applied, common) };
     const replica: ConnectedReplica = { ...progress, at, sent: common, lastReportUs: env.activeUs() };
     // Send the first batch even if it is empty, so that the replica learns where the logs diverge.
-    const upTo = this.#isEager(env) ? memory.log.length : Math.max(common, memory.flushed);
+    const upTo = this.isEager(env) ? memory.log.length : Math.max(common, memory.flushed);
     effects.sendOnCall(call, { kind: 'entries', after: common, entries: memory.log.slice(common, upTo) });
     memory.replicas.set(call, { ...replica, sent: upTo });
     this.releaseWaiters(env, memory, effects, at);
@@ -311,7 +317,7 @@ export class LogShipping<C, S extends LogShippingState<C>, G, M> {
     memory.diverged = message.kind === 'forked';
     if (memory.diverged) {
       memory.stream = NO_OP;
-      effects.timer(logShippingTimers.replicaReconnect, 0, ...this.#hooks.reconnectDelayUs);
+      effects.timer(logShippingTimers.replicaReconnect, 0, ...this.hooks.reconnectDelayUs);
       return;
     }
     if (message.kind === 'status?') this.reportProgress(memory, effects);
@@ -323,12 +329,12 @@ export class LogShipping<C, S extends LogShippingState<C>, G, M> {
     if (message.kind !== 'entries') return;
     memory.rewinds = false;
     const { after, entries } = message;
-    if (after < memory.log.length) this.#truncateLog(env, memory, effects, after);
+    if (after < memory.log.length) this.truncateLog(env, memory, effects, after);
     if (entries.length === 0) {
       effects.because?.(logShippingRules.streamingStarted, {
         node: env.self,
         source: memory.source,
-        at: this.#hooks.formatPosition(after),
+        at: this.hooks.formatPosition(after),
       });
       return;
     }
@@ -336,22 +342,22 @@ export class LogShipping<C, S extends LogShippingState<C>, G, M> {
       memory.log.push(entry);
       env.disk.write(entry);
     }
-    if (this.#isEager(env)) {
-      this.#ship(memory, effects, memory.log.length);
+    if (this.isEager(env)) {
+      this.ship(memory, effects, memory.log.length);
       this.replay(env, memory, effects);
     }
     this.reportProgress(memory, effects);
-    this.#flush(env, memory, effects);
+    this.flushIfEnabled(env, memory, effects);
   }
 
   /** Discards the entries that the source does not have. */
-  #truncateLog(env: Env<ReplicationLogEntry<C>, G>, memory: S, effects: LogShippingEffects<C, M>, length: number): void {
+  private truncateLog(env: Env<ReplicationLogEntry<C>, G>, memory: S, effects: LogShippingEffects<C, M>, length: number): void {
     const discarded = memory.log.slice(length);
     const previousOp = effects.op;
-    const { resetAppliedState } = this.#hooks;
+    const { resetAppliedState } = this.hooks;
     for (const [i, { op }] of discarded.entries()) {
       effects.serving(op);
-      const facts = { node: env.self, at: this.#hooks.formatPosition(length + i + 1), source: memory.source };
+      const facts = { node: env.self, at: this.hooks.formatPosition(length + i + 1), source: memory.source };
       effects.because?.(resetAppliedState === undefined ? logShippingRules.errant : logShippingRules.dropped, facts);
     }
     effects.serving(previousOp);
@@ -365,9 +371,9 @@ export class LogShipping<C, S extends LogShippingState<C>, G, M> {
     else {
       resetAppliedState(memory);
       memory.applied = 0;
-      this.#replay(memory, length);
+      this.replayUpTo(memory, length);
     }
-    this.#hooks.onTruncated?.(env, memory, effects, discarded);
+    this.hooks.onTruncated?.(env, memory, effects, discarded);
   }
 
   reportProgress(memory: S, effects: LogShippingEffects<C, M>): void {
@@ -382,15 +388,15 @@ export class LogShipping<C, S extends LogShippingState<C>, G, M> {
   replay(env: Env<ReplicationLogEntry<C>, G>, memory: S, effects: LogShippingEffects<C, M>): void {
     if (memory.source === env.self) return;
     const { applied } = memory;
-    this.#replay(memory, this.#isEager(env) ? memory.log.length : memory.flushed);
+    this.replayUpTo(memory, this.isEager(env) ? memory.log.length : memory.flushed);
     if (memory.applied > applied) this.reportProgress(memory, effects);
   }
 
-  #replay(memory: S, upTo: number): void {
-    while (memory.applied < upTo && this.#hooks.isReplayPaused?.(memory) !== true) {
+  private replayUpTo(memory: S, upTo: number): void {
+    while (memory.applied < upTo && this.hooks.isReplayPaused?.(memory) !== true) {
       const entry = memory.log.at(memory.applied) as ReplicationLogEntry<C>;
       memory.applied++;
-      this.#hooks.apply(memory, entry, memory.applied);
+      this.hooks.apply(memory, entry, memory.applied);
     }
   }
 
@@ -400,7 +406,7 @@ export class LogShipping<C, S extends LogShippingState<C>, G, M> {
     // The log may have been truncated during the flush.
     memory.flushed = Math.max(memory.flushed, Math.min(length, memory.log.length));
     // A replica may have downstream replicas (cascading replication).
-    this.#ship(memory, effects, memory.flushed);
+    this.ship(memory, effects, memory.flushed);
     if (memory.source === env.self) this.releaseWaiters(env, memory, effects);
     else {
       this.reportProgress(memory, effects);
@@ -417,9 +423,9 @@ export class LogShipping<C, S extends LogShippingState<C>, G, M> {
       effects.because?.(logShippingRules.connectionLost, { node: env.self, source: memory.source, why: CLOSE_DESCRIPTIONS[reason] });
       memory.stream = NO_OP;
       const wasEstablished = !memory.retryingAfterReset && reason !== 'refused' && reason !== 'unreachable';
-      const retriesNow = wasEstablished && this.#hooks.reconnectsImmediately === true;
+      const retriesNow = wasEstablished && this.hooks.reconnectsImmediately === true;
       memory.retryingAfterReset = retriesNow && reason === 'reset';
-      effects.timer(logShippingTimers.replicaReconnect, 0, ...(retriesNow ? IMMEDIATE_RETRY_US : this.#hooks.reconnectDelayUs));
+      effects.timer(logShippingTimers.replicaReconnect, 0, ...(retriesNow ? IMMEDIATE_RETRY_US : this.hooks.reconnectDelayUs));
       return true;
     }
     const replica = memory.replicas.get(call);
@@ -441,7 +447,7 @@ export class LogShipping<C, S extends LogShippingState<C>, G, M> {
   /** Returns true if the timer belonged to log shipping. */
   onTimer(env: Env<ReplicationLogEntry<C>, G>, memory: S, effects: LogShippingEffects<C, M>, kind: number, tag: number): boolean {
     if (kind === logShippingTimers.replicaReconnect) this.connect(env, memory, effects);
-    else if (kind === this.#hooks.status?.timer) {
+    else if (kind === this.hooks.status?.timer) {
       for (const [call, replica] of memory.replicas) if (replica.at === tag) effects.sendOnCall(call, { kind: 'status?' });
     } else return false;
     return true;

@@ -31,14 +31,14 @@ import {
 } from './types.ts';
 
 class QuorumServer<K, W, C> implements Process<QuorumState<K>, QuorumLogRecord<K>, QuorumMessage<K, W>, C> {
-  readonly #dialect: QuorumDialect<K, W, C>;
+  private readonly dialect: QuorumDialect<K, W, C>;
 
   constructor(dialect: QuorumDialect<K, W, C>) {
-    this.#dialect = dialect;
+    this.dialect = dialect;
   }
 
   boot(env: QuorumEnv<K, C>, effects: QuorumEffects<K, W>, start: object | undefined): QuorumState<K> {
-    const settings = this.#dialect.settings(env.config);
+    const settings = this.dialect.settings(env.config);
     const state: QuorumState<K> = {
       data: new SharedMap(),
       hints: new SharedMap(),
@@ -63,7 +63,7 @@ class QuorumServer<K, W, C> implements Process<QuorumState<K>, QuorumLogRecord<K
   }
 
   onCall(env: QuorumEnv<K, C>, state: QuorumState<K>, effects: QuorumEffects<K, W>, op: OpId, message: QuorumMessage<K, W>): void {
-    coordinateRequest(this.#dialect, env, state, effects, op, message as QuorumClientMessage<W>);
+    coordinateRequest(this.dialect, env, state, effects, op, message as QuorumClientMessage<W>);
   }
 
   /** Relays the coordinator's reply to a forwarded request. */
@@ -85,11 +85,11 @@ class QuorumServer<K, W, C> implements Process<QuorumState<K>, QuorumLogRecord<K
     const { op, at } = relayed;
     const message = relayed.message as QuorumClientMessage<W>;
     if (reason === 'reset' || reason === 'silent' || reason === 'closed') {
-      effects.reply(op, { kind: 'error', ...this.#dialect.quorumError(message.kind, message.need, { all: 0, primary: 0 }, true) });
+      effects.reply(op, { kind: 'error', ...this.dialect.quorumError(message.kind, message.need, { all: 0, primary: 0 }, true) });
       return;
     }
     state.detector.markDown(at, env.monotonicUs());
-    coordinateRequest(this.#dialect, env, state, effects, op, message);
+    coordinateRequest(this.dialect, env, state, effects, op, message);
   }
 
   onMessage(
@@ -100,8 +100,8 @@ class QuorumServer<K, W, C> implements Process<QuorumState<K>, QuorumLogRecord<K
     received: QuorumMessage<K, W>,
   ): void {
     const message = received as QuorumPeerMessage<K>;
-    const dialect = this.#dialect;
-    if (from !== env.self) this.#recordContact(env, state, effects, from);
+    const dialect = this.dialect;
+    if (from !== env.self) this.recordContact(env, state, effects, from);
     switch (message.kind) {
       case 'store':
         scheduleSyncIfReaped(dialect, env, state, message.key);
@@ -111,13 +111,13 @@ class QuorumServer<K, W, C> implements Process<QuorumState<K>, QuorumLogRecord<K
         effects.send(from, { kind: 'stored', id: message.id });
         return;
       case 'stored':
-        this.#onReplicaResponse(env, state, effects, state.requests.get(message.id), from, undefined);
+        this.onReplicaResponse(env, state, effects, state.requests.get(message.id), from, undefined);
         return;
       case 'fetch':
         effects.send(from, { kind: 'fetched', id: message.id, copy: readWithHints(dialect.store, state, message.key) });
         return;
       case 'fetched':
-        this.#onReplicaResponse(env, state, effects, state.requests.get(message.id), from, message.copy);
+        this.onReplicaResponse(env, state, effects, state.requests.get(message.id), from, message.copy);
         return;
       case 'repair':
         scheduleSyncIfReaped(dialect, env, state, message.key);
@@ -154,7 +154,7 @@ class QuorumServer<K, W, C> implements Process<QuorumState<K>, QuorumLogRecord<K
     }
   }
 
-  #onReplicaResponse(
+  private onReplicaResponse(
     env: QuorumEnv<K, C>,
     state: QuorumState<K>,
     effects: QuorumEffects<K, W>,
@@ -162,30 +162,30 @@ class QuorumServer<K, W, C> implements Process<QuorumState<K>, QuorumLogRecord<K
     from: MachineId,
     copy: K | undefined,
   ): void {
-    if (request !== undefined) onReplicaResponse(this.#dialect, env, state, effects, request, from, copy);
+    if (request !== undefined) onReplicaResponse(this.dialect, env, state, effects, request, from, copy);
   }
 
   /**
    * Marks a peer as up. If it was down, either side may have missed writes, so anti-entropy is
    * scheduled.
    */
-  #recordContact(env: QuorumEnv<K, C>, state: QuorumState<K>, effects: QuorumEffects<K, W>, peer: MachineId): void {
+  private recordContact(env: QuorumEnv<K, C>, state: QuorumState<K>, effects: QuorumEffects<K, W>, peer: MachineId): void {
     const sinceUs = state.detector.downSinceUs[peer] as number;
     if (!state.detector.markUp(peer, env.activeUs())) return;
     effects.because?.(rule.markedUp, { node: env.self, peer, down: env.monotonicUs() - sinceUs });
-    if (ringNeighbours(this.#dialect.settings(env.config), env.self).includes(peer)) state.peersToSync.add(peer);
+    if (ringNeighbours(this.dialect.settings(env.config), env.self).includes(peer)) state.peersToSync.add(peer);
   }
 
   onTimer(env: QuorumEnv<K, C>, state: QuorumState<K>, effects: QuorumEffects<K, W>, kind: number, tag: number): void {
     const request = state.requests.get(tag);
-    if (kind === quorumTimers.tick) this.#tick(env, state, effects);
-    else if (kind === quorumTimers.tombstoneRemoval) onReapTimer(this.#dialect, env, state, effects, tag);
+    if (kind === quorumTimers.tick) this.tick(env, state, effects);
+    else if (kind === quorumTimers.tombstoneRemoval) onReapTimer(this.dialect, env, state, effects, tag);
     else if (request !== undefined)
-      (kind === quorumTimers.replicaTimeout ? onReplicaTimeout : onRequestTimeout)(this.#dialect, env, state, effects, request);
+      (kind === quorumTimers.replicaTimeout ? onReplicaTimeout : onRequestTimeout)(this.dialect, env, state, effects, request);
   }
 
-  #tick(env: QuorumEnv<K, C>, state: QuorumState<K>, effects: QuorumEffects<K, W>): void {
-    const settings = this.#dialect.settings(env.config);
+  private tick(env: QuorumEnv<K, C>, state: QuorumState<K>, effects: QuorumEffects<K, W>): void {
+    const settings = this.dialect.settings(env.config);
     effects.timer(quorumTimers.tick, 0, settings.tickUs, settings.tickUs);
     const nowUs = env.activeUs();
     for (const peer of env.peers) {
@@ -198,10 +198,10 @@ class QuorumServer<K, W, C> implements Process<QuorumState<K>, QuorumLogRecord<K
     }
     for (const request of state.requests.values()) {
       if (request.replied && nowUs - request.sinceUs >= settings.requestTimeoutUs)
-        finishRequest(this.#dialect, env, state, effects, request);
+        finishRequest(this.dialect, env, state, effects, request);
     }
     if (state.hints.size > 0) sendHintedHandoffs(env, state, effects, (home) => isPeerUp(env, state, home));
-    for (const peer of state.peersToSync) if (isPeerUp(env, state, peer)) startAntiEntropy(this.#dialect, env, state, effects, peer);
+    for (const peer of state.peersToSync) if (isPeerUp(env, state, peer)) startAntiEntropy(this.dialect, env, state, effects, peer);
   }
 
   pendingWork(env: QuorumEnv<K, C>, state: QuorumState<K>, canReach: (peer: MachineId) => boolean): string | undefined {
@@ -209,7 +209,7 @@ class QuorumServer<K, W, C> implements Process<QuorumState<K>, QuorumLogRecord<K
       if (request.slots.some(({ at, done }) => !done && (at === env.self || canReach(at)))) return 'a response from a replica';
     for (const { home } of state.hints.map.values()) if (canReach(home)) return 'hinted handoff';
     for (const peer of state.peersToSync) if (canReach(peer)) return 'an anti-entropy exchange';
-    const { silenceUs } = this.#dialect.settings(env.config);
+    const { silenceUs } = this.dialect.settings(env.config);
     for (const peer of env.peers) {
       if (peer === env.self) continue;
       if (!state.detector.isUp(peer) && canReach(peer)) return 'a response from a node marked down';

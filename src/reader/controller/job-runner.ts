@@ -35,53 +35,54 @@ const PROGRESS_EVERY_MS = 100;
  * keep input responsive, and dispatches their results as actions.
  */
 export class JobRunner {
-  readonly #host: ReaderHost;
-  readonly #baseFactory: SessionFactory;
+  private readonly host: ReaderHost;
+  private readonly baseFactory: SessionFactory;
   /** The session factory for the current job's chapter. */
-  #open: SessionFactory;
-  #chapter: Pick<Chapter, 'promises' | 'technical'> = { promises: [] };
-  readonly #dispatch: (action: BookAction) => void;
-  readonly #scenes: Map<Scene, SceneRunner>;
-  readonly #exercises = new Map<CommandExercisePart, ExerciseRun>();
+  private open: SessionFactory;
+  private chapter: Pick<Chapter, 'promises' | 'technical'> = { promises: [] };
+  private readonly dispatch: (action: BookAction) => void;
+  private readonly scenes: Map<Scene, SceneRunner>;
+  private readonly exercises = new Map<CommandExercisePart, ExerciseRun>();
   /** A sandbox lives as long as the state refers to it, so `back` finds it unchanged. */
-  readonly #sandboxes = new WeakMap<CommandTarget, SessionApi>();
-  readonly #preview = new SandboxPreview();
+  private readonly sandboxes = new WeakMap<CommandTarget, SessionApi>();
+  private readonly preview = new SandboxPreview();
   /**
    * Each session has its own file access, so that saving in one section cannot silently overwrite a
    * file saved in another.
    */
-  readonly #files = new WeakMap<SessionApi, FileAccess | undefined>();
-  #lastSandbox: SessionApi | undefined;
-  readonly #queue: { readonly job: SimulationJob; readonly chapter: Chapter }[] = [];
-  #current: { readonly job: SimulationJob; readonly task: Task<unknown>; readonly startedMs: number; lastProgressMs: number } | undefined;
+  private readonly files = new WeakMap<SessionApi, FileAccess | undefined>();
+  private lastSandbox: SessionApi | undefined;
+  private readonly queue: { readonly job: SimulationJob; readonly chapter: Chapter }[] = [];
+  private current:
+    | { readonly job: SimulationJob; readonly task: Task<unknown>; readonly startedMs: number; lastProgressMs: number }
+    | undefined;
 
   /** Scripted runs do not depend on reader input, so instances may share `scenes`. */
   constructor(open: SessionFactory, host: ReaderHost, dispatch: (action: BookAction) => void, scenes = new Map<Scene, SceneRunner>()) {
-    this.#host = host;
-    this.#scenes = scenes;
-    this.#baseFactory = open;
-    this.#open = open;
-    this.#dispatch = dispatch;
+    this.host = host;
+    this.scenes = scenes;
+    this.baseFactory = open;
+    this.open = open;
+    this.dispatch = dispatch;
   }
 
   complete(exercisePart: CommandExercisePart | undefined, line: string, cursor: number): LineCompletion {
     const session =
-      (exercisePart === undefined ? undefined : this.#exercises.get(exercisePart)?.session) ?? this.#lastSandbox ?? this.#open({});
+      (exercisePart === undefined ? undefined : this.exercises.get(exercisePart)?.session) ?? this.lastSandbox ?? this.open({});
     return completeCommand(session, line, cursor);
   }
 
   /** The session behind the prompt, for reading only. Before any command, it is the page's. */
   async promptSession(state: BookState): Promise<SessionApi> {
     const target = promptTarget(state);
-    if (target.kind === 'command-exercise') return this.#runOf(target.exercisePart).session;
+    if (target.kind === 'command-exercise') return this.runOf(target.exercisePart).session;
     return (
-      this.#sandboxes.get(target) ??
-      (target.kind === 'link' ? this.#baseFactory({}) : this.#preview.sessionAt(target, this.#open, this.#host))
+      this.sandboxes.get(target) ?? (target.kind === 'link' ? this.baseFactory({}) : this.preview.sessionAt(target, this.open, this.host))
     );
   }
 
   get busy(): boolean {
-    return this.#current !== undefined;
+    return this.current !== undefined;
   }
 
   perform(effect: BookEffect, state: BookState): void {
@@ -90,8 +91,8 @@ export class JobRunner {
   }
 
   enqueue(job: SimulationJob, chapter: Chapter): void {
-    this.#queue.push({ job, chapter });
-    if (this.#current === undefined) this.#startNext();
+    this.queue.push({ job, chapter });
+    if (this.current === undefined) this.startNext();
   }
 
   /**
@@ -99,39 +100,39 @@ export class JobRunner {
    * kept. With `only`, so are the commands for other targets.
    */
   cancel(reason?: Problem, only?: CommandTarget): void {
-    const current = this.#current;
+    const current = this.current;
     const isKept = (job: SimulationJob): boolean =>
       only === undefined ? job.type !== 'run-line' && job.type !== 'exercise-command' : targetOf(job) !== only;
-    const kept = this.#queue.filter(({ job }) => isKept(job));
-    this.#queue.length = 0;
-    this.#queue.push(...kept);
+    const kept = this.queue.filter(({ job }) => isKept(job));
+    this.queue.length = 0;
+    this.queue.push(...kept);
     if (current === undefined || isKept(current.job)) return;
-    this.#current = undefined;
+    this.current = undefined;
     current.task.return(undefined);
-    this.#dispatch({
+    this.dispatch({
       type: 'output',
       target: targetOf(current.job),
       entry: {
         blocks: [textBlock([styled('interrupted', 'unknown'), '  the command was undone', reason === undefined ? '' : `: ${reason}`])],
       },
     });
-    this.#dispatch({ type: 'command-finished' });
-    this.#startNext();
+    this.dispatch({ type: 'command-finished' });
+    this.startNext();
   }
 
-  #startNext(): void {
-    const next = this.#queue.shift();
+  private startNext(): void {
+    const next = this.queue.shift();
     if (next === undefined) return;
     const { job, chapter } = next;
-    this.#open = chapterSessionFactory(chapter, this.#baseFactory);
-    this.#chapter = targetOf(job)?.kind === 'link' ? LINK_SETTINGS : chapter;
-    this.#current = { job, task: this.#createTask(job), startedMs: this.#host.nowMs(), lastProgressMs: 0 };
-    if (job.type === 'run-line') this.#dispatch({ type: 'command-started', what: job.line });
-    this.#runSlice(this.#host.createMemoryGuard());
+    this.open = chapterSessionFactory(chapter, this.baseFactory);
+    this.chapter = targetOf(job)?.kind === 'link' ? LINK_SETTINGS : chapter;
+    this.current = { job, task: this.createTask(job), startedMs: this.host.nowMs(), lastProgressMs: 0 };
+    if (job.type === 'run-line') this.dispatch({ type: 'command-started', what: job.line });
+    this.runSlice(this.host.createMemoryGuard());
   }
 
-  #runSlice(memory: MemoryCheck): void {
-    const current = this.#current;
+  private runSlice(memory: MemoryCheck): void {
+    const current = this.current;
     if (current === undefined) return;
     if (current.job.type === 'run-line' && memory.isFull()) {
       this.cancel(memory.problem);
@@ -139,159 +140,158 @@ export class JobRunner {
     }
     const step = current.task.next();
     // An action dispatched by this slice may have cancelled the job.
-    if (this.#current !== current) return;
+    if (this.current !== current) return;
     if (step.done === true) {
-      this.#current = undefined;
-      if (current.job.type === 'run-line') this.#dispatch({ type: 'command-finished' });
-      this.#startNext();
+      this.current = undefined;
+      if (current.job.type === 'run-line') this.dispatch({ type: 'command-finished' });
+      this.startNext();
       return;
     }
-    const nowMs = this.#host.nowMs();
+    const nowMs = this.host.nowMs();
     if (step.value !== undefined && nowMs - current.startedMs > PROGRESS_AFTER_MS && nowMs - current.lastProgressMs > PROGRESS_EVERY_MS) {
       current.lastProgressMs = nowMs;
-      this.#dispatch({ type: 'progress', progress: step.value });
+      this.dispatch({ type: 'progress', progress: step.value });
     }
-    this.#host.schedule(() => this.#runSlice(memory));
+    this.host.schedule(() => this.runSlice(memory));
   }
 
-  #createTask(job: SimulationJob): Task<void> {
+  private createTask(job: SimulationJob): Task<void> {
     switch (job.type) {
       case 'record-run':
       case 'prefetch-run':
-        return this.#play(job.scene, job.run, job.type === 'record-run');
+        return this.play(job.scene, job.run, job.type === 'record-run');
       case 'compare':
-        return this.#compare(job.comparisonPart);
+        return this.compare(job.comparisonPart);
       case 'start-exercise':
-        return this.#startExercise(job.exercisePart, job.typed, new ExerciseRun(job.exercisePart.exercise, this.#open, job.savedProgress));
+        return this.startExercise(job.exercisePart, job.typed, new ExerciseRun(job.exercisePart.exercise, this.open, job.savedProgress));
       case 'measure-timings':
-        return this.#measureTimings(job.timingPart);
+        return this.measureTimings(job.timingPart);
       case 'load-puzzle':
-        return this.#loadPuzzle(job.puzzlePart);
+        return this.loadPuzzle(job.puzzlePart);
       case 'grade-puzzle':
-        return this.#gradeAnswer(job.puzzlePart, job.picks, false);
+        return this.gradeAnswer(job.puzzlePart, job.picks, false);
       case 'solve-puzzle':
-        return this.#solve(job.puzzlePart);
+        return this.solve(job.puzzlePart);
       case 'run-line':
-        if (job.target.kind === 'link' && job.fromPrompt !== true) return this.#runLink(job.target, job.line);
-        return this.#runLine(job.target, job.line, job.fromPrompt !== true);
+        if (job.target.kind === 'link' && job.fromPrompt !== true) return this.runLink(job.target, job.line);
+        return this.runLine(job.target, job.line, job.fromPrompt !== true);
       case 'exercise-command':
-        return this.#help(job.exercisePart, job.what);
+        return this.help(job.exercisePart, job.what);
       default:
         return unreachable(job);
     }
   }
 
-  *#play(scene: Scene, run: RunPart, shouldDispatch: boolean): Task<void> {
-    const runner = this.#scenes.get(scene) ?? new SceneRunner(scene, this.#open);
-    this.#scenes.set(scene, runner);
+  private *play(scene: Scene, run: RunPart, shouldDispatch: boolean): Task<void> {
+    const runner = this.scenes.get(scene) ?? new SceneRunner(scene, this.open);
+    this.scenes.set(scene, runner);
     const recording = yield* runner.play(run);
-    if (shouldDispatch) this.#dispatch({ type: 'run-recorded', run, recording });
+    if (shouldDispatch) this.dispatch({ type: 'run-recorded', run, recording });
   }
 
-  *#compare(comparisonPart: ComparisonPart): Task<void> {
-    this.#dispatch({ type: 'comparison-loaded', comparisonPart, comparison: yield* compareScenarios(comparisonPart, this.#open) });
+  private *compare(comparisonPart: ComparisonPart): Task<void> {
+    this.dispatch({ type: 'comparison-loaded', comparisonPart, comparison: yield* compareScenarios(comparisonPart, this.open) });
   }
 
-  *#measureTimings(timingPart: AckTimingPart): Task<void> {
+  private *measureTimings(timingPart: AckTimingPart): Task<void> {
     const timings: WriteTiming[] = [];
-    for (const row of timingPart.block.rows) timings.push(yield* measureWriteTiming(row, this.#open));
-    this.#dispatch({ type: 'timings-measured', timingPart, timings });
+    for (const row of timingPart.block.rows) timings.push(yield* measureWriteTiming(row, this.open));
+    this.dispatch({ type: 'timings-measured', timingPart, timings });
   }
 
-  *#loadPuzzle(puzzlePart: PuzzlePart): Task<void> {
-    this.#dispatch({ type: 'puzzle-loaded', puzzlePart, choices: yield* buildPuzzleChoices(puzzlePart.puzzle, this.#open) });
+  private *loadPuzzle(puzzlePart: PuzzlePart): Task<void> {
+    this.dispatch({ type: 'puzzle-loaded', puzzlePart, choices: yield* buildPuzzleChoices(puzzlePart.puzzle, this.open) });
   }
 
-  *#gradeAnswer(puzzlePart: PuzzlePart, picks: readonly string[], isSolution: boolean): Task<void> {
-    this.#dispatch({
+  private *gradeAnswer(puzzlePart: PuzzlePart, picks: readonly string[], isSolution: boolean): Task<void> {
+    this.dispatch({
       type: 'puzzle-graded',
       puzzlePart,
       picks,
       isSolution,
-      result: yield* gradePuzzle(puzzlePart.puzzle, picks, this.#open),
+      result: yield* gradePuzzle(puzzlePart.puzzle, picks, this.open),
     });
   }
 
-  *#solve(puzzlePart: PuzzlePart): Task<void> {
-    const solution = yield* solvePuzzle(puzzlePart.puzzle, this.#open);
-    if (solution !== undefined) yield* this.#gradeAnswer(puzzlePart, solution, true);
+  private *solve(puzzlePart: PuzzlePart): Task<void> {
+    const solution = yield* solvePuzzle(puzzlePart.puzzle, this.open);
+    if (solution !== undefined) yield* this.gradeAnswer(puzzlePart, solution, true);
   }
 
-  *#startExercise(exercisePart: CommandExercisePart, typed: readonly string[], run: ExerciseRun): Task<void> {
-    this.#exercises.set(exercisePart, run);
+  private *startExercise(exercisePart: CommandExercisePart, typed: readonly string[], run: ExerciseRun): Task<void> {
+    this.exercises.set(exercisePart, run);
     yield* run.start();
     yield* run.grade();
-    this.#reportExercise(exercisePart);
-    for (const line of typed) yield* this.#runLine({ kind: 'command-exercise', exercisePart }, line, true);
+    this.reportExercise(exercisePart);
+    for (const line of typed) yield* this.runLine({ kind: 'command-exercise', exercisePart }, line, true);
   }
 
-  *#runLine(target: CommandTarget, source: string, replayed: boolean): Task<void> {
-    const session = yield* this.#sessionFor(target);
-    const { blocks, quit } = yield* runReaderLine(session, source, this.#chapter, replayed ? 'replayed' : this.#filesOf(session));
-    this.#dispatch({ type: 'output', target, entry: { command: source, blocks }, snapshot: takeSnapshot(session) });
-    if (quit) this.#dispatch({ type: 'quit', code: 0 });
-    if (target.kind === 'command-exercise') yield* this.#grade(target.exercisePart, this.#runOf(target.exercisePart), replayed);
+  private *runLine(target: CommandTarget, source: string, replayed: boolean): Task<void> {
+    const session = yield* this.sessionFor(target);
+    const { blocks, quit } = yield* runReaderLine(session, source, this.chapter, replayed ? 'replayed' : this.filesOf(session));
+    this.dispatch({ type: 'output', target, entry: { command: source, blocks }, snapshot: takeSnapshot(session) });
+    if (quit) this.dispatch({ type: 'quit', code: 0 });
+    if (target.kind === 'command-exercise') yield* this.grade(target.exercisePart, this.runOf(target.exercisePart), replayed);
   }
 
-  *#runLink(target: CommandTarget, fragment: string): Task<void> {
-    const session = yield* this.#sessionFor(target);
-    yield* runLink(session, fragment, (entry) => this.#dispatch({ type: 'output', target, entry, snapshot: takeSnapshot(session) }));
+  private *runLink(target: CommandTarget, fragment: string): Task<void> {
+    const session = yield* this.sessionFor(target);
+    yield* runLink(session, fragment, (entry) => this.dispatch({ type: 'output', target, entry, snapshot: takeSnapshot(session) }));
   }
 
-  #filesOf(session: SessionApi): FileAccess | undefined {
-    if (!this.#files.has(session)) this.#files.set(session, this.#host.createFileAccess?.());
-    return this.#files.get(session);
+  private filesOf(session: SessionApi): FileAccess | undefined {
+    if (!this.files.has(session)) this.files.set(session, this.host.createFileAccess?.());
+    return this.files.get(session);
   }
 
-  #runOf(exercisePart: CommandExercisePart): ExerciseRun {
-    return assertDefined(this.#exercises.get(exercisePart), 'an exercise is begun before it is typed in');
+  private runOf(exercisePart: CommandExercisePart): ExerciseRun {
+    return assertDefined(this.exercises.get(exercisePart), 'an exercise is begun before it is typed in');
   }
 
-  *#sessionFor(target: CommandTarget): Task<SessionApi> {
-    if (target.kind === 'command-exercise') return this.#runOf(target.exercisePart).session;
+  private *sessionFor(target: CommandTarget): Task<SessionApi> {
+    if (target.kind === 'command-exercise') return this.runOf(target.exercisePart).session;
     const session =
-      this.#sandboxes.get(target) ??
+      this.sandboxes.get(target) ??
       (target.kind === 'link'
-        ? this.#baseFactory({})
-        : yield* new SceneRunner(target.scene, this.#open).createSandbox(target.run, target.steps));
-    this.#sandboxes.set(target, session);
-    this.#lastSandbox = session;
+        ? this.baseFactory({})
+        : yield* new SceneRunner(target.scene, this.open).createSandbox(target.run, target.steps));
+    this.sandboxes.set(target, session);
+    this.lastSandbox = session;
     return session;
   }
 
-  *#grade(exercisePart: CommandExercisePart, run: ExerciseRun, replayed: boolean): Task<void> {
+  private *grade(exercisePart: CommandExercisePart, run: ExerciseRun, replayed: boolean): Task<void> {
     const before = run.state;
     const { solved, followUpSession } = yield* run.grade(replayed);
     const { feedback, commandCount, status } = run.state;
     // Give no feedback for commands that only inspect the cluster.
     if (feedback !== undefined && status !== 'solved' && commandCount !== before.commandCount)
-      this.#dispatch({ type: 'output', entry: { blocks: [], remark: feedback } });
+      this.dispatch({ type: 'output', entry: { blocks: [], remark: feedback } });
     // The goal concerns the state after the follow-up commands, so show that state in the header.
-    this.#reportExercise(
+    this.reportExercise(
       exercisePart,
       solved && before.status !== 'solved' && exercisePart.exercise.again.length > 0 ? followUpSession : undefined,
     );
   }
 
-  *#help(exercisePart: CommandExercisePart, verb: ExerciseVerb): Task<void> {
-    const run = this.#runOf(exercisePart);
+  private *help(exercisePart: CommandExercisePart, verb: ExerciseVerb): Task<void> {
+    const run = this.runOf(exercisePart);
     if (verb === 'reset') {
       run.reset();
-      yield* this.#startExercise(exercisePart, [], run);
+      yield* this.startExercise(exercisePart, [], run);
       return;
     }
     const entry = (remark: string): CommandLogEntry => ({ command: verb, blocks: [], remark });
-    if (verb === 'hint')
-      this.#dispatch({ type: 'output', entry: entry(run.hint() ?? 'That was the last hint. `solution` shows one way.') });
+    if (verb === 'hint') this.dispatch({ type: 'output', entry: entry(run.hint() ?? 'That was the last hint. `solution` shows one way.') });
     else if (verb === 'solution')
-      this.#dispatch({ type: 'output', entry: { command: verb, blocks: [{ kind: 'verbatim', lines: run.solution() }] } });
+      this.dispatch({ type: 'output', entry: { command: verb, blocks: [{ kind: 'verbatim', lines: run.solution() }] } });
     else run.skip();
-    this.#reportExercise(exercisePart);
+    this.reportExercise(exercisePart);
   }
 
-  #reportExercise(exercisePart: CommandExercisePart, followUpSession?: SessionApi): void {
-    const run = this.#runOf(exercisePart);
-    this.#dispatch({
+  private reportExercise(exercisePart: CommandExercisePart, followUpSession?: SessionApi): void {
+    const run = this.runOf(exercisePart);
+    this.dispatch({
       type: 'exercise-updated',
       exercisePart,
       state: run.state,

@@ -2,7 +2,7 @@ import { type Bookmark, chapterProgress, type ReaderProgress, withBookmark } fro
 import type { Chapter } from '../../book/types.ts';
 import { Problem } from '../../core/problem.ts';
 import { didYouMean } from '../../core/suggest.ts';
-import { clipText } from '../../core/units.ts';
+import { clipInput } from '../../core/text.ts';
 import { relocateBookmark } from '../progress/anchors.ts';
 import { migrateProgress } from '../progress/migrate.ts';
 import { FORMER_CHAPTER_FILES, resolveFormerName } from '../progress/released-names.ts';
@@ -89,7 +89,7 @@ export function findLocation(chapters: readonly Chapter[], query: string): BookL
   );
   const remedy =
     suggestion === undefined ? 'give a number such as 1 or 1.3; `cap-tutor chapters` lists the chapters' : `did you mean ${suggestion}?`;
-  return new Problem(`there is no chapter, section or exercise "${clipText(query)}"`, remedy);
+  return new Problem(`there is no chapter, section or exercise "${clipInput(query)}"`, remedy);
 }
 
 /** Stored progress, migrated and with its bookmark located in the current text. */

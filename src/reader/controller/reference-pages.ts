@@ -1,7 +1,7 @@
 import { chapterProgress } from '../../book/progress.ts';
 import { renderGlossaryEntry } from '../../commands/help/glossary.ts';
 import { isProblem } from '../../core/problem.ts';
-import { clipText } from '../../core/units.ts';
+import { clipInput } from '../../core/text.ts';
 import { GLOSSARY } from '../../glossary/entries.ts';
 import type { GlossaryEntry } from '../../glossary/entry.ts';
 import { type Block, styled, textBlock } from '../../view/block.ts';
@@ -36,7 +36,7 @@ export function showSearch(state: BookState, query: string): BookState {
   const hits = searchBook(state.chapters, query);
   if (hits.length > 0) return { ...state, overlay: { kind: 'search', query, hits, selected: 0 } };
   const [suggestion] = bookGlossary(state.chapters).suggest(query);
-  return { ...state, notice: `No match for "${clipText(query)}".${suggestion === undefined ? '' : ` Try: glossary ${suggestion}`}` };
+  return { ...state, notice: `No match for "${clipInput(query)}".${suggestion === undefined ? '' : ` Try: glossary ${suggestion}`}` };
 }
 
 /** Unread chapters are left out, because their takeaways would answer their questions. */

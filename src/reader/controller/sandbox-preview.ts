@@ -6,12 +6,12 @@ import type { ReaderHost } from './host.ts';
 
 /** Builds the session that a new sandbox would start with, and caches the latest one. */
 export class SandboxPreview {
-  #latest: (SandboxOrigin & { readonly session: Promise<SessionApi> }) | undefined;
+  private latest: (SandboxOrigin & { readonly session: Promise<SessionApi> }) | undefined;
 
   /** Runs in slices, because a scene may contain a long command such as `hunt`. */
   sessionAt(origin: SandboxOrigin, open: SessionFactory, host: ReaderHost): Promise<SessionApi> {
     const { scene, run, steps } = origin;
-    if (this.#latest?.scene === scene && this.#latest.run === run && this.#latest.steps === steps) return this.#latest.session;
+    if (this.latest?.scene === scene && this.latest.run === run && this.latest.steps === steps) return this.latest.session;
     const task = new SceneRunner(scene, open).createSandbox(run, steps);
     const session = new Promise<SessionApi>((resolve) => {
       const runSlice = (): void => {
@@ -21,7 +21,7 @@ export class SandboxPreview {
       };
       runSlice();
     });
-    this.#latest = { ...origin, session };
+    this.latest = { ...origin, session };
     return session;
   }
 }

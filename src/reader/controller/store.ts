@@ -11,43 +11,43 @@ export interface StoreOptions<State, Action, Effect> {
 
 /** Holds the state. Actions are reduced synchronously; notifications to subscribers are batched. */
 export class BookStore<State extends BookState, Action, Effect> {
-  #state: State;
-  readonly #listeners = new Set<() => void>();
-  #scheduled = false;
-  readonly #options: StoreOptions<State, Action, Effect>;
+  private currentState: State;
+  private readonly listeners = new Set<() => void>();
+  private scheduled = false;
+  private readonly options: StoreOptions<State, Action, Effect>;
 
   constructor(state: State, options: StoreOptions<State, Action, Effect>) {
-    this.#state = state;
-    this.#options = options;
+    this.currentState = state;
+    this.options = options;
   }
 
   get state(): State {
-    return this.#state;
+    return this.currentState;
   }
 
   dispatch(action: Action): void {
-    const before = this.#state;
-    const { state, effects } = this.#options.reduce(before, action);
-    this.#state = state;
+    const before = this.currentState;
+    const { state, effects } = this.options.reduce(before, action);
+    this.currentState = state;
     if (state !== before) {
-      this.#options.onChange?.(state, before);
-      this.#scheduleNotify();
+      this.options.onChange?.(state, before);
+      this.scheduleNotify();
     }
-    for (const effect of effects) this.#options.performEffect(effect, state);
+    for (const effect of effects) this.options.performEffect(effect, state);
   }
 
   /** An arrow function, because React needs a stable, bound reference. */
   readonly subscribe = (listener: () => void): (() => void) => {
-    this.#listeners.add(listener);
-    return () => this.#listeners.delete(listener);
+    this.listeners.add(listener);
+    return () => this.listeners.delete(listener);
   };
 
-  #scheduleNotify(): void {
-    if (this.#scheduled) return;
-    this.#scheduled = true;
-    this.#options.schedule(() => {
-      this.#scheduled = false;
-      for (const listener of this.#listeners) listener();
+  private scheduleNotify(): void {
+    if (this.scheduled) return;
+    this.scheduled = true;
+    this.options.schedule(() => {
+      this.scheduled = false;
+      for (const listener of this.listeners) listener();
     });
   }
 }

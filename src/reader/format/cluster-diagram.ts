@@ -1,4 +1,4 @@
-import { clipText } from '../../core/units.ts';
+import { clipInput } from '../../core/text.ts';
 import { type Line, type StyledSpan, toPlainText } from '../../view/block.ts';
 import { drawLinkedBoxes } from '../../view/boxes.ts';
 import { drawNodeGroups } from '../../view/cluster/node-groups.ts';
@@ -57,7 +57,7 @@ function fitKeys(overview: ClusterOverview, options: DiagramOptions, width: numb
   const all = relevant.length > 1 ? renderClusterLines(overview, { ...options, labelled: true }) : undefined;
   if (all?.every((line) => lineWidth(line) <= width)) return all;
   const lastKey = options.lastKey ?? relevant[0] ?? [...stored][0];
-  const label = lastKey === undefined ? '' : `${clipText(lastKey)}: `;
+  const label = lastKey === undefined ? '' : `${clipInput(lastKey)}: `;
   return renderClusterLines(overview, { ...options, keys: [], lastKey }).map((line, i) => [
     { text: i === 0 ? label : ' '.repeat(label.length), style: 'dim' },
     ...line,

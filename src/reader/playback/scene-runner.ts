@@ -9,55 +9,55 @@ import { type RunRecording, recordRun } from './record-run.ts';
  * reader never types into these sessions, so experiments cannot invalidate the text.
  */
 export class SceneRunner {
-  readonly #scene: Scene;
-  readonly #open: SessionFactory;
-  readonly #recordings = new Map<RunPart, RunRecording>();
+  private readonly scene: Scene;
+  private readonly open: SessionFactory;
+  private readonly recordings = new Map<RunPart, RunRecording>();
   /** The shared session, created on first use. */
-  #session: SessionApi | undefined;
+  private session: SessionApi | undefined;
 
   constructor(scene: Scene, open: SessionFactory) {
-    this.#scene = scene;
-    this.#open = open;
+    this.scene = scene;
+    this.open = open;
   }
 
   /** Returns a run's recording, first simulating any earlier runs that it depends on. */
   *play(run: RunPart): Task<RunRecording> {
-    const cached = this.#recordings.get(run);
+    const cached = this.recordings.get(run);
     if (cached !== undefined) return cached;
     if (run.standalone) {
-      const recording = yield* recordRun(yield* this.#sessionAfter(run.setup, run.promised), run);
-      this.#recordings.set(run, recording);
+      const recording = yield* recordRun(yield* this.sessionAfter(run.setup, run.promised), run);
+      this.recordings.set(run, recording);
       return recording;
     }
-    for (const sharedRun of this.#sharedRunsThrough(run)) {
-      if (this.#recordings.has(sharedRun)) continue;
-      const continues = this.#session === undefined && this.#scene.setup.length > 0;
-      this.#session ??= yield* this.#sessionAfter(this.#scene.setup);
-      this.#recordings.set(sharedRun, yield* recordRun(this.#session, sharedRun, continues));
+    for (const sharedRun of this.sharedRunsThrough(run)) {
+      if (this.recordings.has(sharedRun)) continue;
+      const continues = this.session === undefined && this.scene.setup.length > 0;
+      this.session ??= yield* this.sessionAfter(this.scene.setup);
+      this.recordings.set(sharedRun, yield* recordRun(this.session, sharedRun, continues));
     }
-    const recording = this.#recordings.get(run);
+    const recording = this.recordings.get(run);
     if (recording === undefined) throw new Error('invariant violated: a scene plays its own runs');
     return recording;
   }
 
   /** Creates a session and runs the given setup lines in it. */
-  *#sessionAfter(lines: readonly CommandLine[], promised?: RunPart['promised']): Task<SessionApi> {
-    const session = this.#open(promised === undefined ? {} : { promised });
+  private *sessionAfter(lines: readonly CommandLine[], promised?: RunPart['promised']): Task<SessionApi> {
+    const session = this.open(promised === undefined ? {} : { promised });
     yield* runLines(session, lines);
     return session;
   }
 
   /** Creates a session for the reader by replaying the scene up to `steps` steps of `run`. */
   createSandbox(run: RunPart | undefined, steps: number): Task<SessionApi> {
-    const { setup } = this.#scene;
-    if (run === undefined) return this.#sessionAfter(setup);
-    const shared = this.#sharedRunsThrough(run).flatMap((sharedRun) => (sharedRun === run ? [] : sharedRun.lines));
-    return this.#sessionAfter([...(run.standalone ? run.setup : [...setup, ...shared]), ...firstSteps(run.lines, steps)]);
+    const { setup } = this.scene;
+    if (run === undefined) return this.sessionAfter(setup);
+    const shared = this.sharedRunsThrough(run).flatMap((sharedRun) => (sharedRun === run ? [] : sharedRun.lines));
+    return this.sessionAfter([...(run.standalone ? run.setup : [...setup, ...shared]), ...firstSteps(run.lines, steps)]);
   }
 
   /** The runs on the shared session, up to and including `run`. */
-  #sharedRunsThrough(run: RunPart): readonly RunPart[] {
-    const { parts } = this.#scene;
+  private sharedRunsThrough(run: RunPart): readonly RunPart[] {
+    const { parts } = this.scene;
     return parts.slice(0, parts.indexOf(run) + 1).filter((part): part is RunPart => part.kind === 'run' && !part.standalone);
   }
 }

@@ -1,5 +1,5 @@
 import { Problem } from '../../core/problem.ts';
-import { clipText } from '../../core/units.ts';
+import { clipInput } from '../../core/text.ts';
 import type { Tool } from '../../systems/system.ts';
 import { type Bindings, fillTemplate, type Word } from './forms.ts';
 
@@ -69,7 +69,7 @@ export function nodeOfAddress(tool: Tool, address: string, port: string | undefi
   if (host === 'localhost' || host === '127.0.0.1')
     return givenPort === undefined || tool.ports?.includes(Number(givenPort)) === true
       ? localNode
-      : new Problem(`port ${clipText(givenPort)} does not identify a simulated node`, `use a node name as the host, such as ${localNode}`);
+      : new Problem(`port ${clipInput(givenPort)} does not identify a simulated node`, `use a node name as the host, such as ${localNode}`);
   if (host !== undefined && /^[a-z]/i.test(host)) return host;
-  return new Problem(`the address "${clipText(address)}" is not simulated`, `use a node name without parameters, such as ${localNode}`);
+  return new Problem(`the address "${clipInput(address)}" is not simulated`, `use a node name without parameters, such as ${localNode}`);
 }

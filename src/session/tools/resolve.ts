@@ -1,5 +1,5 @@
 import { isProblem, Problem } from '../../core/problem.ts';
-import { clipText } from '../../core/units.ts';
+import { clipInput } from '../../core/text.ts';
 import { parseLine } from '../../lang/parse.ts';
 import { originalTextOf, type Statement, type WordToken } from '../../lang/statement.ts';
 import type { System } from '../../systems/index.ts';
@@ -41,7 +41,7 @@ export function resolveWithTools(
   if (isProblem(native) && prefix + command === typed.text) return native;
   const parsed = parseLine((routingClient === undefined ? prefix : `${prefix === '' ? routingClient : client}@${node}: `) + command);
   const resolved = isProblem(parsed) ? parsed : resolve(placeAt(parsed[0] as Statement, typed));
-  if (isProblem(resolved)) return new Problem(`${resolved.what} (read as: ${clipText(command, 100)})`, resolved.remedy, typed.place);
+  if (isProblem(resolved)) return new Problem(`${resolved.what} (read as: ${clipInput(command, 100)})`, resolved.remedy, typed.place);
   return { ...resolved, written, tool: { typed, node, note: form.note, endpoints } };
 }
 
@@ -73,7 +73,7 @@ export function checkToolNode({ tool, verb, place }: Statement, state: SessionSt
   const machine = state.world.machines[state.nodeId(tool.node)];
   if (machine === undefined)
     return new Problem(
-      `there is no node "${clipText(tool.node)}" here`,
+      `there is no node "${clipInput(tool.node)}" here`,
       `name one of ${state.nodes.join(', ')} as the host or as @node`,
       place,
     );

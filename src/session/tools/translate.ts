@@ -1,5 +1,5 @@
 import { isProblem, Problem } from '../../core/problem.ts';
-import { clipText } from '../../core/units.ts';
+import { clipInput } from '../../core/text.ts';
 import { formatValue } from '../../lang/format.ts';
 import type { System, Tool, ToolForm } from '../../systems/system.ts';
 import { findOptionSpec } from '../options.ts';
@@ -61,14 +61,14 @@ function translateProgram(
   if (unchanged && matchForm(tool, words) === undefined) return undefined;
   const stray = words.find(({ text, quoted }) => !quoted && /^(?:["'“‘]$|\||\d?>|<)/.test(text));
   if (stray !== undefined)
-    return new Problem(`unexpected ${clipText(stray.text)}`, 'close every quote, and leave out pipes and redirections');
+    return new Problem(`unexpected ${clipInput(stray.text)}`, 'close every quote, and leave out pipes and redirections');
   const result = tool.syntax === 'query' ? translateQueries(tool, args, system, caller) : translateWords(tool, args, system, caller);
   const [flag] = args.unsupported;
   const redirects = words.slice(0, -args.words.length).some(({ text }) => text === tool.redirectFlag);
   if (flag === undefined) return redirects && !isProblem(result) ? followRedirects(result, tool, system) : result;
   const remedy =
     tool.flagRemedies?.[flag.split('=')[0] ?? ''] ?? (isProblem(result) ? result.remedy : `nearest equivalent: ${result.command}`);
-  return new Problem(`${tool.programs[0]} ${clipText(flag)} is not simulated`, remedy);
+  return new Problem(`${tool.programs[0]} ${clipInput(flag)} is not simulated`, remedy);
 }
 
 function followRedirects(translation: Translation, { programs: [routingClient = ''] }: Tool, system: System): Translation {
@@ -90,7 +90,7 @@ function translateWords(tool: Tool, { words, bindings, options }: ToolArguments,
     return applyForm(tool, { typed: '', runs: `${verb} @<host>` }, bindings, [...args, ...options], caller);
   }
   return new Problem(
-    `"${clipText([tool.programs[0], verb, ...rest].join(' ').trim())}" is not simulated`,
+    `"${clipInput([tool.programs[0], verb, ...rest].join(' ').trim())}" is not simulated`,
     `nearest equivalents: ${tool.otherwise}; help ${system.name} lists the accepted forms`,
   );
 }
@@ -121,7 +121,8 @@ function translateQueries(tool: Tool, args: ToolArguments, system: System, calle
     const meaning = /[:=/]/.test(text) ? 'host' : tool.positionals?.[i];
     if (text === '') continue;
     if (meaning !== undefined) bindings[meaning] = text;
-    else if (i < args.words.length) return new Problem(`unexpected argument "${clipText(text)}"`, `nearest equivalents: ${tool.otherwise}`);
+    else if (i < args.words.length)
+      return new Problem(`unexpected argument "${clipInput(text)}"`, `nearest equivalents: ${tool.otherwise}`);
   }
   const settings: string[] = [];
   const words: Word[] = [];

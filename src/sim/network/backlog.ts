@@ -11,20 +11,20 @@ import { cloneEvent, detachEvent } from '../event-queue.ts';
  * are immutable, belong to no world and are shared between copies.
  */
 export class MessageBacklog {
-  #first: SimEvent;
-  #rest: SharedList<SimEvent>;
+  private head: SimEvent;
+  private rest: SharedList<SimEvent>;
 
   constructor(first: SimEvent, rest: SharedList<SimEvent> = new SharedList()) {
-    this.#first = first;
-    this.#rest = rest;
+    this.head = first;
+    this.rest = rest;
   }
 
   get first(): SimEvent {
-    return this.#first;
+    return this.head;
   }
 
   get length(): number {
-    return 1 + this.#rest.length;
+    return 1 + this.rest.length;
   }
 
   /**
@@ -33,8 +33,8 @@ export class MessageBacklog {
    */
   add(event: SimEvent): void {
     let added = event;
-    if (event.stamp < this.#first.stamp) [this.#first, added] = [event, this.#first];
-    const rest = this.#rest;
+    if (event.stamp < this.head.stamp) [this.head, added] = [event, this.head];
+    const rest = this.rest;
     let at = rest.length;
     while (at > 0 && (rest.at(at - 1) as SimEvent).stamp > added.stamp) at--;
     const newer = rest.slice(at);
@@ -46,21 +46,21 @@ export class MessageBacklog {
 
   /** The events, ready to be queued. The backlog must not be used afterwards. */
   drain(): SimEvent[] {
-    const { from, to, call } = this.#first;
-    return [this.#first, ...this.#rest.items.map((event) => Object.assign(cloneEvent(event), { from, to, call }))];
+    const { from, to, call } = this.head;
+    return [this.head, ...this.rest.items.map((event) => Object.assign(cloneEvent(event), { from, to, call }))];
   }
 
   /** Removes all references to trace rows. */
   clearCauses(): void {
-    this.#first.cause = 0;
-    this.#rest = new SharedList(
-      this.#rest.items.map((event) => (event.cause === 0 ? event : Object.assign(cloneEvent(event), { cause: 0 }))),
+    this.head.cause = 0;
+    this.rest = new SharedList(
+      this.rest.items.map((event) => (event.cause === 0 ? event : Object.assign(cloneEvent(event), { cause: 0 }))),
     );
   }
 
   /** Copies the backlog for a cloned simulation. `copyEvent` maps an event to its clone. */
   copy(copyEvent: (event: SimEvent) => SimEvent): MessageBacklog {
-    return new MessageBacklog(copyEvent(this.#first), this.#rest.copy());
+    return new MessageBacklog(copyEvent(this.head), this.rest.copy());
   }
 }
 

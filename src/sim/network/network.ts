@@ -71,8 +71,8 @@ export class Network {
   /** The number of machines and clients. */
   size = 0;
   /** The table row of each machine and client, by id. */
-  #machines: number[] = [];
-  #clients: number[] = [];
+  private machines: number[] = [];
+  private clients: number[] = [];
   /** False if there are no faults or distant links, which enables the fast path. */
   hasRules = false;
   /** For each link, the command that blocked it (0 if none) and when. */
@@ -86,11 +86,11 @@ export class Network {
    * Each link's random streams for latency, or 0 before first use. They depend only on the seed, so
    * clones share them.
    */
-  #linkStream = new Int32Array(0);
-  #heartbeatStream = new Int32Array(0);
-  #linkSamples = new Int32Array(0);
-  #heartbeatSamples = new Int32Array(0);
-  #lossSamples = new Int32Array(0);
+  private linkStream = new Int32Array(0);
+  private heartbeatStream = new Int32Array(0);
+  private linkSamples = new Int32Array(0);
+  private heartbeatSamples = new Int32Array(0);
+  private lossSamples = new Int32Array(0);
 
   constructor(seed: number, latency: LatencyRange, distantLinks: readonly LongDistanceLink[]) {
     this.seed = seed;
@@ -115,28 +115,28 @@ export class Network {
     this.delayUs = copyInto(this.delayUs, new Float64Array(links).fill(-1));
     this.loss = copyInto(this.loss, new Float64Array(links));
     this.lastArrivalUs = copyInto(this.lastArrivalUs, new Float64Array(links));
-    this.#linkStream = new Int32Array(links);
-    this.#heartbeatStream = new Int32Array(links);
-    this.#linkSamples = copyInto(this.#linkSamples, new Int32Array(links));
-    this.#heartbeatSamples = copyInto(this.#heartbeatSamples, new Int32Array(links));
-    this.#lossSamples = copyInto(this.#lossSamples, new Int32Array(links));
+    this.linkStream = new Int32Array(links);
+    this.heartbeatStream = new Int32Array(links);
+    this.linkSamples = copyInto(this.linkSamples, new Int32Array(links));
+    this.heartbeatSamples = copyInto(this.heartbeatSamples, new Int32Array(links));
+    this.lossSamples = copyInto(this.lossSamples, new Int32Array(links));
     this.size = size;
     return old;
   }
 
   /** Assigns a table row to a machine or client. */
   register(machineId: MachineId, index: number): void {
-    if (machineId < FIRST_CLIENT_ID) this.#machines[machineId] = index;
-    else this.#clients[machineId - FIRST_CLIENT_ID] = index;
+    if (machineId < FIRST_CLIENT_ID) this.machines[machineId] = index;
+    else this.clients[machineId - FIRST_CLIENT_ID] = index;
   }
 
   /** The table index of a directed link. */
   link(from: MachineId, to: MachineId): number {
-    return this.#indexOf(from) * this.size + this.#indexOf(to);
+    return this.indexOf(from) * this.size + this.indexOf(to);
   }
 
-  #indexOf(machineId: MachineId): number {
-    return (machineId < FIRST_CLIENT_ID ? this.#machines[machineId] : this.#clients[machineId - FIRST_CLIENT_ID]) as number;
+  private indexOf(machineId: MachineId): number {
+    return (machineId < FIRST_CLIENT_ID ? this.machines[machineId] : this.clients[machineId - FIRST_CLIENT_ID]) as number;
   }
 
   /**
@@ -155,8 +155,8 @@ export class Network {
     const link = from * this.size + to;
     let latencyUs = this.hasRules ? (this.delayUs[link] as number) : -1;
     if (latencyUs < 0) {
-      const counters = isHeartbeat ? this.#heartbeatSamples : this.#linkSamples;
-      const streams = isHeartbeat ? this.#heartbeatStream : this.#linkStream;
+      const counters = isHeartbeat ? this.heartbeatSamples : this.linkSamples;
+      const streams = isHeartbeat ? this.heartbeatStream : this.linkStream;
       const counter = counters[link] as number;
       counters[link] = counter + 1;
       let streamHash = streams[link] as number;
@@ -181,8 +181,8 @@ export class Network {
     const link = from * this.size + to;
     const probability = this.loss[link] as number;
     if (probability === 0) return false;
-    const counter = this.#lossSamples[link] as number;
-    this.#lossSamples[link] = counter + 1;
+    const counter = this.lossSamples[link] as number;
+    this.lossSamples[link] = counter + 1;
     return hash32(this.seed, STREAM_LOSS, from, to, counter) < probability * 4294967296;
   }
 
@@ -202,14 +202,14 @@ export class Network {
     this.blocked = new Int32Array(before.length);
     this.delayUs.fill(-1);
     for (const { between, roundTripUs } of this.distantLinks)
-      for (const rule of roundTripDelayRules(between, roundTripUs, 0)) this.#compile(rule);
+      for (const rule of roundTripDelayRules(between, roundTripUs, 0)) this.compile(rule);
     this.loss.fill(0);
     // Compile the oldest rule first, so that newer ones overwrite it.
-    for (let i = rules.length - 1; i >= 0; i--) this.#compile(rules[i] as NetworkFaultRule);
+    for (let i = rules.length - 1; i >= 0; i--) this.compile(rules[i] as NetworkFaultRule);
     for (let link = 0; link < before.length; link++) if (before[link] === 0 && this.blocked[link] !== 0) this.blockedUs[link] = nowUs;
   }
 
-  #compile(rule: NetworkFaultRule): void {
+  private compile(rule: NetworkFaultRule): void {
     switch (rule.kind) {
       case 'partition':
         for (const [p, g] of rule.group) for (const [q, h] of rule.group) if (g !== h) this.blocked[this.link(p, q)] = rule.command;
@@ -230,8 +230,8 @@ export class Network {
   copy(): Network {
     const clone = new Network(this.seed, this.latency, this.distantLinks);
     clone.size = this.size;
-    clone.#machines = this.#machines.slice();
-    clone.#clients = this.#clients.slice();
+    clone.machines = this.machines.slice();
+    clone.clients = this.clients.slice();
     clone.rules = this.rules;
     clone.hasRules = this.hasRules;
     clone.blocked = this.blocked.slice();
@@ -239,11 +239,11 @@ export class Network {
     clone.delayUs = this.delayUs.slice();
     clone.loss = this.loss.slice();
     clone.lastArrivalUs = this.lastArrivalUs.slice();
-    clone.#linkStream = this.#linkStream;
-    clone.#heartbeatStream = this.#heartbeatStream;
-    clone.#linkSamples = this.#linkSamples.slice();
-    clone.#heartbeatSamples = this.#heartbeatSamples.slice();
-    clone.#lossSamples = this.#lossSamples.slice();
+    clone.linkStream = this.linkStream;
+    clone.heartbeatStream = this.heartbeatStream;
+    clone.linkSamples = this.linkSamples.slice();
+    clone.heartbeatSamples = this.heartbeatSamples.slice();
+    clone.lossSamples = this.lossSamples.slice();
     return clone;
   }
 }

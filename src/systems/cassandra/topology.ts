@@ -11,21 +11,21 @@ type DataCentres = readonly (readonly MachineId[])[];
 export class NetworkTopology extends TokenRing {
   readonly dataCentreCount: number;
   readonly localRf: number;
-  readonly #dataCentreOf: number[] = [];
+  private readonly dataCentreByNode: number[] = [];
 
   constructor(dataCentres: DataCentres, localRf: number) {
     super(dataCentres.flat().length, localRf * dataCentres.length);
     this.dataCentreCount = dataCentres.length;
     this.localRf = localRf;
-    for (const [dc, nodes] of dataCentres.entries()) for (const node of nodes) this.#dataCentreOf[node] = dc;
+    for (const [dc, nodes] of dataCentres.entries()) for (const node of nodes) this.dataCentreByNode[node] = dc;
   }
 
   dataCentreOf(node: MachineId): number {
-    return this.#dataCentreOf[node] as number;
+    return this.dataCentreByNode[node] as number;
   }
 
   inDataCentre(dc: number, nodes: readonly MachineId[]): readonly MachineId[] {
-    return this.dataCentreCount === 1 ? nodes : nodes.filter((node) => this.#dataCentreOf[node] === dc);
+    return this.dataCentreCount === 1 ? nodes : nodes.filter((node) => this.dataCentreByNode[node] === dc);
   }
 
   /** Keeps the first `count` nodes of each data centre, in their order. */

@@ -1,5 +1,5 @@
 import { isProblem, Problem } from '../../core/problem.ts';
-import { clipText } from '../../core/units.ts';
+import { clipInput } from '../../core/text.ts';
 import type { OperationCall, OperationSpec, Options, SystemRequest } from '../system.ts';
 import { isWorkload, parseResourceType, resourceTypes } from './kubectl/resource-types.ts';
 import type { KubectlRequest } from './kubectl/state.ts';
@@ -42,18 +42,18 @@ function parseArgs({ verb, rest = [], options }: OperationCall): ParsedArgs | Pr
     else if (arg === '-f' || arg === '--filename') positionals.push((rest[++i] ?? '').replace(/\.(ya?ml|json)$/, ''));
     else if (arg === '-owide') flags['output'] = 'wide';
     else if (arg.startsWith('-') && !IGNORED_FLAGS.has(arg))
-      return new Problem(`error: unknown flag: ${clipText(arg)}`, `help ${verb} lists the supported options`);
+      return new Problem(`error: unknown flag: ${clipInput(arg)}`, `help ${verb} lists the supported options`);
     else if (!IGNORED_FLAGS.has(arg)) positionals.push(...(positionals.length === 0 ? arg.split('/') : [arg]));
   }
   if (flags['output'] !== undefined && !['wide', 'name'].includes(flags['output']))
     return new Problem(
-      `error: unable to match a printer suitable for the output format "${clipText(flags['output'])}"`,
+      `error: unable to match a printer suitable for the output format "${clipInput(flags['output'])}"`,
       'use -o wide or -o name',
     );
   const { namespace = 'default', raw } = flags;
   if (namespace !== 'default')
     return new Problem(
-      `namespace "${clipText(namespace)}" is not simulated`,
+      `namespace "${clipInput(namespace)}" is not simulated`,
       'all objects, including leases, are in the default namespace',
     );
   // The tokenizer splits an unquoted path at `=`, so join it again.
@@ -95,7 +95,7 @@ function parseGet(call: OperationCall): OperationCall | Problem {
   const resource = parseResourceType(resourceType);
   if (isProblem(resource)) return resource;
   if (extra.length > 0)
-    return new Problem(`unexpected second name "${clipText(extra[0] as string)}"`, 'name one object, or list them all: get pods');
+    return new Problem(`unexpected second name "${clipInput(extra[0] as string)}"`, 'name one object, or list them all: get pods');
   const options = { ...parsed.options, resource: resource.plural, ...(name === undefined ? {} : { name }) };
   return isWorkload(resource) && name !== undefined ? refineCall(call, 'read', options, name) : refineCall(call, 'admin', options);
 }
@@ -114,14 +114,14 @@ function parseWorkloadCommand(call: OperationCall): OperationCall | Problem {
   if (name === undefined || name === '')
     return new Problem('error: must specify one of -f and -k', `for example: ${call.verb} web replicas=2`);
   if (positionals.length > 2)
-    return new Problem(`unexpected argument "${clipText(name)}" for ${call.verb}`, `for example: ${call.verb} web replicas=2`);
+    return new Problem(`unexpected argument "${clipInput(name)}" for ${call.verb}`, `for example: ${call.verb} web replicas=2`);
   const kind =
     options['kind'] === undefined
       ? named
       : resourceTypes.find((resource) => resource.kind.toLowerCase() === options['kind']?.toLowerCase());
   if (options['kind'] !== undefined && kind === undefined)
     return new Problem(
-      `error: resource mapping not found for name: "${clipText(name)}": no matches for kind "${clipText(options['kind'])}" in version "apps/v1"`,
+      `error: resource mapping not found for name: "${clipInput(name)}": no matches for kind "${clipInput(options['kind'])}" in version "apps/v1"`,
       'use kind=Deployment or kind=StatefulSet',
     );
   if (kind !== undefined && !isWorkload(kind))
@@ -132,7 +132,7 @@ function parseWorkloadCommand(call: OperationCall): OperationCall | Problem {
   const title = kind?.kind ?? 'Deployment';
   if (!VALID_NAME.test(name) || name.length > 253)
     return new Problem(
-      `The ${title} "${clipText(name)}" is invalid: metadata.name: Invalid value: "${clipText(name)}": a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '-' or '.', and must start and end with an alphanumeric character`,
+      `The ${title} "${clipInput(name)}" is invalid: metadata.name: Invalid value: "${clipInput(name)}": a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '-' or '.', and must start and end with an alphanumeric character`,
       `for example: ${call.verb} web`,
     );
   const problem = validateSpec(call.verb, title, name, options);
@@ -178,7 +178,7 @@ function parseDelete(call: OperationCall): OperationCall | Problem {
   if (isProblem(resource)) return resource;
   if (resource === undefined || name === undefined)
     return new Problem('error: resource(s) were provided, but no name was specified', 'for example: delete pod web-1');
-  if (extra.length > 0) return new Problem(`unexpected second name "${clipText(extra[0] as string)}"`, 'delete one object at a time');
+  if (extra.length > 0) return new Problem(`unexpected second name "${clipInput(extra[0] as string)}"`, 'delete one object at a time');
   const options = { ...parsed.options, resource: resource.plural, name };
   return isWorkload(resource) ? refineCall(call, 'delete', options, name) : refineCall(call, 'admin', options);
 }

@@ -1,6 +1,7 @@
 import type { MachineId } from '../../core/ids.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
-import { clipText, parseDuration } from '../../core/units.ts';
+import { clipInput } from '../../core/text.ts';
+import { parseDuration } from '../../core/units.ts';
 import type { OptionSpec, Options } from '../system.ts';
 import type { MongoConfig, WriteConcern } from './types.ts';
 
@@ -100,9 +101,12 @@ export function parseWriteConcern(settings: Options, { arbiters, dataNodes, majo
   const text = settings['w']?.toLowerCase() ?? (arbiters.length > 0 && dataNodes.length <= majority ? '1' : 'majority');
   const w = /^-?\d+$/.test(text) ? Number(text) : text;
   if (typeof w === 'number' && (w < 0 || w > 50))
-    return new Problem(`w has to be a non-negative number and not greater than 50; found: ${clipText(text)}`, 'use w=1 or w=majority');
+    return new Problem(`w has to be a non-negative number and not greater than 50; found: ${clipInput(text)}`, 'use w=1 or w=majority');
   if (typeof w === 'string' && w !== 'majority')
-    return new Problem(`No write concern mode named '${clipText(w)}' found in replica set configuration`, 'w is majority or a number: w=1');
+    return new Problem(
+      `No write concern mode named '${clipInput(w)}' found in replica set configuration`,
+      'w is majority or a number: w=1',
+    );
   const wtimeoutUs = parseTimeOption(settings, 'wtimeout');
   return isProblem(wtimeoutUs) ? wtimeoutUs : { w, j: w === 'majority' || settings['j'] === 'true', wtimeoutUs };
 }
@@ -113,7 +117,7 @@ function parseArbiters(text: string | undefined, names: readonly string[]): read
   if (names.every((name) => listed.includes(name)))
     return new Problem('Replica set configuration must contain at least one non-arbiter member with priority > 0', example);
   for (const [i, name] of listed.entries()) {
-    if (names.indexOf(name) < 1) return new Problem(`the arbiter must be a node other than the first, not "${clipText(name)}"`, example);
+    if (names.indexOf(name) < 1) return new Problem(`the arbiter must be a node other than the first, not "${clipInput(name)}"`, example);
     if (listed.indexOf(name) < i) return new Problem(`${name} is listed twice in arbiter=`, 'name each arbiter once');
   }
   return listed.map((name) => names.indexOf(name));

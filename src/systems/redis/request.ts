@@ -1,6 +1,6 @@
 import { type MachineId, NO_MACHINE } from '../../core/ids.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
-import { clipText } from '../../core/units.ts';
+import { clipInput } from '../../core/text.ts';
 import type { Outcome } from '../../sim/process.ts';
 import { alternativesOnOtherNodes, followResultWording, hasNoTimeout, parseTimeoutOption } from '../helpers.ts';
 import type { AlternativeCommand, OperationCall, OperationSpec } from '../system.ts';
@@ -44,7 +44,7 @@ function buildReplicaOf({ nodes = [], rest = [] }: OperationCall, { names }: Red
   const source = names.indexOf(master);
   if (source >= 0) return { kind: 'replicaof', source: source === node ? NO_MACHINE : source, wasDown: false };
   if (/^(no[ -]one|none)$/i.test(master)) return { kind: 'replicaof', source: node, wasDown: false };
-  const message = master === '' ? 'replicaof needs the name of a master' : `there is no node "${clipText(master)}" here`;
+  const message = master === '' ? 'replicaof needs the name of a master' : `there is no node "${clipInput(master)}" here`;
   return new Problem(message, 'for example, replicaof b a or replicaof b no one');
 }
 

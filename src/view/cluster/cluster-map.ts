@@ -1,7 +1,7 @@
 import { pushAll } from '../../core/arrays.ts';
 import { formatDuration } from '../../core/units.ts';
 import type { Line } from '../block.ts';
-import { clipLine, clipText, fitLine, lineWidth, wrapLine } from '../line-layout.ts';
+import { clipLine, clipToWidth, fitLine, lineWidth, wrapLine } from '../line-layout.ts';
 import { type ClusterOverview, isDown, type NodeOverview } from '../view-model.ts';
 import { drawProcessMap, storedValuesLine } from './process-map.ts';
 
@@ -148,7 +148,7 @@ function computeLayout(rows: readonly MapRow[], width: number): Layout {
 
 function drawRow(row: MapRow, layout: Layout): Line {
   const gap = ' '.repeat(GAP);
-  const name: Line = [{ text: clipText(row.name, layout.name), style: 'node' }];
+  const name: Line = [{ text: clipToWidth(row.name, layout.name), style: 'node' }];
   return [
     '  ',
     ...fitLine(name, layout.name),

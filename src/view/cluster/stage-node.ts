@@ -1,5 +1,5 @@
 import { type Line, type StyledSpan, styled, type TextStyle } from '../block.ts';
-import { clipLine, clipText, fitLine, lineWidth } from '../line-layout.ts';
+import { clipLine, clipToWidth, fitLine, lineWidth } from '../line-layout.ts';
 import type { Slot } from './stage-layout.ts';
 import type { StageModel, StageNode, StageValue } from './stage-model.ts';
 
@@ -64,7 +64,7 @@ export const fitsCondition = ({ node, width }: Slot): boolean => lineWidth([node
 
 /** Draws a node on one line: `[a★ leader x=apple]`. A very narrow member has no brackets. */
 export function drawBrackets({ node, width }: Slot, key: string | undefined, detail: BracketDetail): Line {
-  const title: Line = [styled(clipText(node.name, width - 3), 'node'), nodeMark(node) ?? ' '];
+  const title: Line = [styled(clipToWidth(node.name, width - 3), 'node'), nodeMark(node) ?? ' '];
   const [open, close] = width - lineWidth(title) < 5 && node.group !== 'auxiliary' ? ['', ''] : ['[', ']'];
   const room = width - lineWidth([open, ...title, close]);
   const content = bracketContent(node, key, detail);
@@ -87,7 +87,7 @@ export function drawBox({ node, width }: Slot, height: number, model: StageModel
     return [styled(left, style), ...padded, styled(horizontal.repeat(width - 2 - lineWidth(padded)) + right, style)];
   };
   const mark = nodeMark(node);
-  const name: Line = [styled(clipText(node.name, inner - 2), 'strong'), ...(mark === undefined ? [] : [' ', mark])];
+  const name: Line = [styled(clipToWidth(node.name, inner - 2), 'strong'), ...(mark === undefined ? [] : [' ', mark])];
   const hasRoleLine = height > 3 || !isUp;
   const title = hasRoleLine ? name : [...name, ' ', roleSpan(node)];
   const header: readonly Line[] = [...(height > 6 ? [[]] : []), ...(hasRoleLine ? [[roleSpan(node)]] : [])];
@@ -123,6 +123,6 @@ function keyValueLine(node: StageNode, key: string, width: number): Line {
   if (short === '') return [];
   const spacious: Line = [styled(key, 'key'), short === long ? ' = ' : ': ', styled(long, 'value')];
   // The value matters more than the key, so the key is truncated first.
-  const clippedKey = clipText(key, Math.max(3, width - 1 - lineWidth([short])));
+  const clippedKey = clipToWidth(key, Math.max(3, width - 1 - lineWidth([short])));
   return firstThatFits([spacious], width) ?? [styled(clippedKey, 'key'), separatorOf(node), styled(short, 'value')];
 }

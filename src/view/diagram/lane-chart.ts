@@ -1,4 +1,4 @@
-import { formatCount } from '../../core/units.ts';
+import { formatCount } from '../../core/text.ts';
 import { type TextStyle, toPlainText } from '../block.ts';
 import type { FoldedDiagram } from './fold-repeats.ts';
 import { condenseRows, type MessageArrow, type SequenceDiagram } from './sequence-diagram.ts';

@@ -1,7 +1,7 @@
-import { formatCount } from '../../core/units.ts';
+import { formatCount } from '../../core/text.ts';
 import type { Line, TextStyle } from '../block.ts';
 import { Canvas } from '../canvas.ts';
-import { clipText, sanitizeText, wrapLine } from '../line-layout.ts';
+import { clipToWidth, sanitizeText, wrapLine } from '../line-layout.ts';
 import { textWidth } from '../text-width.ts';
 
 export interface Participant {
@@ -85,7 +85,7 @@ export function condenseRows(rows: readonly SequenceRow[]): readonly SequenceRow
 }
 
 function heading({ name, role }: Participant): string {
-  return clipText(name, 12) + (role === undefined ? '' : ` (${role})`);
+  return clipToWidth(name, 12) + (role === undefined ? '' : ` (${role})`);
 }
 
 function idsOf(row: SequenceRow): readonly number[] {
@@ -192,7 +192,7 @@ function drawArrow(canvas: Canvas, y: number, arrow: MessageArrow, columns: Read
   }
   const [start, end] = labelSpan(arrow, column);
   if (end - start > ARROW_PADDING) {
-    const label = clipText(arrow.label, end - start - ARROW_PADDING);
+    const label = clipToWidth(arrow.label, end - start - ARROW_PADDING);
     const firstGap = Math.min(...[...columns.values()].filter((x) => x > start)) - start;
     canvas.put(y, start + Math.max(2, Math.floor((firstGap - textWidth(label) - 1) / 2)), ` ${label} `, style);
   }

@@ -1,6 +1,6 @@
 import type { Line, TextStyle } from '../block.ts';
 import { Canvas } from '../canvas.ts';
-import { clipLine, clipText, lineWidth, sanitizeText, wrapLine } from '../line-layout.ts';
+import { clipLine, clipToWidth, lineWidth, sanitizeText, wrapLine } from '../line-layout.ts';
 import { textWidth } from '../text-width.ts';
 import type { FoldedDiagram, RepeatMarker } from './fold-repeats.ts';
 import { createTimeFormatter, describeGap, formatPeriodicCount } from './step-labels.ts';
@@ -67,7 +67,7 @@ class DiagramRenderer {
 
   drawHeader(): void {
     this.diagram.lanes.slice(0, this.laneCount).forEach((lane, i) => {
-      const name = clipText(lane.name, this.laneWidth - 3);
+      const name = clipToWidth(lane.name, this.laneWidth - 3);
       this.canvas.put(0, this.laneColumn(i), [
         { text: name, style: lane.kind === 'node' ? 'node' : 'strong' },
         ...(lane.leads === true ? [{ text: ' ★', style: 'leader' as const }] : []),
@@ -158,7 +158,7 @@ class DiagramRenderer {
    */
   private drawLabel(send: SendEvent, lo: number, hi: number, right: boolean, arriving: boolean, style: TextStyle | undefined): boolean {
     const available = hi - lo - 1;
-    const label = clipText(send.label, available);
+    const label = clipToWidth(send.label, available);
     const size = textWidth(label);
     if (available < 2) return true;
     const nearLeft = right !== arriving;

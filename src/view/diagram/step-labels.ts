@@ -1,4 +1,5 @@
-import { formatCount, formatDuration } from '../../core/units.ts';
+import { formatCount } from '../../core/text.ts';
+import { formatDuration } from '../../core/units.ts';
 import type { RepeatMarker } from './fold-repeats.ts';
 import type { DiagramStep } from './steps.ts';
 

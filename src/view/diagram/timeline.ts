@@ -2,7 +2,7 @@ import { minOf } from '../../core/arrays.ts';
 import { formatDuration, US_PER_S } from '../../core/units.ts';
 import type { Line, TextStyle } from '../block.ts';
 import { Canvas } from '../canvas.ts';
-import { clipLine, clipText } from '../line-layout.ts';
+import { clipLine, clipToWidth } from '../line-layout.ts';
 import { textWidth } from '../text-width.ts';
 
 /** One client operation as an interval. */
@@ -83,11 +83,11 @@ export function drawTimeline(data: TimelineData, width: number): readonly Line[]
     canvas.put(row, 0, 'fault', 'cut');
     canvas.fill(row, left, right, '·', 'dim');
     canvas.fill(row, from, to + 1, '░', 'cut');
-    canvas.put(row++, right + 1, clipText(band.label, width - right - 1), 'cut');
+    canvas.put(row++, right + 1, clipToWidth(band.label, width - right - 1), 'cut');
   }
-  if (!axis.toScale) canvas.put(row++, 0, clipText('in time order, not to scale', width), 'dim');
+  if (!axis.toScale) canvas.put(row++, 0, clipToWidth('in time order, not to scale', width), 'dim');
   const marks = shown.filter((op) => op.mark !== undefined && op.mark !== '');
-  for (const op of marks) canvas.put(row++, 0, clipText(`! ${op.n}: ${op.mark}`, width), 'stale');
+  for (const op of marks) canvas.put(row++, 0, clipToWidth(`! ${op.n}: ${op.mark}`, width), 'stale');
   return canvas.lines();
 }
 
@@ -177,7 +177,7 @@ function drawOperation(canvas: Canvas, row: number, op: OperationInterval, axis:
   // A write made by the system itself has no command number.
   const number = op.n === 0 ? '·' : String(op.n);
   canvas.put(row, 0, number, 'dim');
-  canvas.put(row, number.length + 1, clipText(op.client, left - number.length - 2), 'node');
+  canvas.put(row, number.length + 1, clipToWidth(op.client, left - number.length - 2), 'node');
   if (marked) canvas.put(row, left - 1, '!', 'stale');
   const from = axis.column(op.callUs);
   const to = open ? right : Math.max(from + 1, axis.column(op.returnUs));

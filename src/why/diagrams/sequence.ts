@@ -53,69 +53,69 @@ function isResponse(message: OperationMessage): boolean {
 }
 
 class SequenceBuilder {
-  readonly #context: TraceContext;
-  readonly #index: TraceIndex;
-  readonly #input: SequenceDiagramInput;
-  readonly #traced: OperationTrace;
-  readonly #call: number;
-  readonly #finish: number;
-  readonly #client: MachineId;
-  readonly #outcome: Outcome | undefined;
+  private readonly context: TraceContext;
+  private readonly index: TraceIndex;
+  private readonly input: SequenceDiagramInput;
+  private readonly traced: OperationTrace;
+  private readonly call: number;
+  private readonly finish: number;
+  private readonly client: MachineId;
+  private readonly outcome: Outcome | undefined;
   /** The message that ended the operation, if one did. */
-  readonly #reply: OperationMessage | undefined;
+  private readonly reply: OperationMessage | undefined;
   /** Messages between nodes that the client had to wait for. */
-  readonly #awaited: readonly OperationMessage[];
+  private readonly awaited: readonly OperationMessage[];
 
   constructor(context: TraceContext, index: TraceIndex, input: SequenceDiagramInput, traced: OperationTrace) {
-    this.#context = context;
-    this.#index = index;
-    this.#input = input;
-    this.#traced = traced;
-    this.#call = index.lastRowOfKind(input.op, TRACE_INVOKED);
-    this.#finish = index.lastRowOfKind(input.op, TRACE_FINISHED);
-    this.#client = context.trace.machine[this.#call] as MachineId;
-    this.#outcome = context.trace.data[this.#finish] as Outcome | undefined;
-    this.#reply = traced.messages.find(({ row, critical }) => critical && index.deliveryOf(row) === index.handlerOf(this.#finish));
-    this.#awaited = traced.messages.filter((message) => message.critical && this.#isInternal(message));
+    this.context = context;
+    this.index = index;
+    this.input = input;
+    this.traced = traced;
+    this.call = index.lastRowOfKind(input.op, TRACE_INVOKED);
+    this.finish = index.lastRowOfKind(input.op, TRACE_FINISHED);
+    this.client = context.trace.machine[this.call] as MachineId;
+    this.outcome = context.trace.data[this.finish] as Outcome | undefined;
+    this.reply = traced.messages.find(({ row, critical }) => critical && index.deliveryOf(row) === index.handlerOf(this.finish));
+    this.awaited = traced.messages.filter((message) => message.critical && this.isInternal(message));
   }
 
   build(): SequenceDiagram {
-    const { machineCount, serverCount = machineCount, names } = this.#context;
-    const selected = this.#select();
+    const { machineCount, serverCount = machineCount, names } = this.context;
+    const selected = this.select();
     const involved = new Set([...selected.keys()].flatMap(({ from, to }) => [from, to]));
     const nodes = Array.from({ length: machineCount }, (_, id) => id).filter(
       (id) => involved.has(id) || (id < serverCount && serverCount <= SMALL_CLUSTER),
     );
-    const arrows = [...selected].flatMap(([message, times]) => this.#arrows(message, times));
-    const placed = [...arrows, ...this.#flushes([...selected.keys()]), ...this.#events(arrows)];
+    const arrows = [...selected].flatMap(([message, times]) => this.arrows(message, times));
+    const placed = [...arrows, ...this.flushes([...selected.keys()]), ...this.events(arrows)];
     return {
-      participants: [this.#client, ...nodes].map((id) => ({
+      participants: [this.client, ...nodes].map((id) => ({
         id,
         name: names(id),
-        role: id < machineCount ? this.#input.roleOf(id) : undefined,
+        role: id < machineCount ? this.input.roleOf(id) : undefined,
       })),
       rows: placed.sort(([a], [b]) => a - b).map(([, row]) => row),
-      ending: this.#ending(this.#reply !== undefined && selected.has(this.#reply)),
+      ending: this.ending(this.reply !== undefined && selected.has(this.reply)),
     };
   }
 
-  #isInternal({ from, to }: OperationMessage): boolean {
-    return from !== this.#client && to !== this.#client;
+  private isInternal({ from, to }: OperationMessage): boolean {
+    return from !== this.client && to !== this.client;
   }
 
   /**
    * Whether a message belongs to a replication stream that the operation succeeded without waiting
    * for.
    */
-  #isAsynchronous({ row }: OperationMessage): boolean {
-    return this.#outcome?.status === 'ok' && this.#awaited.length === 0 && this.#context.trace.op[row] !== this.#input.op;
+  private isAsynchronous({ row }: OperationMessage): boolean {
+    return this.outcome?.status === 'ok' && this.awaited.length === 0 && this.context.trace.op[row] !== this.input.op;
   }
 
   /** The messages to draw, each with the number of times that it was sent. */
-  #select(): ReadonlyMap<OperationMessage, number> {
-    const { messages } = this.#traced;
-    const responses = this.#bestResponses();
-    const retries = this.#retries();
+  private select(): ReadonlyMap<OperationMessage, number> {
+    const { messages } = this.traced;
+    const responses = this.bestResponses();
+    const retries = this.retries();
     const selected = new Map<OperationMessage, number>();
     const links = new Set<string>();
     const seen = new Set<string>();
@@ -126,10 +126,10 @@ class SequenceBuilder {
       const key = `${link} ${request} ${description} ${isResponse(message) ? parent?.row : ''}`;
       const orphan = parent !== undefined && !selected.has(parent);
       const redundant = orphan || seen.has(key) || (isResponse(message) && responses.get(parent) !== message);
-      if (this.#isInternal(message) && !message.critical && (redundant || this.#isBookkeeping(message, links.has(link)))) continue;
-      if (this.#isAfterEnd(message)) continue;
+      if (this.isInternal(message) && !message.critical && (redundant || this.isBookkeeping(message, links.has(link)))) continue;
+      if (this.isAfterEnd(message)) continue;
       selected.set(message, retries.get(message.row) ?? 1);
-      if (this.#index.deliveryOf(message.row) >= 0) links.add(link);
+      if (this.index.deliveryOf(message.row) >= 0) links.add(link);
       seen.add(key);
     }
     return selected;
@@ -139,18 +139,18 @@ class SequenceBuilder {
    * True if the message follows the end of the operation, as when a watch or session keeps using
    * the connection.
    */
-  #isAfterEnd(message: OperationMessage): boolean {
-    return this.#finish > 0 && message.row > this.#finish && !this.#isInternal(message);
+  private isAfterEnd(message: OperationMessage): boolean {
+    return this.finish > 0 && message.row > this.finish && !this.isInternal(message);
   }
 
   /**
    * The trace row of each distinct client request's last attempt, with the number of attempts.
    * Handshakes count only if nothing else was sent.
    */
-  #retries(): ReadonlyMap<number, number> {
-    const all = this.#traced.messages.filter((message) => message.from === this.#client && !this.#isAfterEnd(message));
+  private retries(): ReadonlyMap<number, number> {
+    const all = this.traced.messages.filter((message) => message.from === this.client && !this.isAfterEnd(message));
     const proper = all.filter(({ label }) => label !== null);
-    const replicated = new Set(this.#traced.messages.filter((message) => this.#isInternal(message)).map(({ request }) => request));
+    const replicated = new Set(this.traced.messages.filter((message) => this.isInternal(message)).map(({ request }) => request));
     const attempts = new Map<string, readonly [number, number]>();
     for (const { row, to, description } of proper.length > 0 ? proper : all) {
       const key = `${to} ${description} ${replicated.has(row)}`;
@@ -163,10 +163,10 @@ class SequenceBuilder {
    * A follower may report its progress several times. Picks the report that the leader waited for,
    * one equal to it, or else the last.
    */
-  #bestResponses(): ReadonlyMap<OperationMessage | undefined, OperationMessage> {
-    const awaited = new Set(this.#awaited.map(({ description }) => description));
+  private bestResponses(): ReadonlyMap<OperationMessage | undefined, OperationMessage> {
+    const awaited = new Set(this.awaited.map(({ description }) => description));
     const best = new Map<OperationMessage | undefined, OperationMessage>();
-    for (const message of this.#traced.messages.filter(isResponse)) {
+    for (const message of this.traced.messages.filter(isResponse)) {
       const existing = best.get(message.parent);
       if (existing === undefined || message.critical || !awaited.has(existing.description)) best.set(message.parent, message);
     }
@@ -177,16 +177,16 @@ class SequenceBuilder {
    * True for messages that the diagram can omit: commit notifications and acknowledgements that no
    * node waits for. Read repair messages are kept.
    */
-  #isBookkeeping(message: OperationMessage, linkUsed: boolean): boolean {
+  private isBookkeeping(message: OperationMessage, linkUsed: boolean): boolean {
     const { row, parent } = message;
-    if (message.label === null || this.#isSurplus(message)) return true;
-    const followsResponse = parent !== undefined && this.#isInternal(parent) && isResponse(parent);
-    if (isResponse(message) && !followsResponse) return row > this.#input.present || (this.#isAsynchronous(message) && row > this.#finish);
-    if (this.#input.isRead || this.#finish === 0) return false;
-    const late = this.#time(row) >= this.#time(this.#reply?.row ?? this.#finish);
-    const awaited = this.#awaited.some(({ description }) => description === message.description);
-    if (followsResponse && !awaited && this.#traced.messages.some((other) => other.row < row && other.to === message.to))
-      return late || this.#outcome?.status === 'ok';
+    if (message.label === null || this.isSurplus(message)) return true;
+    const followsResponse = parent !== undefined && this.isInternal(parent) && isResponse(parent);
+    if (isResponse(message) && !followsResponse) return row > this.input.present || (this.isAsynchronous(message) && row > this.finish);
+    if (this.input.isRead || this.finish === 0) return false;
+    const late = this.time(row) >= this.time(this.reply?.row ?? this.finish);
+    const awaited = this.awaited.some(({ description }) => description === message.description);
+    if (followsResponse && !awaited && this.traced.messages.some((other) => other.row < row && other.to === message.to))
+      return late || this.outcome?.status === 'ok';
     return linkUsed && late;
   }
 
@@ -194,16 +194,16 @@ class SequenceBuilder {
    * True for an acknowledgement that arrived after its round of a multi-round protocol was already
    * complete.
    */
-  #isSurplus({ row, to, description, request }: OperationMessage): boolean {
-    if (this.#awaited.length <= TWO_ROUND_TRIPS) return false;
-    const decisive = this.#awaited.findLast((other) => other.to === to && other.description === description && other.request === request);
-    return decisive !== undefined && this.#index.deliveryOf(row) > this.#index.deliveryOf(decisive.row);
+  private isSurplus({ row, to, description, request }: OperationMessage): boolean {
+    if (this.awaited.length <= TWO_ROUND_TRIPS) return false;
+    const decisive = this.awaited.findLast((other) => other.to === to && other.description === description && other.request === request);
+    return decisive !== undefined && this.index.deliveryOf(row) > this.index.deliveryOf(decisive.row);
   }
 
-  #arrows(message: OperationMessage, times: number): readonly SortableRow[] {
+  private arrows(message: OperationMessage, times: number): readonly SortableRow[] {
     const { row, lost, from, to } = message;
-    const { present } = this.#input;
-    const end = this.#index.deliveryOf(row);
+    const { present } = this.input;
+    const end = this.index.deliveryOf(row);
     const arrived = end > 0 && end <= present;
     const label = message.label ?? message.description;
     const arrow = (delivery: MessageArrow['delivery'], note: string): MessageArrow => {
@@ -212,8 +212,8 @@ class SequenceBuilder {
     };
     if (row > present) return [[row, arrow('pending', 'not sent yet')]];
     // A reply and an asynchronous message that leave at the same instant are drawn reply first.
-    const reply = this.#reply?.row ?? 0;
-    const simultaneous = this.#isAsynchronous(message) && this.#time(row) === this.#time(reply);
+    const reply = this.reply?.row ?? 0;
+    const simultaneous = this.isAsynchronous(message) && this.time(row) === this.time(reply);
     const sent = simultaneous ? Math.max(row, reply + 0.5) : row;
     if (lost > 0 && lost <= present) {
       const first: SortableRow = [sent, arrow('lost', 'lost')];
@@ -221,68 +221,68 @@ class SequenceBuilder {
     }
     // Acknowledgements are placed where they arrive, so that only those above the reply can have
     // counted towards it.
-    const isAck = this.#isAcknowledgement(message);
+    const isAck = this.isAcknowledgement(message);
     if (!arrived) return [[isAck ? present + 0.5 : sent, arrow('pending', 'in flight')]];
-    return [[isAck ? end : sent, arrow('delivered', message === this.#reply && this.#outcome?.status === 'ok' ? this.#elapsed() : '')]];
+    return [[isAck ? end : sent, arrow('delivered', message === this.reply && this.outcome?.status === 'ok' ? this.elapsed() : '')]];
   }
 
   /**
    * True if a message in an exchange between two nodes is an acknowledgement rather than the next
    * round of a broadcast.
    */
-  #isAcknowledgement(message: OperationMessage): boolean {
-    if (!this.#isInternal(message) || !isResponse(message)) return false;
+  private isAcknowledgement(message: OperationMessage): boolean {
+    if (!this.isInternal(message) || !isResponse(message)) return false;
     const { parent, description, to } = message;
-    return !this.#traced.messages.some((other) => other.parent === parent && other.description === description && other.to !== to);
+    return !this.traced.messages.some((other) => other.parent === parent && other.description === description && other.to !== to);
   }
 
   /**
    * Flushes that a drawn message waited for, and the one that the leader or coordinator started on
    * receiving the request.
    */
-  #flushes(selected: readonly OperationMessage[]): readonly SortableRow[] {
-    const parents = new Set(this.#awaited.filter((message) => !this.#isAcknowledgement(message)).map(({ parent }) => parent));
+  private flushes(selected: readonly OperationMessage[]): readonly SortableRow[] {
+    const parents = new Set(this.awaited.filter((message) => !this.isAcknowledgement(message)).map(({ parent }) => parent));
     const alongside = selected
-      .filter((message) => parents.has(message) || message.from === this.#client)
-      .map((message) => this.#traced.flushes.get(message) ?? 0);
+      .filter((message) => parents.has(message) || message.from === this.client)
+      .map((message) => this.traced.flushes.get(message) ?? 0);
     const rows = new Set([...selected.map(({ flush }) => flush), ...alongside]);
     return [...rows]
-      .filter((row) => row > 0 && row <= this.#input.present && !this.#input.isRead)
-      .map((row) => [row, { kind: 'mark', at: [this.#context.trace.machine[row] as MachineId], label: 'on disk' }]);
+      .filter((row) => row > 0 && row <= this.input.present && !this.input.isRead)
+      .map((row) => [row, { kind: 'mark', at: [this.context.trace.machine[row] as MachineId], label: 'on disk' }]);
   }
 
   /** Node faults and elections during the time that the diagram covers. */
-  #events(arrows: readonly SortableRow[]): readonly SortableRow[] {
-    const { trace } = this.#context;
-    const { present } = this.#input;
-    const last = arrows.reduce((max, [row]) => Math.max(max, row), this.#finish || present);
-    const during = (row: number): boolean => row > this.#call && row <= Math.min(last, present);
-    const faults = this.#index.faults.filter((row) => during(row) && NODE_FAULTS.includes(trace.fault(row).what));
-    const elections = this.#index.reasons.filter(
+  private events(arrows: readonly SortableRow[]): readonly SortableRow[] {
+    const { trace } = this.context;
+    const { present } = this.input;
+    const last = arrows.reduce((max, [row]) => Math.max(max, row), this.finish || present);
+    const during = (row: number): boolean => row > this.call && row <= Math.min(last, present);
+    const faults = this.index.faults.filter((row) => during(row) && NODE_FAULTS.includes(trace.fault(row).what));
+    const elections = this.index.reasons.filter(
       (row) => during(row) && trace.kind[row] === TRACE_REASON && trace.because(row).rule.effect === 'elected',
     );
     const elected = new Map(elections.toReversed().map((row) => [trace.machine[row] as MachineId, row]));
     return [
       ...faults.map((row): SortableRow => [row, { kind: 'mark', at: trace.fault(row).nodes, label: trace.fault(row).what }]),
       ...[...elected]
-        .filter(([proc]) => this.#input.becameLeader(proc))
+        .filter(([proc]) => this.input.becameLeader(proc))
         .map(([proc, row]): SortableRow => [row, { kind: 'mark', at: [proc], label: 'new leader' }]),
     ];
   }
 
-  #time(row: number): number {
-    return this.#context.trace.atUs[row] as number;
+  private time(row: number): number {
+    return this.context.trace.atUs[row] as number;
   }
 
-  #elapsed(): string {
-    return formatDuration((this.#finish === 0 ? this.#input.nowUs : this.#time(this.#finish)) - this.#time(this.#call));
+  private elapsed(): string {
+    return formatDuration((this.finish === 0 ? this.input.nowUs : this.time(this.finish)) - this.time(this.call));
   }
 
-  #ending(replyDrawn: boolean): Line | undefined {
-    if (this.#outcome === undefined) return [{ text: `? still waiting after ${this.#elapsed()}`, style: 'unknown' }];
-    const { status, error } = this.#outcome;
+  private ending(replyDrawn: boolean): Line | undefined {
+    if (this.outcome === undefined) return [{ text: `? still waiting after ${this.elapsed()}`, style: 'unknown' }];
+    const { status, error } = this.outcome;
     if (status === 'ok' && replyDrawn) return undefined;
     const words = { ok: '✓ ok', fail: '✗ failed', unknown: '? unknown outcome' }[status];
-    return [{ text: `${words} after ${this.#elapsed()}`, style: status }, ...(error === undefined ? [] : [`: ${error}`])];
+    return [{ text: `${words} after ${this.elapsed()}`, style: status }, ...(error === undefined ? [] : [`: ${error}`])];
   }
 }

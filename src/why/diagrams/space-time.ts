@@ -62,51 +62,51 @@ export function buildSpaceTimeDiagram(context: TraceContext, span: DiagramTimeRa
 }
 
 class DiagramBuilder {
-  readonly #context: TraceContext;
-  readonly #span: DiagramTimeRange;
-  #first = 1;
-  #last = 0;
-  readonly #lanes = new Map<MachineId, number>();
-  readonly #rows: DiagramEvent[] = [];
+  private readonly context: TraceContext;
+  private readonly span: DiagramTimeRange;
+  private first = 1;
+  private last = 0;
+  private readonly lanes = new Map<MachineId, number>();
+  private readonly rows: DiagramEvent[] = [];
   /** The state of each message (SIGNIFICANT, SHOWN or COUNTED), indexed by the row that sent it. */
-  readonly #messageStates: Uint8Array;
+  private readonly messageStates: Uint8Array;
   /** Summary of the periodic messages since the last drawn row. */
-  #periodic: { kind: 'periodic'; atUs: number; untilUs: number; count: number } | undefined;
+  private periodic: { kind: 'periodic'; atUs: number; untilUs: number; count: number } | undefined;
   /** The last fault drawn, so that a command affecting several nodes gets only one line. */
-  #lastFault = { command: 0, atUs: 0 };
-  readonly #paused = new Set<MachineId>();
+  private lastFault = { command: 0, atUs: 0 };
+  private readonly paused = new Set<MachineId>();
 
   constructor(context: TraceContext, span: DiagramTimeRange) {
-    this.#context = context;
-    this.#span = span;
-    this.#messageStates = new Uint8Array(context.trace.length + 1);
+    this.context = context;
+    this.span = span;
+    this.messageStates = new Uint8Array(context.trace.length + 1);
   }
 
   *build(): Generator<void, DiagramData> {
-    const { names, machineCount } = this.#context;
-    yield* this.#scanTrace();
-    const { clients, before } = yield* this.#findClientsAndInFlight();
+    const { names, machineCount } = this.context;
+    yield* this.scanTrace();
+    const { clients, before } = yield* this.findClientsAndInFlight();
     const machineIds = [...clients, ...Array.from({ length: machineCount }, (_, i) => i)];
-    for (const proc of machineIds) this.#lanes.set(proc, this.#lanes.size);
+    for (const proc of machineIds) this.lanes.set(proc, this.lanes.size);
     // Messages already in flight are drawn from the start of the diagram.
-    for (const row of before) this.#addSend(row, this.#span.fromUs);
-    for (let row = this.#first; row <= this.#last; row++) {
+    for (const row of before) this.addSend(row, this.span.fromUs);
+    for (let row = this.first; row <= this.last; row++) {
       if (row % SLICE_ROWS === 0) yield;
-      this.#add(row);
+      this.add(row);
     }
     const lanes = machineIds.map((proc): DiagramLane => {
       const kind = proc >= machineCount ? 'client' : 'node';
-      return { name: names(proc), kind, ...(kind === 'node' && this.#span.leads?.(proc) === true ? { leads: true } : {}) };
+      return { name: names(proc), kind, ...(kind === 'node' && this.span.leads?.(proc) === true ? { leads: true } : {}) };
     });
-    return { lanes, rows: this.#rows };
+    return { lanes, rows: this.rows };
   }
 
   /**
    * Finds the rows in the time range and marks the messages that caused a reply or a drawn event.
    */
-  *#scanTrace(): Generator<void, void> {
-    const { trace } = this.#context;
-    const { fromUs, toUs } = this.#span;
+  private *scanTrace(): Generator<void, void> {
+    const { trace } = this.context;
+    const { fromUs, toUs } = this.span;
     // Maps each row to the handler invocation that produced it, even if it was deferred until a
     // flush.
     const handler = new Int32Array(trace.length + 1);
@@ -114,27 +114,26 @@ class DiagramBuilder {
       if (row % SLICE_ROWS === 0) yield;
       const kind = trace.kind[row] as number;
       const atUs = trace.atUs[row] as number;
-      if (atUs < fromUs) this.#first = row + 1;
-      if (atUs <= toUs) this.#last = row;
+      if (atUs < fromUs) this.first = row + 1;
+      if (atUs <= toUs) this.last = row;
       const isEvent = kind <= TRACE_CALL_CLOSED || kind === TRACE_FAULT;
       const handlerRow = isEvent ? row : (handler[trace.cause[row] as number] as number);
       handler[row] = handlerRow;
       const isSignificant = kind === TRACE_REPLIED || (kind === TRACE_REASON && DRAWN_EFFECTS.includes(trace.because(row).rule.effect));
-      if (isSignificant && isArrival(trace.kind[handlerRow] as number))
-        this.#messageStates[trace.cause[handlerRow] as number] = SIGNIFICANT;
+      if (isSignificant && isArrival(trace.kind[handlerRow] as number)) this.messageStates[trace.cause[handlerRow] as number] = SIGNIFICANT;
     }
-    this.#first = firstRowOfCommand(this.#context, this.#span, this.#first);
+    this.first = firstRowOfCommand(this.context, this.span, this.first);
   }
 
   /**
    * Finds the clients active in the time range, and the messages sent before it that arrive or are
    * lost within it.
    */
-  *#findClientsAndInFlight(): Generator<void, { readonly clients: readonly MachineId[]; readonly before: readonly number[] }> {
-    const { trace, machineCount } = this.#context;
+  private *findClientsAndInFlight(): Generator<void, { readonly clients: readonly MachineId[]; readonly before: readonly number[] }> {
+    const { trace, machineCount } = this.context;
     const clients = new Set<MachineId>();
     const before: number[] = [];
-    for (let row = this.#first; row <= this.#last; row++) {
+    for (let row = this.first; row <= this.last; row++) {
       if (row % SLICE_ROWS === 0) yield;
       const kind = trace.kind[row] as number;
       const proc = trace.machine[row] as MachineId;
@@ -143,132 +142,132 @@ class DiagramBuilder {
       if (kind === TRACE_REPLIED || (kind === TRACE_LOST && peer >= machineCount)) clients.add(peer);
       const sent = trace.cause[row] as number;
       const ends = kind < TRACE_CALL_CLOSED || kind === TRACE_LOST;
-      if (ends && sent > 0 && sent < this.#first && isSending(trace.kind[sent] as number)) before.push(sent);
+      if (ends && sent > 0 && sent < this.first && isSending(trace.kind[sent] as number)) before.push(sent);
     }
     return { clients: [...clients].sort((x, y) => x - y), before };
   }
-  #lane(proc: MachineId): number {
-    return this.#lanes.get(proc) ?? 0;
+  private lane(proc: MachineId): number {
+    return this.lanes.get(proc) ?? 0;
   }
 
-  #add(row: number): void {
-    const { trace } = this.#context;
+  private add(row: number): void {
+    const { trace } = this.context;
     const kind = trace.kind[row] as number;
     const proc = trace.machine[row] as MachineId;
-    if ((kind <= TRACE_CALL_CLOSED || kind === TRACE_FLUSH_DONE) && this.#paused.delete(proc)) this.#addState(row, proc, 'up');
+    if ((kind <= TRACE_CALL_CLOSED || kind === TRACE_FLUSH_DONE) && this.paused.delete(proc)) this.addState(row, proc, 'up');
     switch (kind) {
       case TRACE_SENT:
       case TRACE_HEARTBEAT:
       case TRACE_REPLIED:
-        this.#addSend(row);
+        this.addSend(row);
         return;
       case TRACE_LOST:
-        this.#addMessageEnd(row, (id, atUs) => ({ kind: 'lost', atUs, id, why: formatLossReason(trace, row) }));
+        this.addMessageEnd(row, (id, atUs) => ({ kind: 'lost', atUs, id, why: formatLossReason(trace, row) }));
         return;
       case TRACE_INVOKED:
-        this.#addEvent(row, this.#context.commandText(trace.op[row] as OpId), 'command');
+        this.addEvent(row, this.context.commandText(trace.op[row] as OpId), 'command');
         return;
       case TRACE_FINISHED: {
         const { status, error } = trace.data[row] as Outcome;
-        this.#addEvent(row, error === undefined ? status : `${status}  ${error}`, status, SIGNS[status]);
+        this.addEvent(row, error === undefined ? status : `${status}  ${error}`, status, SIGNS[status]);
         return;
       }
       case TRACE_REASON:
-        this.#addReason(row);
+        this.addReason(row);
         return;
       case TRACE_AWAITS:
-        this.#addQuorum(row);
+        this.addQuorum(row);
         return;
       case TRACE_FAULT:
-        this.#addFault(row);
+        this.addFault(row);
         return;
       default:
-        if (kind === TRACE_CALL_CLOSED) this.#addEvent(row, trace.ref[row] === 0 ? 'connection refused' : 'connection lost', 'lost', '✗');
-        else if (kind < TRACE_CALL_CLOSED) this.#addMessageEnd(row, (id, atUs) => ({ kind: 'deliver', atUs, id }));
+        if (kind === TRACE_CALL_CLOSED) this.addEvent(row, trace.ref[row] === 0 ? 'connection refused' : 'connection lost', 'lost', '✗');
+        else if (kind < TRACE_CALL_CLOSED) this.addMessageEnd(row, (id, atUs) => ({ kind: 'deliver', atUs, id }));
     }
   }
 
-  #timeOf(row: number): number {
-    return this.#context.trace.atUs[row] as number;
+  private timeOf(row: number): number {
+    return this.context.trace.atUs[row] as number;
   }
 
-  #addSend(row: number, atUs = this.#timeOf(row)): void {
-    const { trace, describe } = this.#context;
+  private addSend(row: number, atUs = this.timeOf(row)): void {
+    const { trace, describe } = this.context;
     const from = trace.machine[row] as MachineId;
     const to = trace.peer[row] as MachineId;
-    const state = this.#messageStates[row] as number;
-    if (from === to || state > SIGNIFICANT || !this.#lanes.has(from) || !this.#lanes.has(to)) return;
+    const state = this.messageStates[row] as number;
+    if (from === to || state > SIGNIFICANT || !this.lanes.has(from) || !this.lanes.has(to)) return;
     // A periodic message is drawn only if it belongs to an operation or had a notable effect on its
     // receiver.
     if (trace.kind[row] === TRACE_HEARTBEAT && trace.op[row] === NO_OP && state !== SIGNIFICANT) {
-      this.#messageStates[row] = COUNTED;
-      this.#countPeriodic(atUs, 1);
+      this.messageStates[row] = COUNTED;
+      this.countPeriodic(atUs, 1);
       return;
     }
-    this.#messageStates[row] = SHOWN;
-    this.#push({ kind: 'send', atUs, id: row, from: this.#lane(from), to: this.#lane(to), label: describe(trace.data[row]) });
+    this.messageStates[row] = SHOWN;
+    this.push({ kind: 'send', atUs, id: row, from: this.lane(from), to: this.lane(to), label: describe(trace.data[row]) });
   }
 
-  #push(row: DiagramEvent): void {
-    this.#rows.push(row);
-    this.#periodic = undefined;
+  private push(row: DiagramEvent): void {
+    this.rows.push(row);
+    this.periodic = undefined;
   }
 
   /**
    * Extends the summary of periodic messages. `begun` is 1 for a send and 0 for an arrival or loss.
    */
-  #countPeriodic(atUs: number, begun: 0 | 1): void {
-    if (this.#periodic === undefined) {
-      this.#periodic = { kind: 'periodic', atUs, untilUs: atUs, count: begun };
-      this.#rows.push(this.#periodic);
+  private countPeriodic(atUs: number, begun: 0 | 1): void {
+    if (this.periodic === undefined) {
+      this.periodic = { kind: 'periodic', atUs, untilUs: atUs, count: begun };
+      this.rows.push(this.periodic);
     } else {
-      this.#periodic.untilUs = atUs;
-      this.#periodic.count += begun;
+      this.periodic.untilUs = atUs;
+      this.periodic.count += begun;
     }
   }
 
-  #addMessageEnd(row: number, make: (id: number, atUs: number) => DiagramEvent): void {
-    const id = this.#context.trace.cause[row] as number;
-    if (this.#messageStates[id] === SHOWN) this.#push(make(id, this.#timeOf(row)));
-    else if (this.#messageStates[id] === COUNTED) this.#countPeriodic(this.#timeOf(row), 0);
+  private addMessageEnd(row: number, make: (id: number, atUs: number) => DiagramEvent): void {
+    const id = this.context.trace.cause[row] as number;
+    if (this.messageStates[id] === SHOWN) this.push(make(id, this.timeOf(row)));
+    else if (this.messageStates[id] === COUNTED) this.countPeriodic(this.timeOf(row), 0);
   }
 
-  #addEvent(row: number, label: string, style: TextStyle, sign?: string): void {
-    const proc = this.#context.trace.machine[row] as MachineId;
-    if (!this.#lanes.has(proc)) return;
-    this.#push({ kind: 'event', atUs: this.#timeOf(row), lane: this.#lane(proc), label, style, ...(sign === undefined ? {} : { sign }) });
+  private addEvent(row: number, label: string, style: TextStyle, sign?: string): void {
+    const proc = this.context.trace.machine[row] as MachineId;
+    if (!this.lanes.has(proc)) return;
+    this.push({ kind: 'event', atUs: this.timeOf(row), lane: this.lane(proc), label, style, ...(sign === undefined ? {} : { sign }) });
   }
 
-  #addReason(row: number): void {
-    const { rule, facts } = this.#context.trace.because(row);
+  private addReason(row: number): void {
+    const { rule, facts } = this.context.trace.because(row);
     if (!DRAWN_EFFECTS.includes(rule.effect)) return;
     const as: TextStyle = rule.effect === 'elected' ? 'leader' : rule.effect === 'refused' || rule.effect === 'dropped' ? 'lost' : 'accent';
-    this.#addEvent(row, formatExplanationRule(rule, facts, this.#context.names), as);
+    this.addEvent(row, formatExplanationRule(rule, facts, this.context.names), as);
   }
 
   /** Marks the point at which a quorum is reached: `2 of 2`. */
-  #addQuorum(row: number): void {
-    const { need, have } = this.#context.trace.need(row);
-    if (need > 1 && have.length === need) this.#addEvent(row, `${have.length} of ${need}`, 'accent');
+  private addQuorum(row: number): void {
+    const { need, have } = this.context.trace.need(row);
+    if (need > 1 && have.length === need) this.addEvent(row, `${have.length} of ${need}`, 'accent');
   }
 
-  #addFault(row: number): void {
-    const { command, what, nodes } = this.#context.trace.fault(row);
-    const atUs = this.#timeOf(row);
-    if (this.#lastFault.command !== command || this.#lastFault.atUs !== atUs) {
-      this.#lastFault = { command, atUs };
-      this.#push({ kind: 'fault', atUs, label: `${command}  ${this.#context.commandText(command)}` });
+  private addFault(row: number): void {
+    const { command, what, nodes } = this.context.trace.fault(row);
+    const atUs = this.timeOf(row);
+    if (this.lastFault.command !== command || this.lastFault.atUs !== atUs) {
+      this.lastFault = { command, atUs };
+      this.push({ kind: 'fault', atUs, label: `${command}  ${this.context.commandText(command)}` });
     }
     for (const proc of nodes) {
-      if (what === 'crash' || what === 'power loss') this.#addState(row, proc, 'down');
-      else if (what === 'restart' || what === 'resume') this.#addState(row, proc, 'up');
-      else if (what === 'pause') this.#addState(row, proc, 'paused');
-      if (what === 'pause') this.#paused.add(proc);
+      if (what === 'crash' || what === 'power loss') this.addState(row, proc, 'down');
+      else if (what === 'restart' || what === 'resume') this.addState(row, proc, 'up');
+      else if (what === 'pause') this.addState(row, proc, 'paused');
+      if (what === 'pause') this.paused.add(proc);
     }
   }
 
-  #addState(row: number, proc: MachineId, state: 'up' | 'down' | 'paused'): void {
-    if (this.#lanes.has(proc)) this.#push({ kind: 'state', atUs: this.#timeOf(row), lane: this.#lane(proc), state });
+  private addState(row: number, proc: MachineId, state: 'up' | 'down' | 'paused'): void {
+    if (this.lanes.has(proc)) this.push({ kind: 'state', atUs: this.timeOf(row), lane: this.lane(proc), state });
   }
 }
 

@@ -3,7 +3,7 @@ import { formatDuration } from '../../core/units.ts';
 import type { Outcome, Value } from '../../sim/process.ts';
 import type { Line, StyledSpan, TextStyle, TreeNode } from '../../view/block.ts';
 
-export { formatCount as count } from '../../core/units.ts';
+export { formatCount as count } from '../../core/text.ts';
 
 /**
  * Text helpers shared by all explanations, so that nodes, commands and times are formatted

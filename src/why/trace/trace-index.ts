@@ -25,55 +25,55 @@ export class TraceIndex {
    * For each message row: the row that handled it, the negated row of its loss, or 0 while it is in
    * flight.
    */
-  readonly #delivery: Int32Array;
+  private readonly delivery: Int32Array;
   /** For each row: the handler invocation that produced it, or 0 if that is outside the trace. */
-  readonly #handler: Int32Array;
-  readonly #byOp = new Map<OpId, number[]>();
-  readonly #reasons: number[] = [];
-  readonly #faults: number[] = [];
-  readonly #lost: number[] = [];
+  private readonly handler: Int32Array;
+  private readonly byOp = new Map<OpId, number[]>();
+  private readonly reasonRows: number[] = [];
+  private readonly faultRows: number[] = [];
+  private readonly lost: number[] = [];
   /**
    * The rows produced by each handler, as linked lists: `#first` holds the heads and `#next` the
    * links.
    */
-  readonly #first: Int32Array;
-  readonly #next: Int32Array;
+  private readonly first: Int32Array;
+  private readonly next: Int32Array;
 
   constructor(trace: Trace, lastRow = trace.length) {
     this.trace = trace;
     this.lastRow = Math.min(lastRow, trace.length);
     const n = this.lastRow + 1;
-    this.#delivery = new Int32Array(n);
-    this.#handler = new Int32Array(n);
-    this.#first = new Int32Array(n);
-    this.#next = new Int32Array(n);
+    this.delivery = new Int32Array(n);
+    this.handler = new Int32Array(n);
+    this.first = new Int32Array(n);
+    this.next = new Int32Array(n);
     const last = new Int32Array(n);
-    for (let row = 1; row < n; row++) this.#index(row, last);
+    for (let row = 1; row < n; row++) this.index(row, last);
   }
 
-  #index(row: number, last: Int32Array): void {
+  private index(row: number, last: Int32Array): void {
     const { kind, cause, op } = this.trace;
     const rowKind = kind[row] as number;
     const causeRow = cause[row] as number;
-    if (rowKind === TRACE_REQUEST || rowKind === TRACE_MESSAGE || rowKind === TRACE_RESPONSE) this.#delivery[causeRow] = row;
+    if (rowKind === TRACE_REQUEST || rowKind === TRACE_MESSAGE || rowKind === TRACE_RESPONSE) this.delivery[causeRow] = row;
     else if (rowKind === TRACE_LOST) {
-      this.#delivery[causeRow] = -row;
-      this.#lost.push(row);
-    } else if (rowKind === TRACE_REASON || rowKind === TRACE_AWAITS) this.#reasons.push(row);
-    else if (rowKind === TRACE_FAULT) this.#faults.push(row);
+      this.delivery[causeRow] = -row;
+      this.lost.push(row);
+    } else if (rowKind === TRACE_REASON || rowKind === TRACE_AWAITS) this.reasonRows.push(row);
+    else if (rowKind === TRACE_FAULT) this.faultRows.push(row);
     const isEvent = rowKind <= TRACE_CALL_CLOSED || rowKind === TRACE_FAULT;
-    const handler = isEvent ? row : (this.#handler[causeRow] as number);
-    this.#handler[row] = handler;
+    const handler = isEvent ? row : (this.handler[causeRow] as number);
+    this.handler[row] = handler;
     if (!isEvent && handler !== 0) {
       const before = last[handler] as number;
-      if (before === 0) this.#first[handler] = row;
-      else this.#next[before] = row;
+      if (before === 0) this.first[handler] = row;
+      else this.next[before] = row;
       last[handler] = row;
     }
     const opId = op[row] as OpId;
     if (opId === NO_OP) return;
-    const rows = this.#byOp.get(opId);
-    if (rows === undefined) this.#byOp.set(opId, [row]);
+    const rows = this.byOp.get(opId);
+    if (rows === undefined) this.byOp.set(opId, [row]);
     else rows.push(row);
   }
 
@@ -82,12 +82,12 @@ export class TraceIndex {
    * flight.
    */
   deliveryOf(message: number): number {
-    return message === 0 ? 0 : (this.#delivery[message] as number);
+    return message === 0 ? 0 : (this.delivery[message] as number);
   }
 
   /** The handler invocation that produced a row, even if the row was deferred until a flush. */
   handlerOf(row: number): number {
-    return this.#handler[row] as number;
+    return this.handler[row] as number;
   }
 
   /**
@@ -96,25 +96,25 @@ export class TraceIndex {
    */
   effectsOf(handler: number): readonly number[] {
     const result: number[] = [];
-    for (let row = this.#first[handler] as number; row !== 0; row = this.#next[row] as number) result.push(row);
+    for (let row = this.first[handler] as number; row !== 0; row = this.next[row] as number) result.push(row);
     return result;
   }
 
   rowsOfOperation(op: OpId): readonly number[] {
-    return this.#byOp.get(op) ?? [];
+    return this.byOp.get(op) ?? [];
   }
 
   /** All trace rows that record a protocol decision or quorum progress, in order. */
   get reasons(): readonly number[] {
-    return this.#reasons;
+    return this.reasonRows;
   }
 
   get faults(): readonly number[] {
-    return this.#faults;
+    return this.faultRows;
   }
 
   get losses(): readonly number[] {
-    return this.#lost;
+    return this.lost;
   }
 
   isMessage(row: number): boolean {

@@ -12,8 +12,8 @@ import { etcd } from '../../../src/systems/etcd/index.ts';
 /** An etcd cluster driven directly through the simulator, bypassing the command language. */
 export class RaftTestCluster {
   readonly world: World;
-  #op: OpId = 0;
-  #command = 0;
+  private op: OpId = 0;
+  private command = 0;
   rules: NetworkFaultRule[] = [];
   readonly client: MachineId;
 
@@ -55,14 +55,14 @@ export class RaftTestCluster {
     const spec = etcd.operations.find((operation) => operation.verb === verb);
     const request = spec?.buildRequest({ verb, kind, ...args, options }, this.world.config as object);
     if (request === undefined || isProblem(request)) throw new Error(`etcd refuses ${verb}`);
-    this.#op++;
-    this.world.call(this.#op, this.client, request, at, true);
-    return this.#op;
+    this.op++;
+    this.world.call(this.op, this.client, request, at, true);
+    return this.op;
   }
 
   member(change: 'add' | 'remove', node: MachineId, at: MachineId = 0): OpId {
-    this.world.call(++this.#op, this.client, etcd.membershipRequest?.(change, node) as object, at, true);
-    return this.#op;
+    this.world.call(++this.op, this.client, etcd.membershipRequest?.(change, node) as object, at, true);
+    return this.op;
   }
 
   runUntilDone(op: OpId): Outcome & { tookUs: number } {
@@ -86,12 +86,12 @@ export class RaftTestCluster {
 
   setRules(rules: NetworkFaultRule[]): void {
     this.rules = rules;
-    setNetworkRules(this.world, rules, this.#command, []);
+    setNetworkRules(this.world, rules, this.command, []);
   }
 
   /** Partitions the network. `groups[i]` is the side that node i is on. */
   partition(groups: readonly number[]): void {
-    const command = ++this.#command;
+    const command = ++this.command;
     this.setRules([
       { command, kind: 'partition', group: new Map(groups.map((g, i) => [i, g])), open: [] },
       ...this.rules.filter((r) => r.kind !== 'partition'),
@@ -99,11 +99,11 @@ export class RaftTestCluster {
   }
 
   heal(): void {
-    this.#command++;
+    this.command++;
     this.setRules([]);
   }
 
   nextCommand(): number {
-    return ++this.#command;
+    return ++this.command;
   }
 }

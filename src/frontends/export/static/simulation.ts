@@ -15,16 +15,16 @@ import { renderRun } from './runs.ts';
 export class ChapterSimulation {
   readonly open: SessionFactory;
   readonly failures: Problem[] = [];
-  readonly #chapter: Chapter;
+  private readonly chapter: Chapter;
 
   constructor(chapter: Chapter) {
-    this.#chapter = chapter;
+    this.chapter = chapter;
     this.open = chapterSessionFactory(chapter, openSession);
   }
 
   /** Records a failure, and returns the HTML that shows it. */
   fail(what: string, at: SourceSpan | undefined): string {
-    this.failures.push(new Problem(what, undefined, at && { ...at, file: this.#chapter.file }));
+    this.failures.push(new Problem(what, undefined, at && { ...at, file: this.chapter.file }));
     return element('p', escapeText(`✗ ${what}`), { class: 's-fail' });
   }
 
@@ -49,6 +49,6 @@ export class ChapterSimulation {
     }
     if (run.guess !== undefined && recording.correctChoices.length === 0)
       this.fail('no choice of this prediction is correct', run.guess.at);
-    return renderRun(run, recording, this.#chapter.technical === true);
+    return renderRun(run, recording, this.chapter.technical === true);
   }
 }

@@ -17,108 +17,108 @@ export interface FieldState {
  * half an emoji use the line editor's bindings instead.
  */
 export class FieldController {
-  readonly #input: InkInput;
-  readonly #listeners = new Set<() => void>();
-  #state: FieldState | undefined;
-  #pendingText = '';
-  #mounts = 0;
+  private readonly input: InkInput;
+  private readonly listeners = new Set<() => void>();
+  private currentState: FieldState | undefined;
+  private pendingText = '';
+  private mounts = 0;
 
   constructor(input: InkInput) {
-    this.#input = input;
+    this.input = input;
   }
 
   /** Undefined while no field is open. */
   get state(): FieldState | undefined {
-    return this.#state;
+    return this.currentState;
   }
 
   /** The text before the cursor, including text that has not been delivered yet. */
   get textBeforeCursor(): string {
-    const line = this.#state?.editor.line;
-    return (line?.text.slice(0, line.pos) ?? '') + this.#pendingText;
+    const line = this.currentState?.editor.line;
+    return (line?.text.slice(0, line.pos) ?? '') + this.pendingText;
   }
 
   readonly subscribe = (listener: () => void): (() => void) => {
-    this.#listeners.add(listener);
-    return () => this.#listeners.delete(listener);
+    this.listeners.add(listener);
+    return () => this.listeners.delete(listener);
   };
 
   readonly onChange = (text: string): void => {
-    if (this.#state === undefined) return;
-    const { editor } = this.#state;
+    if (this.currentState === undefined) return;
+    const { editor } = this.currentState;
     // `TextInput` edits only directly before the cursor, so the cursor moves by the change in
     // length.
     const pos = editor.line.pos + text.length - editor.line.text.length;
-    this.#setState({ ...this.#state, editor: { ...replaceEditorText(editor, text), line: { text, pos } } });
+    this.setState({ ...this.currentState, editor: { ...replaceEditorText(editor, text), line: { text, pos } } });
   };
 
   open(kind: FieldState['kind']): void {
-    this.#setState({ kind, editor: createEditor(), generation: ++this.#mounts });
-    this.#input.flush();
+    this.setState({ kind, editor: createEditor(), generation: ++this.mounts });
+    this.input.flush();
   }
 
   close(): void {
-    this.#pendingText = '';
-    this.#setState(undefined);
+    this.pendingText = '';
+    this.setState(undefined);
   }
 
   /** Inserts text as one line. The pieces of one input chunk are delivered in a single render. */
   insert(text: string): void {
-    if (this.#pendingText === '') queueMicrotask(() => this.deliverText());
-    this.#pendingText += stripControlCharacters(text.replace(/[\n\t]+/g, ' '));
+    if (this.pendingText === '') queueMicrotask(() => this.deliverText());
+    this.pendingText += stripControlCharacters(text.replace(/[\n\t]+/g, ' '));
   }
 
   deliverText(): void {
-    const text = this.#pendingText;
-    this.#pendingText = '';
-    if (text !== '') this.#send(text);
+    const text = this.pendingText;
+    this.pendingText = '';
+    if (text !== '') this.send(text);
   }
 
   press(event: KeyEvent): void {
     this.deliverText();
-    const state = this.#state;
+    const state = this.currentState;
     if (state === undefined) return;
     const { text, pos } = state.editor.line;
     const id = keyId({ ...event, shift: false });
     // The component steps by UTF-16 code unit, and lets its cursor pass either end of the text.
     const canStepLeft = previousGraphemeBoundary(text, pos) === pos - 1;
-    if (id === 'return' || id === 'C-m') this.#send('\r');
-    else if (id === 'backspace' && canStepLeft) this.#send('\u007f');
-    else if (id === 'left' && canStepLeft) this.#moveCursor(state, pos - 1, '\u001b[D');
-    else if (id === 'right' && nextGraphemeBoundary(text, pos) === pos + 1) this.#moveCursor(state, pos + 1, '\u001b[C');
+    if (id === 'return' || id === 'C-m') this.send('\r');
+    else if (id === 'backspace' && canStepLeft) this.send('\u007f');
+    else if (id === 'left' && canStepLeft) this.moveCursor(state, pos - 1, '\u001b[D');
+    else if (id === 'right' && nextGraphemeBoundary(text, pos) === pos + 1) this.moveCursor(state, pos + 1, '\u001b[C');
     // A field has no history for Ctrl-R to search.
-    else if (id !== 'C-r') this.#remount({ ...state, editor: handleEditorInput(state.editor, event).editor });
+    else if (id !== 'C-r') this.remount({ ...state, editor: handleEditorInput(state.editor, event).editor });
   }
 
-  #moveCursor(state: FieldState, pos: number, sequence: string): void {
-    this.#setState({ ...state, editor: { ...state.editor, last: 'other', line: { ...state.editor.line, pos } } });
-    this.#send(sequence);
+  private moveCursor(state: FieldState, pos: number, sequence: string): void {
+    this.setState({ ...state, editor: { ...state.editor, last: 'other', line: { ...state.editor.line, pos } } });
+    this.send(sequence);
   }
 
-  #send(sequence: string): void {
-    this.#input.send(sequence);
-    if (this.#state === undefined) return;
+  private send(sequence: string): void {
+    this.input.send(sequence);
+    if (this.currentState === undefined) return;
     // An edit can merge the graphemes on either side of the cursor.
-    const { text, pos } = this.#state.editor.line;
+    const { text, pos } = this.currentState.editor.line;
     const line = joinAtCursor(text.slice(0, pos), text.slice(pos));
-    if (line.pos !== pos) this.#remount({ ...this.#state, editor: { ...this.#state.editor, line } });
+    if (line.pos !== pos) this.remount({ ...this.currentState, editor: { ...this.currentState.editor, line } });
   }
 
   /**
    * `TextInput` has no cursor prop but starts at the end of its value, so it is mounted with the
    * text before the cursor and then given the rest. Only the second frame is painted.
    */
-  #remount({ kind, editor }: FieldState): void {
-    const generation = ++this.#mounts;
+  private remount({ kind, editor }: FieldState): void {
+    const generation = ++this.mounts;
     const { text, pos } = editor.line;
     for (const value of [text.slice(0, pos), text]) {
-      this.#setState({ kind, generation, editor: { ...editor, line: { text: value, pos } } });
-      this.#input.flush();
+      this.setState({ kind, generation, editor: { ...editor, line: { text: value, pos } } });
+      this.input.flush();
     }
   }
 
-  #setState(state: FieldState | undefined): void {
-    this.#state = state;
-    for (const listener of this.#listeners) listener();
+  private setState(state: FieldState | undefined): void {
+    this.currentState = state;
+    for (const listener of this.listeners) listener();
   }
 }

@@ -10,7 +10,7 @@ export class InkInput extends EventEmitter {
   readonly keyboard: NodeJS.ReadStream;
   /** Renders pending React updates and runs their effects before it returns. */
   readonly flush: () => void;
-  readonly #queue: string[] = [];
+  private readonly queue: string[] = [];
 
   constructor(keyboard: NodeJS.ReadStream, flush: () => void) {
     super();
@@ -23,13 +23,13 @@ export class InkInput extends EventEmitter {
    * its last render, so without the flush the second of two fast keys would undo the first.
    */
   send(sequence: string): void {
-    this.#queue.push(sequence);
+    this.queue.push(sequence);
     this.emit('readable');
     this.flush();
   }
 
   read(): string | null {
-    return this.#queue.shift() ?? null;
+    return this.queue.shift() ?? null;
   }
 
   // Ink calls these when a component gains or loses focus. `openScreen` manages the real terminal.

@@ -32,61 +32,61 @@ const END_FRAME = '\u001b[?7h\u001b[?2026l';
  */
 export class Painter extends Writable {
   readonly isTTY = true;
-  readonly #out: TerminalOutput;
-  readonly #onResize = (): void => {
+  private readonly out: TerminalOutput;
+  private readonly onResize = (): void => {
     this.invalidate();
     this.emit('resize');
   };
   /** The rows currently on the screen, or undefined if unknown. */
-  #shown: readonly string[] | undefined;
-  #frame: readonly string[] = [];
+  private shown: readonly string[] | undefined;
+  private frame: readonly string[] = [];
   /** The screen row for each line that Ink writes; undefined for whole frames. */
-  #rowIndexes: readonly number[] | undefined;
-  #cursor: CursorPosition | undefined;
-  #shownCursor: CursorPosition | undefined;
-  #scheduled: NodeJS.Immediate | undefined;
-  #waitingForDrain = false;
-  #closed = false;
+  private rowIndexes: readonly number[] | undefined;
+  private cursor: CursorPosition | undefined;
+  private shownCursor: CursorPosition | undefined;
+  private scheduled: NodeJS.Immediate | undefined;
+  private waitingForDrain = false;
+  private isClosed = false;
 
   constructor(out: TerminalOutput) {
     super({ decodeStrings: false });
-    this.#out = out;
-    out.on('resize', this.#onResize);
+    this.out = out;
+    out.on('resize', this.onResize);
   }
 
   // Falls back to 80x24 if the terminal reports a size of 0, as in some containers.
   get columns(): number {
-    return this.#out.columns || 80;
+    return this.out.columns || 80;
   }
 
   get rows(): number {
-    return this.#out.rows || 24;
+    return this.out.rows || 24;
   }
 
   /** Moves the cursor on the next paint. Undefined hides it. */
   setCursor(position: CursorPosition | undefined): void {
-    this.#cursor = position;
-    this.#schedule();
+    this.cursor = position;
+    this.schedule();
   }
 
   /** Declares that subsequent frames contain only these rows, leaving the others unchanged. */
   setRows(rowIndexes: readonly number[]): void {
-    this.#rowIndexes = rowIndexes;
+    this.rowIndexes = rowIndexes;
   }
 
   /** Forces a full repaint, for example after a resize or after resuming from suspension. */
   invalidate(): void {
-    this.#shown = undefined;
-    this.#schedule();
+    this.shown = undefined;
+    this.schedule();
   }
 
   /**
    * Stops all output before the terminal is restored, because Ink still renders while unmounting.
    */
   close(): void {
-    this.#closed = true;
-    if (this.#scheduled) clearImmediate(this.#scheduled);
-    this.#out.off('resize', this.#onResize);
+    this.isClosed = true;
+    if (this.scheduled) clearImmediate(this.scheduled);
+    this.out.off('resize', this.onResize);
   }
 
   override _write(chunk: string | Buffer, _encoding: string, done: () => void): void {
@@ -94,20 +94,18 @@ export class Painter extends Writable {
     // Ignore Ink's cursor commands and the empty frame that it writes on exit.
     if (text !== '' && text !== HIDE_CURSOR && text !== SHOW_CURSOR) {
       const lines = text.split('\n');
-      const rowIndexes = this.#rowIndexes;
-      this.#frame =
-        rowIndexes === undefined
-          ? lines
-          : Array.from({ length: this.rows }, (_, i) => lines[rowIndexes.indexOf(i)] ?? this.#frame[i] ?? '');
-      this.#schedule();
+      const rowIndexes = this.rowIndexes;
+      this.frame =
+        rowIndexes === undefined ? lines : Array.from({ length: this.rows }, (_, i) => lines[rowIndexes.indexOf(i)] ?? this.frame[i] ?? '');
+      this.schedule();
     }
     done();
   }
 
-  #schedule(): void {
-    if (this.#closed) return;
-    this.#scheduled ??= setImmediate(() => {
-      this.#scheduled = undefined;
+  private schedule(): void {
+    if (this.isClosed) return;
+    this.scheduled ??= setImmediate(() => {
+      this.scheduled = undefined;
       this.paint();
     });
   }
@@ -117,32 +115,32 @@ export class Painter extends Writable {
    * only the latest frame.
    */
   paint(): void {
-    if (this.#closed || this.#waitingForDrain) return;
-    if (this.#out.writableNeedDrain) {
-      this.#waitingForDrain = true;
-      this.#out.once('drain', () => {
-        this.#waitingForDrain = false;
+    if (this.isClosed || this.waitingForDrain) return;
+    if (this.out.writableNeedDrain) {
+      this.waitingForDrain = true;
+      this.out.once('drain', () => {
+        this.waitingForDrain = false;
         this.paint();
       });
       return;
     }
-    const next = this.#frame.slice(0, this.rows);
-    const changes = this.#diff(next);
-    const cursor = this.#cursor && clampPosition(this.#cursor, this.rows, this.columns);
-    if (changes === '' && isSamePosition(cursor, this.#shownCursor)) return;
-    this.#shown = next;
-    this.#shownCursor = cursor;
+    const next = this.frame.slice(0, this.rows);
+    const changes = this.diff(next);
+    const cursor = this.cursor && clampPosition(this.cursor, this.rows, this.columns);
+    if (changes === '' && isSamePosition(cursor, this.shownCursor)) return;
+    this.shown = next;
+    this.shownCursor = cursor;
     const position = cursor ? `\u001b[${cursor.row + 1};${cursor.column + 1}H${SHOW_CURSOR}` : '';
-    this.#out.write(`${BEGIN_FRAME}${HIDE_CURSOR}${changes}${END_FRAME}${position}`);
+    this.out.write(`${BEGIN_FRAME}${HIDE_CURSOR}${changes}${END_FRAME}${position}`);
   }
 
   /**
    * Builds the output for changed rows. Each is erased first, because erasing after a full-width
    * row would remove its last cell.
    */
-  #diff(next: readonly string[]): string {
-    const shown = this.#shown ?? [];
-    let out = this.#shown ? '' : '\u001b[0m\u001b[2J';
+  private diff(next: readonly string[]): string {
+    const shown = this.shown ?? [];
+    let out = this.shown ? '' : '\u001b[0m\u001b[2J';
     for (let i = 0; i < Math.max(next.length, shown.length); i++) {
       const row = next[i] ?? '';
       if (row !== (shown[i] ?? '')) out += `\u001b[${i + 1};1H\u001b[0m\u001b[K${row}\u001b[0m`;

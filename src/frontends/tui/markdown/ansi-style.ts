@@ -14,7 +14,7 @@ function resetCodeFor(code: number): number | undefined {
  */
 export class AnsiStyleTracker {
   /** Maps each active style's parameters to its reset code. Bold and dim share one reset code. */
-  readonly #active = new Map<string, number>();
+  private readonly active = new Map<string, number>();
 
   /** Applies one complete SGR sequence (`ESC [ … m`). */
   consume(sequence: string): void {
@@ -23,33 +23,33 @@ export class AnsiStyleTracker {
       const code = Number(parts[i]);
       // 38;5;n and 38;2;r;g;b are one colour each.
       const length = code === 38 || code === 48 || code === 58 ? (parts[i + 1] === '5' ? 3 : 5) : 1;
-      this.#apply(code, parts.slice(i, i + length).join(';'));
+      this.apply(code, parts.slice(i, i + length).join(';'));
       i += length - 1;
     }
   }
 
-  #apply(code: number, parameters: string): void {
-    if (code === 0) this.#active.clear();
+  private apply(code: number, parameters: string): void {
+    if (code === 0) this.active.clear();
     const resetCode = resetCodeFor(code);
     // Drop the styles that this code resets or replaces. Bold and dim can be active together.
     const codeToClear = resetCode === undefined ? code : resetCode === 22 ? undefined : resetCode;
-    for (const [key, activeReset] of this.#active) if (activeReset === codeToClear) this.#active.delete(key);
-    if (resetCode !== undefined) this.#active.set(parameters, resetCode);
+    for (const [key, activeReset] of this.active) if (activeReset === codeToClear) this.active.delete(key);
+    if (resetCode !== undefined) this.active.set(parameters, resetCode);
   }
 
   /** The first SGR parameter of each active style. */
   get codes(): readonly number[] {
-    return [...this.#active.keys()].map((parameters) => Number.parseInt(parameters, 10));
+    return [...this.active.keys()].map((parameters) => Number.parseInt(parameters, 10));
   }
 
   /** The sequences that close all active styles, innermost first. */
   get closing(): string {
-    return toSequences([...new Set(this.#active.values())].reverse());
+    return toSequences([...new Set(this.active.values())].reverse());
   }
 
   /** The sequences that reopen all active styles. */
   get opening(): string {
-    return toSequences([...this.#active.keys()]);
+    return toSequences([...this.active.keys()]);
   }
 }
 

@@ -11,31 +11,31 @@ const TOKEN = /\u001b\[[\d;]*m|\n|[ \t]+|[^\u001b\n \t]+|\u001b/g;
  */
 class LineBuilder {
   readonly completed: string[] = [];
-  readonly #style = new AnsiStyleTracker();
-  #line = '';
-  #filled = 0;
-  #visible = false;
+  private readonly styleTracker = new AnsiStyleTracker();
+  private line = '';
+  private filledColumns = 0;
+  private visible = false;
 
   get filled(): number {
-    return this.#filled;
+    return this.filledColumns;
   }
 
   style(sequence: string): void {
-    this.#style.consume(sequence);
-    this.#line += sequence;
+    this.styleTracker.consume(sequence);
+    this.line += sequence;
   }
 
   append(text: string, columns: number): void {
-    this.#line += text;
-    this.#filled += columns;
-    this.#visible ||= text.trim() !== '';
+    this.line += text;
+    this.filledColumns += columns;
+    this.visible ||= text.trim() !== '';
   }
 
   endLine(): void {
-    this.completed.push(this.#visible ? this.#line + this.#style.closing : '');
-    this.#line = this.#style.opening;
-    this.#filled = 0;
-    this.#visible = false;
+    this.completed.push(this.visible ? this.line + this.styleTracker.closing : '');
+    this.line = this.styleTracker.opening;
+    this.filledColumns = 0;
+    this.visible = false;
   }
 }
 

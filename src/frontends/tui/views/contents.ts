@@ -1,4 +1,4 @@
-import { sanitizeForTerminal } from '../../../core/units.ts';
+import { sanitizeForTerminal } from '../../../core/text.ts';
 import { formatSectionProgress, listContentsEntries } from '../../../reader/controller/contents.ts';
 import type { Line } from '../../../view/block.ts';
 import { renderLine } from '../../../view/render.ts';

@@ -1,4 +1,4 @@
-import { sanitizeForTerminal } from '../../../core/units.ts';
+import { sanitizeForTerminal } from '../../../core/text.ts';
 import { isPresenting } from '../../../reader/presentation/state.ts';
 import { playingRun } from '../../../reader/state/reader-state.ts';
 import { enterHint, nextStepHint } from '../../../reader/wording/next-step.ts';

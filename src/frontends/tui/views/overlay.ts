@@ -1,4 +1,4 @@
-import { clipText } from '../../../core/units.ts';
+import { clipInput } from '../../../core/text.ts';
 import type { Overlay } from '../../../reader/controller/book-state.ts';
 import { bookGlossary } from '../../../reader/reference/glossary.ts';
 import { type Line, styled } from '../../../view/block.ts';
@@ -67,7 +67,7 @@ function renderSearchResults(
 ): readonly string[] {
   const entry = bookGlossary(state.chapters).lookUp(query);
   const definition = entry === undefined ? [] : [...draw.wrap([styled(entry.term, 'strong'), `: ${entry.definition}`]), ''];
-  const count = draw.line([styled(`Result ${selected + 1} of ${hits.length} for "${clipText(query)}"`, 'dim')]);
+  const count = draw.line([styled(`Result ${selected + 1} of ${hits.length} for "${clipInput(query)}"`, 'dim')]);
   const header = [...(definition.length < height / 2 ? definition : []), count];
   const shown = windowAround(hits, selected, Math.max(1, Math.floor((height - header.length) / 2)));
   const lines = shown.flatMap((hit) => [

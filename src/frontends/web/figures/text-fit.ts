@@ -1,5 +1,5 @@
 import { toPlainText } from '../../../view/block.ts';
-import { clipText, lineWidth, wrapLine } from '../../../view/line-layout.ts';
+import { clipToWidth, lineWidth, wrapLine } from '../../../view/line-layout.ts';
 
 // SVG text neither wraps nor truncates, so labels are fitted by their estimated width in pixels.
 
@@ -10,6 +10,6 @@ const toColumns = (width: number): number => Math.max(2, Math.round(width / CHAR
 
 export const labelWidth = (text: string): number => lineWidth([text]) * CHAR_WIDTH;
 
-export const clipLabel = (text: string, width: number): string => clipText(text, toColumns(width));
+export const clipLabel = (text: string, width: number): string => clipToWidth(text, toColumns(width));
 
 export const wrapLabel = (text: string, width: number): readonly string[] => wrapLine([text], toColumns(width)).map(toPlainText);

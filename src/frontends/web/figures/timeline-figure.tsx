@@ -1,6 +1,7 @@
 // biome-ignore-all lint/suspicious/noArrayIndexKey: the listed elements have no state
 import type { ReactElement } from 'react';
-import { formatCount, formatDuration } from '../../../core/units.ts';
+import { formatCount } from '../../../core/text.ts';
+import { formatDuration } from '../../../core/units.ts';
 import {
   type Axis,
   axisOf,

@@ -1,6 +1,6 @@
 // biome-ignore-all lint/suspicious/noArrayIndexKey: these lists are never reordered
 import type { ReactNode } from 'react';
-import { sanitizeForTerminal } from '../../../core/units.ts';
+import { sanitizeForTerminal } from '../../../core/text.ts';
 import type { CommandRow } from '../../../reader/state/selectors.ts';
 import { LABELS } from '../../../reader/wording/labels.ts';
 import { Blocks } from '../output/blocks.tsx';

@@ -1,6 +1,6 @@
 import type { Chapter } from '../../../book/types.ts';
 import { isProblem, Problem } from '../../../core/problem.ts';
-import { clipText } from '../../../core/units.ts';
+import { clipInput } from '../../../core/text.ts';
 import type { BookState } from '../../../reader/controller/book-state.ts';
 import { type BookLocation, findLocation } from '../../../reader/controller/locations.ts';
 import { contentSectionsOf } from '../../../reader/reference/back-matter.ts';
@@ -35,7 +35,7 @@ export function resolveLink(chapters: readonly Chapter[], name: string): BookLoc
   const named = chapters[chapter];
   const scene = named === undefined ? -1 : contentSectionsOf(named).findIndex(({ slug }) => name === `${named.slug}/${slug}`);
   const place = scene >= 0 ? { chapter, scene } : findLocation(chapters, name);
-  return isProblem(place) ? new Problem(`There is no section "${clipText(name)}" in this book. Choose one from the contents.`) : place;
+  return isProblem(place) ? new Problem(`There is no section "${clipInput(name)}" in this book. Choose one from the contents.`) : place;
 }
 
 export const isOpenAt = ({ chapter, reading }: Pick<BookState, 'chapter' | 'reading'>, place: BookLocation): boolean =>

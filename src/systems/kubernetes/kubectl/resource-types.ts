@@ -1,5 +1,5 @@
 import { Problem } from '../../../core/problem.ts';
-import { clipText } from '../../../core/units.ts';
+import { clipInput } from '../../../core/text.ts';
 
 /** A resource type and all the names that kubectl accepts for it. */
 export interface ResourceType {
@@ -43,6 +43,6 @@ export function parseResourceType(arg: string): ResourceType | Problem {
   const hint = `available types: ${resourceTypes.map(({ plural }) => plural).join(', ')}`;
   if (arg.includes(','))
     return new Problem('the simulated kubectl accepts one resource type at a time', 'for example: get pods; get nodes');
-  if (UNSIMULATED_TYPES.has(name)) return new Problem(`resource type "${clipText(arg)}" is not simulated`, hint);
-  return new Problem(`error: the server doesn't have a resource type "${clipText(arg)}"`, hint);
+  if (UNSIMULATED_TYPES.has(name)) return new Problem(`resource type "${clipInput(arg)}" is not simulated`, hint);
+  return new Problem(`error: the server doesn't have a resource type "${clipInput(arg)}"`, hint);
 }

@@ -1,0 +1,40 @@
+/** Formats a count with its noun: `1 operation`, `2 operations`. */
+export function formatCount(n: number, singular: string, plural = `${singular}s`): string {
+  return `${n} ${n === 1 ? singular : plural}`;
+}
+
+/**
+ * Shortens user input for quoting in a message: at most `length` UTF-16 units, without splitting a
+ * surrogate pair. Control characters become `·`. To fit a layout, use `clipToWidth` instead.
+ */
+export function clipInput(text: string, length = 40): string {
+  const safe = sanitizeForTerminal(text);
+  return safe.length > length ? `${safe.slice(0, length - 1).replace(/[\ud800-\udbff]$/, '')}…` : safe;
+}
+
+/**
+ * Makes text safe to print: control characters (C0, DEL, C1), line separators, bidirectional
+ * controls, U+FFFE, U+FFFF and lone surrogates become `·`.
+ */
+export function sanitizeForTerminal(text: string): string {
+  return text.replace(UNSAFE_CHARACTERS, '·');
+}
+
+const UNSAFE_CHARACTERS =
+  /[\u0000-\u001f\u007f-\u009f\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069\ufeff\ufffe\uffff]|[\ud800-\udbff](?![\udc00-\udfff])|(?<![\ud800-\udbff])[\udc00-\udfff]/g;
+
+/**
+ * Replaces unsafe characters with Unicode escapes, which preserves the meaning of a JSON or EDN
+ * string.
+ */
+export function escapeForTerminal(text: string): string {
+  return text.replace(UNSAFE_CHARACTERS, (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`);
+}
+
+/**
+ * Serialises a value as one line of JSON that is safe to print. `JSON.stringify` does not escape
+ * DEL or the C1 controls, which some terminals interpret.
+ */
+export function toJsonLine(value: unknown): string {
+  return escapeForTerminal(JSON.stringify(value));
+}
