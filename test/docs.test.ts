@@ -91,7 +91,7 @@ describe('examples', () => {
     expect(examples(reference('histories'), 'json').map((history) => check(history).valid)).toEqual([false, true, true]);
   });
 
-  const programs = [...referencePages, 'src/sim/README.md'].flatMap((page) => examples(page, 'js').map((code) => ({ page, code })));
+  const programs = [...referencePages, ...pagesIn('src')].flatMap((page) => examples(page, 'js').map((code) => ({ page, code })));
 
   it.each(programs)('the JavaScript in $page prints what its comments say', ({ page, code }) => {
     const stdin = { contents: code, resolveDir: join(PROJECT_ROOT, dirname(page)) };
