@@ -1,13 +1,12 @@
-import '../harness/systems.ts';
 import { describe, expect, it } from 'vitest';
 import { openSession } from '../../src/commands/index.ts';
 import { render } from '../../src/view/render.ts';
 import { executeLine } from '../harness/session-scripts.ts';
+import { systems } from '../harness/systems.ts';
 
-const STORES =
-  'etcd cassandra zookeeper postgresql rdbms mysql mongodb dynamodb dynamo riak couchdb redis redis-active-active kafka hbase cops';
+const STORES = systems.filter(({ verbs }) => verbs.includes('set') && verbs.includes('read'));
 const CASES = [
-  ...STORES.split(' ').map((system) => [system, 'a', 'set x 1', 'read x']),
+  ...STORES.map(({ name }) => [name, 'a', 'set x 1', 'read x']),
   ['kubernetes', 'cp1', 'apply web', 'get pods'],
   ['etcd nodes=5', 'a', 'set x 1', 'read x@e'],
 ];
