@@ -1,23 +1,26 @@
 import { fileURLToPath } from 'node:url';
-import { configDefaults, defineConfig } from 'vitest/config';
+import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
+import { listProjects } from './harness/projects.ts';
 
 /**
- * The slowest test files, slowest first. Starting them early keeps all cores busy to the end; the
- * default order, by file size, would start many of them last.
+ * Slow test files, in the order in which their projects start them. Starting them early keeps all
+ * cores busy to the end; the default order, by file size, would start many of them last.
  */
 const SLOW_TESTS = [
   'seeds/',
   'transcripts',
   'properties/systems',
   'book.test',
+  'workshops',
   'hunt/',
   'oracle/',
   'why/systems',
   'properties/',
-  'tui/',
+  'tui/book',
+  'tui/read-through',
+  'export/',
   'packaging',
-  'cli/',
 ];
 
 class SlowestFirstSequencer extends BaseSequencer {
@@ -26,32 +29,40 @@ class SlowestFirstSequencer extends BaseSequencer {
       const index = SLOW_TESTS.findIndex((part) => moduleId.includes(`/test/${part}`));
       return index < 0 ? SLOW_TESTS.length : index;
     };
-    return (await super.sort(files)).sort((a, b) => rank(a) - rank(b));
+    // A worker is reused only within a project, so each project's files stay together.
+    return (await super.sort(files)).sort((a, b) => a.project.name.localeCompare(b.project.name) || rank(a) - rank(b));
   }
 }
 
+const root = fileURLToPath(new URL('..', import.meta.url));
+
 export default defineConfig(({ mode }) => ({
-  root: fileURLToPath(new URL('..', import.meta.url)),
+  root,
   test: {
-    include: ['test/**/*.test.{ts,tsx}'],
-    exclude: [...configDefaults.exclude, 'test/browser/**'],
-    setupFiles: ['test/setup.ts'],
-    // Modules outside the front ends are stateless, so test files can share them. Reloading and
-    // warming up the program for each file would add about half the suite's running time.
-    isolate: false,
     sequence: { sequencer: SlowestFirstSequencer },
-    // Tests bound their work by steps, not time, so this timeout only catches hangs, even on a busy
-    // machine.
-    testTimeout: 600_000,
-    hookTimeout: 600_000,
     // By default one core would stay idle.
     maxWorkers: '100%',
-    allowOnly: false,
-    // Caches transformed modules, which speeds up repeated runs of single tests.
-    experimental: { fsModuleCache: true },
-    // Do not inherit colour or width settings from the user's shell. Tests that need them set them
-    // explicitly. No test uses the network, and loading extra certificates would triple the
-    // start-up time of every Node process.
-    env: { NO_COLOR: '', FORCE_COLOR: '0', COLUMNS: '80', NODE_EXTRA_CA_CERTS: '', THOROUGH: mode === 'thorough' ? '1' : '' },
+    projects: listProjects(root).map(({ name, files }) => ({
+      root,
+      test: {
+        name,
+        include: files,
+        setupFiles: ['test/setup.ts'],
+        // Modules outside the front ends are stateless, so test files can share them. Reloading and
+        // warming up the program for each file would add about half the suite's running time.
+        isolate: false,
+        // Tests bound their work by steps, not time, so this timeout only catches hangs, even on a
+        // busy machine.
+        testTimeout: 600_000,
+        hookTimeout: 600_000,
+        allowOnly: false,
+        // Caches transformed modules, which speeds up repeated runs of single tests.
+        experimental: { fsModuleCache: true },
+        // Do not inherit colour or width settings from the user's shell. Tests that need them set
+        // them explicitly. No test uses the network, and loading extra certificates would triple
+        // the start-up time of every Node process.
+        env: { NO_COLOR: '', FORCE_COLOR: '0', COLUMNS: '80', NODE_EXTRA_CA_CERTS: '', THOROUGH: mode === 'thorough' ? '1' : '' },
+      },
+    })),
   },
 }));

@@ -1,0 +1,46 @@
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+
+const PROJECT_NAMES = ['quick', 'process', 'terminal', 'random'] as const;
+type ProjectName = (typeof PROJECT_NAMES)[number];
+
+/**
+ * Assigns test files to Vitest projects by the start of their path under test/. The first match
+ * wins, and a file that matches nothing is in `quick`, the project that `npm test` runs.
+ */
+const PROJECT_BY_PREFIX: readonly (readonly [string, ProjectName])[] = [
+  // The book in a real pseudo-terminal.
+  ['tui/book.', 'quick'],
+  ['tui/', 'terminal'],
+  ['harness/terminal.', 'terminal'],
+
+  ['backward-compatibility.', 'process'],
+  ['cli/', 'process'],
+  ['docs.', 'process'],
+  ['hunt/cli.', 'process'],
+  ['install.', 'process'],
+  ['packaging.', 'process'],
+
+  ['checkers/', 'random'],
+  ['history/', 'random'],
+  ['hunt/', 'random'],
+  ['oracle/', 'random'],
+  ['properties/', 'random'],
+  ['seeds/', 'random'],
+  ['why/systems.', 'random'],
+];
+
+export interface Project {
+  readonly name: ProjectName;
+  /** Paths relative to the repository's root. */
+  readonly files: string[];
+}
+
+/** Puts every test file in exactly one project. The browser tests have their own configuration. */
+export function listProjects(root: string): Project[] {
+  const paths = readdirSync(join(root, 'test'), { recursive: true, encoding: 'utf8' })
+    .map((path) => path.replaceAll('\\', '/'))
+    .filter((path) => /\.test\.tsx?$/.test(path) && !path.startsWith('browser/'));
+  const projectOf = (path: string): ProjectName => PROJECT_BY_PREFIX.find(([prefix]) => path.startsWith(prefix))?.[1] ?? 'quick';
+  return PROJECT_NAMES.map((name) => ({ name, files: paths.filter((path) => projectOf(path) === name).map((path) => `test/${path}`) }));
+}
