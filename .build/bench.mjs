@@ -3,11 +3,13 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { buildData } from './data.mjs';
 import { bundle, options } from './options.mjs';
 
 process.chdir(fileURLToPath(new URL('..', import.meta.url)));
 const programs = existsSync('test/bench/programs') ? readdirSync('test/bench/programs') : [];
 const outdir = 'node_modules/.cache/bench';
+await buildData();
 await bundle({
   ...options,
   entryPoints: ['test/bench/main.ts', ...programs.map((name) => `test/bench/programs/${name}`)],

@@ -1,8 +1,10 @@
 // Bundles src/cli.ts and src/library into dist/, with shared chunks. `--sourcemap` adds source maps.
-import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { buildData } from './data.mjs';
 import { buildDeclarations } from './declarations.mjs';
+import { writeToDist } from './dist.mjs';
 import { importNodeBuiltins } from './node-builtins.mjs';
 import { bundledPackages, notices } from './notices.mjs';
 import { bundle, options } from './options.mjs';
@@ -12,6 +14,7 @@ import { buildWebAssets } from './web.mjs';
 
 process.chdir(fileURLToPath(new URL('..', import.meta.url)));
 
+const data = await buildData();
 const result = await bundle({
   ...options,
   banner: {},
@@ -24,17 +27,16 @@ const result = await bundle({
 
 const web = await buildWebAssets();
 const packages = [...new Set([...bundledPackages(result.metafile), ...web.packages])].sort();
-const files = new Map(result.outputFiles.map((file) => [basename(file.path), file.contents]));
+const files = new Map([...data, ...result.outputFiles.map((file) => [basename(file.path), file.contents])]);
 files.set('web.json.br', web.contents);
 files.set('library.d.ts', await buildDeclarations());
 files.set('THIRD-PARTY-NOTICES.txt', await notices(packages));
 
 // The program may be started during a build. Chunk names contain a hash, so writing the chunks,
 // then the entry points, and deleting old files last keeps dist/ complete at all times.
-await mkdir('dist', { recursive: true });
 const entries = ['cli.js', 'library.js'];
-for (const [name, contents] of files) if (!entries.includes(name)) await writeAtomically(name, contents);
-for (const entry of entries) await writeAtomically(entry, files.get(entry));
+for (const [name, contents] of files) if (!entries.includes(name)) await writeToDist(name, contents);
+for (const entry of entries) await writeToDist(entry, files.get(entry));
 for (const name of await readdir('dist')) {
   if (!files.has(name) && !name.includes('.new-')) await rm(join('dist', name), { recursive: true, force: true });
 }
@@ -45,12 +47,3 @@ await writeFile('node_modules/.cache/bundle.json', JSON.stringify(result.metafil
 
 const total = [...files.values()].reduce((sum, contents) => sum + contents.length, 0);
 console.log(`dist: ${files.size} files, ${(total / 1024).toFixed(0)} KiB, ${packages.length} packages bundled`);
-
-async function writeAtomically(name, contents) {
-  const path = join('dist', name);
-  const old = await readFile(path).catch(() => undefined);
-  if (old?.equals(Buffer.from(contents))) return;
-  const temporary = `${path}.new-${process.pid}`;
-  await writeFile(temporary, contents);
-  await rename(temporary, path);
-}

@@ -1,6 +1,6 @@
 // The program and its benchmarks share these options, so that the benchmarks measure what ships.
 import { replaceImports, SIZE_REPLACEMENTS } from './replacements.mjs';
-import { hasBuildTools } from './tools.mjs';
+import { requireBuildTools } from './tools.mjs';
 
 /** esbuild options, without entry points or an output folder. */
 export const options = {
@@ -25,10 +25,7 @@ export const options = {
 
 /** Runs esbuild. Exits if it is not installed, or if it fails; it prints its own errors. */
 export async function bundle(buildOptions) {
-  if (!hasBuildTools()) {
-    console.error('cap-tutor cannot be built: the build tools are not installed. Run `npm ci --include=dev` first.');
-    process.exit(1);
-  }
+  requireBuildTools();
   const { build } = await import('esbuild');
   return build(buildOptions).catch(() => process.exit(1));
 }

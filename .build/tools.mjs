@@ -9,6 +9,13 @@ export function hasBuildTools() {
   return ['esbuild', 'typescript'].every((name) => existsSync(new URL(`node_modules/${name}/package.json`, root)));
 }
 
+/** Exits with the remedy if the tools are missing. Call it before importing one of them. */
+export function requireBuildTools() {
+  if (hasBuildTools()) return;
+  console.error('cap-tutor cannot be built: the build tools are not installed. Run `npm ci --include=dev` first.');
+  process.exit(1);
+}
+
 /** Installs the locked versions. Returns true on success. */
 export function installBuildTools() {
   return runNpm('ci --include=dev --include=optional');

@@ -14,6 +14,7 @@ import { addPresentCommand } from './frontends/args/present.ts';
 import { addReproduceCommand } from './frontends/args/reproduce.ts';
 import { type GlobalOptions, reportUsageError } from './frontends/args/shared.ts';
 import { EXIT_CODE } from './frontends/exit-codes.ts';
+import { provideDataFiles } from './frontends/io/built-in-files.ts';
 import { needsAscii, restrictToAscii } from './frontends/io/locale.ts';
 import { handleOutputErrors } from './frontends/io/output.ts';
 
@@ -91,6 +92,7 @@ function buildProgram(): Command {
 
 async function main(): Promise<void> {
   handleOutputErrors();
+  provideDataFiles();
   try {
     await buildProgram().parseAsync();
   } catch (error) {

@@ -49,7 +49,7 @@ afterAll(() => rmSync(temporary, { recursive: true, force: true }));
 describe('the tarball', () => {
   it('contains only the program, the chapters and their documentation', () => {
     const expected =
-      /^(bin\/cap-tutor\.js|dist\/[\w-]+\.js|dist\/THIRD-PARTY-NOTICES\.txt|dist\/library\.d\.ts|dist\/web\.json\.br|chapters\/(?:\d\d-[\w-]+|README|reference\/[\w-]+)\.md|chapters\/workshops\/[\w-]+\.(?:md|cap)|README\.md|LICENSE|package\.json)$/;
+      /^(bin\/cap-tutor\.js|dist\/[\w-]+\.js|dist\/THIRD-PARTY-NOTICES\.txt|dist\/library\.d\.ts|dist\/web\.json\.br|dist\/(?:glossary|released-layout)\.json|chapters\/(?:\d\d-[\w-]+|README|reference\/[\w-]+)\.md|chapters\/workshops\/[\w-]+\.(?:md|cap)|README\.md|LICENSE|package\.json)$/;
     const paths = packed.files.map(({ path }) => path);
     expect(paths.filter((path) => !expected.test(path))).toEqual([]);
     for (const path of ['bin/cap-tutor.js', 'dist/cli.js', 'dist/THIRD-PARTY-NOTICES.txt', 'README.md', 'LICENSE', 'package.json']) {
@@ -78,6 +78,9 @@ describe('the tarball', () => {
     const chapters = runProcess(installed, ['chapters'], consumerProject);
     expect([chapters.stderr, chapters.status]).toEqual(['', 0]);
     expect(chapters.stdout).toContain('Network partitions and the CAP theorem');
+
+    const term = runProcess(installed, ['run', '-'], consumerProject, 'glossary LWW');
+    expect([term.stderr, term.stdout.split('\n')[0]]).toEqual(['', 'last-write-wins']);
 
     const page = runProcess(installed, ['export', 'split', '-o', 'split.html'], consumerProject);
     expect([page.stderr, page.status]).toEqual(['', 0]);
@@ -151,6 +154,14 @@ describe('the library', () => {
         '',
       ].join('\n'),
     );
+  });
+
+  it('has the glossary, also when it is bundled for a browser', () => {
+    const contents = "import { cluster } from 'cap-tutor'; console.log((await cluster('etcd')).run('glossary LWW').text);";
+    const stdin = { contents, resolveDir: consumerProject };
+    const { outputFiles } = buildSync({ stdin, bundle: true, write: false, format: 'esm', platform: 'browser' });
+    for (const program of [contents, outputFiles[0]?.text])
+      expect(runProcess(process.execPath, ['--input-type=module'], consumerProject, program).stdout).toMatch(/^last-write-wins\n/);
   });
 
   it('passes the Vitest example in its documentation', () => {
@@ -263,11 +274,11 @@ describe('the bundle', () => {
     expect(entriesLoadingTuiPackages(metafile)).toEqual([]);
   });
 
-  it('loads few files at start-up, and no code of the book or of export', () => {
+  it('loads few files at start-up, and no data and no code of the book or of export', () => {
     const chunks = [...staticImportClosure(metafile.outputs, 'dist/cli.js')].filter((path) => path.startsWith('dist/'));
     expect(chunks.length, 'list new lazy imports in .build/startup-chunks.mjs').toBeLessThanOrEqual(8);
     const files = chunks.flatMap((chunk) => Object.keys(metafile.outputs[chunk]?.inputs ?? {}));
-    expect(files.filter((file) => /^src\/(book|reader|frontends\/(export|web))\//.test(file))).toEqual([]);
+    expect(files.filter((file) => /^(dist|src\/(book|reader|frontends\/(export|web)))\//.test(file))).toEqual([]);
   });
 
   it('loads only the checkers when the library is imported', () => {

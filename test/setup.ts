@@ -1,4 +1,7 @@
 import fc from 'fast-check';
+import { provideEmbeddedData } from '../src/frontends/embedded-data.ts';
+
+provideEmbeddedData();
 
 /**
  * Property tests use a fixed seed so that runs are reproducible. `TEST_SEED=7 npm test` selects

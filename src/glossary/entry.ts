@@ -1,4 +1,4 @@
-/** One term of the glossary. All text is plain: no Markdown. */
+/** One term of the glossary, as written in chapters/glossary. All text is plain: no Markdown. */
 export interface GlossaryEntry {
   /** The standard name, in lower case unless it is a proper name or an acronym. */
   readonly term: string;

@@ -1,8 +1,8 @@
 import { compareCodeUnits } from '../core/order.ts';
 import { Problem, type SourceSpan } from '../core/problem.ts';
+import { shippedData } from '../core/shipped-data.ts';
 import { didYouMean } from '../core/suggest.ts';
 import { clipInput } from '../core/text.ts';
-import { GLOSSARY } from './entries.ts';
 import type { GlossaryEntry } from './entry.ts';
 import { splitWords, stemWords } from './stemming.ts';
 
@@ -64,10 +64,13 @@ export class Glossary {
   }
 }
 
+/** Every entry of chapters/glossary, in the order of the files. */
+export const builtInEntries = shippedData<readonly GlossaryEntry[]>('glossary');
+
 let standard: Glossary | undefined;
 
-/** The built-in glossary. It is indexed on first use, which keeps that cost out of start-up. */
+/** The built-in glossary. It is loaded on first use, which keeps that cost out of start-up. */
 export function standardGlossary(): Glossary {
-  standard ??= new Glossary(GLOSSARY);
+  standard ??= new Glossary(builtInEntries());
   return standard;
 }

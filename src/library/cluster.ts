@@ -1,7 +1,9 @@
+import glossary from '#data/glossary' with { type: 'json' };
 import { withInitialCounterValues } from '../commands/check/session-history.ts';
 import { openSession } from '../commands/index.ts';
 import { isProblem, Problem } from '../core/problem.ts';
 import { runToCompletion } from '../core/run-to-completion.ts';
+import { provideData } from '../core/shipped-data.ts';
 import { sanitizeForTerminal } from '../core/text.ts';
 import { formatJsonHistory } from '../history/serialize.ts';
 import { originalTextOf, type Statement } from '../lang/statement.ts';
@@ -26,6 +28,7 @@ interface InputStatement {
 /** Loads every system, because `run` is synchronous and `use` or `compare` may name any of them. */
 export async function startCluster(setup: string): Promise<Cluster> {
   if (typeof setup !== 'string') throw new TypeError("cluster() takes a string, for example cluster('etcd seed=7')");
+  provideData('glossary', () => glossary);
   await loadSystems();
   const cluster = wrapSession(openSession());
   cluster.run(`use ${setup}`);

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { availableParallelism, cpus } from 'node:os';
 import { join, resolve } from 'node:path';
+import { provideEmbeddedData } from '../../src/frontends/embedded-data.ts';
 import { compareCheckouts } from './compare-checkouts.ts';
 import { type Benchmark, formatMetrics } from './measure.ts';
 import { causalCheckersBenchmark } from './suites/causal-checkers.ts';
@@ -79,6 +80,7 @@ function selectTasks(args: readonly string[]): readonly Task[] {
 
 const tasks = selectTasks(process.argv.slice(2));
 requireBuild(process.cwd());
+provideEmbeddedData();
 console.log(
   `Node ${process.version}, ${process.platform} ${process.arch}, ${availableParallelism()} cores, ${cpus()[0]?.model ?? 'unknown CPU'}`,
 );

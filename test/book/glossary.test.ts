@@ -1,16 +1,21 @@
 import '../harness/systems.ts';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { load } from 'js-yaml';
 import { describe, expect, it } from 'vitest';
 import { parseGeneratedCommand } from '../../src/book/parse/fields.ts';
 import { runLines } from '../../src/book/run/statements.ts';
 import { models } from '../../src/checkers/index.ts';
 import { openSession } from '../../src/commands/index.ts';
 import { runToCompletion } from '../../src/core/run-to-completion.ts';
-import { GLOSSARY } from '../../src/glossary/entries.ts';
-import { standardGlossary, termAndAliases } from '../../src/glossary/glossary.ts';
+import type { GlossaryEntry } from '../../src/glossary/entry.ts';
+import { builtInEntries, standardGlossary, termAndAliases } from '../../src/glossary/glossary.ts';
 import { searchBook } from '../../src/reader/reference/search.ts';
 import { render } from '../../src/view/render.ts';
+import { PROJECT_ROOT } from '../harness/terminal.ts';
 import { book } from '../tui/headless-reader.ts';
 
+const entries = builtInEntries();
 const glossary = standardGlossary();
 const sections = book.flatMap((chapter) => chapter.sections);
 const run = (...lines: readonly string[]) =>
@@ -37,9 +42,58 @@ const CORE_TERMS = `CAP theorem, linearizability, PACELC, latency, round trip, l
   sequential consistency, lost update, compare-and-set, idempotence, heartbeat, fencing token, in-sync replicas, write concern,
   two-phase commit`.split(/,\s+/);
 
+const isLine = (value: unknown): boolean => typeof value === 'string' && /^\S(.*\S)?$/.test(value);
+const isList = (value: unknown): boolean => Array.isArray(value) && value.length > 0 && value.every(isLine);
+const FIELDS: Readonly<Record<keyof GlossaryEntry, { isValid(value: unknown): boolean; readonly form: string }>> = {
+  term: { isValid: isLine, form: 'one line of text' },
+  aliases: { isValid: isList, form: 'a list of texts' },
+  definition: { isValid: isLine, form: 'one paragraph after >-' },
+  section: { isValid: isLine, form: "a quoted number, such as '4.2'" },
+  background: { isValid: (value) => value === true, form: 'true or absent' },
+  example: { isValid: isList, form: 'a list of command lines' },
+  see: { isValid: isList, form: 'a list of texts' },
+};
+
+function schemaErrors(entry: Readonly<Record<string, unknown>>): readonly string[] {
+  const unknown = Object.keys(entry).filter((key) => !Object.hasOwn(FIELDS, key));
+  const invalid = Object.entries(FIELDS).filter(
+    ([key, { isValid }]) => (key in entry || ['term', 'definition', 'section'].includes(key)) && !isValid(entry[key]),
+  );
+  return [...unknown.map((key) => `unknown key ${key}`), ...invalid.map(([key, { form }]) => `${key} must be ${form}`)];
+}
+
+describe('the glossary files', () => {
+  const folder = join(PROJECT_ROOT, 'chapters/glossary');
+  const names = readdirSync(folder)
+    .filter((name) => !name.startsWith('.') && name !== 'README.md')
+    .sort();
+  const read = (name: string) => load(readFileSync(join(folder, name), 'utf8')) as readonly Record<string, unknown>[];
+
+  it.each(names)('%s is a list of well-formed entries', (name) => {
+    expect(name).toMatch(/^\d\d-[a-z-]+\.yaml$/);
+    expect(read(name).flatMap((entry) => schemaErrors(entry).map((error) => `${entry['term']}: ${error}`))).toEqual([]);
+  });
+
+  it('are exactly what the build ships', () => {
+    expect(entries, 'run `npm run build`').toEqual(names.flatMap(read));
+  });
+
+  it.each([
+    [{ alias: ['x'] }, 'unknown key alias'],
+    [{ section: 4.1 }, "section must be a quoted number, such as '4.2'"],
+    [{ definition: undefined }, 'definition must be one paragraph after >-'],
+    [{ definition: 'Two\nlines.' }, 'definition must be one paragraph after >-'],
+    [{ see: 'quorum' }, 'see must be a list of texts'],
+    [{ example: [{ 'set x': 1 }] }, 'example must be a list of command lines'],
+    [{ background: false }, 'background must be true or absent'],
+  ])('may not contain %j', (change, error) => {
+    expect(schemaErrors({ term: 'x', definition: 'An x.', section: '1', ...change })).toEqual([error]);
+  });
+});
+
 describe('the glossary', () => {
   it('maps each name to exactly one entry', () => {
-    const clashes = GLOSSARY.flatMap((entry) =>
+    const clashes = entries.flatMap((entry) =>
       termAndAliases(entry).flatMap((name) =>
         glossary.lookUp(name) === entry ? [] : [`${name}: ${entry.term} ${entry.section} and ${glossary.lookUp(name)?.term}`],
       ),
@@ -48,8 +102,8 @@ describe('the glossary', () => {
   });
 
   it('refers only to entries and sections that exist', () => {
-    expect(GLOSSARY.flatMap(({ see = [] }) => see).filter((name) => glossary.lookUp(name) === undefined)).toEqual([]);
-    expect(GLOSSARY.filter(({ section }) => !sections.some(({ number }) => number === section))).toEqual([]);
+    expect(entries.flatMap(({ see = [] }) => see).filter((name) => glossary.lookUp(name) === undefined)).toEqual([]);
+    expect(entries.filter(({ section }) => !sections.some(({ number }) => number === section))).toEqual([]);
   });
 
   it('points to the section that marks each term, and no term is marked twice', () => {
@@ -65,7 +119,7 @@ describe('the glossary', () => {
   });
 
   it('has examples that run and meet their expectations', () => {
-    const failures = GLOSSARY.flatMap(({ term, example = [] }) =>
+    const failures = entries.flatMap(({ term, example = [] }) =>
       run(...example).flatMap(({ problem, rows, statement }) =>
         problem !== undefined || rows.some(({ held }) => held === false) ? [`${term}: ${statement.text}`] : [],
       ),

@@ -4,7 +4,7 @@ import { exerciseProgress, mergeProgress, parseProgress, serializeProgress } fro
 import { isProblem } from '../../src/core/problem.ts';
 import { findLocation } from '../../src/reader/controller/locations.ts';
 import { chapterLayout } from '../../src/reader/progress/migrate.ts';
-import { RELEASED_LAYOUT } from '../../src/reader/progress/released-layout.ts';
+import { releasedLayouts } from '../../src/reader/progress/released-layout.ts';
 import { FIRST_EDITION } from '../../src/reader/progress/released-names.ts';
 import { buildChapter, COMMAND_EXERCISE_YAML, codeFence, PREDICT_EXERCISE_YAML } from '../book/chapter-fixtures.ts';
 import { book, HeadlessReader, readerAt, reopen } from './headless-reader.ts';
@@ -47,7 +47,7 @@ describe('progress from earlier releases', () => {
     });
   });
 
-  it.each([...RELEASED_LAYOUT])('still finds every section, block and choice of %s', (slug, released) => {
+  it.each(Object.entries(releasedLayouts()))('still finds every section, block and choice of %s', (slug, released) => {
     const [now] = book.filter((chapter) => chapter.slug === slug).map(chapterLayout);
     const names = ({ sections = {}, choices = {} }: Partial<typeof released>) => [
       ...Object.keys(sections).map((name) => `#${name}`),

@@ -1,6 +1,12 @@
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { DATA_NAMES, provideData } from '../../core/shipped-data.ts';
+
+/** Provides the shipped data from the files beside the bundle. Each is read on first use. */
+export function provideDataFiles(): void {
+  for (const name of DATA_NAMES) provideData(name, () => JSON.parse(readFileSync(new URL(`./${name}.json`, import.meta.url), 'utf8')));
+}
 
 /** The built-in `chapters/` folder, which is next to the bundle's `dist/` folder. */
 export function builtInChaptersFolder(): string {

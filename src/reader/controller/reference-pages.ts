@@ -2,8 +2,8 @@ import { chapterProgress } from '../../book/progress.ts';
 import { renderGlossaryEntry } from '../../commands/help/glossary.ts';
 import { isProblem } from '../../core/problem.ts';
 import { clipInput } from '../../core/text.ts';
-import { GLOSSARY } from '../../glossary/entries.ts';
 import type { GlossaryEntry } from '../../glossary/entry.ts';
+import { builtInEntries } from '../../glossary/glossary.ts';
 import { type Block, styled, textBlock } from '../../view/block.ts';
 import { buildCheatSheet, extractSources } from '../reference/back-matter.ts';
 import { bookGlossary, isBuiltInChapter } from '../reference/glossary.ts';
@@ -19,7 +19,7 @@ const showPage = (state: BookState, content: string | readonly Block[]): BookSta
 });
 
 export function showGlossaryEntry(state: BookState, entry: GlossaryEntry): BookState {
-  const isInThisBook = state.chapters.some(isBuiltInChapter) || !GLOSSARY.includes(entry);
+  const isInThisBook = state.chapters.some(isBuiltInChapter) || !builtInEntries().includes(entry);
   return showPage(state, renderGlossaryEntry(entry, isInThisBook ? 'learn' : undefined));
 }
 

@@ -2,7 +2,7 @@ import { type Bookmark, type ReaderProgress, recordExerciseProgress } from '../.
 import type { Chapter } from '../../book/types.ts';
 import { buildScenes } from '../state/page-parts.ts';
 import { anchorBookmark, choiceId, partIds } from './anchors.ts';
-import { type ChapterLayout, RELEASED_LAYOUT } from './released-layout.ts';
+import { type ChapterLayout, releasedLayoutOf } from './released-layout.ts';
 import { FIRST_EDITION, findMovedSection } from './released-names.ts';
 
 export function chapterLayout(chapter: Chapter): ChapterLayout {
@@ -42,7 +42,7 @@ export function migrateProgress(stored: ReaderProgress, chapters: readonly Chapt
     // the current text.
     let current: ChapterLayout | undefined;
     const lookUp = (list: keyof ChapterLayout, name: string): readonly string[] | undefined => {
-      const released = listIn(RELEASED_LAYOUT.get(chapter.slug)?.[list], name);
+      const released = listIn(releasedLayoutOf(chapter.slug)?.[list], name);
       if (released !== undefined) return released;
       current ??= chapterLayout(chapter);
       return listIn(current[list], name);

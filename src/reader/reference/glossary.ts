@@ -1,14 +1,13 @@
 import type { Chapter, Section } from '../../book/types.ts';
-import { GLOSSARY } from '../../glossary/entries.ts';
 import type { GlossaryEntry } from '../../glossary/entry.ts';
-import { Glossary, standardGlossary } from '../../glossary/glossary.ts';
-import { RELEASED_LAYOUT } from '../progress/released-layout.ts';
+import { builtInEntries, Glossary, standardGlossary } from '../../glossary/glossary.ts';
+import { releasedLayoutOf } from '../progress/released-layout.ts';
 import { proseOf } from './back-matter.ts';
 
 const glossaries = new WeakMap<readonly Chapter[], Glossary>();
 
 /** True for the chapters that the written glossary's section numbers refer to. */
-export const isBuiltInChapter = ({ slug }: Chapter): boolean => RELEASED_LAYOUT.has(slug);
+export const isBuiltInChapter = ({ slug }: Chapter): boolean => releasedLayoutOf(slug) !== undefined;
 
 /** The written glossary, plus the terms that third-party chapters mark with `<!-- word -->`. */
 export function bookGlossary(chapters: readonly Chapter[]): Glossary {
@@ -17,7 +16,7 @@ export function bookGlossary(chapters: readonly Chapter[]): Glossary {
   const marked = chapters
     .filter((chapter) => !isBuiltInChapter(chapter))
     .flatMap(({ sections }) => sections.flatMap((section) => section.terms.map((word) => extractEntry(section, word))));
-  const glossary = marked.length === 0 ? standardGlossary() : new Glossary([...marked, ...GLOSSARY]);
+  const glossary = marked.length === 0 ? standardGlossary() : new Glossary([...marked, ...builtInEntries()]);
   glossaries.set(chapters, glossary);
   return glossary;
 }

@@ -61,6 +61,7 @@ const ALLOWED_IMPORTS: Readonly<Record<string, Readonly<Record<string, ImportAcc
 const ALLOWED_PACKAGES: Readonly<Record<string, readonly string[]>> = {
   core: ['fastest-levenshtein'],
   glossary: ['stemmer'],
+  library: ['#data/glossary'],
   book: ['js-yaml'],
 };
 

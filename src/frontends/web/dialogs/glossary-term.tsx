@@ -1,6 +1,6 @@
 import type { ReactElement } from 'react';
-import { GLOSSARY } from '../../../glossary/entries.ts';
 import type { GlossaryEntry } from '../../../glossary/entry.ts';
+import { builtInEntries } from '../../../glossary/glossary.ts';
 import { isBuiltInChapter } from '../../../reader/reference/glossary.ts';
 import { useBook } from '../book-context.ts';
 import { SceneLink } from '../layout/scene-link.tsx';
@@ -10,7 +10,7 @@ export function GlossaryTerm({ entry }: { readonly entry: GlossaryEntry }): Reac
   const { term, aliases = [], definition, section, background, see = [] } = entry;
   // A built-in term refers to a chapter of the full book, which a handout may not include.
   const chapter = chapters.find(({ number }) => number === Number.parseInt(section, 10));
-  const isInThisBook = chapter !== undefined && (isBuiltInChapter(chapter) || !GLOSSARY.includes(entry));
+  const isInThisBook = chapter !== undefined && (isBuiltInChapter(chapter) || !builtInEntries().includes(entry));
   return (
     <div>
       <dt>{term}</dt>

@@ -1,0 +1,35 @@
+// Compiles the data files in chapters/ to dist/NAME.json, so that the program needs no YAML parser
+// for them. To ship another data set, add it here and to DATA_NAMES in src/core/shipped-data.ts.
+import { readdirSync, readFileSync } from 'node:fs';
+import { writeToDist } from './dist.mjs';
+import { requireBuildTools } from './tools.mjs';
+
+requireBuildTools();
+const { load } = await import('js-yaml');
+
+const DATA_SETS = {
+  glossary: () => listFiles('chapters/glossary', '.yaml').flatMap(readYaml),
+  'released-layout': () => readYaml('chapters/released-layout.yaml'),
+};
+
+/** Writes the files and returns their contents by name. Must run before a bundle embeds them. */
+export async function buildData() {
+  const files = new Map(Object.entries(DATA_SETS).map(([name, read]) => [`${name}.json`, Buffer.from(JSON.stringify(read()))]));
+  for (const [name, contents] of files) await writeToDist(name, contents);
+  return files;
+}
+
+function listFiles(folder, extension) {
+  const names = readdirSync(folder).filter((name) => name.endsWith(extension) && !name.startsWith('.'));
+  return names.sort().map((name) => `${folder}/${name}`);
+}
+
+/** Exits on a syntax error, after printing its place. */
+function readYaml(path) {
+  try {
+    return load(readFileSync(path, 'utf8'), { filename: path });
+  } catch (error) {
+    console.error(`${path}: ${error.message}`);
+    process.exit(1);
+  }
+}

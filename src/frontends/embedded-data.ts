@@ -1,0 +1,10 @@
+import glossary from '#data/glossary' with { type: 'json' };
+import releasedLayout from '#data/released-layout' with { type: 'json' };
+import { DATA_NAMES, type DataName, provideData } from '../core/shipped-data.ts';
+
+const EMBEDDED: Readonly<Record<DataName, unknown>> = { glossary, 'released-layout': releasedLayout };
+
+/** Provides all shipped data from inside the bundle, for the web page, tests and benchmarks. */
+export function provideEmbeddedData(): void {
+  for (const name of DATA_NAMES) provideData(name, () => EMBEDDED[name]);
+}
