@@ -1,9 +1,10 @@
 import { pushAll } from '../core/arrays.ts';
-import { type ConsistencyModel, combineKeyFindings, type KeyFinding } from './model.ts';
+import type { HistoryColumns } from '../history/columns.ts';
+import { type CheckerOptions, type CheckProgress, type ConsistencyModel, combineKeyFindings, type KeyFinding } from './model.ts';
 import { checkObjects } from './objects/check-linearizability.ts';
 import { isRegisterType, OBJECT_TYPES, type ObjectTypeName } from './objects/decide.ts';
-import { checkRegisters } from './registers/check.ts';
-import { mergeLinearizations } from './registers/merge-linearizations.ts';
+import { checkZones } from './registers/gibbons-korach-zones.ts';
+import { ScratchBuffers } from './registers/scratch-buffers.ts';
 import { withEmptyStringAsNil } from './shared/reads-from.ts';
 
 /**
@@ -31,3 +32,54 @@ export const linearizable: ConsistencyModel = {
     return hasOrder ? { ...verdict, order: mergeLinearizations(columns, orders) } : verdict;
   },
 };
+
+/**
+ * Checks linearizability of register keys of one type. The zone algorithm checks all of them in one
+ * pass; keys that it finds invalid or cannot decide go to the general object checker.
+ */
+function* checkRegisters(
+  columns: HistoryColumns,
+  keys: readonly number[],
+  type: ObjectTypeName,
+  options: CheckerOptions,
+): Generator<CheckProgress, readonly KeyFinding[]> {
+  const scratch = ScratchBuffers.borrow();
+  const { undecided, counts, violations, orders } = yield* checkZones(columns, scratch);
+  const linearizations = options.order === true ? orders() : undefined;
+  scratch.release();
+  // Put keys known to be invalid first, since one violation may be all that the caller needs.
+  const remaining = keys.filter((key) => undecided[key] === 1 || violations.has(key)).sort((a, b) => undecided[a] - undecided[b]);
+  const findings = new Map((yield* checkObjects(columns, remaining, type, options)).map((finding) => [finding.key, finding]));
+  return keys.map((key): KeyFinding => {
+    const order = linearizations?.get(key);
+    return findings.get(key) ?? { key, operations: counts[key], valid: true, ...(order === undefined ? {} : { order }) };
+  });
+}
+
+/**
+ * Merges per-key linearizations into one (Herlihy & Wing 1990, theorem 1). Each operation's
+ * linearization point is the later of its call and its predecessor's point. That is the call of an
+ * operation no later in the key's order, so it precedes this operation's return. A stable sort by
+ * point therefore respects both real time and each key's order.
+ */
+function mergeLinearizations({ call, ranks }: HistoryColumns, orders: readonly (readonly number[])[]): number[] {
+  const from = new Int32Array(ranks + 2);
+  const points = orders.map((order) => {
+    let point = 0;
+    return Int32Array.from(order, (row) => {
+      point = Math.max(point, call[row]);
+      from[point + 1]++;
+      return point;
+    });
+  });
+  for (let rank = 0; rank <= ranks; rank++) from[rank + 1] += from[rank];
+  const merged = new Array<number>(from[ranks + 1]);
+  orders.forEach((order, o) => {
+    order.forEach((row, i) => {
+      const point = points[o][i];
+      merged[from[point]] = row;
+      from[point]++;
+    });
+  });
+  return merged;
+}

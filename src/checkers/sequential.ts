@@ -1,11 +1,15 @@
+import { clipInput } from '../core/text.ts';
+import { type HistoryColumns, READ } from '../history/columns.ts';
 import type { DataType } from './data-types.ts';
 import { isEasilyLinearizable } from './linearizable-fallback.ts';
 import type { CheckerOptions, CheckProgress, ConsistencyModel, Verdict } from './model.ts';
 import { counterAmountsOf } from './objects/data-types/counters.ts';
+import { formatOperationIds } from './objects/describe-violation.ts';
 import { buildSequentialProblem, type SequentialProblem } from './sequential/checker-input.ts';
 import { decideSequential } from './sequential/decide.ts';
-import { describeSequentialViolation } from './sequential/describe.ts';
 import { shrinkSequentialWitness } from './sequential/shrink.ts';
+import type { Explanation } from './shared/explanation.ts';
+import { formatRowValue } from './shared/format.ts';
 import { withEmptyStringAsNil } from './shared/reads-from.ts';
 
 /** The step budget for shrinking a counterexample. */
@@ -77,4 +81,21 @@ function findInexactIncrement({ objects, rows }: SequentialProblem): number | un
     if (inexactOp >= 0) return rows[ops[inexactOp]];
   }
   return undefined;
+}
+
+/**
+ * Explains in one sentence why the witness has no valid order. `#n` refers to the operation with id
+ * n.
+ */
+function describeSequentialViolation(columns: HistoryColumns, witness: readonly number[]): Explanation {
+  const [only, more] = witness;
+  if (only !== undefined && more === undefined && columns.effect[only] === READ) {
+    const id = columns.id[only];
+    const value = clipInput(formatRowValue(columns, only), 24);
+    const clause = `#${id} read ${value}`;
+    return { reason: `${clause}, which was never written`, unsourcedRead: { id, value, clause, suggestsInitial: false } };
+  }
+  return {
+    reason: `no order of ${formatOperationIds(columns, witness)} is consistent with both their results and the order of each process`,
+  };
 }

@@ -1,8 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { causal, causalConvergent, pram, weakCausal } from '../../src/checkers/causal.ts';
-import { impliedModels } from '../../src/checkers/implications.ts';
-import { models } from '../../src/checkers/index.ts';
+import { impliedModels, models } from '../../src/checkers/index.ts';
 import type { ConsistencyModel, Verdict } from '../../src/checkers/model.ts';
 import type { Operation } from '../../src/history/operation.ts';
 import { allTwoProcessHistories, anyReplicatedHistory, anySessionHistory } from './helpers/causal-histories.ts';

@@ -1,5 +1,4 @@
-import { impliedModels } from '../../src/checkers/implications.ts';
-import { models } from '../../src/checkers/index.ts';
+import { impliedModels, models } from '../../src/checkers/index.ts';
 import { decideBySearch } from '../../src/checkers/objects/decide.ts';
 import { objectHistoryOf } from '../../src/checkers/objects/object-history.ts';
 import type { CheckersUnderTest } from './cross-check.ts';

@@ -1,5 +1,4 @@
-import { weakestViolatedModels } from '../../checkers/implications.ts';
-import { findUnsupportedKey, models } from '../../checkers/index.ts';
+import { findUnsupportedKey, models, weakestViolatedModels } from '../../checkers/index.ts';
 import type { RequestedModel } from '../../checkers/model-selection.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
 import { ArgumentReader } from '../../lang/argument-reader.ts';

@@ -1,4 +1,4 @@
-import { weakestViolatedModels } from '../../checkers/implications.ts';
+import { weakestViolatedModels } from '../../checkers/index.ts';
 import { linearizable } from '../../checkers/linearizable.ts';
 import type { Metric } from '../../checkers/model.ts';
 import { formatCount } from '../../core/text.ts';

@@ -13,14 +13,24 @@ import { inspectNode } from '../../session/cluster-overview.ts';
 import type { CommandContext } from '../../session/command.ts';
 import type { PendingOperation } from '../../session/state.ts';
 import type { Value } from '../../sim/process.ts';
+import { checkTrackedWrites } from '../../view/tracked-writes.ts';
 import type { ResultRecord } from '../../view/view-model.ts';
 import { readNameList } from '../arguments.ts';
 import { findFirstViolation } from '../check/first-violation.ts';
 import { parseSingleModel } from '../check/model-arguments.ts';
 import { checkSessionHistorySync } from '../check/session-history.ts';
-import type { AssertionResult } from './assertion-result.ts';
-import { errorContains } from './legacy-error-texts.ts';
-import { evaluateTrackedWrites } from './tracked-writes.ts';
+
+/**
+ * `inapplicable` is set if the assertion is about a value and there is none, so that both it and
+ * its negation fail.
+ */
+interface AssertionResult {
+  readonly holds: boolean;
+  readonly inapplicable?: true;
+  readonly actual: string;
+  /** The operation to explain if the assertion fails. */
+  readonly op?: OpId;
+}
 
 /**
  * An assertion made by `expect`. If `op` is set, it applies to that operation instead of the last
@@ -423,4 +433,42 @@ function describeValue(value: Value): string {
 
 function describeOutcome(row: ResultRecord): string {
   return `the outcome was ${row.outcome}${row.error === undefined ? '' : `: ${row.error}`}`;
+}
+
+/** Error texts of our own that were reworded after a release, each with its released wording. */
+const REWORDED: readonly (readonly [current: RegExp, former: string])[] = [
+  [/^fencing token \S+ rejected: the store has seen (\d+)$/, 'this fence is too old: $1 was here'],
+  [/^no node is reachable$/, 'no machine answers'],
+  [
+    /but append and remove need a cart; delete (\S+) or use another key$/,
+    'which is no cart; append and remove need one: delete $1, or take another key',
+  ],
+];
+
+/**
+ * True if the error contains `part` in its current or its released wording, so that an existing
+ * `expect error` keeps passing.
+ */
+const errorContains = (error: string, part: string): boolean =>
+  error.includes(part) || REWORDED.some(([current, former]) => error.replace(current, former).includes(part));
+
+/**
+ * Evaluates `expect promises`: at least one tracked write was acknowledged, and every acknowledged
+ * one survives on a running replica.
+ */
+function evaluateTrackedWrites({ session, state, statement }: CommandContext): AssertionResult | Problem {
+  const { promised } = session.capabilities;
+  if (promised === undefined || promised.length === 0)
+    return new Problem(
+      'no promises are defined here',
+      'a chapter lists the writes that must survive in its front matter: promises: { seat: { ana: Ana paid } }',
+      statement.place,
+    );
+  const acknowledged = checkTrackedWrites(session.overview(), state.results.map.values(), promised);
+  const lost = acknowledged.find(({ retainedBy }) => retainedBy.length === 0);
+  if (lost !== undefined) return { holds: false, actual: `${lost.text}, and ${lost.instead}` };
+  return {
+    holds: acknowledged.length > 0,
+    actual: acknowledged.length === 0 ? 'none of the tracked writes has been acknowledged yet' : 'no tracked write has been lost',
+  };
 }

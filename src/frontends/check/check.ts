@@ -18,12 +18,12 @@ import { formatDiagnostic, formatErrorMessage } from '../diagnostics.ts';
 import { EXIT_CODE, mostSevereExitCode } from '../exit-codes.ts';
 import { yieldToEventLoop } from '../io/job-runner.ts';
 import { renderOptionsFor, waitForDrain } from '../io/output.ts';
+import { ProgressMeter } from '../io/progress-meter.ts';
 import { SignalHandler } from '../io/signals.ts';
 import { openHistoryInput, readHistoryInput } from './history-input.ts';
 import { verdictJsonLines } from './json-report.ts';
 import { checkHistoryFitsInMemory } from './memory-limit.ts';
 import { type ModelVerdict, toModelVerdict } from './model-verdict.ts';
-import { CheckProgressMeter } from './progress-meter.ts';
 import { verdictBlocks } from './text-report.ts';
 
 /** Estimated heap usage of the verdict for one key. */
@@ -142,4 +142,15 @@ function reportUsageError(problem: Problem): number {
       : formatErrorMessage(problem);
   process.stderr.write(message);
   return EXIT_CODE.usage;
+}
+
+/** Shows the progress of parsing and checking a long history. */
+class CheckProgressMeter extends ProgressMeter {
+  showReading(operations: number, fraction: number | undefined): void {
+    this.draw(`reading: ${operations} operations${fraction === undefined ? '' : `, ${Math.floor(Math.min(1, fraction) * 100)} %`}`);
+  }
+
+  showChecking(model: string, done: number, total: number): void {
+    this.draw(total > 0 ? `${model}: ${Math.floor((Math.min(done, total) / total) * 100)} %` : model);
+  }
 }

@@ -19,9 +19,9 @@ import { EXIT_CODE } from '../exit-codes.ts';
 import { checkWritable, DiskFiles, formatBackupNotice } from '../io/disk-files.ts';
 import { yieldToEventLoop } from '../io/job-runner.ts';
 import { waitForDrain } from '../io/output.ts';
+import { ProgressMeter } from '../io/progress-meter.ts';
 import { SignalHandler } from '../io/signals.ts';
 import { parseHuntRequest } from './parse-request.ts';
-import { HuntProgressMeter } from './progress-meter.ts';
 import { WorkerPool } from './worker-pool.ts';
 
 /** The unvalidated arguments of `cap-tutor hunt`. */
@@ -152,4 +152,18 @@ async function reportResult(
 async function print(text: string): Promise<void> {
   process.stdout.write(text);
   await waitForDrain(process.stdout);
+}
+
+/** Shows the progress of the counterexample search and of shrinking. */
+class HuntProgressMeter extends ProgressMeter {
+  showRuns({ runs, events }: HuntTotals, total: number): void {
+    const perSecond = runs / Math.max(0.001, this.elapsedMs / 1000);
+    this.draw(
+      `${formatThousands(runs)} of ${formatThousands(total)} runs, ${formatThousands(Math.round(perSecond))} per second, ${formatThousands(events)} events`,
+    );
+  }
+
+  showShrinking(lines: number, tries: number): void {
+    this.draw(`found; shrinking: ${formatThousands(lines)} commands left, ${formatThousands(tries)} attempts`);
+  }
 }

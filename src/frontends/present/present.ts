@@ -1,11 +1,13 @@
+import type { Chapter } from '../../book/types.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
+import { type Block, styled, textBlock } from '../../view/block.ts';
+import { render } from '../../view/render.ts';
 import { formatChapterProblem } from '../diagnostics.ts';
 import { EXIT_CODE } from '../exit-codes.ts';
-import { resolveLessonPath } from '../io/lesson-file.ts';
-import { canRedraw } from '../io/output.ts';
+import { listWorkshops, loadLesson, resolveLessonPath } from '../io/lesson-file.ts';
+import { canRedraw, renderOptionsFor } from '../io/output.ts';
 import { FileWatcher } from './file-watcher.ts';
 import { findScene } from './find-scene.ts';
-import { printWorkshops } from './list-workshops.ts';
 import { checkLessonExists, loadPresentation } from './load.ts';
 import { showNotes } from './notes.ts';
 import { runPresentation } from './run-presentation.ts';
@@ -55,4 +57,26 @@ export async function runPresentCommand({ file, scene, resume, notes, ascii }: P
 function report(...problems: readonly Problem[]): number {
   for (const problem of problems) process.stderr.write(formatChapterProblem(problem));
   return EXIT_CODE.usage;
+}
+
+function printWorkshops(ascii: boolean): void {
+  const table: Block = {
+    kind: 'table',
+    columns: [
+      { title: 'workshop', align: 'left' },
+      { title: 'subject', align: 'left' },
+    ],
+    rows: listWorkshops().map(({ name, path }) => {
+      const lesson = loadLesson(path);
+      return [[styled(name, 'strong')], ['sections' in lesson ? summarize(lesson) : styled(String(lesson[0]), 'error')]];
+    }),
+  };
+  const usage = textBlock([], ['Start one with `cap-tutor present NAME`. A chapter number or your own .cap or Markdown file also works.']);
+  process.stdout.write(`${render([table, usage], renderOptionsFor(process.stdout, ascii)).join('\n')}\n`);
+}
+
+/** A script has no summary, so its first comment line is used. */
+function summarize({ summary, title, sections }: Chapter): string {
+  const first = sections[0]?.blocks[0];
+  return summary || (first?.kind === 'prose' ? first.markdown.replace(/\n.*/s, '') : title);
 }

@@ -1,5 +1,4 @@
 import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
-import { crc32 } from './crc32.ts';
 import { applyEdit, explainRead, mergeReplicatedDocs, readWinningRevision } from './database.ts';
 import { EMPTY_TREE, mergeTrees, type RevisionTree, winningRevision } from './revision-tree.ts';
 import { rules } from './rules.ts';
@@ -321,4 +320,14 @@ export function markPeerAlive(env: CouchEnv, state: CouchState, effects: CouchEf
   if (!state.down.includes(from)) return;
   state.down = state.down.filter((peer) => peer !== from);
   scheduleSync(env, state, effects, [...state.docs.map.keys()], from);
+}
+
+/** CRC-32 as computed by `erlang:crc32`, which CouchDB uses to choose a document's shard. */
+function crc32(text: string): number {
+  let crc = 0xffffffff;
+  for (const byte of new TextEncoder().encode(text)) {
+    crc ^= byte;
+    for (let bit = 0; bit < 8; bit++) crc = (crc >>> 1) ^ ((crc & 1) === 0 ? 0 : 0xedb88320);
+  }
+  return (crc ^ 0xffffffff) >>> 0;
 }

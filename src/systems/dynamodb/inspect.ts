@@ -2,12 +2,13 @@ import { SharedMap } from '../../core/copy.ts';
 import { compareCodeUnits } from '../../core/order.ts';
 import { replayWal } from '../../protocols/raft/durability.ts';
 import { lastIndex } from '../../protocols/raft/log.ts';
+import { describeRaftMessage as describeLog } from '../../protocols/raft/message-labels.ts';
 import type { RaftEntry, RaftRecord } from '../../protocols/raft/types.ts';
 import type { Machine } from '../../sim/entities.ts';
 import type { LeaderProbe, LogTable, NodeState } from '../system.ts';
 import { evaluateMutation, isReply } from './mutations.ts';
 import { PARTITION_PROCESSES } from './partitions.ts';
-import type { AttributeValue, DdbConfig, ItemMutation, RegionState, ReplicaState, TimestampedItem } from './types.ts';
+import type { AttributeValue, DdbConfig, DdbMessage, ItemMutation, RegionState, ReplicaState, TimestampedItem } from './types.ts';
 
 /** Describes the state of a zone or region, read from disk if it is down. */
 export function inspect(machine: Machine, config: object): NodeState {
@@ -122,3 +123,31 @@ export const leaderProbe: LeaderProbe = {
     return raft === undefined ? -1 : (raft.term * 4 + (raft.role === 'leader' ? 1 : 0)) * 1024 + raft.vote + 1;
   },
 };
+
+/** Returns a short message label for diagrams and logs. */
+export function describeMessage(message: DdbMessage): string {
+  switch (message.kind) {
+    case 'get':
+      return `GetItem ${message.key}`;
+    case 'change':
+      return formatMutation(message.change);
+    case 'forwarded':
+      return describeMessage(message.request);
+    case 'item':
+      return message.value === null ? 'no item' : String(message.value);
+    case 'changed':
+      return 'ok';
+    case 'exception':
+      return message.error.replace(/:.*/, '');
+    case 'lease?':
+      return 'renew lease';
+    case 'lease':
+      return 'lease granted';
+    case 'stream':
+      return message.items.map(({ key, value }) => `${key}=${value ?? 'deleted'}`).join(' ');
+    case 'streamed':
+      return 'ack';
+    default:
+      return describeLog(message);
+  }
+}

@@ -7,7 +7,7 @@ import { formatSiblingRows } from '../helpers.ts';
 import type { NodeState } from '../system.ts';
 import { readValue } from './data-types.ts';
 import { recoverState } from './server.ts';
-import type { InstanceState, ReplicatedUpdate } from './types.ts';
+import type { ActiveActiveMessage, InstanceState, ReplicatedUpdate } from './types.ts';
 
 /** Describes an instance's keys or, if it is down, those that a restart would recover. */
 export function inspect(machine: Machine): NodeState {
@@ -49,4 +49,19 @@ function componentRows(crdt: DottedCrdt): readonly (readonly [string, string])[]
   const registers = itemsOfKind(crdt, 'register');
   const all = [...registers, ...itemsOfKind(crdt, 'counter'), ...itemsOfKind(crdt, 'set')].map(part);
   return all.length > 1 ? all : [[formatCrdtValue(crdt), formatVersionVector(crdt.clock)]];
+}
+
+/** Returns a short message label for diagrams and logs. */
+export function describeMessage(payload: unknown): string {
+  const message = payload as ActiveActiveMessage;
+  switch (message.kind) {
+    case 'command':
+      return `${message.command.name} ${message.command.key} ${message.command.value}`.trim();
+    case 'reply':
+      return message.error === undefined ? String(message.value ?? message.integer ?? 'OK') : 'error';
+    case 'write':
+      return `${message.write.key}=${readValue(message.write.crdt) ?? 'none'}`;
+    default:
+      return message.kind;
+  }
 }

@@ -2,19 +2,19 @@ import { clientRules, clientTimers } from '../../protocols/client-library.ts';
 import { type DottedCrdt, itemsOfKind } from '../../protocols/crdt.ts';
 import { crdtMergeExplanations } from '../../protocols/crdt-merge-explanations.ts';
 import { quorumClientRules } from '../../protocols/quorum/client.ts';
+import { describeQuorumMessage } from '../../protocols/quorum/message-labels.ts';
 import { primaryReplicasOf } from '../../protocols/quorum/preference-list.ts';
 import { quorumRules } from '../../protocols/quorum/rules.ts';
 import { formatStoredValue, type StoredValue, toClientValue, toReadResult } from '../../protocols/quorum/shopping-cart.ts';
-import { quorumTimers } from '../../protocols/quorum/types.ts';
+import { type QuorumMessage, quorumTimers } from '../../protocols/quorum/types.ts';
 import { formatActor, formatVersionVector } from '../../protocols/version-vector.ts';
 import { SYSTEM_CATALOG } from '../catalog.ts';
 import { inspectQuorumNode, type ReplicaValueView } from '../helpers.ts';
 import type { System } from '../system.ts';
 import { riakClient, riakClientRules } from './client.ts';
-import { describeMessage, formatRiakObject } from './message-labels.ts';
 import { configure, options, type RiakConfig } from './options.ts';
 import { operations } from './request.ts';
-import { crdtValueOf, latestSibling, siblingsOf } from './riak-object.ts';
+import { crdtValueOf, latestSibling, type RiakPut, siblingsOf } from './riak-object.ts';
 import { server } from './store.ts';
 
 /** Riak KV 2.2, an open-source store based on Dynamo's design. */
@@ -100,4 +100,34 @@ function toValueView(object: DottedCrdt, { allowMult }: RiakConfig): ReplicaValu
     branches: dots.length > 1 ? dots : dots.map(([value]) => [value, clock]),
     heading: `siblings, ${clock}`,
   };
+}
+
+/** Returns a short message label for diagrams and logs. */
+function describeMessage(message: unknown): string {
+  return describeQuorumMessage(message as QuorumMessage<DottedCrdt, RiakPut>, formatRiakObject, formatPut);
+}
+
+function formatRiakObject(object: DottedCrdt): string {
+  const data = crdtValueOf(object);
+  if (data !== undefined) return typeof data === 'number' ? String(data) : formatStoredValue(data);
+  return (
+    siblingsOf(object)
+      .map(({ value }) => formatStoredValue(value))
+      .join(' | ') || 'none'
+  );
+}
+
+function formatPut(put: RiakPut): string {
+  switch (put.kind) {
+    case 'object':
+      return formatStoredValue(put.value);
+    case 'field':
+      return put.value === null ? `-${put.field}` : `${put.field} ${put.value}`;
+    case 'counter':
+      return `${put.delta < 0 ? '' : '+'}${put.delta}`;
+    case 'include':
+      return `+${put.element}`;
+    case 'exclude':
+      return `-${put.element}`;
+  }
 }

@@ -36,7 +36,7 @@ interface CliOptions {
  * Files that do not affect verdicts (names, implications, inference and wording). They have their
  * own tests.
  */
-const EXCLUDED_FILES = /^src\/checkers\/((index|implications|types|model|wanted|wish)|.*\/(\w+-)?(reasons?|words))\.ts$/;
+const EXCLUDED_FILES = /^src\/checkers\/((index|types|model|wanted|wish)|.*\/(\w+-)?(reasons?|words))\.ts$/;
 /**
  * More coverage sites than any file has, so that editing one file does not renumber the sites of
  * others.

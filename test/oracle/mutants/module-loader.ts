@@ -58,8 +58,7 @@ export class ModuleLoader {
   loadCheckers(changed?: CompiledModule, reload: ReadonlySet<string> = new Set()): CheckersUnderTest {
     const loaded = new Map([...this.cache].filter(([path]) => !reload.has(path)));
     const replacement = changed === undefined ? undefined : { path: changed.path, script: scriptOf(changed) };
-    const { models } = this.load('src/checkers/index.ts', loaded, replacement) as Pick<CheckersUnderTest, 'models'>;
-    const { impliedModels } = this.load('src/checkers/implications.ts', loaded, replacement) as Pick<CheckersUnderTest, 'impliedModels'>;
+    const { models, impliedModels } = this.load('src/checkers/index.ts', loaded, replacement) as CheckersUnderTest;
     const { decideBySearch } = this.load('src/checkers/objects/decide.ts', loaded, replacement) as SearchExports;
     const { objectHistoryOf } = this.load('src/checkers/objects/object-history.ts', loaded, replacement) as SearchExports;
     return { models: [...models, createSearchOnlyModel({ decideBySearch, objectHistoryOf })], impliedModels };

@@ -1,6 +1,3 @@
-import { hashInt32s } from '../../shared/hash.ts';
-import { rehashRows } from '../../shared/rehash.ts';
-
 const INITIAL_CAPACITY = 256;
 
 /**
@@ -43,4 +40,36 @@ export class VisitedSet {
     this.table = new Int32Array(old.length * 2);
     rehashRows(old, old.length, this.table, this.mask, width, width);
   }
+}
+
+/**
+ * Rehashes the first `length` words of a linear-probing table into a larger, empty one. Each row
+ * has `width` words, is hashed on the first `keyWords` of them, and never starts with 0. `mask` is
+ * the new slot count minus one.
+ */
+function rehashRows(from: Int32Array, length: number, to: Int32Array, mask: number, width: number, keyWords: number): void {
+  const end = (mask + 1) * width;
+  for (let row = 0; row < length; row += width) {
+    if (from[row] === 0) continue;
+    let at = (hashInt32s(from, row, keyWords) & mask) * width;
+    while (to[at] !== 0) {
+      at += width;
+      if (at === end) at = 0;
+    }
+    for (let i = 0; i < width; i++) to[at + i] = from[row + i];
+  }
+}
+
+/**
+ * Hashes `width` 32-bit words. Uses murmur3's finalizer because neighbouring search configurations
+ * differ in only a few bits.
+ */
+function hashInt32s(words: Int32Array, from: number, width: number): number {
+  let h = 0x9e3779b9;
+  for (let i = 0; i < width; i++) {
+    h = Math.imul(h ^ words[from + i], 0x85ebca6b);
+    h ^= h >>> 13;
+  }
+  h = Math.imul(h, 0xc2b2ae35);
+  return (h ^ (h >>> 16)) >>> 0;
 }

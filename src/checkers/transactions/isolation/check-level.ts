@@ -2,7 +2,7 @@ import type { CheckerOptions, CheckProgress, TypedHistory, Verdict } from '../..
 import { analyzeTransactions, collectDependencyEdges, type TransactionAnalysis } from '../analysis.ts';
 import { AnomalyCollector, type AnomalyName } from '../anomalies.ts';
 import { invalidVerdict, reportCycles, SHRINK_STEP_BUDGET } from '../check.ts';
-import { describeTransactions } from '../explain/describe-transactions.ts';
+import { describeTransactions } from '../explain/format.ts';
 import { type SubhistoryChecker, shrinkTransactions } from '../explain/shrink.ts';
 import { buildDependencyGraph } from '../graph/dependency-graph.ts';
 import { inferAppendOrders } from '../lists/append-orders.ts';
