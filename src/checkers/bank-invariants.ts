@@ -59,7 +59,7 @@ export const noDebtsModel: ConsistencyModel = {
   says: 'every read of all accounts shows the same total, and no balance is negative',
   source,
   implies: ['constant-total'],
-  judges: ['bank'],
+  dataTypes: ['bank'],
   check: createBankChecker(false),
 };
 
@@ -69,6 +69,6 @@ export const constantTotalModel: ConsistencyModel = {
   says: 'every read of all accounts shows the same total',
   source,
   implies: [],
-  judges: ['bank'],
+  dataTypes: ['bank'],
   check: createBankChecker(true),
 };

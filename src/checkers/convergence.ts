@@ -35,7 +35,7 @@ export const convergence: ConsistencyModel = {
     'Vogels, Eventually consistent, CACM 52(1), 2009; Shapiro, Preguica, Baquero & Zawirski, Conflict-free replicated data types, SSS 2011 (eventual delivery and convergence)',
   implies: [],
   eventual: true,
-  judges: ['register', 'cas-register', 'kv', 'counter', 'set', 'list'],
+  dataTypes: ['register', 'cas-register', 'kv', 'counter', 'set', 'list'],
   *check({ columns: recorded, types }) {
     const columns = withEmptyStringAsNil(recorded, types);
     yield { done: 0, of: columns.count };

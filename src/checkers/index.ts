@@ -86,7 +86,7 @@ export function findUnsupportedKey(
   model: ConsistencyModel,
   { columns, types }: TypedHistory,
 ): { readonly key: string; readonly type: DataType } | undefined {
-  const at = types.findIndex((type) => !model.judges.includes(type.name));
+  const at = types.findIndex((type) => !model.dataTypes.includes(type.name));
   const type = types[at];
   return type === undefined ? undefined : { key: columns.keys[at], type };
 }

@@ -17,7 +17,7 @@ export const linearizable: ConsistencyModel = {
   says: 'every operation appears to take effect atomically at some point between its call and its return',
   source: 'Herlihy & Wing, Linearizability: a correctness condition for concurrent objects, TOPLAS 12(3), 1990',
   implies: ['sequential', 'regular', 'convergence', 'no-lost-write', 'set-full'],
-  judges: OBJECT_TYPES,
+  dataTypes: OBJECT_TYPES,
   *check({ columns: given, types }, options) {
     const columns = withEmptyStringAsNil(given, types);
     const findings: KeyFinding[] = [];

@@ -113,7 +113,7 @@ export interface ConsistencyModel {
   /** True if the model constrains the order of each process's operations. */
   readonly needsProcesses?: true;
   /** Names of the supported data types. */
-  readonly judges: readonly string[];
+  readonly dataTypes: readonly string[];
   /**
    * Checks a history whose data types are all supported. Yields periodically so that the caller can
    * show progress or cancel.

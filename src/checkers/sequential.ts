@@ -32,7 +32,7 @@ export const sequential: ConsistencyModel = {
   source:
     'Lamport, How to make a multiprocessor computer that correctly executes multiprocess programs, IEEE Trans. Computers C-28(9), 1979',
   implies: ['causal', 'causal-convergent'],
-  judges: ['register', 'cas-register', 'kv', 'counter', 'set', 'list', 'queue'],
+  dataTypes: ['register', 'cas-register', 'kv', 'counter', 'set', 'list', 'queue'],
   *check(recorded, options): Generator<CheckProgress, Verdict> {
     const { columns: given, types } = recorded;
     yield { done: 0, of: 1 };

@@ -17,7 +17,8 @@ export function clipInput(text: string, length = 40): string {
  * controls, U+FFFE, U+FFFF and lone surrogates become `·`.
  */
 export function sanitizeForTerminal(text: string): string {
-  return text.replace(UNSAFE_CHARACTERS, '·');
+  // Most text is printable ASCII, for which this test is faster than the replacement.
+  return /^[\u0020-\u007e]*$/.test(text) ? text : text.replace(UNSAFE_CHARACTERS, '·');
 }
 
 const UNSAFE_CHARACTERS =

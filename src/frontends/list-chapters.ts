@@ -16,7 +16,7 @@ import { loadProgress, progressFileFor } from './io/progress-file.ts';
 /**
  * `cap-tutor chapters`: the table of contents with the reader's progress. Returns the exit code.
  */
-export function listChapters({ ascii, book: folder }: { readonly ascii: boolean; readonly book?: string }): number {
+export function printChapters({ ascii, book: folder }: { readonly ascii: boolean; readonly book?: string }): number {
   const book = loadBookFolder(folder);
   if (isProblem(book)) {
     process.stderr.write(formatErrorMessage(book));

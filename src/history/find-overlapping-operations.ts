@@ -1,5 +1,5 @@
 import { type HistoryColumns, UNKNOWN } from './columns.ts';
-import { IntTable } from './storage/int-table.ts';
+import { SmallIntMap } from './storage/small-int-map.ts';
 
 /**
  * Finds two overlapping operations of one process, which make a history malformed. An operation
@@ -13,7 +13,7 @@ export function findOverlappingOperations({
   call,
   ret,
 }: HistoryColumns): { readonly row: number; readonly before: number } | undefined {
-  const last = new IntTable();
+  const last = new SmallIntMap();
   for (let i = 0; i < count; i++) {
     const before = last.get(process[i]) - 1;
     if (before >= 0 && ret[before] > call[i]) return { row: i, before };

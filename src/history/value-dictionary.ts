@@ -1,5 +1,5 @@
 import { ByteInterner } from './storage/byte-interner.ts';
-import { IntTable } from './storage/int-table.ts';
+import { SmallIntMap } from './storage/small-int-map.ts';
 import { decodeUtf8 } from './syntax/cursor.ts';
 
 /** The code for nil, null or an empty register. */
@@ -44,7 +44,7 @@ export class ValueDictionary {
   /** Maps a collection index to its code. */
   private readonly codes: number[] = [];
   /** Maps a code to its collection index plus 1. */
-  private readonly collectionIndexes = new IntTable();
+  private readonly collectionIndexes = new SmallIntMap();
   /** The alternating key and value codes of each map, by its code. */
   private readonly maps = new Map<number, readonly number[]>();
   private parts = new Int32Array(64);

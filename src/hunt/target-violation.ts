@@ -103,10 +103,10 @@ function goalOfModel(label: string, name: string, bound?: string): HuntGoal | Pr
       `${suggestion === undefined ? '' : `did you mean not ${suggestion}? `}the models are ${models.map((candidate) => candidate.name).join(', ')}`,
     );
   }
-  if (!model.judges.includes('register')) {
-    const supported = models.filter((candidate) => candidate.judges.includes('register')).map((candidate) => candidate.name);
+  if (!model.dataTypes.includes('register')) {
+    const supported = models.filter((candidate) => candidate.dataTypes.includes('register')).map((candidate) => candidate.name);
     return new Problem(
-      `${model.name} applies to ${model.judges.join(', ')}, but hunt uses registers`,
+      `${model.name} applies to ${model.dataTypes.join(', ')}, but hunt uses registers`,
       `models that hunt supports: ${supported.join(', ')}`,
     );
   }

@@ -48,8 +48,8 @@ export class CheckError extends Error {
 }
 
 /** Every consistency model, strongest first. */
-export const models: readonly ModelInfo[] = checkers.models.map(({ name, aliases, says, source, implies, judges }) => ({
-  ...{ name, aliases, says, source, implies, judges },
+export const models: readonly ModelInfo[] = checkers.models.map(({ name, aliases, says, source, implies, dataTypes }) => ({
+  ...{ name, aliases, says, source, implies, judges: dataTypes },
 }));
 
 /**

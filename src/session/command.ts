@@ -28,7 +28,7 @@ export interface Command<A = unknown> {
   readonly example: string;
   /** The short form of the result. Without it, the book shows the full output. */
   readonly wording?: CommandWording;
-  readonly group: 'data' | 'faults' | 'time' | 'look' | 'judge' | 'session';
+  readonly group: 'data' | 'faults' | 'time' | 'look' | 'check' | 'session';
   /**
    * `world`: changes the cluster, clients or options, so it can be undone and is replayed. `view`:
    * read-only. `travel`: moves along the timeline (undo, rewind).

@@ -39,7 +39,7 @@ export function* restoreState(
   if (ancestor === undefined) state = root.copy();
   else if (ancestor.checkpoint !== undefined)
     state = (ancestor === entry ? checkpoints.take?.(ancestor) : undefined) ?? ancestor.checkpoint.copy();
-  else state = createInitialState(assertDefined(ancestor.setup, 'the walk ended at a use'), undefined);
+  else state = createSessionState(assertDefined(ancestor.setup, 'the walk ended at a use'), undefined);
   for (const next of path.reverse()) {
     state = yield* replayCommand(session, state, next, slice);
     slice.budget -= REPLAY_OVERHEAD_EVENTS;
@@ -83,7 +83,7 @@ export function* replayCommand(
   }
 }
 
-export function createInitialState(setup: ClusterSetup, trace: Trace | undefined): SessionState {
+export function createSessionState(setup: ClusterSetup, trace: Trace | undefined): SessionState {
   const state = SessionState.start(setup, trace);
   if (isProblem(state)) throw new Error(`a cluster that was started before cannot start again: ${state.what}`);
   return state;

@@ -2,7 +2,7 @@ import { minOf } from '../core/arrays.ts';
 import { Trace } from '../sim/trace.ts';
 import type { EventBudget, SessionInternals, TimelineEntry, TracedRun, TraceOptions } from './command.ts';
 import type { SessionState } from './state.ts';
-import { createInitialState, REPLAY_OVERHEAD_EVENTS, replayCommand, restoreState, timelinePathTo } from './timeline.ts';
+import { createSessionState, REPLAY_OVERHEAD_EVENTS, replayCommand, restoreState, timelinePathTo } from './timeline.ts';
 
 /**
  * Chooses the first command to trace and the event limit per command. Tracing only the start of a
@@ -43,7 +43,7 @@ export function* replayWithTrace(
   const from = path[first - 1];
   let state =
     from === undefined
-      ? createInitialState(start?.setup ?? root.setup, trace)
+      ? createSessionState(start?.setup ?? root.setup, trace)
       : yield* restoreState(session, root, from, { save: () => undefined }, slice);
   const before = from === undefined ? undefined : state.copy();
   let gaps = false;

@@ -15,7 +15,7 @@ import type { ProcessInstance, ProcessKind } from './entities.ts';
 import { EVENT_EXIT, EVENT_FLUSHED, EVENT_TIMER } from './event-queue.ts';
 import type { ExplanationRule, RuleFacts, WaitCondition } from './explanation-rules.ts';
 import type { Kernel } from './kernel.ts';
-import { closeCall, openCall, sendCallMessage } from './network/calls.ts';
+import { closeCall, openNetworkCall, sendCallMessage } from './network/calls.ts';
 import { sendToPeer } from './network/delivery.ts';
 import type { CallTimeouts, Effects, Env, Outcome, Value } from './process.ts';
 import { isBackgroundTimer } from './program.ts';
@@ -162,7 +162,7 @@ export class HandlerContext implements Env<unknown, unknown>, Effects<unknown> {
   }
 
   call(process: string, at: MachineId, message: unknown, limits?: CallTimeouts): OpId {
-    const call = openCall(this.world, this.process, process, at, limits, this.op);
+    const call = openNetworkCall(this.world, this.process, process, at, limits, this.op);
     this.sendOnCall(call, message);
     return call;
   }

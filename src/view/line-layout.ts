@@ -9,17 +9,12 @@ export interface StyledCell {
   readonly style: TextStyle | undefined;
 }
 
-/** Replaces line breaks and control characters, so that the text is safe to print on one line. */
-export function sanitizeText(text: string): string {
-  return /^[\u0020-\u007e]*$/.test(text) ? text : sanitizeForTerminal(text);
-}
-
 /** Splits a line into sanitized cells, so that no unprintable character reaches the terminal. */
 export function toStyledCells(line: Line): StyledCell[] {
   const out: StyledCell[] = [];
   for (const piece of line) {
     const style = typeof piece === 'string' ? undefined : piece.style;
-    for (const { text, columns } of splitIntoCells(sanitizeText(typeof piece === 'string' ? piece : piece.text))) {
+    for (const { text, columns } of splitIntoCells(sanitizeForTerminal(typeof piece === 'string' ? piece : piece.text))) {
       // Drop combining marks that have no base character or only a space, so that spaces can be
       // compared directly.
       if (columns > 0) out.push({ text: text.startsWith(' ') ? ' ' : text, columns, style });
@@ -51,7 +46,9 @@ export function cellsToLine(cells: readonly Pick<StyledCell, 'text' | 'style'>[]
 /** Sanitizes a line and merges adjacent spans of the same style. */
 export function mergeSpans(line: Line): Line {
   const pieces = line.map((piece) =>
-    typeof piece === 'string' ? { text: sanitizeText(piece), style: undefined } : { text: sanitizeText(piece.text), style: piece.style },
+    typeof piece === 'string'
+      ? { text: sanitizeForTerminal(piece), style: undefined }
+      : { text: sanitizeForTerminal(piece.text), style: piece.style },
   );
   return cellsToLine(
     pieces.every(({ text }) => hasOnlySimpleCharacters(text)) ? pieces.filter(({ text }) => text !== '') : toStyledCells(line),
@@ -63,7 +60,7 @@ export function cellsWidth(cells: readonly StyledCell[]): number {
 }
 
 export function lineWidth(line: Line): number {
-  return line.reduce((sum, piece) => sum + textWidth(sanitizeText(typeof piece === 'string' ? piece : piece.text)), 0);
+  return line.reduce((sum, piece) => sum + textWidth(sanitizeForTerminal(typeof piece === 'string' ? piece : piece.text)), 0);
 }
 
 /** Truncates cells to at most `width` columns, ending in `…` if any are removed. */
@@ -86,7 +83,7 @@ export function clipLine(line: Line, width: number): Line {
 
 /** Sanitizes user text and truncates it to at most `width` columns. */
 export function clipToWidth(text: string, width: number): string {
-  const safe = sanitizeText(text);
+  const safe = sanitizeForTerminal(text);
   if (textWidth(safe) <= width) return safe;
   return clipCells(toStyledCells([safe]), width)
     .map((cell) => cell.text)

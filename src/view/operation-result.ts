@@ -1,10 +1,11 @@
 import { maxOf } from '../core/arrays.ts';
 import type { ResultMessageFormat, ResultMessageInput } from '../core/result-message-types.ts';
+import { sanitizeForTerminal } from '../core/text.ts';
 import { formatDuration } from '../core/units.ts';
 import { unreachable } from '../core/unreachable.ts';
 import type { ResultTable, Value } from '../sim/process.ts';
 import type { Line, StyledSpan, TextStyle } from './block.ts';
-import { clipToWidth, sanitizeText } from './line-layout.ts';
+import { clipToWidth } from './line-layout.ts';
 import { formatRoundedTime } from './rounded-time.ts';
 import { type ClusterOverview, isConverged, type ResultRecord } from './view-model.ts';
 
@@ -19,7 +20,7 @@ export function displayValue(value: Value, columns = MAX_VALUE_WIDTH): string {
   if (value === null) return 'none';
   if (typeof value === 'number') return String(value);
   if (typeof value !== 'string') return clipToWidth(`[${value.map((item) => displayValue(item)).join(', ')}]`, columns);
-  const isUnambiguous = value !== '' && value !== 'none' && value.trim() === value && sanitizeText(value) === value;
+  const isUnambiguous = value !== '' && value !== 'none' && value.trim() === value && sanitizeForTerminal(value) === value;
   return clipToWidth(isUnambiguous ? value : JSON.stringify(value), columns);
 }
 
@@ -108,7 +109,7 @@ function tableLines(table: ResultTable): readonly Line[] {
   const formatRow = (cells: readonly string[]): string => cells.map((cell, i) => cell.padEnd(widths[i] ?? 0)).join('   ');
   return [
     [{ text: formatRow(names.map((name) => name.toUpperCase())), style: 'dim' }],
-    ...table.map((row) => [formatRow(names.map((name) => sanitizeText(String(row[name] ?? ''))))]),
+    ...table.map((row) => [formatRow(names.map((name) => sanitizeForTerminal(String(row[name] ?? ''))))]),
   ];
 }
 

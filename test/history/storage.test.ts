@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { NEVER } from '../../src/history/columns.ts';
-import { IntTable } from '../../src/history/storage/int-table.ts';
 import { radixArgsort } from '../../src/history/storage/rank-events-by-time.ts';
+import { SmallIntMap } from '../../src/history/storage/small-int-map.ts';
 import { OperationTimestamps } from '../../src/history/storage/timestamps.ts';
 import { ValueDictionary } from '../../src/history/value-dictionary.ts';
 import { propertyRuns } from '../harness/run-counts.ts';
@@ -67,11 +67,11 @@ it('ranks preserve timestamp order, with calls first on ties', () => {
   expect(moved).toBeGreaterThan(40);
 });
 
-it('IntTable behaves like a Map that defaults to 0', () => {
+it('SmallIntMap behaves like a Map that defaults to 0', () => {
   const code = fc.oneof(fc.nat(300), fc.nat(), fc.constantFrom(0, 1, 63, 64, (1 << 22) - 1, 1 << 22));
   fc.assert(
     fc.property(fc.array(fc.tuple(code, fc.integer())), fc.array(code), (puts, lookups) => {
-      const table = new IntTable();
+      const table = new SmallIntMap();
       const map = new Map<number, number>();
       for (const [at, value] of puts) {
         table.set(at, value);

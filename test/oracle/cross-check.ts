@@ -430,7 +430,7 @@ function verifyImpliedModels(
   { valid }: Verdict,
 ): string | undefined {
   if (valid !== true) return undefined;
-  const weaker = checkers.impliedModels(model).filter(({ judges }) => judges.includes(history.type));
+  const weaker = checkers.impliedModels(model).filter(({ dataTypes }) => dataTypes.includes(history.type));
   const broken = weaker.find((other) => runChecker(other, history, columns).valid === false);
   return broken === undefined ? undefined : `valid, although ${broken.name}, which ${model.name} implies, is violated`;
 }

@@ -27,8 +27,8 @@ describe('planted bugs', () => {
 
   it('cover every data type that linearizability and sequential consistency support', () => {
     const missing = ['linearizable', 'sequential'].flatMap((name) => {
-      const judges = realCheckers.models.find((model) => model.name === name)?.judges ?? [];
-      return judges.filter((type) => !all.some((bug) => bug.model === name && (bug.type ?? type) === type));
+      const dataTypes = realCheckers.models.find((model) => model.name === name)?.dataTypes ?? [];
+      return dataTypes.filter((type) => !all.some((bug) => bug.model === name && (bug.type ?? type) === type));
     });
     expect(missing).toEqual([]);
   });

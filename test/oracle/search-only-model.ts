@@ -21,7 +21,7 @@ export const createSearchOnlyModel = (search: {
   says: '',
   source: '',
   implies: [],
-  judges: ['register', 'cas-register', 'kv', 'counter', 'set', 'queue', 'lock'],
+  dataTypes: ['register', 'cas-register', 'kv', 'counter', 'set', 'queue', 'lock'],
   *check({ columns: given, types }, { steps, order = false }) {
     const columns = withEmptyStringAsNil(given, types);
     const findings: KeyFinding[] = [];

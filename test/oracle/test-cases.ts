@@ -18,7 +18,7 @@ export interface OracleTarget {
 export function listOracleTargets({ models }: CheckersUnderTest): readonly OracleTarget[] {
   return models
     .filter(({ name }) => findReferenceDefinition(name) !== undefined)
-    .flatMap(({ name, judges }) => judges.map((type) => ({ model: name, type, size: sizeOf(name, type) })));
+    .flatMap(({ name, dataTypes }) => dataTypes.map((type) => ({ model: name, type, size: sizeOf(name, type) })));
 }
 
 /** Models whose definitions examine a few operations at a time and never enumerate total orders. */

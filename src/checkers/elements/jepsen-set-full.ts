@@ -43,7 +43,7 @@ export const setFullModel: ConsistencyModel = {
   source: 'Jepsen, checker set-full (jepsen.checker), which Maelstrom uses for broadcast and g-set',
   implies: [],
   eventual: true,
-  judges: ['set', 'list'],
+  dataTypes: ['set', 'list'],
   *check({ columns }) {
     const index = yield* buildElementIndex(columns, new Uint8Array(columns.keys.length).fill(1));
     const known = knownRanks(columns, index);

@@ -40,7 +40,7 @@ export const noLostWrite: ConsistencyModel = {
   source: 'Jepsen, checkers set and set-full (lost: acknowledged, and missing from the last reads), extended to registers',
   implies: [],
   eventual: true,
-  judges: ['register', 'cas-register', 'kv', 'set', 'list'],
+  dataTypes: ['register', 'cas-register', 'kv', 'set', 'list'],
   *check({ columns: recorded, types }) {
     const columns = withEmptyStringAsNil(recorded, types);
     const hasAppends = keysWithStringAppends(columns, types);

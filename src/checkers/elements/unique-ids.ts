@@ -12,7 +12,7 @@ export const uniqueIds: ConsistencyModel = {
   says: 'no id is issued twice',
   source: 'the workload unique-ids of Maelstrom; Jepsen, checker/unique-ids',
   implies: [],
-  judges: ['ids'],
+  dataTypes: ['ids'],
   *check({ columns }) {
     const { count, effect, status, value, id, dictionary } = columns;
     const issued = new PairInterner();

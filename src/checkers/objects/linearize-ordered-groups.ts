@@ -54,7 +54,7 @@ export function checkBlockOrder(
  * Extends a counterexample of two misordered updates with a read that is ordered between them,
  * which proves their required order. Reads have even block numbers.
  */
-export function withSeparatingRead({ effect }: ObjectHistory, block: Int32Array, pair: readonly number[]): readonly number[] {
+export function addReadProvingOrder({ effect }: ObjectHistory, block: Int32Array, pair: readonly number[]): readonly number[] {
   if (pair.some((i) => effect[i] === READ)) return pair;
   const [earlier, later] = pair.map((i) => block[i]) as [number, number];
   const reader = block.findIndex((blockIndex, i) => effect[i] === READ && blockIndex > earlier && blockIndex < later);

@@ -265,7 +265,7 @@ export function createSessionModel(
   return {
     ...info,
     implies: [],
-    judges: ['register', 'cas-register', 'kv'],
+    dataTypes: ['register', 'cas-register', 'kv'],
     *check(recorded, { steps }) {
       return yield* checkSessionGuarantee(guarantee, recorded, steps);
     },

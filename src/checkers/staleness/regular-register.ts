@@ -36,7 +36,7 @@ export const regularRegister: ConsistencyModel = {
   source:
     'Lamport, On interprocess communication II, Distributed Computing 1, 1986; for many writers MWReg-Weak of Shao, Pierce & Welch, DISC 2003',
   implies: [],
-  judges: ['register', 'cas-register', 'kv'],
+  dataTypes: ['register', 'cas-register', 'kv'],
   *check({ columns: recorded, types }, { steps }) {
     const columns = withEmptyStringAsNil(recorded, types);
     const { count, effect, status, key, value, call, ret } = columns;

@@ -18,7 +18,7 @@ export const strictSerializable: ConsistencyModel = {
   says: 'every transaction appears to take effect atomically at some point between its call and its return',
   source,
   implies: ['serializable', 'strong-session-serializable'],
-  judges: ['list-append', 'rw-register'],
+  dataTypes: ['list-append', 'rw-register'],
   check: (recorded, options) => checkSerializability(recorded, options, true),
 };
 
@@ -29,6 +29,6 @@ export const serializable: ConsistencyModel = {
   says: 'transactions appear to run one at a time in some order, which need not match real time',
   source,
   implies: ['snapshot-isolation'],
-  judges: ['list-append', 'rw-register'],
+  dataTypes: ['list-append', 'rw-register'],
   check: (recorded, options) => checkSerializability(recorded, options, false),
 };

@@ -69,7 +69,7 @@ export const checkCommand: Command<CheckArgs> = {
   usage: ['check', 'check linearizable', 'check sequential causal', 'check all', 'check k-staleness=2 t-staleness=500ms'],
   help: 'check the history so far against the strongest applicable consistency model, the named models or all models',
   example: 'check linearizable',
-  group: 'judge',
+  group: 'check',
   changes: 'view',
   extraHelp: () => [
     ...renderModelList(),

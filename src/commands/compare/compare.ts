@@ -34,7 +34,7 @@ export const compareCommand: Command<readonly WordToken[]> = {
   usage: ['compare cassandra', 'compare cassandra "etcd read=lease"'],
   help: 'replay the commands since the last `use` on other systems and show the results side by side; quote a system together with its settings',
   example: 'compare cassandra',
-  group: 'judge',
+  group: 'check',
   changes: 'view',
   parse: parseArgs,
   *run(context: CommandContext, words): Generator<void, CommandResult | Problem> {

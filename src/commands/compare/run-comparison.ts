@@ -130,11 +130,11 @@ function* runOnCluster(
       continue;
     }
     const shifted = renumberCommandReference(statement, (n) => offset + n);
-    const reply = yield* runToCompletion(session.execute(translateStatement(shifted, session, names, systems)));
+    const reply = yield* runJobInSlices(session.execute(translateStatement(shifted, session, names, systems)));
     numbers.push(reply.n);
     collectRows(reply);
   }
-  collectRows(yield* runToCompletion(session.close()));
+  collectRows(yield* runJobInSlices(session.close()));
   return numbers.map((n) => rows.get(n));
 }
 
@@ -145,11 +145,11 @@ function* runOnCluster(
 export function* runCommandLine(session: SessionInternals, line: string): Generator<void, ResultRecord | undefined | Problem> {
   const statements = session.parse(line);
   if (isProblem(statements)) return statements;
-  const reply = yield* runToCompletion(session.execute(assertDefined(statements[0], 'the line has a command')));
+  const reply = yield* runJobInSlices(session.execute(assertDefined(statements[0], 'the line has a command')));
   return reply.problem ?? reply.rows.find(({ n }) => n === reply.n);
 }
 
-function* runToCompletion(job: CommandJob): Generator<void, CommandReply> {
+function* runJobInSlices(job: CommandJob): Generator<void, CommandReply> {
   for (;;) {
     const step = job.step(EVENTS_PER_SLICE);
     // Yield after the last step too, or many short commands would block as long as one long

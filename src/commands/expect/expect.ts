@@ -69,7 +69,7 @@ export const expectCommand: Command<Expectation> = {
   ],
   help: 'assert something about the last result or the cluster; a script exits with status 1 if an assertion fails',
   example: 'expect ok',
-  group: 'judge',
+  group: 'check',
   changes: 'view',
   parse: parseArgs,
   *run(context, { assertion, negated, source }): Generator<void, CommandResult | Problem> {

@@ -34,7 +34,7 @@ export function renderModelHelp(model: ConsistencyModel): readonly Block[] {
       lines: [
         ...(model.implies.length === 0 ? [] : [row('implies', model.implies.join(', '))]),
         ...(stronger.length === 0 ? [] : [row('implied by', stronger.join(', '))]),
-        row('checks', model.judges.join(', ')),
+        row('checks', model.dataTypes.join(', ')),
         ...(model.bound === undefined ? [] : [row('bound', `${model.name}=${model.bound === 'us' ? '500ms' : '2'}`)]),
         ...(model.aliases.length === 0 ? [] : [row('aliases', model.aliases.join(', '))]),
         row('source', model.source),

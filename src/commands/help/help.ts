@@ -20,7 +20,7 @@ const GROUPS: readonly (readonly [Command['group'], string])[] = [
   ['faults', 'Faults'],
   ['time', 'Time'],
   ['look', 'Inspecting'],
-  ['judge', 'Checking'],
+  ['check', 'Checking'],
   ['session', 'Session'],
 ];
 

@@ -121,7 +121,7 @@ export const huntCommand: Command<HuntArgs> = {
   help: 'run random operations and faults until the named anomaly occurs, then print the smallest script found that reproduces it',
   extraHelp: () => [textBlock([`Properties: ${HUNT_PROPERTIES_HELP}.`], ...HELP_PARAGRAPHS.map((line) => [line]))],
   example: 'hunt stale read',
-  group: 'judge',
+  group: 'check',
   changes: 'view',
   parse: parseArgs,
   *run(context: CommandContext, { property, options }) {

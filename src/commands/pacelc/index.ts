@@ -34,7 +34,7 @@ export const pacelcCommand: Command<PacelcArgs> = {
   usage: ['pacelc etcd cassandra', EXAMPLE, 'pacelc etcd cassandra view=brief', 'pacelc etcd cassandra view=triangle'],
   help: 'run each system with and without a partition and report its PACELC class',
   example: 'pacelc etcd',
-  group: 'judge',
+  group: 'check',
   changes: 'view',
   parse: parseArgs,
   *run({ session }, { words, view }) {

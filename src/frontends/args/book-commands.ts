@@ -28,8 +28,8 @@ export function addBookCommands(program: Command): void {
     .description('list the chapters, with your progress')
     .action(async (_: object, command: Command) => {
       const { ascii, book } = command.optsWithGlobals<GlobalOptions>();
-      const { listChapters } = await import('../lazy-commands.ts');
-      process.exitCode = listChapters({ ascii: ascii === true, ...(book === undefined ? {} : { book }) });
+      const { printChapters } = await import('../lazy-commands.ts');
+      process.exitCode = printChapters({ ascii: ascii === true, ...(book === undefined ? {} : { book }) });
     });
   program
     .command('glossary')

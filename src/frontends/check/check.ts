@@ -23,8 +23,8 @@ import { SignalHandler } from '../io/signals.ts';
 import { openHistoryInput, readHistoryInput } from './history-input.ts';
 import { verdictJsonLines } from './json-report.ts';
 import { checkHistoryFitsInMemory } from './memory-limit.ts';
-import { type ModelVerdict, toModelVerdict } from './model-verdict.ts';
 import { verdictBlocks } from './text-report.ts';
+import { type ModelVerdict, toModelVerdict } from './verdict-by-key.ts';
 
 /** Estimated heap usage of the verdict for one key. */
 const BYTES_PER_VERDICT = 200;

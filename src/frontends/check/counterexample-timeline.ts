@@ -4,7 +4,7 @@ import type { Operation } from '../../history/operation.ts';
 import type { Line } from '../../view/block.ts';
 import { drawTimeline } from '../../view/diagram/timeline.ts';
 import { clipToWidth } from '../../view/line-layout.ts';
-import type { VerdictPart } from './model-verdict.ts';
+import type { VerdictPart } from './verdict-by-key.ts';
 
 /** Limits on the operations and faults drawn in one timeline. */
 const MAX_OPERATIONS = 40;

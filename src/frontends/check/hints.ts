@@ -1,7 +1,7 @@
 import type { HistoryColumns } from '../../history/columns.ts';
 import { CAS, WRITE } from '../../history/columns.ts';
 import { unquoteText } from '../../history/value-dictionary.ts';
-import type { VerdictPart } from './model-verdict.ts';
+import type { VerdictPart } from './verdict-by-key.ts';
 
 /** Suggests a likely recording mistake when a read returned a value that was never written. */
 export function unwrittenValueHint({ key, unsourcedRead }: VerdictPart, columns: HistoryColumns): string | undefined {

@@ -1,7 +1,7 @@
 import type { Validity } from '../../checkers/model.ts';
 import { toJsonLine } from '../../core/text.ts';
 import type { HistoryColumns } from '../../history/columns.ts';
-import type { ModelVerdict } from './model-verdict.ts';
+import type { ModelVerdict } from './verdict-by-key.ts';
 
 /** Yields the JSON Lines report: one line per model and key, then a summary line. */
 export function* verdictJsonLines(verdicts: readonly ModelVerdict[], file: string, columns: HistoryColumns): Generator<string> {

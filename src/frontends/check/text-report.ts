@@ -5,7 +5,7 @@ import { type HistoryColumns, operationAt } from '../../history/columns.ts';
 import { type Block, type Line, styled, textBlock } from '../../view/block.ts';
 import { drawCounterexample } from './counterexample-timeline.ts';
 import { unwrittenValueHint } from './hints.ts';
-import type { ModelVerdict, VerdictPart } from './model-verdict.ts';
+import type { ModelVerdict, VerdictPart } from './verdict-by-key.ts';
 
 /** With more keys than this, valid keys are counted instead of listed. */
 const MAX_LISTED_KEYS = 20;

@@ -1,7 +1,7 @@
 import { counterSignOf, microOpEffectOf } from '../classify-operations.ts';
 import { ADD, CAS, OTHER, READ, TXN, WRITE } from '../columns.ts';
 import type { HistoryBuilder } from '../storage/builder.ts';
-import { IntTable } from '../storage/int-table.ts';
+import { SmallIntMap } from '../storage/small-int-map.ts';
 import { type ByteCursor, decodeUtf8, NEED_INPUT } from '../syntax/cursor.ts';
 import { NO_VALUE, type ValueDictionary } from '../value-dictionary.ts';
 
@@ -50,7 +50,7 @@ export class EventValueParser {
    * Caches the operation type (plus 1) of each interned name, or -1 if the name is not a
    * transaction micro-operation.
    */
-  private readonly microEffects = new IntTable();
+  private readonly microEffects = new SmallIntMap();
 
   constructor(cursor: ByteCursor, builder: HistoryBuilder, parser: ValueReader) {
     this.cursor = cursor;

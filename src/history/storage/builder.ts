@@ -17,8 +17,8 @@ import {
 } from '../columns.ts';
 import { NO_VALUE, ValueDictionary } from '../value-dictionary.ts';
 import { FaultTracker } from './fault-tracker.ts';
-import { IntTable } from './int-table.ts';
 import { copyInto, MicroOperationBuffer } from './micro-operations.ts';
+import { SmallIntMap } from './small-int-map.ts';
 import { OperationTimestamps } from './timestamps.ts';
 
 /** An operation as a parser passes it to the builder. */
@@ -94,17 +94,17 @@ export class HistoryBuilder {
   private returnUs = new Float64Array(0);
   private untimed = false;
   /** Maps each process to the row of its open operation plus 1, or to `LAST_OUTCOME_UNKNOWN`. */
-  private readonly open = new IntTable();
+  private readonly open = new SmallIntMap();
   /**
    * Maps a process to the one that replaces it after an unknown outcome. `origins` is the inverse.
    */
-  private readonly successors = new IntTable();
-  private readonly origins = new IntTable();
+  private readonly successors = new SmallIntMap();
+  private readonly origins = new SmallIntMap();
   /**
    * Maps a key's dictionary code to its index in `keys`. Both are stored plus 1, because 0 means
    * absent.
    */
-  private readonly keyIndexes = new IntTable();
+  private readonly keyIndexes = new SmallIntMap();
   readonly keys: string[] = [];
   private readonly keyCodes: number[] = [];
   readonly words = new Map<string, { readonly effect: number; readonly line: number }>();

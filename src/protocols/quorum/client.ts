@@ -4,7 +4,7 @@ import { defineRules } from '../../sim/explanation-rules.ts';
 import type { CallTimeouts, Env, Outcome, Process } from '../../sim/process.ts';
 import { type ClientState, createClientLibrary, type PendingRequest, type ReasonRecorder, type ReplyAction } from '../client-library.ts';
 import { EMPTY_VECTOR, type VersionVector } from '../version-vector.ts';
-import { formatStoredValue, isCart, type Sibling, type StoredValue, shouldMergeCarts, toReadResult, updateCart } from './shopping-cart.ts';
+import { formatValueOrCart, isCart, type Sibling, type StoredValue, shouldMergeCarts, toReadResult, updateCart } from './shopping-cart.ts';
 import type { QuorumClientMessage, QuorumReply, QuorumRequirement } from './types.ts';
 
 export const quorumClientRules = defineRules({
@@ -166,7 +166,7 @@ function handleReply<Q extends QuorumClientRequest, K, W, C>(
         ? undefined
         : (siblings.find(({ value }) => !isCart(value))?.value ?? dialect.describeOtherType?.(copy));
     if (nonCart === undefined) return { again: 'here' };
-    because?.(quorumClientRules.noCart, { key, found: formatStoredValue(nonCart) });
+    because?.(quorumClientRules.noCart, { key, found: formatValueOrCart(nonCart) });
     return { status: 'fail', error: notACartError(key, nonCart) };
   }
   const customResult = dialect.readResult?.(request, copy, env.config, because);
@@ -183,7 +183,7 @@ function handleReply<Q extends QuorumClientRequest, K, W, C>(
 }
 
 function notACartError(key: string, value: StoredValue): string {
-  return `${key} holds ${formatStoredValue(value)}, but append and remove need a cart; delete ${key} or use another key`;
+  return `${key} holds ${formatValueOrCart(value)}, but append and remove need a cart; delete ${key} or use another key`;
 }
 
 /**
@@ -191,5 +191,5 @@ function notACartError(key: string, value: StoredValue): string {
  * {parking} (command 5, …)`.
  */
 export function describeSiblings(siblings: readonly Sibling[]): string {
-  return siblings.map(({ value, by }) => `${formatStoredValue(value)} ({command:${by}})`).join(' and ');
+  return siblings.map(({ value, by }) => `${formatValueOrCart(value)} ({command:${by}})`).join(' and ');
 }

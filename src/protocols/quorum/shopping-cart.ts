@@ -41,7 +41,7 @@ export function toClientValue(stored: StoredValue): string | readonly string[] |
   return isCart(stored) ? stored.toArray() : stored;
 }
 
-export function formatStoredValue(value: StoredValue | readonly string[]): string {
+export function formatValueOrCart(value: StoredValue | readonly string[]): string {
   if (value === null || typeof value === 'string') return value ?? 'deleted';
   return `{${(value instanceof StringSet ? value.toArray() : value).join(' ')}}`;
 }

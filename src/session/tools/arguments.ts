@@ -1,7 +1,7 @@
 import { Problem } from '../../core/problem.ts';
 import { clipInput } from '../../core/text.ts';
 import type { Tool } from '../../systems/system.ts';
-import { type Bindings, fillTemplate, type Word } from './forms.ts';
+import { type Bindings, fillToolForm, type Word } from './forms.ts';
 
 export interface ToolArguments {
   readonly words: Word[];
@@ -52,7 +52,7 @@ function applyFlag(result: ToolArguments, name: string, meaning: string, value: 
   const { bindings } = result;
   if (meaning === 'ignored' || harmless.includes(`${name}=${value}`)) return;
   if (meaning === 'unsupported') result.unsupported.push(`${name}=${value}`);
-  else if (meaning.includes('=')) result.options.push(fillTemplate(meaning, { value }));
+  else if (meaning.includes('=')) result.options.push(fillToolForm(meaning, { value }));
   else bindings[meaning] = meaning in bindings ? `${bindings[meaning]}${meaning === 'query' ? ';' : ','}${value}` : value;
 }
 

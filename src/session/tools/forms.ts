@@ -18,7 +18,7 @@ const WORD = {
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', t: '\t', r: '\r' };
 
 /** Splits text into words and removes their quotes. In a query, punctuation is a word too. */
-export function splitWords(source: string, syntax: Tool['syntax']): readonly Word[] {
+export function splitToolWords(source: string, syntax: Tool['syntax']): readonly Word[] {
   const unquote = (quoted: string): string => {
     const body = quoted.slice(1, -1);
     if (quoted.startsWith("'")) return body.replaceAll("''", syntax === 'query' ? "'" : '');
@@ -31,7 +31,7 @@ export function splitWords(source: string, syntax: Tool['syntax']): readonly Wor
 export function matchForm({ forms, syntax }: Tool, words: readonly Word[]): { form: ToolForm; bindings: Bindings } | undefined {
   for (const form of forms)
     for (const variant of expandOptionalParts(form.typed)) {
-      const bindings = bind(splitWords(variant, syntax), words, syntax);
+      const bindings = bind(splitToolWords(variant, syntax), words, syntax);
       if (bindings !== undefined) return { form, bindings };
     }
   return undefined;
@@ -71,7 +71,7 @@ function fits(placeholder: string, { text, quoted }: Word, syntax: Tool['syntax'
 }
 
 /** Fills in a command. Words whose placeholder has no value are left out. */
-export function fillTemplate(template: string, bindings: Bindings): string {
+export function fillToolForm(template: string, bindings: Bindings): string {
   const placeholder = /<(\w+)>/g;
   const format = (value: string): string => (/^none$/i.test(value) ? quote(value) : formatValue(value));
   return template

@@ -4,7 +4,7 @@ import { formatValue } from '../../lang/format.ts';
 import type { System, Tool, ToolForm } from '../../systems/system.ts';
 import { findOptionSpec } from '../options.ts';
 import { nodeOfAddress, readArguments, type ToolArguments } from './arguments.ts';
-import { type Bindings, fillTemplate, matchForm, splitWords, type Word } from './forms.ts';
+import { type Bindings, fillToolForm, matchForm, splitToolWords, type Word } from './forms.ts';
 import { PROGRAM, systemOfProgram } from './parse-line.ts';
 
 export interface Caller {
@@ -54,8 +54,8 @@ function translateProgram(
   system: System,
   caller: Caller,
 ): Translation | Problem | undefined {
-  const words = splitWords(rest, 'shell');
-  const args = readArguments(tool, splitWords(environment, 'shell'), words);
+  const words = splitToolWords(rest, 'shell');
+  const args = readArguments(tool, splitToolWords(environment, 'shell'), words);
   if (isProblem(args)) return args;
   const unchanged = tool.ownVerbs === true && environment === '' && args.words.length === words.length;
   if (unchanged && matchForm(tool, words) === undefined) return undefined;
@@ -129,7 +129,7 @@ function translateQueries(tool: Tool, args: ToolArguments, system: System, calle
   for (const query of splitQueries(bindings['query'] ?? '', tool)) {
     const setting = words.length === 0 ? matchForm(tool, query) : undefined;
     if (setting?.form.runs?.startsWith(SESSION_SETTING) === true)
-      settings.push(...fillTemplate(setting.form.runs.slice(SESSION_SETTING.length), setting.bindings).split(' '));
+      settings.push(...fillToolForm(setting.form.runs.slice(SESSION_SETTING.length), setting.bindings).split(' '));
     else words.push(...(words.length === 0 ? [] : [{ text: ';', quoted: false }]), ...query);
   }
   if (words.length === 0 && settings.length > 0)
@@ -150,7 +150,7 @@ const isTerminator = ({ text, quoted }: Word): boolean => !quoted && /^(?:;|\\g)
 
 function splitQueries(source: string, { syntax }: Tool): readonly (readonly Word[])[] {
   const queries: Word[][] = [[]];
-  for (const word of splitWords(source, syntax)) {
+  for (const word of splitToolWords(source, syntax)) {
     if (isTerminator(word)) queries.push([]);
     else queries.at(-1)?.push(word);
   }
@@ -174,8 +174,8 @@ function applyForm(tool: Tool, form: ToolForm, given: Bindings, options: readonl
     bindings['source'] = node;
   }
   if (form.runs === undefined)
-    return new Problem(form.note ?? 'this command is not simulated', `nearest equivalent: ${fillTemplate(form.nearest ?? '', bindings)}`);
-  const command = [fillTemplate(form.runs, bindings), ...options].join(' ');
+    return new Problem(form.note ?? 'this command is not simulated', `nearest equivalent: ${fillToolForm(form.nearest ?? '', bindings)}`);
+  const command = [fillToolForm(form.runs, bindings), ...options].join(' ');
   if (isProblem(host)) return new Problem(host.what, `${host.remedy}; nearest equivalent: ${command}`);
   if (caller.at !== undefined && host !== caller.at)
     return new Problem('a command can be sent to only one node', `leave out @${caller.at} or the host`);

@@ -20,8 +20,11 @@ type Side = 0 | 1;
 const CALLER: Side = 0;
 const CALLEE: Side = 1;
 
-/** Opens a call and returns the caller's id for it. Nothing is sent until `sendCallMessage`. */
-export function openCall(
+/**
+ * Opens a call (a connection for one request or stream) and returns the caller's id for it. Nothing
+ * is sent until `sendCallMessage`.
+ */
+export function openNetworkCall(
   world: Kernel,
   caller: ProcessInstance,
   process: string,

@@ -4,7 +4,7 @@ import { hashRow, MerkleTree, merkleLeafOf } from '../../protocols/merkle-tree.t
 import type { RepairStream } from './messages.ts';
 import { applyMutation } from './replica/storage.ts';
 import { rules } from './rules.ts';
-import { type CassandraEffects, type CassandraEnv, type CassandraState, type RepairTask, timers } from './state.ts';
+import { type CassandraEffects, type CassandraEnv, type CassandraState, cassandraTimers, type RepairTask } from './state.ts';
 
 /** Unanswered requests are resent at this interval. The repair fails after `RETRIES` rounds. */
 const RETRY_US = 2_000_000;
@@ -44,7 +44,7 @@ export function onRepair(
 
 /** Sends or resends every request that has no response yet. */
 function sendPendingRequests(state: CassandraState, effects: CassandraEffects, task: RepairTask): void {
-  effects.timer(timers.repairTimer, task.id, RETRY_US, RETRY_US);
+  effects.timer(cassandraTimers.repairTimer, task.id, RETRY_US, RETRY_US);
   if (task.nodes.some((peer) => !state.peers.isUp(peer))) return;
   for (const node of task.nodes) if (!task.trees.has(node)) effects.send(node, { kind: 'validate', id: task.id, nodes: task.nodes });
   task.syncs.forEach((sync, syncIndex) => {
@@ -75,7 +75,7 @@ export function onRepairTimer(state: CassandraState, effects: CassandraEffects, 
 
 function fail(state: CassandraState, effects: CassandraEffects, task: RepairTask, missing: readonly MachineId[], error: string): void {
   state.tasks.delete(task.id);
-  effects.cancel(timers.repairTimer, task.id);
+  effects.cancel(cassandraTimers.repairTimer, task.id);
   effects.because?.(rules.repairFailed, { missing, unreachable: missing });
   effects.reply(task.op, { kind: 'result', status: 'fail', error: `Repair failed: ${error}` });
 }
@@ -209,7 +209,7 @@ export function onSyncComplete(
 
 function finishRepair(state: CassandraState, effects: CassandraEffects, task: RepairTask): void {
   state.tasks.delete(task.id);
-  effects.cancel(timers.repairTimer, task.id);
+  effects.cancel(cassandraTimers.repairTimer, task.id);
   const note = task.syncs.length === 0 ? 'nothing differed' : `${task.rows} row${task.rows === 1 ? '' : 's'} streamed`;
   effects.reply(task.op, { kind: 'result', status: 'ok', note });
 }

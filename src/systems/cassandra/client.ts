@@ -4,8 +4,8 @@ import { createClientLibrary } from '../../protocols/client-library.ts';
 import { createCellWrite, createRegisterWrite, createRowTombstone } from '../../protocols/last-write-wins.ts';
 import type { Env } from '../../sim/process.ts';
 import type { ClientMessage, QueryResult } from './messages.ts';
+import type { CassandraRequest } from './operations.ts';
 import type { CassandraConfig } from './options.ts';
-import type { CassandraRequest } from './request.ts';
 import { SET_ELEMENT_PREFIX } from './row-values.ts';
 
 type ClientEnv = Env<never, CassandraConfig>;

@@ -1,6 +1,6 @@
 import type { MachineId } from '../../core/ids.ts';
 import { rules } from './rules.ts';
-import { type CassandraEffects, type CassandraEnv, type CassandraState, GOSSIP_INTERVAL_US, timers } from './state.ts';
+import { type CassandraEffects, type CassandraEnv, type CassandraState, cassandraTimers, GOSSIP_INTERVAL_US } from './state.ts';
 
 /** After a peer has been silent this long, its heartbeat is also taken from other nodes' gossip. */
 const SILENCE_THRESHOLD_US = 1_500_000;
@@ -12,7 +12,7 @@ const SILENCE_THRESHOLD_US = 1_500_000;
  * seconds.
  */
 export function onGossipTimer(env: CassandraEnv, state: CassandraState, effects: CassandraEffects): void {
-  effects.timer(timers.gossip, 0, GOSSIP_INTERVAL_US, GOSSIP_INTERVAL_US);
+  effects.timer(cassandraTimers.gossip, 0, GOSSIP_INTERVAL_US, GOSSIP_INTERVAL_US);
   const nowUs = env.activeUs();
   state.heartbeats[env.self] = nowUs;
   const message = { kind: 'gossip', heartbeats: state.heartbeats.slice() } as const;
@@ -32,7 +32,7 @@ export function onGossipTimer(env: CassandraEnv, state: CassandraState, effects:
 export function runFailureDetector(env: CassandraEnv, state: CassandraState, effects: CassandraEffects, nowUs: number): void {
   const convicted = state.peers.convict(env.self, env.config.phiThreshold, nowUs, env.monotonicUs());
   const remainingUs = state.peers.dueUs - nowUs;
-  if (remainingUs <= GOSSIP_INTERVAL_US) effects.timer(timers.failureDetector, 0, remainingUs, remainingUs);
+  if (remainingUs <= GOSSIP_INTERVAL_US) effects.timer(cassandraTimers.failureDetector, 0, remainingUs, remainingUs);
   for (const peer of convicted) {
     state.unscored.add(peer);
     const silence = nowUs - (state.peers.lastHeartbeatUs[peer] as number);

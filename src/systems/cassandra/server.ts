@@ -30,12 +30,12 @@ import {
   type CassandraState,
   COMMIT_LOG_SYNC_US,
   type CommitLogRecord,
+  cassandraTimers,
   createState,
   flushMemtables,
   GOSSIP_INTERVAL_US,
   HINT_DISPATCH_INTERVAL_US,
   readLocalRow,
-  timers,
 } from './state.ts';
 
 /**
@@ -48,9 +48,9 @@ export const server: Process<CassandraState, CommitLogRecord, CassandraMessage, 
     if (start === undefined) replayCommitLog(env, state, effects);
     // A new cluster starts in a steady state, with random gossip phases. A restarted node gossips
     // at once.
-    effects.timer(timers.gossip, 0, 0, start === undefined ? 0 : GOSSIP_INTERVAL_US);
-    effects.timer(timers.commitLogSync, 0, COMMIT_LOG_SYNC_US, COMMIT_LOG_SYNC_US);
-    effects.timer(timers.hints, 0, HINT_DISPATCH_INTERVAL_US, HINT_DISPATCH_INTERVAL_US);
+    effects.timer(cassandraTimers.gossip, 0, 0, start === undefined ? 0 : GOSSIP_INTERVAL_US);
+    effects.timer(cassandraTimers.commitLogSync, 0, COMMIT_LOG_SYNC_US, COMMIT_LOG_SYNC_US);
+    effects.timer(cassandraTimers.hints, 0, HINT_DISPATCH_INTERVAL_US, HINT_DISPATCH_INTERVAL_US);
     return state;
   },
 
@@ -99,27 +99,27 @@ export const server: Process<CassandraState, CommitLogRecord, CassandraMessage, 
   onTimer(env, state, effects, kind, tag) {
     const task = state.tasks.get(tag);
     switch (kind) {
-      case timers.gossip:
+      case cassandraTimers.gossip:
         return onGossipTimer(env, state, effects);
-      case timers.failureDetector:
+      case cassandraTimers.failureDetector:
         return runFailureDetector(env, state, effects, env.activeUs());
-      case timers.commitLogSync:
-        effects.timer(timers.commitLogSync, 0, COMMIT_LOG_SYNC_US, COMMIT_LOG_SYNC_US);
+      case cassandraTimers.commitLogSync:
+        effects.timer(cassandraTimers.commitLogSync, 0, COMMIT_LOG_SYNC_US, COMMIT_LOG_SYNC_US);
         if (env.disk.durable < env.disk.length) effects.flush();
         return;
-      case timers.hints:
+      case cassandraTimers.hints:
         return onHintsTimer(env, state, effects);
-      case timers.writeTimer:
+      case cassandraTimers.writeTimer:
         return task?.kind === 'write' ? onWriteTimer(env, state, effects, task) : undefined;
-      case timers.readTimer:
+      case cassandraTimers.readTimer:
         return task?.kind === 'read' ? onReadTimer(env, state, effects, task) : undefined;
-      case timers.paxosTimer:
+      case cassandraTimers.paxosTimer:
         return onPaxosTimer(env, state, effects, tag);
-      case timers.contentionBackOff:
+      case cassandraTimers.contentionBackOff:
         return onBackoffTimer(env, state, effects, tag);
-      case timers.counterTimer:
+      case cassandraTimers.counterTimer:
         return task?.kind === 'count' ? onCounterTimeout(env, state, effects, task) : undefined;
-      case timers.repairTimer:
+      case cassandraTimers.repairTimer:
         return task?.kind === 'repair' ? onRepairTimer(state, effects, task) : undefined;
       default:
         throw new Error(`unknown server timer: ${kind}`);

@@ -25,7 +25,7 @@ export type CommitLogRecord =
 export type CassandraEnv = KernelEnv<CommitLogRecord, CassandraConfig>;
 export type CassandraEffects = KernelEffects<CassandraMessage>;
 
-export const timers = timerKinds({
+export const cassandraTimers = timerKinds({
   gossip: 'background',
   commitLogSync: 'background',
   hints: 'background',

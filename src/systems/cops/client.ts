@@ -1,5 +1,5 @@
 import { createClientLibrary } from '../../protocols/client-library.ts';
-import type { CopsRequest } from './request.ts';
+import type { CopsRequest } from './operations.ts';
 import type { CopsReply, Dependency } from './types.ts';
 
 /**

@@ -5,10 +5,10 @@ import { alternativesOnOtherNodes } from '../helpers.ts';
 import type { System } from '../system.ts';
 import { copsClient } from './client.ts';
 import { describeMessage, inspect } from './inspect.ts';
-import { operations, options } from './request.ts';
+import { operations, options } from './operations.ts';
 import { rules } from './rules.ts';
 import { server } from './server.ts';
-import { timers } from './types.ts';
+import { copsTimers } from './types.ts';
 
 /**
  * COPS: a causally consistent store that stays available during partitions and never exposes a
@@ -32,7 +32,7 @@ export const cops: System = {
   guarantees: [{ model: 'causal', with: '', requiresStickyClients: true }],
   rules: [...Object.values(rules), ...Object.values(meshRules), ...Object.values(clientRules)],
   program: {
-    processes: [{ name: 'cops', process: server, timers }],
+    processes: [{ name: 'cops', process: server, timers: copsTimers }],
     client: { name: 'client', process: copsClient, timers: clientTimers },
     periodUs: 500_000,
     describe: describeMessage,

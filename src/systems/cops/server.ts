@@ -9,10 +9,10 @@ import {
   type CopsMessage,
   type CopsState,
   type CopsWrite,
+  copsTimers,
   lamportTimeOf,
   makeVersion,
   originNodeOf,
-  timers,
 } from './types.ts';
 
 /**
@@ -62,7 +62,7 @@ export const server: Process<CopsState, CopsWrite, CopsMessage, object> = {
 
   onClose(env, state, effects, call) {
     const peer = onMeshDisconnect(env, state, effects, call);
-    if (peer !== undefined) effects.timer(timers.followAgain, peer, RECONNECT_DELAY_US, RECONNECT_DELAY_US);
+    if (peer !== undefined) effects.timer(copsTimers.followAgain, peer, RECONNECT_DELAY_US, RECONNECT_DELAY_US);
   },
 
   onMessage(env, state, effects, _from, message) {

@@ -69,4 +69,4 @@ export interface CopsState extends MeshState<CopsWrite> {
 export type CopsEnv = Env<CopsWrite, object>;
 export type CopsEffects = Effects<CopsMessage>;
 
-export const timers = timerKinds({ followAgain: 'background' });
+export const copsTimers = timerKinds({ followAgain: 'background' });

@@ -1,7 +1,7 @@
 import { SharedMap } from '../../core/copy.ts';
 import type { MachineId } from '../../core/ids.ts';
 import { createClientLibrary, type PendingRequest, type ReplyAction } from '../../protocols/client-library.ts';
-import type { CouchRequest } from './request.ts';
+import type { CouchRequest } from './operations.ts';
 import type { RevId } from './revision-tree.ts';
 import type { ClientMessage, CouchConfig, CouchResponse } from './types.ts';
 

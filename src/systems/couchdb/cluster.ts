@@ -9,9 +9,9 @@ import {
   type CouchEnv,
   type CouchResponse,
   type CouchState,
+  couchTimers,
   type DocumentEdit,
   type DocumentEntry,
-  timers,
 } from './types.ts';
 
 /**
@@ -83,7 +83,7 @@ function startJob(
     const call = effects.call('couchdb', replica, edit === undefined ? { kind: 'open', key } : { kind: 'edit', edit });
     job.calls.set(call, replica);
   }
-  effects.timer(timers.requestTimeout, op, REQUEST_TIMEOUT_US, REQUEST_TIMEOUT_US);
+  effects.timer(couchTimers.requestTimeout, op, REQUEST_TIMEOUT_US, REQUEST_TIMEOUT_US);
   tryFinish(env, state, effects, job);
 }
 
@@ -220,7 +220,7 @@ function recordWait(effects: CouchEffects, job: CoordinatorJob, have: readonly M
  */
 function finishJob(state: CouchState, effects: CouchEffects, job: CoordinatorJob, result: CouchResponse): void {
   state.jobs.delete(job.op);
-  effects.cancel(timers.requestTimeout, job.op);
+  effects.cancel(couchTimers.requestTimeout, job.op);
   effects.reply(job.op, result);
 }
 
@@ -252,7 +252,7 @@ function scheduleSync(env: CouchEnv, state: CouchState, effects: CouchEffects, k
   }
   if (state.unsyncedKeys.size === 0) return;
   effects.serving(NO_OP);
-  effects.timer(timers.internalReplication, 0, SYNC_DELAY_US, SYNC_DELAY_US);
+  effects.timer(couchTimers.internalReplication, 0, SYNC_DELAY_US, SYNC_DELAY_US);
 }
 
 /** A restarted node considers all peers down until they answer its hello. */
@@ -288,13 +288,13 @@ export function onDocsPushAck(state: CouchState, effects: CouchEffects, from: Ma
   if (remaining.length === 0) state.unsyncedKeys.delete(from);
   else {
     state.unsyncedKeys.set(from, remaining);
-    effects.timer(timers.internalReplication, 0, SYNC_DELAY_US, SYNC_DELAY_US);
+    effects.timer(couchTimers.internalReplication, 0, SYNC_DELAY_US, SYNC_DELAY_US);
   }
 }
 
 /** Sends heartbeats and marks silent peers down, every quarter of net_ticktime. */
 export function onTick(env: CouchEnv, state: CouchState, effects: CouchEffects): void {
-  effects.timer(timers.tick, 0, NET_TICK_INTERVAL_US, NET_TICK_INTERVAL_US);
+  effects.timer(couchTimers.tick, 0, NET_TICK_INTERVAL_US, NET_TICK_INTERVAL_US);
   for (const peer of env.peers) if (peer !== env.self) effects.heartbeat(peer, { kind: 'tick' });
   for (const peer of env.peers) {
     if (isPeerUp(env, state, peer) || state.down.includes(peer)) continue;

@@ -4,11 +4,11 @@ import type { System } from '../system.ts';
 import { couchdbClient } from './client.ts';
 import { replicasOf } from './cluster.ts';
 import { describeMessage, inspect } from './inspect.ts';
+import { alternatives, operations } from './operations.ts';
 import { configure, options } from './options.ts';
-import { alternatives, operations } from './request.ts';
 import { rules } from './rules.ts';
 import { server } from './server.ts';
-import { type CouchConfig, timers } from './types.ts';
+import { type CouchConfig, couchTimers } from './types.ts';
 
 /**
  * Apache CouchDB: every database accepts writes, keeps conflicting revisions and picks a
@@ -44,7 +44,7 @@ export const couchdb: System = {
   guarantees: [{ model: 'causal', with: '', unless: 'replicate', requiresStickyClients: true }],
   rules: [...Object.values(rules), ...Object.values(clientRules)],
   program: {
-    processes: [{ name: 'couchdb', process: server, timers, silenceUs: 60_000_000 }],
+    processes: [{ name: 'couchdb', process: server, timers: couchTimers, silenceUs: 60_000_000 }],
     client: { name: 'client', process: couchdbClient, timers: clientTimers },
     periodUs: 15_000_000,
     describe: describeMessage,

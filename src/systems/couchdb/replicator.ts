@@ -8,9 +8,9 @@ import {
   type CouchEffects,
   type CouchEnv,
   type CouchState,
+  couchTimers,
   type DocumentEntry,
   type ReplicationMessage,
-  timers,
 } from './types.ts';
 
 /**
@@ -102,7 +102,7 @@ export function onReplicationDisconnect(
   if (replication.attempts <= RETRIES) {
     effects.because?.(rules.replicationRetried, { node: env.self, target: replication.to, why });
     const pauseUs = INITIAL_BACKOFF_US * (1 << (replication.attempts - 1));
-    effects.timer(timers.replicationRetry, op, pauseUs, pauseUs);
+    effects.timer(couchTimers.replicationRetry, op, pauseUs, pauseUs);
     return;
   }
   state.replications.delete(op);

@@ -22,9 +22,9 @@ import {
   type CouchMessage,
   type CouchResponse,
   type CouchState,
+  couchTimers,
   type DocumentEntry,
   type ReplicationMessage,
-  timers,
 } from './types.ts';
 
 /** A CouchDB node: either an independent database or a cluster member. */
@@ -33,7 +33,7 @@ export const server: Process<CouchState, DocumentEntry, CouchMessage, CouchConfi
     const docs = new SharedMap(env.disk.records);
     const state: CouchState = { docs, replications: new Map(), jobs: new Map(), lastContactUs: [], down: [], unsyncedKeys: new Map() };
     if (env.config.cluster) {
-      effects.timer(timers.tick, 0, 1, NET_TICK_INTERVAL_US);
+      effects.timer(couchTimers.tick, 0, 1, NET_TICK_INTERVAL_US);
       if (start === undefined) announceRestart(env, state, effects);
       else for (const peer of env.peers) state.lastContactUs[peer] = env.activeUs();
     }
@@ -92,13 +92,13 @@ export const server: Process<CouchState, DocumentEntry, CouchMessage, CouchConfi
 
   onTimer(env, state, effects, kind, tag) {
     switch (kind) {
-      case timers.tick:
+      case couchTimers.tick:
         onTick(env, state, effects);
         return;
-      case timers.internalReplication:
+      case couchTimers.internalReplication:
         onInternalReplication(env, state, effects);
         return;
-      case timers.requestTimeout:
+      case couchTimers.requestTimeout:
         onRequestTimeout(env, state, effects, tag);
         return;
       default:

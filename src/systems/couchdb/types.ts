@@ -110,4 +110,9 @@ export interface CouchState {
 export type CouchEnv = Env<DocumentEntry, CouchConfig>;
 export type CouchEffects = Effects<CouchMessage>;
 
-export const timers = timerKinds({ tick: 'background', replicationRetry: 'once', requestTimeout: 'once', internalReplication: 'once' });
+export const couchTimers = timerKinds({
+  tick: 'background',
+  replicationRetry: 'once',
+  requestTimeout: 'once',
+  internalReplication: 'once',
+});

@@ -3,15 +3,15 @@ import { quorumClientRules } from '../../protocols/quorum/client.ts';
 import { describeQuorumMessage } from '../../protocols/quorum/message-labels.ts';
 import { primaryReplicasOf } from '../../protocols/quorum/preference-list.ts';
 import { quorumRules } from '../../protocols/quorum/rules.ts';
-import { formatStoredValue, toReadResult } from '../../protocols/quorum/shopping-cart.ts';
+import { formatValueOrCart, toReadResult } from '../../protocols/quorum/shopping-cart.ts';
 import { type QuorumMessage, quorumTimers } from '../../protocols/quorum/types.ts';
 import { formatDottedVector, formatVersionVector, intersectVectors } from '../../protocols/version-vector.ts';
 import { SYSTEM_CATALOG } from '../catalog.ts';
 import { inspectQuorumNode, type ReplicaValueView } from '../helpers.ts';
 import type { System } from '../system.ts';
 import { dynamoClient } from './client.ts';
+import { operations } from './operations.ts';
 import { configure, type DynamoConfig, options } from './options.ts';
-import { operations } from './request.ts';
 import { type DynamoPut, type DynamoSiblings, liveVersions, server } from './store.ts';
 
 /** Amazon's Dynamo, as described in the 2007 paper. */
@@ -66,7 +66,7 @@ function toValueView(copy: DynamoSiblings): ReplicaValueView {
   return {
     ...toReadResult(liveVersions(copy), false),
     version: versions.map(formatDottedVector).join(' '),
-    branches: versions.map((version) => [formatStoredValue(version.value), formatDottedVector(version)]),
+    branches: versions.map((version) => [formatValueOrCart(version.value), formatDottedVector(version)]),
     heading: commonAncestor.length === 0 ? 'has forked' : `has forked after ${formatVersionVector(commonAncestor)}`,
   };
 }
@@ -74,10 +74,10 @@ function toValueView(copy: DynamoSiblings): ReplicaValueView {
 /** Returns a short message label for diagrams and logs. */
 function describeMessage(message: unknown): string {
   return describeQuorumMessage(message as QuorumMessage<DynamoSiblings, DynamoPut>, formatVersions, ({ value }) =>
-    formatStoredValue(value),
+    formatValueOrCart(value),
   );
 }
 
 function formatVersions({ versions }: DynamoSiblings): string {
-  return versions.map(({ value }) => formatStoredValue(value)).join(' | ') || 'none';
+  return versions.map(({ value }) => formatValueOrCart(value)).join(' | ') || 'none';
 }

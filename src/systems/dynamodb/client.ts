@@ -3,8 +3,8 @@ import { createClientLibrary, type PendingRequest } from '../../protocols/client
 import type { Effects, Env } from '../../sim/process.ts';
 import { timerKinds } from '../../sim/program.ts';
 import { CONNECTION_ERRORS, errors } from './errors.ts';
+import type { DdbRequest } from './operations.ts';
 import { partitionForKey } from './partitions.ts';
-import type { DdbRequest } from './request.ts';
 import { rules } from './rules.ts';
 import { type DdbConfig, type DdbReply, requestKey } from './types.ts';
 

@@ -5,10 +5,10 @@ import type { System } from '../system.ts';
 import { dynamodbClient, sdkTimers } from './client.ts';
 import { globalTableRegion } from './global-table-region.ts';
 import { describeMessage, inspect, leaderProbe } from './inspect.ts';
+import { alternatives, operations } from './operations.ts';
 import { configure, options } from './options.ts';
 import { partitionReplica } from './partition-replica.ts';
 import { PARTITION_PROCESSES } from './partitions.ts';
-import { alternatives, operations } from './request.ts';
 import { rules } from './rules.ts';
 import { type DdbConfig, regionTimers, replicaTimers } from './types.ts';
 

@@ -13,7 +13,7 @@ import { master, masterTimers } from './master.ts';
 import { AUXILIARY_NODES, configure, options, processNameOn } from './options.ts';
 import { rules } from './rules.ts';
 import { createServerZnode, regionServer } from './server.ts';
-import { type HBaseConfig, timers, zkSessionId } from './types.ts';
+import { type HBaseConfig, regionServerTimers, zkSessionId } from './types.ts';
 import { cleanupTimers, znodeCleanup } from './znode-cleanup.ts';
 
 const zooKeeper = createZkServer(({ servers }: HBaseConfig) =>
@@ -21,7 +21,7 @@ const zooKeeper = createZkServer(({ servers }: HBaseConfig) =>
 );
 
 const processes: readonly ProcessSpec[] = [
-  { name: 'regionserver', process: regionServer, timers },
+  { name: 'regionserver', process: regionServer, timers: regionServerTimers },
   { name: 'master', process: master, timers: masterTimers },
   { name: 'zookeeper', process: zooKeeper, timers: zooKeeperTimers },
   { name: 'namenode', process: nameNode },

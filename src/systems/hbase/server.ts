@@ -18,9 +18,9 @@ import {
   type RegionAssignment,
   type RegionServerState,
   RPC_TIMEOUTS,
+  regionServerTimers,
   type ServerEnv,
   serverZnodePath,
-  timers,
   type Wal,
   zkSessionId,
 } from './types.ts';
@@ -97,13 +97,13 @@ export const regionServer: Process<RegionServerState, number, HBaseMessage, HBas
       server.masterLost = true;
     } else if (call === server.primary) server.primary = NO_OP;
     else return;
-    effects.timer(timers.reconnect, 0, RETRY_DELAY_US, RETRY_DELAY_US);
+    effects.timer(regionServerTimers.reconnect, 0, RETRY_DELAY_US, RETRY_DELAY_US);
   },
 
   onTimer(env, server, effects, kind) {
-    if (kind === timers.reconnect) connect(env, server, effects);
+    if (kind === regionServerTimers.reconnect) connect(env, server, effects);
     else if (server.wal === undefined) return;
-    else if (kind === timers.logSyncTimeout) checkWalSyncTimeout(env, server, effects, server.wal);
+    else if (kind === regionServerTimers.logSyncTimeout) checkWalSyncTimeout(env, server, effects, server.wal);
     else requestWalLease(env, effects, server.wal);
   },
 
@@ -161,7 +161,7 @@ function onZooKeeperReply(env: ServerEnv, server: RegionServerState, effects: HB
   server.registered = reply.kind === 'done' || (reply.kind === 'error' && reply.error === zkErrors.nodeExists);
   if (reply.kind === 'expired') abort(env, server, effects, 'its ZooKeeper session had expired');
   else if (server.registered) connect(env, server, effects);
-  else effects.timer(timers.reconnect, 0, RETRY_DELAY_US, RETRY_DELAY_US);
+  else effects.timer(regionServerTimers.reconnect, 0, RETRY_DELAY_US, RETRY_DELAY_US);
 }
 
 function onAssigned(env: ServerEnv, server: RegionServerState, effects: HBaseEffects, assignment: RegionAssignment): void {
@@ -177,7 +177,7 @@ function onAssigned(env: ServerEnv, server: RegionServerState, effects: HBaseEff
   connect(env, server, effects);
   if (assignment.session !== server.zk.session) return;
   server.wal = newWal(assignment.epoch);
-  effects.timer(timers.leaseRecovery, 0, LEASE_RECOVERY_US, LEASE_RECOVERY_US);
+  effects.timer(regionServerTimers.leaseRecovery, 0, LEASE_RECOVERY_US, LEASE_RECOVERY_US);
 }
 
 /**
@@ -190,7 +190,7 @@ function abort(env: ServerEnv, server: RegionServerState, effects: HBaseEffects,
   if (wal !== undefined) closeWal(effects, wal);
   const waiting = [...(wal?.batch.map(([pending]) => pending) ?? []), ...(wal?.queue ?? [])].map(({ call }) => call);
   for (const call of [zk.call, master, primary, ...waiting, ...(wal?.secondaries ?? [])]) if (call !== NO_OP) effects.close(call);
-  for (const kind of Object.values(timers)) effects.cancel(kind, 0);
+  for (const kind of Object.values(regionServerTimers)) effects.cancel(kind, 0);
   connect(env, Object.assign(server, newIncarnation(env)), effects);
 }
 
@@ -201,7 +201,7 @@ function checkWalSyncTimeout(env: ServerEnv, server: RegionServerState, effects:
   if (oldest === undefined) return;
   const leftUs = oldest.deadlineUs - env.monotonicUs();
   effects.serving(NO_OP);
-  if (leftUs > 0) effects.timer(timers.logSyncTimeout, 0, leftUs, leftUs);
+  if (leftUs > 0) effects.timer(regionServerTimers.logSyncTimeout, 0, leftUs, leftUs);
   else {
     effects.because?.(rules.walSyncTimedOut, {
       server: env.self,

@@ -123,7 +123,12 @@ export interface RegionServerState {
 export type ServerEnv = Env<number, HBaseConfig>;
 export type HBaseEffects = Effects<HBaseMessage>;
 
-export const timers = timerKinds({ reconnect: 'background', logRetry: 'background', leaseRecovery: 'once', logSyncTimeout: 'once' });
+export const regionServerTimers = timerKinds({
+  reconnect: 'background',
+  logRetry: 'background',
+  leaseRecovery: 'once',
+  logSyncTimeout: 'once',
+});
 
 /**
  * RPC timeouts for connecting (hbase.ipc.client.socket.timeout.connect) and for a response

@@ -8,8 +8,8 @@ import {
   RETRY_DELAY_US,
   type RegionServerState,
   RPC_TIMEOUTS,
+  regionServerTimers,
   type ServerEnv,
-  timers,
   WAL_FILES_PER_EPOCH,
   type Wal,
   type WalEdit,
@@ -98,7 +98,7 @@ export function onWalConnectionClosed(env: ServerEnv, server: RegionServerState,
   else {
     if (!wal.online) effects.because?.(rules.recoveryBlocked, { server: env.self, unreachable: [node] });
     closeWal(effects, wal);
-    effects.timer(timers.logRetry, 0, RETRY_DELAY_US, RETRY_DELAY_US);
+    effects.timer(regionServerTimers.logRetry, 0, RETRY_DELAY_US, RETRY_DELAY_US);
   }
   return true;
 }

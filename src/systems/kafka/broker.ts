@@ -17,13 +17,13 @@ import { rules } from './rules.ts';
 import {
   type BrokerEnv,
   type BrokerState,
+  brokerTimers,
   errors,
   heartbeatTimeoutUs,
   type KafkaConfig,
   type KafkaEffects,
   type KafkaMessage,
   type ProducedRecord,
-  timers,
 } from './types.ts';
 
 const CHECKPOINT = 'replication-offset-checkpoint';
@@ -95,7 +95,7 @@ export const broker: Process<BrokerState, ReplicationLogEntry<ProducedRecord>, K
       effects.because?.(rules.noController, { node: env.self, unreachable: controllers });
     state.session = NO_OP;
     state.controller = controllers[(controllers.indexOf(state.controller) + 1) % controllers.length] as MachineId;
-    effects.timer(timers.registerAgain, 0, REGISTRATION_RETRY_US, REGISTRATION_RETRY_US);
+    effects.timer(brokerTimers.registerAgain, 0, REGISTRATION_RETRY_US, REGISTRATION_RETRY_US);
   },
 
   onMessage(env, state, effects, _from, message) {
@@ -104,15 +104,15 @@ export const broker: Process<BrokerState, ReplicationLogEntry<ProducedRecord>, K
   },
 
   onTimer(env, state, effects, kind, tag) {
-    if (kind === timers.registerAgain) register(env, state, effects);
-    else if (kind === timers.requestTimeout) failPendingProduce(state, effects, tag, errors.timedOut);
-    else if (kind === timers.replicaLag) {
+    if (kind === brokerTimers.registerAgain) register(env, state, effects);
+    else if (kind === brokerTimers.requestTimeout) failPendingProduce(state, effects, tag, errors.timedOut);
+    else if (kind === brokerTimers.replicaLag) {
       state.leaderState?.lagging.add(tag);
       updateWatermarkAndIsr(env, state, effects);
-    } else if (kind === timers.checkpoint) {
+    } else if (kind === brokerTimers.checkpoint) {
       state.checkpointDue = false;
       env.disk.save(CHECKPOINT, { at: state.watermark });
-    } else if (kind === timers.writeBack) {
+    } else if (kind === brokerTimers.writeBack) {
       state.dirty = false;
       effects.flush();
     } else logShipping.onTimer(env, state, effects, kind, tag);
@@ -157,7 +157,7 @@ function replyWithLeader(env: BrokerEnv, { metadata }: BrokerState, effects: Kaf
 function scheduleWriteBack({ disk }: BrokerEnv, state: BrokerState, effects: KafkaEffects): void {
   if (state.dirty || !disk.dirty) return;
   state.dirty = true;
-  effects.timer(timers.writeBack, 0, WRITE_BACK_US, WRITE_BACK_US);
+  effects.timer(brokerTimers.writeBack, 0, WRITE_BACK_US, WRITE_BACK_US);
 }
 
 function applyMetadata(env: BrokerEnv, state: BrokerState, effects: KafkaEffects, metadata: ClusterMetadata): void {
@@ -183,7 +183,7 @@ function applyMetadata(env: BrokerEnv, state: BrokerState, effects: KafkaEffects
 function beginEpoch(env: BrokerEnv, state: BrokerState, effects: KafkaEffects, { leader, epoch }: ClusterMetadata): void {
   const { leaderState, waiting, log } = state;
   for (const { op } of [...(leaderState?.stalled ?? []), ...waiting]) failPendingProduce(state, effects, op, errors.notLeader);
-  for (const follower of leaderState?.catchUpTargets.keys() ?? []) effects.cancel(timers.replicaLag, follower);
+  for (const follower of leaderState?.catchUpTargets.keys() ?? []) effects.cancel(brokerTimers.replicaLag, follower);
   state.leaderState = undefined;
   state.term = epoch;
   // Even a re-elected leader starts without followers, since another broker may have led in

@@ -10,7 +10,7 @@ import { controller, controllerTimers } from './controller.ts';
 import { describeMessage, inspect, leaderProbe } from './inspect.ts';
 import { CONTROLLER_NAMES, configure, options } from './options.ts';
 import { rules } from './rules.ts';
-import { type KafkaConfig, timers } from './types.ts';
+import { brokerTimers, type KafkaConfig } from './types.ts';
 
 const isBroker = (machine: number, config: unknown): boolean => machine < (config as KafkaConfig).brokers;
 
@@ -37,7 +37,7 @@ export const kafka: System = {
   rules: [rules, logShippingRules, raftRules, ownerClientRules, clientRules].flatMap((book) => Object.values(book)),
   program: {
     processes: [
-      { name: 'broker', process: broker, timers, runsOn: isBroker },
+      { name: 'broker', process: broker, timers: brokerTimers, runsOn: isBroker },
       { name: 'controller', process: controller, timers: controllerTimers, runsOn: (machine, config) => !isBroker(machine, config) },
     ],
     client: { name: 'client', process: kafkaClient, timers: ownerClientTimers },

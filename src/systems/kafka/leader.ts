@@ -8,13 +8,13 @@ import { rules } from './rules.ts';
 import {
   type BrokerEnv,
   type BrokerState,
+  brokerTimers,
   errors,
   fetchTimeoutUs,
   type KafkaEffects,
   type KafkaQuery,
   type LeaderState,
   REQUEST_TIMEOUT_US,
-  timers,
 } from './types.ts';
 
 /** The partition leader's logic, modelled on Kafka's Partition.scala. */
@@ -40,7 +40,7 @@ export function onClientRequest(env: BrokerEnv, broker: BrokerState, effects: Ka
     const duplicateAt = id > leaderState.highestRecordId ? 0 : broker.log.items.findLastIndex(({ change }) => change.id === id) + 1;
     if (duplicateAt > 0) effects.because?.(rules.duplicateIgnored, { leader, offset: duplicateAt - 1 });
     leaderState.highestRecordId = Math.max(leaderState.highestRecordId, id);
-    effects.timer(timers.requestTimeout, call, REQUEST_TIMEOUT_US, REQUEST_TIMEOUT_US);
+    effects.timer(brokerTimers.requestTimeout, call, REQUEST_TIMEOUT_US, REQUEST_TIMEOUT_US);
     logShipping.waitForReplicas(
       env,
       broker,
@@ -96,7 +96,7 @@ export function updateWatermarkAndIsr(env: BrokerEnv, broker: BrokerState, effec
   const isr = env.peers.filter((replica) => {
     if (replica === env.self) return true;
     if (metadata.isr.includes(replica)) return checkFollowerInSync(env, broker, effects, leaderState, replica);
-    if (leaderState.catchUpTargets.delete(replica)) effects.cancel(timers.replicaLag, replica);
+    if (leaderState.catchUpTargets.delete(replica)) effects.cancel(brokerTimers.replicaLag, replica);
     leaderState.lagging.delete(replica);
     return (
       metadata.live.includes(replica) && logEndOffset(env, broker, replica) >= Math.max(broker.watermark, leaderState.epochStartOffset)
@@ -130,7 +130,7 @@ function checkFollowerInSync(
     const sinceUs = lastCaughtUpUs.get(follower) ?? env.monotonicUs();
     lastCaughtUpUs.set(follower, sinceUs);
     scheduleLagCheck(env, effects, follower, sinceUs);
-  } else if (catchUpTargets.delete(follower)) effects.cancel(timers.replicaLag, follower);
+  } else if (catchUpTargets.delete(follower)) effects.cancel(brokerTimers.replicaLag, follower);
   return true;
 }
 
@@ -138,7 +138,7 @@ function checkFollowerInSync(
 function scheduleLagCheck(env: BrokerEnv, effects: KafkaEffects, follower: MachineId, caughtUpUs: number): void {
   const { maxLagUs } = env.config;
   const remainingUs = Math.max(1, caughtUpUs + maxLagUs - env.monotonicUs());
-  effects.timer(timers.replicaLag, follower, remainingUs, remainingUs + Math.floor(maxLagUs / 2));
+  effects.timer(brokerTimers.replicaLag, follower, remainingUs, remainingUs + Math.floor(maxLagUs / 2));
 }
 
 /** Counts a follower's lag from its last fetch, even if no record has been produced since. */
@@ -181,6 +181,6 @@ export function failPendingProduce(broker: BrokerState, effects: KafkaEffects, c
   const { leaderState } = broker;
   logShipping.stopWaiting(broker, call);
   if (leaderState !== undefined) leaderState.stalled = leaderState.stalled.filter(({ op }) => op !== call);
-  effects.cancel(timers.requestTimeout, call);
+  effects.cancel(brokerTimers.requestTimeout, call);
   effects.reply(call, { kind: 'retryable-error', error, indeterminate: true });
 }

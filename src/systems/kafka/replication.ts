@@ -4,13 +4,13 @@ import { consumeRecord } from './consumer.ts';
 import { rules } from './rules.ts';
 import {
   type BrokerState,
+  brokerTimers,
   fetchTimeoutUs,
   type KafkaConfig,
   type KafkaEffects,
   type KafkaMessage,
   type ProducedRecord,
   REQUEST_TIMEOUT_US,
-  timers,
 } from './types.ts';
 
 /**
@@ -38,7 +38,7 @@ export const logShipping = new LogShipping<ProducedRecord, BrokerState, KafkaCon
   onReplicated({ self }, broker, effects, { op, at }) {
     const isr = maximalIsr(broker);
     effects.because?.(isr.length === 1 ? rules.onlyLeaderInSync : rules.acknowledgedByIsr, { leader: self, isr });
-    effects.cancel(timers.requestTimeout, op);
+    effects.cancel(brokerTimers.requestTimeout, op);
     effects.reply(op, { kind: 'outcome', outcome: { status: 'ok', note: `offset ${at - 1}` } });
   },
   apply: ({ visible }, { change }) => consumeRecord(visible, change),
@@ -64,6 +64,6 @@ export function advanceHighWatermark(broker: BrokerState, effects: KafkaEffects,
   broker.watermark = at;
   logShipping.applyAll(broker);
   for (const call of broker.replicas.keys()) effects.sendOnCall(call, { kind: 'watermark', at });
-  if (!broker.checkpointDue) effects.timer(timers.checkpoint, 0, CHECKPOINT_INTERVAL_US, CHECKPOINT_INTERVAL_US);
+  if (!broker.checkpointDue) effects.timer(brokerTimers.checkpoint, 0, CHECKPOINT_INTERVAL_US, CHECKPOINT_INTERVAL_US);
   broker.checkpointDue = true;
 }

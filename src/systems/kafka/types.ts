@@ -105,7 +105,7 @@ export interface LeaderState {
 export type BrokerEnv = Env<ReplicationLogEntry<ProducedRecord>, KafkaConfig>;
 export type KafkaEffects = Effects<KafkaMessage>;
 
-export const timers = timerKinds({
+export const brokerTimers = timerKinds({
   replicaReconnect: 'background',
   registerAgain: 'background',
   requestTimeout: 'once',

@@ -3,7 +3,7 @@ import { clientRules } from '../../protocols/client-library.ts';
 import type { ClientInvocation, Effects, Env, Outcome, Process } from '../../sim/process.ts';
 import { timerKinds } from '../../sim/program.ts';
 import { CONNECTION_ERRORS } from './errors.ts';
-import type { MongoRequest } from './request.ts';
+import type { MongoRequest } from './operations.ts';
 import { rules } from './rules.ts';
 import { type CommandResult, isOpTimeBefore, type MongoConfig, type OpTime, type Topology, type WireCommand } from './types.ts';
 

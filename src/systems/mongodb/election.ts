@@ -22,7 +22,7 @@ import {
   type MemberState,
   type MongoEffects,
   type MongoEnv,
-  timers,
+  mongodTimers,
 } from './types.ts';
 
 /**
@@ -53,7 +53,7 @@ function timeUntilStepDownUs(env: MongoEnv, member: MemberState): number {
 export function resetElectionTimer(env: MongoEnv, member: MemberState, effects: MongoEffects): void {
   const us = isPrimaryOrElected(member) ? timeUntilStepDownUs(env, member) + 1 : member.randomizedTimeoutUs;
   member.electionOverdue = false;
-  effects.timer(timers.electionTimeout, 0, us, us);
+  effects.timer(mongodTimers.electionTimeout, 0, us, us);
 }
 
 export function onElectionTimeout(env: MongoEnv, member: MemberState, effects: MongoEffects): void {
@@ -96,7 +96,7 @@ export function onHeartbeat(env: MongoEnv, member: MemberState, effects: MongoEf
     // MongoDB's election timer would have kept restarting while no majority was reachable, so
     // resume it at a random point.
     member.electionOverdue = false;
-    effects.timer(timers.electionTimeout, 0, 1, member.randomizedTimeoutUs);
+    effects.timer(mongodTimers.electionTimeout, 0, 1, member.randomizedTimeoutUs);
   }
   if (heartbeat.wantsReply) effects.heartbeat(from, buildHeartbeat(env, member));
   updateSyncSource(env, member, effects);
@@ -126,7 +126,7 @@ export function stepDown(env: MongoEnv, member: MemberState, effects: MongoEffec
   }
   effects.serving(currentOp);
   member.pendingStepDown = undefined;
-  effects.cancel(timers.stepDown, 0);
+  effects.cancel(mongodTimers.stepDown, 0);
   resetElectionTimer(env, member, effects);
   broadcastHeartbeat(env, member, effects);
   oplogShipping.follow(env, member, effects, NO_MACHINE);

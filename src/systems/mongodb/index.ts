@@ -4,12 +4,12 @@ import { SYSTEM_CATALOG } from '../catalog.ts';
 import type { System } from '../system.ts';
 import { driver, driverTimers } from './driver.ts';
 import { describeMessage, inspect, leaderProbe } from './inspect.ts';
+import { alternatives, operations } from './operations.ts';
 import { configure, options } from './options.ts';
-import { alternatives, operations } from './request.ts';
 import { rules } from './rules.ts';
 import { mongod } from './server.ts';
 import { tools } from './tools.ts';
-import { HEARTBEAT_INTERVAL_US, type MongoConfig, timers } from './types.ts';
+import { HEARTBEAT_INTERVAL_US, type MongoConfig, mongodTimers } from './types.ts';
 
 /** A MongoDB replica set. */
 export const mongodb: System = {
@@ -31,7 +31,7 @@ export const mongodb: System = {
   ],
   rules: [...Object.values(rules), ...Object.values(logShippingRules), ...Object.values(clientRules)],
   program: {
-    processes: [{ name: 'mongod', process: mongod, timers, silenceUs: 10_000_000 }],
+    processes: [{ name: 'mongod', process: mongod, timers: mongodTimers, silenceUs: 10_000_000 }],
     client: { name: 'client', process: driver, timers: driverTimers },
     periodUs: HEARTBEAT_INTERVAL_US,
     describe: describeMessage,

@@ -10,10 +10,10 @@ import {
   type MongoEffects,
   type MongoEnv,
   type MongoMessage,
+  mongodTimers,
   type OplogOperation,
   type OpTime,
   type ReplicationPosition,
-  timers,
   type WriteConcern,
 } from './types.ts';
 
@@ -117,8 +117,8 @@ export function clearPendingCall(member: MemberState, effects: MongoEffects, cal
   member.pendingReplies.delete(call);
   member.pendingReads.delete(call);
   oplogShipping.stopWaiting(member, call);
-  effects.cancel(timers.wtimeout, call);
-  effects.cancel(timers.maxTime, call);
+  effects.cancel(mongodTimers.wtimeout, call);
+  effects.cancel(mongodTimers.maxTime, call);
 }
 
 export function replyToClient(member: MemberState, effects: MongoEffects, call: OpId, result: CommandResult): void {

@@ -10,8 +10,8 @@ import {
   type MemberState,
   type MongoEffects,
   type MongoEnv,
+  mongodTimers,
   type PendingReply,
-  timers,
   type UpdateCommand,
   type WireCommand,
   type WriteConcern,
@@ -62,7 +62,7 @@ export function onUpdate(env: MongoEnv, member: MemberState, effects: MongoEffec
   else if (!member.journalDue) {
     member.journalDue = true;
     effects.serving(NO_OP);
-    effects.timer(timers.journal, 0, JOURNAL_INTERVAL_US, JOURNAL_INTERVAL_US);
+    effects.timer(mongodTimers.journal, 0, JOURNAL_INTERVAL_US, JOURNAL_INTERVAL_US);
   }
 }
 
@@ -102,7 +102,7 @@ function awaitWriteConcern(
   const pending: PendingReply = { at: member.log.length, concern, outcome, journaling: concern.j };
   member.pendingReplies.set(call, pending);
   if (concern.wtimeoutUs > 0 && requiredAcks(concern, env.config) > 1)
-    effects.timer(timers.wtimeout, call, concern.wtimeoutUs, concern.wtimeoutUs);
+    effects.timer(mongodTimers.wtimeout, call, concern.wtimeoutUs, concern.wtimeoutUs);
   if (!concern.j) awaitReplication(env, member, effects, call, pending);
 }
 

@@ -38,8 +38,8 @@ import {
   type MongoEffects,
   type MongoEnv,
   type MongoMessage,
+  mongodTimers,
   type OplogOperation,
-  timers,
   type WireCommand,
 } from './types.ts';
 
@@ -59,7 +59,7 @@ export const mongod: Process<MemberState, ReplicationLogEntry<OplogOperation>, M
       randomizedTimeoutUs: randomElectionTimeoutUs(env, effects),
     };
     oplogShipping.start(env, member, effects);
-    effects.timer(timers.heartbeat, 0, 1, heartbeatIntervalUs(env));
+    effects.timer(mongodTimers.heartbeat, 0, 1, heartbeatIntervalUs(env));
     resetElectionTimer(env, member, effects);
     if (primary !== NO_MACHINE) seedHeartbeats(env, member, primary);
     else if (env.size === 1) startElection(env, member, effects, false);
@@ -110,13 +110,13 @@ export const mongod: Process<MemberState, ReplicationLogEntry<OplogOperation>, M
   },
 
   onTimer(env, member, effects, kind, call) {
-    if (kind === timers.heartbeat) sendHeartbeats(env, member, effects);
-    else if (kind === timers.electionTimeout) onElectionTimeout(env, member, effects);
-    else if (kind === timers.stepDown) abortStepDown(env, member, effects);
-    else if (kind === timers.journal) {
+    if (kind === mongodTimers.heartbeat) sendHeartbeats(env, member, effects);
+    else if (kind === mongodTimers.electionTimeout) onElectionTimeout(env, member, effects);
+    else if (kind === mongodTimers.stepDown) abortStepDown(env, member, effects);
+    else if (kind === mongodTimers.journal) {
       member.journalDue = false;
       oplogShipping.flush(env, member, effects);
-    } else onTimeLimitExpired(env, member, effects, call, kind === timers.wtimeout ? 'wtimeout' : 'maxTimeMS');
+    } else onTimeLimitExpired(env, member, effects, call, kind === mongodTimers.wtimeout ? 'wtimeout' : 'maxTimeMS');
   },
 
   pendingWork(env, member, reach) {
@@ -168,12 +168,12 @@ function sendHeartbeats(env: MongoEnv, member: MemberState, effects: MongoEffect
   const us = needsSource ? heartbeatIntervalUs(env) >> 2 : heartbeatIntervalUs(env);
   const heartbeat = buildHeartbeat(env, member, needsSource);
   for (const peer of env.peers) if (peer !== env.self) effects.heartbeat(peer, heartbeat);
-  effects.timer(timers.heartbeat, 0, us, us);
+  effects.timer(mongodTimers.heartbeat, 0, us, us);
   becomePrimaryIfCaughtUp(env, member, effects);
 }
 
 function onCommand(env: MongoEnv, member: MemberState, effects: MongoEffects, call: OpId, command: WireCommand): void {
-  if (command.maxTimeUs > 0) effects.timer(timers.maxTime, call, command.maxTimeUs, command.maxTimeUs);
+  if (command.maxTimeUs > 0) effects.timer(mongodTimers.maxTime, call, command.maxTimeUs, command.maxTimeUs);
   if (command.kind === 'update') onUpdate(env, member, effects, call, command);
   else if (command.kind === 'find') onFind(env, member, effects, call, command);
   else onStepDown(env, member, effects, call, command.force);

@@ -3,7 +3,7 @@ import { stepDown } from './election.ts';
 import { errors } from './errors.ts';
 import { rules } from './rules.ts';
 import { findPeerByHeartbeat } from './topology.ts';
-import { type MemberState, type MongoEffects, type MongoEnv, timers } from './types.ts';
+import { type MemberState, type MongoEffects, type MongoEnv, mongodTimers } from './types.ts';
 
 /**
  * `rs.stepDown()` with its defaults: the primary stops accepting writes, waits for an electable
@@ -20,7 +20,7 @@ export function onStepDown(env: MongoEnv, member: MemberState, effects: MongoEff
     return;
   }
   member.pendingStepDown = { call, force };
-  effects.timer(timers.stepDown, 0, CATCH_UP_US, CATCH_UP_US);
+  effects.timer(mongodTimers.stepDown, 0, CATCH_UP_US, CATCH_UP_US);
 }
 
 export function tryCompleteStepDown(env: MongoEnv, member: MemberState, effects: MongoEffects): void {

@@ -161,7 +161,7 @@ export interface MemberState extends LogShippingState<OplogOperation> {
 export type MongoEnv = Env<ReplicationLogEntry<OplogOperation>, MongoConfig>;
 export type MongoEffects = Effects<MongoMessage>;
 
-export const timers = timerKinds({
+export const mongodTimers = timerKinds({
   replicaReconnect: 'background',
   heartbeat: 'background',
   electionTimeout: 'background',

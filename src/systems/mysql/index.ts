@@ -6,12 +6,12 @@ import type { System } from '../system.ts';
 import { mysqlClient } from './client.ts';
 import { inspect, leaderProbe } from './inspect.ts';
 import { describeMysqlMessage } from './message-labels.ts';
+import { operations, suggestAlternatives } from './operations.ts';
 import { configure, options } from './options.ts';
-import { operations, suggestAlternatives } from './request.ts';
 import { rules } from './rules.ts';
 import { mysqlServer } from './server.ts';
 import { tools } from './tools.ts';
-import { timers } from './types.ts';
+import { mysqlTimers } from './types.ts';
 
 /** MySQL: a single source ships its binlog to replicas, asynchronously by default. */
 export const mysql: System = {
@@ -30,7 +30,7 @@ export const mysql: System = {
   guarantees: [{ model: 'sequential', with: 'super_read_only=ON', unless: 'promote follow crash powerloss', requiresStickyClients: true }],
   rules: [...Object.values(rules), ...Object.values(sqlRules), ...Object.values(logShippingRules), ...Object.values(clientRules)],
   program: {
-    processes: [{ name: 'mysqld', process: mysqlServer, timers }],
+    processes: [{ name: 'mysqld', process: mysqlServer, timers: mysqlTimers }],
     client: { name: 'client', process: mysqlClient, timers: clientTimers },
     periodUs: 10_000_000,
     describe: describeMysqlMessage,

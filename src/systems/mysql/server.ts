@@ -23,10 +23,10 @@ import {
   type MysqlEnv,
   type MysqlMessage,
   type MysqlState,
+  mysqlTimers,
   type Query,
   SERVER_GONE_ERROR,
   termNumberOf,
-  timers,
 } from './types.ts';
 
 /** A MySQL server, source or replica. */
@@ -98,8 +98,8 @@ export const mysqlServer: Process<MysqlState, ReplicationLogEntry<BinlogTransact
   },
 
   onTimer(env, state, effects, kind, tag) {
-    if (kind === timers.semiSync) onSemiSyncTimeout(env, state, effects, tag);
-    else if (kind === timers.lockWait) onLockTimeout(env, state, effects, tag);
+    if (kind === mysqlTimers.semiSync) onSemiSyncTimeout(env, state, effects, tag);
+    else if (kind === mysqlTimers.lockWait) onLockTimeout(env, state, effects, tag);
     else binlog.onTimer(env, state, effects, kind, tag);
   },
 
@@ -180,7 +180,7 @@ function onConnectFailed(env: MysqlEnv, state: MysqlState, effects: MysqlEffects
     attempts: state.failedConnects,
     unreachable: state.source,
   });
-  if (state.ioStopped) effects.cancel(timers.replicaReconnect, 0);
+  if (state.ioStopped) effects.cancel(mysqlTimers.replicaReconnect, 0);
 }
 
 function onAdmin(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, call: OpId, admin: AdminCommand): void {
@@ -301,7 +301,7 @@ function controlReplicaThreads(
   if (state.ioStopped) {
     if (state.stream !== NO_OP) effects.close(state.stream);
     state.stream = NO_OP;
-    effects.cancel(timers.replicaReconnect, 0);
+    effects.cancel(mysqlTimers.replicaReconnect, 0);
   } else binlog.connect(env, state, effects);
   binlog.replay(env, state, effects);
   reportConflict(env, state, effects);

@@ -8,12 +8,12 @@ import {
   type MysqlEffects,
   type MysqlEnv,
   type MysqlState,
+  mysqlTimers,
   type Query,
   type QueryResult,
   READ_ONLY_ERROR,
   type SqlStatement,
   type Txn,
-  timers,
 } from './types.ts';
 
 /** A statement that reads or writes a single row. */
@@ -120,7 +120,7 @@ function waitForLock(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, tx
   const holder = state.txns.get(blockersOf(state.locks, txn.id)[0] ?? 0)?.client ?? env.self;
   effects.because?.(rules.rowLocked, { key, holder });
   effects.awaits?.(call, { need: 1, of: [env.self], have: [], what: '{key}, locked by {holder:node}', facts: { key, holder } });
-  effects.timer(timers.lockWait, txn.id, env.config.lockWaitTimeoutUs, env.config.lockWaitTimeoutUs);
+  effects.timer(mysqlTimers.lockWait, txn.id, env.config.lockWaitTimeoutUs, env.config.lockWaitTimeoutUs);
   const cycle = findDeadlockCycle(state.locks, txn.id);
   if (cycle.length === 0) return;
   // The deadlock victim is the transaction with the fewest writes and locks; on a tie, the one that
@@ -152,7 +152,7 @@ function unblock(
 ): MysqlState['blocked'][number] | undefined {
   const waiting = state.blocked.find(matches);
   state.blocked = state.blocked.filter((blocked) => blocked !== waiting);
-  if (waiting !== undefined) effects.cancel(timers.lockWait, waiting.txn);
+  if (waiting !== undefined) effects.cancel(mysqlTimers.lockWait, waiting.txn);
   return waiting;
 }
 

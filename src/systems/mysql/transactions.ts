@@ -9,11 +9,11 @@ import {
   type MysqlEffects,
   type MysqlEnv,
   type MysqlState,
+  mysqlTimers,
   type Query,
   type QueryResult,
   type RowEvent,
   type Txn,
-  timers,
 } from './types.ts';
 
 export function beginTxn(state: MysqlState, id: OpId, { client, isolation, statement }: Query): Txn {
@@ -86,7 +86,7 @@ export function onBinlogFlushed(env: MysqlEnv, state: MysqlState, effects: Mysql
     return;
   }
   if (waitAfterCommit) commitInEngine(env, state, effects, committing.txn);
-  effects.timer(timers.semiSync, call, semiSyncTimeoutUs, semiSyncTimeoutUs);
+  effects.timer(mysqlTimers.semiSync, call, semiSyncTimeoutUs, semiSyncTimeoutUs);
   binlog.waitForReplicas(env, state, effects, committing.at, WAIT_SEMI_SYNC, call);
 }
 
@@ -131,13 +131,13 @@ export function finishCommit(env: MysqlEnv, state: MysqlState, effects: MysqlEff
   const committing = state.committing.get(call);
   if (committing === undefined) return;
   state.committing.delete(call);
-  effects.cancel(timers.semiSync, call);
+  effects.cancel(mysqlTimers.semiSync, call);
   commitInEngine(env, state, effects, committing.txn);
   sendResult(effects, call, committing.result);
 }
 
 export function abort(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, txn: Txn): void {
-  effects.cancel(timers.lockWait, txn.id);
+  effects.cancel(mysqlTimers.lockWait, txn.id);
   state.blocked = state.blocked.filter((blocked) => blocked.txn !== txn.id);
   endTxn(env, state, effects, txn);
 }

@@ -173,7 +173,7 @@ export const READ_ONLY_ERROR =
 export type MysqlEnv = Env<ReplicationLogEntry<BinlogTransaction>, MysqlConfig>;
 export type MysqlEffects = Effects<MysqlMessage>;
 
-export const timers = timerKinds({ replicaReconnect: 'background', status: 'once', semiSync: 'once', lockWait: 'once' });
+export const mysqlTimers = timerKinds({ replicaReconnect: 'background', status: 'once', semiSync: 'once', lockWait: 'once' });
 
 // Two replicas can be promoted concurrently, so a log term encodes both a number and the id of its
 // source.

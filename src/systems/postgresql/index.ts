@@ -6,11 +6,11 @@ import type { System } from '../system.ts';
 import { pgClient } from './client.ts';
 import { inspect, leaderProbe } from './inspect.ts';
 import { describePgMessage } from './message-labels.ts';
+import { operations, suggestAlternatives } from './operations.ts';
 import { configure, options } from './options.ts';
-import { operations, suggestAlternatives } from './request.ts';
 import { rules } from './server/rules.ts';
 import { pgServer } from './server/server.ts';
-import { timers } from './server/types.ts';
+import { pgTimers } from './server/types.ts';
 import { tools } from './tools.ts';
 
 /** PostgreSQL: a single primary streams its WAL to standbys. Failover is manual. */
@@ -30,7 +30,7 @@ export const postgresql: System = {
   guarantees: [{ model: 'sequential', with: '', unless: 'promote follow crash powerloss', requiresStickyClients: true }],
   rules: [...Object.values(rules), ...Object.values(sqlRules), ...Object.values(logShippingRules), ...Object.values(clientRules)],
   program: {
-    processes: [{ name: 'postgres', process: pgServer, timers }],
+    processes: [{ name: 'postgres', process: pgServer, timers: pgTimers }],
     client: { name: 'client', process: pgClient, timers: clientTimers },
     periodUs: 10_000_000,
     describe: describePgMessage,

@@ -3,8 +3,8 @@ import { SYSTEM_CATALOG } from '../catalog.ts';
 import type { System } from '../system.ts';
 import { postgresql } from './index.ts';
 import { inspectSingleNode } from './inspect.ts';
+import { sqlOperations } from './operations.ts';
 import { configure, isolationOption, timeoutOption } from './options.ts';
-import { sqlOperations } from './request.ts';
 
 /** A single PostgreSQL server without replicas: the "CA" system of the CAP triangle. */
 export const rdbms: System = {

@@ -1,5 +1,5 @@
 import { createClientLibrary } from '../../protocols/client-library.ts';
-import type { RedisRequest } from './request.ts';
+import type { RedisRequest } from './operations.ts';
 import type { CommandReply } from './types.ts';
 
 /** redis-cli's error messages. */

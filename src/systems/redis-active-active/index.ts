@@ -5,10 +5,10 @@ import { SYSTEM_CATALOG } from '../catalog.ts';
 import type { System } from '../system.ts';
 import { activeActiveClient } from './client.ts';
 import { describeMessage, inspect } from './inspect.ts';
-import { operations } from './request.ts';
+import { operations } from './operations.ts';
 import { rules } from './rules.ts';
 import { server } from './server.ts';
-import { timers } from './types.ts';
+import { activeActiveTimers } from './types.ts';
 
 /**
  * Redis Enterprise with Active-Active geo-distribution, which merges concurrent writes with CRDTs.
@@ -46,7 +46,7 @@ export const redisActiveActive: System = {
   ],
   rules: [...Object.values(rules), ...Object.values(crdtMergeExplanations), ...Object.values(meshRules), ...Object.values(clientRules)],
   program: {
-    processes: [{ name: 'redis', process: server, timers }],
+    processes: [{ name: 'redis', process: server, timers: activeActiveTimers }],
     client: { name: 'client', process: activeActiveClient, timers: clientTimers },
     periodUs: 1_000_000,
     describe: describeMessage,

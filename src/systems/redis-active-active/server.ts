@@ -17,12 +17,12 @@ import { buildReply, commandToCrdtUpdate, readValue, redisTypeOf } from './data-
 import { rules } from './rules.ts';
 import {
   type ActiveActiveMessage,
+  activeActiveTimers,
   type InstanceEffects,
   type InstanceEnv,
   type InstanceState,
   type RedisCommand,
   type ReplicatedUpdate,
-  timers,
 } from './types.ts';
 
 const RECONNECT_DELAY_US = 500_000;
@@ -66,7 +66,7 @@ export const server: Process<InstanceState, ReplicatedUpdate, ActiveActiveMessag
 
   onClose(env, instance, effects, call) {
     const peer = onMeshDisconnect(env, instance, effects, call);
-    if (peer !== undefined) effects.timer(timers.followAgain, peer, RECONNECT_DELAY_US, RECONNECT_DELAY_US);
+    if (peer !== undefined) effects.timer(activeActiveTimers.followAgain, peer, RECONNECT_DELAY_US, RECONNECT_DELAY_US);
   },
 
   onMessage(_env, instance, effects, _from, message) {

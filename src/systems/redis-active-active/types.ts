@@ -45,4 +45,4 @@ export interface InstanceState extends MeshState<ReplicatedUpdate> {
 export type InstanceEnv = KernelEnv<ReplicatedUpdate, object>;
 export type InstanceEffects = KernelEffects<ActiveActiveMessage>;
 
-export const timers = timerKinds({ followAgain: 'background' });
+export const activeActiveTimers = timerKinds({ followAgain: 'background' });

@@ -1,6 +1,6 @@
 import { createClientLibrary } from '../../protocols/client-library.ts';
 import type { CloseReason } from '../../sim/process.ts';
-import type { RedisRequest } from './request.ts';
+import type { RedisRequest } from './operations.ts';
 import type { SentinelReply } from './sentinel-state.ts';
 import type { CommandResult, RedisConfig } from './types.ts';
 

@@ -1,6 +1,7 @@
 import type { MachineId, OpId } from '../../core/ids.ts';
+import { US_PER_S } from '../../core/units.ts';
 import { keyHashSlot, SHARD_COUNT, shardForKey, shardOfNode } from './hash-slots.ts';
-import { PING_PERIOD_US, SECOND_US } from './replication.ts';
+import { PING_PERIOD_US } from './replication.ts';
 import { setReplicationSource } from './role-changes.ts';
 import { rules } from './rules.ts';
 import {
@@ -25,8 +26,8 @@ const MAJORITY = (SHARD_COUNT >> 1) + 1;
  * CLUSTER_WRITABLE_DELAY and CLUSTER_MAX_REJOIN_DELAY: a returning master waits before serving, in
  * case it has been replaced.
  */
-const WRITABLE_DELAY_US = 2 * SECOND_US;
-const MAX_REJOIN_DELAY_US = 5 * SECOND_US;
+const WRITABLE_DELAY_US = 2 * US_PER_S;
+const MAX_REJOIN_DELAY_US = 5 * US_PER_S;
 
 export function initClusterState(env: RedisEnv, warm: boolean): ClusterState {
   const initial = { owners: env.peers.slice(0, SHARD_COUNT).map((node) => ({ node, epoch: 0 })), epoch: 0, voted: 0 };
@@ -51,7 +52,7 @@ export const shardMaster = ({ owners }: ClusterState, shard: number): MachineId 
 /** PFAIL: the oldest unanswered PING is older than cluster-node-timeout. */
 function isSuspected(env: RedisEnv, { peers }: ClusterState, node: MachineId): boolean {
   const peer = peers.get(node);
-  return peer !== undefined && env.activeUs() - peer.lastContactUs > env.config.nodeTimeoutUs + SECOND_US;
+  return peer !== undefined && env.activeUs() - peer.lastContactUs > env.config.nodeTimeoutUs + US_PER_S;
 }
 
 const reachableMasters = (env: RedisEnv, cluster: ClusterState): readonly ShardOwner[] =>
@@ -213,10 +214,10 @@ function explainClusterDown(env: RedisEnv, cluster: ClusterState, effects: Redis
 export function pendingClusterWork(env: RedisEnv, cluster: ClusterState, reach: (peer: MachineId) => boolean): string | undefined {
   const nowUs = env.activeUs();
   // Allow time to detect the failure and gossip it to the other nodes.
-  const detectionUs = env.config.nodeTimeoutUs + 3 * SECOND_US;
+  const detectionUs = env.config.nodeTimeoutUs + 3 * US_PER_S;
   if ([...cluster.peers].some(([peer, { lastContactUs }]) => !reach(peer) && nowUs - lastContactUs < detectionUs))
     return 'failure detection of an unreachable node';
-  if (shouldStartElection(env, cluster) || [...cluster.failed.values()].some((untilUs) => env.monotonicUs() < untilUs + SECOND_US))
+  if (shouldStartElection(env, cluster) || [...cluster.failed.values()].some((untilUs) => env.monotonicUs() < untilUs + US_PER_S))
     return 'a failover';
   return env.monotonicUs() < cluster.writableAtUs && reachableMasters(env, cluster).length >= MAJORITY ? 'a rejoining master' : undefined;
 }

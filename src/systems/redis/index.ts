@@ -5,9 +5,9 @@ import type { System } from '../system.ts';
 import { redisClient } from './client.ts';
 import { shardForKey, shardOfNode } from './hash-slots.ts';
 import { describeMessage, inspect, leaderProbe } from './inspect.ts';
+import { alternatives, operations } from './operations.ts';
 import { configure, options } from './options.ts';
-import { timers } from './replication.ts';
-import { alternatives, operations } from './request.ts';
+import { redisTimers } from './replication.ts';
 import { rules } from './rules.ts';
 import { sentinel } from './sentinel.ts';
 import { sentinelTimers } from './sentinel-state.ts';
@@ -38,7 +38,7 @@ export const redis: System = {
   rules: [...Object.values(rules), ...Object.values(logShippingRules), ...Object.values(clientRules)],
   program: {
     processes: [
-      { name: 'redis', process: server, timers, silenceUs: 60_000_000 },
+      { name: 'redis', process: server, timers: redisTimers, silenceUs: 60_000_000 },
       { name: 'sentinel', process: sentinel, timers: sentinelTimers, runsOn: (_machine, config) => (config as RedisConfig).sentinel },
     ],
     client: { name: 'client', process: redisClient, timers: clientTimers },

@@ -1,4 +1,5 @@
 import type { MachineId } from '../../core/ids.ts';
+import { US_PER_S } from '../../core/units.ts';
 import { LogShipping } from '../../protocols/log-shipping/index.ts';
 import { timerKinds } from '../../sim/program.ts';
 import { shardOfNode } from './hash-slots.ts';
@@ -7,7 +8,6 @@ import type { RedisConfig, RedisMessage, RedisState, ReplicatedWrite } from './t
 
 /** How long a replication link may be silent before it is dropped (Redis's repl-timeout). */
 const REPL_TIMEOUT_US = 60_000_000;
-export const SECOND_US = 1_000_000;
 /**
  * How often a master pings its replicas (repl-ping-replica-period). Sentinels add traffic: each
  * publishes a hello every 2 s, which the master replicates.
@@ -17,7 +17,7 @@ const HELLO_PERIOD_US = 2_000_000;
 /** repl-diskless-sync-delay: the master waits in case more replicas need the same snapshot. */
 const DISKLESS_SYNC_DELAY_US = [4_400_000, 5_400_000] as const;
 
-export const timers = timerKinds({
+export const redisTimers = timerKinds({
   replicaReconnect: 'background',
   serverCron: 'background',
   fsync: 'background',
@@ -29,11 +29,11 @@ export const logShipping = new LogShipping<ReplicatedWrite, RedisState, RedisCon
   server: 'redis',
   callTimeouts: ({ sentinel }) => ({
     dialUs: REPL_TIMEOUT_US,
-    idleUs: SECOND_US,
+    idleUs: US_PER_S,
     silenceUs: REPL_TIMEOUT_US,
-    tcpBackoff: [SECOND_US, sentinel ? HELLO_PERIOD_US / 3 : PING_PERIOD_US],
+    tcpBackoff: [US_PER_S, sentinel ? HELLO_PERIOD_US / 3 : PING_PERIOD_US],
   }),
-  reconnectDelayUs: [0, SECOND_US],
+  reconnectDelayUs: [0, US_PER_S],
   // With appendfsync=always, both replies and replication wait for the fsync (beforeSleep in
   // server.c).
   eager: ({ fsync }) => fsync !== 'always',
@@ -51,7 +51,7 @@ export const logShipping = new LogShipping<ReplicatedWrite, RedisState, RedisCon
     };
   },
   onReplicated(env, state, effects, { op, at, level }) {
-    effects.cancel(timers.waitTimeout, op);
+    effects.cancel(redisTimers.waitTimeout, op);
     const have = [...state.replicas.values()].filter(({ received }) => received >= at).length;
     const result: RedisMessage = { kind: 'result', status: 'ok', ...(level === '' ? {} : { note: formatWaitReply(have) }) };
     effects.reply(op, result);

@@ -1,4 +1,5 @@
 import { type MachineId, NO_MACHINE, type OpId } from '../../core/ids.ts';
+import { US_PER_S } from '../../core/units.ts';
 import type { Effects, Env } from '../../sim/process.ts';
 import { timerKinds } from '../../sim/program.ts';
 import { rules } from './rules.ts';
@@ -59,11 +60,10 @@ export type SentinelEnv = Env<never, RedisConfig>;
 type MonitorCommand = Extract<RedisMessage, { kind: 'info?' | 'replicaof' }>;
 export type SentinelEffects = Effects<SentinelMessage | SentinelReply | MonitorCommand>;
 
-export const SECOND_US = 1_000_000;
 /** How often a Sentinel announces its configuration (SENTINEL_PUBLISH_PERIOD in sentinel.c). */
-export const HELLO_PERIOD_US = 2 * SECOND_US;
+export const HELLO_PERIOD_US = 2 * US_PER_S;
 /** How often a Sentinel polls each server with INFO (SENTINEL_INFO_PERIOD in sentinel.c). */
-const INFO_PERIOD_US = 10 * SECOND_US;
+const INFO_PERIOD_US = 10 * US_PER_S;
 /** A server with the wrong role is reconfigured at the first INFO after four hello periods. */
 const RECONFIGURE_DELAY_US = [10_000_000, 10_200_000] as const;
 

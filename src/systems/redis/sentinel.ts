@@ -1,4 +1,5 @@
 import { type MachineId, NO_MACHINE, NO_OP, type OpId } from '../../core/ids.ts';
+import { US_PER_S } from '../../core/units.ts';
 import type { CloseReason, Process } from '../../sim/process.ts';
 import { rules } from './rules.ts';
 import { advanceFailover, explainMissingFailover, onIsMasterDownReply, onIsMasterDownRequest, startFailover } from './sentinel-failover.ts';
@@ -9,7 +10,6 @@ import {
   type MonitoredServer,
   type PersistedSentinelState,
   publishHello,
-  SECOND_US,
   SENTINEL_CONF_FILE,
   type SentinelEffects,
   type SentinelEnv,
@@ -34,8 +34,8 @@ import type { RedisConfig, ReplicationInfo } from './types.ts';
  */
 const DETECTION_DELAY_US = [50_000, 600_000] as const;
 /** After a 2 s stall, a Sentinel enters TILT mode and distrusts its own timing for 30 s. */
-const TILT_TRIGGER_US = 2 * SECOND_US;
-const TILT_US = 30 * SECOND_US;
+const TILT_TRIGGER_US = 2 * US_PER_S;
+const TILT_US = 30 * US_PER_S;
 
 export const sentinel: Process<SentinelState, never, SentinelMessage | SentinelReply, RedisConfig> = {
   boot(env, effects, start) {
@@ -176,7 +176,7 @@ function connectToServer(env: SentinelEnv, { servers }: SentinelState, effects: 
   const { downAfterUs } = env.config;
   effects.serving(NO_OP);
   if (instance !== undefined)
-    instance.call = effects.call('redis', server, { kind: 'watch' }, { dialUs: downAfterUs, idleUs: SECOND_US, silenceUs: downAfterUs });
+    instance.call = effects.call('redis', server, { kind: 'watch' }, { dialUs: downAfterUs, idleUs: US_PER_S, silenceUs: downAfterUs });
 }
 
 /**
@@ -195,7 +195,7 @@ function onConnectionLost(
   const waitUs = silent ? 0 : config.downAfterUs;
   if (!instance.down && !instance.disconnected) effects.timer(sentinelTimers.sdown, server, waitUs + fromUs, waitUs + toUs);
   instance.disconnected = true;
-  effects.timer(sentinelTimers.reconnect, server, silent ? 1000 : SECOND_US, silent ? 1000 : SECOND_US);
+  effects.timer(sentinelTimers.reconnect, server, silent ? 1000 : US_PER_S, silent ? 1000 : US_PER_S);
 }
 
 function markSubjectivelyDown(env: SentinelEnv, state: SentinelState, effects: SentinelEffects, server: MachineId): void {

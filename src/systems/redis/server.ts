@@ -1,5 +1,6 @@
 import { SharedMap } from '../../core/copy.ts';
 import { type MachineId, NO_MACHINE, NO_OP, type OpId } from '../../core/ids.ts';
+import { US_PER_S } from '../../core/units.ts';
 import { createLogShippingState, type LogShippingMessage, type ReplicationLogEntry } from '../../protocols/log-shipping/index.ts';
 import { WRITE_BACK_US } from '../../sim/disk.ts';
 import { nextRetransmitUs } from '../../sim/network/connections.ts';
@@ -14,7 +15,7 @@ import {
   takeOverShard,
 } from './cluster.ts';
 import { shardOfNode } from './hash-slots.ts';
-import { formatWaitReply, logShipping, replicationInfo, SECOND_US, timers } from './replication.ts';
+import { formatWaitReply, logShipping, redisTimers, replicationInfo } from './replication.ts';
 import { finishFailover, onFailover, onTakeover, setReplicationSource } from './role-changes.ts';
 import { rules } from './rules.ts';
 import {
@@ -56,7 +57,7 @@ export const server: Process<RedisState, ReplicationLogEntry<ReplicatedWrite>, R
     else logShipping.follow(env, state, effects, place.source);
     state.replicationIds = [state.term];
     state.warmStart = start !== undefined;
-    effects.timer(timers.serverCron, 0, SECOND_US, SECOND_US);
+    effects.timer(redisTimers.serverCron, 0, US_PER_S, US_PER_S);
     scheduleFsync(env, effects);
     return state;
   },
@@ -111,8 +112,8 @@ export const server: Process<RedisState, ReplicationLogEntry<ReplicatedWrite>, R
     if (call !== state.failoverCall) logShipping.stopWaiting(state, call);
     else if (reason === 'refused') finishFailover(env, state, effects, false);
     else {
-      const pauseUs = reason === 'closed' ? FAILOVER_RETRY_US : SECOND_US;
-      effects.timer(timers.failoverRetry, 0, pauseUs, pauseUs);
+      const pauseUs = reason === 'closed' ? FAILOVER_RETRY_US : US_PER_S;
+      effects.timer(redisTimers.failoverRetry, 0, pauseUs, pauseUs);
     }
   },
 
@@ -131,19 +132,19 @@ export const server: Process<RedisState, ReplicationLogEntry<ReplicatedWrite>, R
 
   onTimer(env, state, effects, kind, tag) {
     switch (kind) {
-      case timers.replicaReconnect:
+      case redisTimers.replicaReconnect:
         logShipping.connect(env, state, effects, tag);
         return;
-      case timers.serverCron:
+      case redisTimers.serverCron:
         if (state.cluster !== undefined) runClusterCron(env, state.cluster, effects);
         if (state.stream !== NO_OP) effects.heartbeat(state.source, { kind: 'ack' });
-        effects.timer(timers.serverCron, 0, SECOND_US, SECOND_US);
+        effects.timer(redisTimers.serverCron, 0, US_PER_S, US_PER_S);
         return;
-      case timers.fsync:
+      case redisTimers.fsync:
         if (env.disk.dirty) logShipping.flush(env, state, effects);
         scheduleFsync(env, effects);
         return;
-      case timers.failoverRetry:
+      case redisTimers.failoverRetry:
         onFailover(env, state, effects, NO_OP);
         return;
       default:
@@ -157,7 +158,7 @@ export const server: Process<RedisState, ReplicationLogEntry<ReplicatedWrite>, R
   },
 
   // Idle time must not be skipped while a silent replica's lag is growing.
-  busy: (env, { replicas }) => [...replicas.values()].some(({ lastReportUs }) => env.activeUs() - lastReportUs > 1.5 * SECOND_US),
+  busy: (env, { replicas }) => [...replicas.values()].some(({ lastReportUs }) => env.activeUs() - lastReportUs > 1.5 * US_PER_S),
 
   pendingWork(env, state, reach) {
     if (![env.self, NO_MACHINE].includes(state.source) && state.stream === NO_OP && reach(state.source)) return 'a reconnecting replica';
@@ -174,8 +175,8 @@ export interface RdbSnapshot {
 }
 
 function scheduleFsync({ config: { fsync } }: RedisEnv, effects: RedisEffects): void {
-  const everyUs = fsync === 'no' ? WRITE_BACK_US : SECOND_US;
-  if (fsync === 'everysec' || fsync === 'no') effects.timer(timers.fsync, 0, everyUs, everyUs);
+  const everyUs = fsync === 'no' ? WRITE_BACK_US : US_PER_S;
+  if (fsync === 'everysec' || fsync === 'no') effects.timer(redisTimers.fsync, 0, everyUs, everyUs);
 }
 
 /** NOMASTERLINK: a replica serves other replicas only while it is connected to its own master. */
@@ -238,7 +239,7 @@ function onReplicaAck(env: RedisEnv, { replicas }: RedisState, from: MachineId):
   for (const [call, replica] of replicas) {
     if (replica.at !== from) continue;
     const silentUs = nowUs - replica.lastReportUs;
-    if (silentUs < 2 * SECOND_US || silentUs - SECOND_US >= nextRetransmitUs(silentUs - 2 * SECOND_US))
+    if (silentUs < 2 * US_PER_S || silentUs - US_PER_S >= nextRetransmitUs(silentUs - 2 * US_PER_S))
       replicas.set(call, { ...replica, lastReportUs: nowUs });
   }
 }

@@ -1,5 +1,5 @@
 import { NO_MACHINE, type OpId } from '../../core/ids.ts';
-import { logShipping, timers } from './replication.ts';
+import { logShipping, redisTimers } from './replication.ts';
 import { rules } from './rules.ts';
 import type { RedisCommand, RedisEffects, RedisEnv, RedisState, ReplicatedWrite } from './types.ts';
 
@@ -36,7 +36,7 @@ export function executeWrite(
   const at = logShipping.append(env, state, effects, change, call);
   logShipping.applyAll(state);
   const { wait } = query;
-  if (wait !== undefined && wait.timeoutUs > 0) effects.timer(timers.waitTimeout, call, wait.timeoutUs, wait.timeoutUs);
+  if (wait !== undefined && wait.timeoutUs > 0) effects.timer(redisTimers.waitTimeout, call, wait.timeoutUs, wait.timeoutUs);
   logShipping.waitForReplicas(env, state, effects, at, wait === undefined ? '' : `wait=${wait.replicas}`, call);
 }
 

@@ -5,15 +5,15 @@ import { quorumClientRules } from '../../protocols/quorum/client.ts';
 import { describeQuorumMessage } from '../../protocols/quorum/message-labels.ts';
 import { primaryReplicasOf } from '../../protocols/quorum/preference-list.ts';
 import { quorumRules } from '../../protocols/quorum/rules.ts';
-import { formatStoredValue, type StoredValue, toClientValue, toReadResult } from '../../protocols/quorum/shopping-cart.ts';
+import { formatValueOrCart, type StoredValue, toClientValue, toReadResult } from '../../protocols/quorum/shopping-cart.ts';
 import { type QuorumMessage, quorumTimers } from '../../protocols/quorum/types.ts';
 import { formatActor, formatVersionVector } from '../../protocols/version-vector.ts';
 import { SYSTEM_CATALOG } from '../catalog.ts';
 import { inspectQuorumNode, type ReplicaValueView } from '../helpers.ts';
 import type { System } from '../system.ts';
 import { riakClient, riakClientRules } from './client.ts';
+import { operations } from './operations.ts';
 import { configure, options, type RiakConfig } from './options.ts';
-import { operations } from './request.ts';
 import { crdtValueOf, latestSibling, type RiakPut, siblingsOf } from './riak-object.ts';
 import { server } from './store.ts';
 
@@ -90,7 +90,7 @@ function toValueView(object: DottedCrdt, { allowMult }: RiakConfig): ReplicaValu
   if (data !== undefined) return { value: data, version: clock, branches: [[formatRiakObject(object), clock]], heading: '' };
   const last = allowMult ? undefined : latestSibling(object);
   const dots = itemsOfKind(object, 'register').map(({ value, dot }): [string, string] => [
-    formatStoredValue(value as StoredValue),
+    formatValueOrCart(value as StoredValue),
     `(${formatActor(dot.server)},${dot.count})`,
   ]);
   const seen = last === undefined ? toReadResult(siblingsOf(object), false) : { value: toClientValue(last.value as StoredValue) };
@@ -109,10 +109,10 @@ function describeMessage(message: unknown): string {
 
 function formatRiakObject(object: DottedCrdt): string {
   const data = crdtValueOf(object);
-  if (data !== undefined) return typeof data === 'number' ? String(data) : formatStoredValue(data);
+  if (data !== undefined) return typeof data === 'number' ? String(data) : formatValueOrCart(data);
   return (
     siblingsOf(object)
-      .map(({ value }) => formatStoredValue(value))
+      .map(({ value }) => formatValueOrCart(value))
       .join(' | ') || 'none'
   );
 }
@@ -120,7 +120,7 @@ function formatRiakObject(object: DottedCrdt): string {
 function formatPut(put: RiakPut): string {
   switch (put.kind) {
     case 'object':
-      return formatStoredValue(put.value);
+      return formatValueOrCart(put.value);
     case 'field':
       return put.value === null ? `-${put.field}` : `${put.field} ${put.value}`;
     case 'counter':

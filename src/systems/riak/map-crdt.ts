@@ -13,7 +13,7 @@ import {
   setElementsOf,
   splitItems,
 } from '../../protocols/crdt.ts';
-import { formatStoredValue } from '../../protocols/quorum/shopping-cart.ts';
+import { formatValueOrCart } from '../../protocols/quorum/shopping-cart.ts';
 import type { VersionVector } from '../../protocols/version-vector.ts';
 
 /**
@@ -83,7 +83,7 @@ export function resolveMapFields(map: DottedCrdt): readonly { readonly field: st
 
 function resolveField(type: string | undefined, fieldState: DottedCrdt): readonly [value: string, rule: string] {
   if (type === 'counter') return [String(counterValue(fieldState)), 'increments are summed'];
-  if (type === 'set') return [formatStoredValue(setElementsOf(fieldState)), 'additions win'];
+  if (type === 'set') return [formatValueOrCart(setElementsOf(fieldState)), 'additions win'];
   if (type === 'flag') return [String(fieldState.items.some(({ value }) => value === 'enable')), 'enable wins'];
   return [String(latestItem(fieldState.items)?.value), 'the later timestamp wins'];
 }

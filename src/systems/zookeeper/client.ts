@@ -15,14 +15,14 @@ import type { ZkClientMessage, ZkReply } from '../../protocols/zookeeper/types.t
 import type { ClientInvocation, Effects, Env, Outcome, Process } from '../../sim/process.ts';
 import { timerKinds } from '../../sim/program.ts';
 import type { FencedStoreReply, FencedStoreRequest } from './fenced-store.ts';
+import type { ZkRequest } from './operations.ts';
 import type { EnsembleConfig } from './options.ts';
-import type { ZkRequest } from './request.ts';
 
 /**
  * The shared client library's timers must come first and in its order, because timer kinds are
  * numbered by position.
  */
-export const clientTimers = timerKinds({ clientTimeout: 'once', retry: 'once', sessionReconnect: 'background' });
+export const zkClientTimers = timerKinds({ clientTimeout: 'once', retry: 'once', sessionReconnect: 'background' });
 
 /**
  * After losing its server, a client waits up to 1 s before it reconnects, and new operations wait
@@ -184,13 +184,13 @@ export const zookeeperClient: Process<ZkClientState, never, ClientInvocation<ZkR
       return;
     }
     switchToNextServer(env, keepalive);
-    effects.timer(clientTimers.sessionReconnect, keepalive.home, SESSION_RECONNECT_US, SESSION_RECONNECT_US);
+    effects.timer(zkClientTimers.sessionReconnect, keepalive.home, SESSION_RECONNECT_US, SESSION_RECONNECT_US);
   },
 
   onTimer(env, state, effects, kind, tag) {
-    const keepalive = kind === clientTimers.sessionReconnect ? state.keepalives.get(tag) : undefined;
+    const keepalive = kind === zkClientTimers.sessionReconnect ? state.keepalives.get(tag) : undefined;
     if (keepalive !== undefined) connectSession(env, effects as Effects<never>, keepalive, env.config);
-    else if (kind !== clientTimers.sessionReconnect) baseClient.onTimer?.(env, state.base, effects, kind, tag);
+    else if (kind !== zkClientTimers.sessionReconnect) baseClient.onTimer?.(env, state.base, effects, kind, tag);
   },
 };
 

@@ -11,7 +11,7 @@ export function describeNetwork(model: StageModel): readonly StyledSpan[] {
 }
 
 /** Names the leaders and the nodes that are not running, except those in `labelled`. */
-export function describeNodes(model: StageModel, labelled: readonly StageNode[] = []): readonly StyledSpan[] {
+export function describeLeadersAndOutages(model: StageModel, labelled: readonly StageNode[] = []): readonly StyledSpan[] {
   const label = ({ condition, leadership, role }: StageNode): string =>
     condition !== 'up' ? condition : leadership !== 'none' ? role : '';
   return groupNames(model, (node) => (labelled.includes(node) ? '' : label(node))).map(([text, names]) =>

@@ -4,7 +4,7 @@ import { fitLine } from '../line-layout.ts';
 import { formatRoundedTime } from '../rounded-time.ts';
 import type { ClusterOverview } from '../view-model.ts';
 import { SLOW_LINK_US } from './node-state.ts';
-import { describeNetwork, describeNodes, describeValues, layOutCaption } from './stage-caption.ts';
+import { describeLeadersAndOutages, describeNetwork, describeValues, layOutCaption } from './stage-caption.ts';
 import { layOutStage, type Slot, type StageLayout, splitEvenly } from './stage-layout.ts';
 import { buildStageModel, type LinkState, linkBetween, type StageContent, type StageModel, type StageNode } from './stage-model.ts';
 import { chooseBracketDetail, drawBox, drawBrackets, fitsCondition, nodeMark } from './stage-node.ts';
@@ -62,7 +62,7 @@ function drawNodes(model: StageModel, { rows, nodeHeight, rowHeight }: StageLayo
     lines: Array.from({ length: rows.length * rowHeight }, (_, i) => drawn[i] ?? []),
     notes: [
       ...values,
-      ...describeNodes(
+      ...describeLeadersAndOutages(
         model,
         labelled.map(({ node }) => node),
       ),
@@ -114,5 +114,5 @@ function drawSymbols(model: StageModel, width: number, height: number): Drawing 
   };
   const size = runs[0]?.length ?? 1;
   const scale = styled(`${model.nodes.length} nodes${size > 1 ? `, ${size} per symbol` : ''}`, 'dim');
-  return { lines: splitEvenly(runs.map(symbolOf), width), notes: [...describeNodes(model), ...describeValues(model), scale] };
+  return { lines: splitEvenly(runs.map(symbolOf), width), notes: [...describeLeadersAndOutages(model), ...describeValues(model), scale] };
 }

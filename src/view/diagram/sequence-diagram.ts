@@ -1,7 +1,7 @@
-import { formatCount } from '../../core/text.ts';
+import { formatCount, sanitizeForTerminal } from '../../core/text.ts';
 import type { Line, TextStyle } from '../block.ts';
 import { Canvas } from '../canvas.ts';
-import { clipToWidth, sanitizeText, wrapLine } from '../line-layout.ts';
+import { clipToWidth, wrapLine } from '../line-layout.ts';
 import { textWidth } from '../text-width.ts';
 
 export interface Participant {
@@ -157,7 +157,7 @@ function layOut(shown: readonly Participant[], rows: readonly SequenceRow[], wid
   const last = gaps.at(-1);
   let margin = last?.min ?? 0;
   for (const row of rows) {
-    const size = textWidth(sanitizeText(row.label));
+    const size = textWidth(sanitizeForTerminal(row.label));
     if (row.kind === 'mark') {
       margin = Math.max(margin, size + 2);
       continue;

@@ -1,6 +1,7 @@
+import { sanitizeForTerminal } from '../../core/text.ts';
 import type { Line, TextStyle } from '../block.ts';
 import { Canvas } from '../canvas.ts';
-import { clipLine, clipToWidth, lineWidth, sanitizeText, wrapLine } from '../line-layout.ts';
+import { clipLine, clipToWidth, lineWidth, wrapLine } from '../line-layout.ts';
 import { textWidth } from '../text-width.ts';
 import type { FoldedDiagram, RepeatMarker } from './fold-repeats.ts';
 import { createTimeFormatter, describeGap, formatPeriodicCount } from './step-labels.ts';
@@ -95,7 +96,7 @@ class DiagramRenderer {
     if (row.kind === 'state') this.states[row.lane] = row.state;
     else if (row.kind === 'fault') {
       this.drawTime(row.atUs);
-      const end = this.canvas.put(this.row, TIME_COLUMN_WIDTH - 1, `╌╌ ${sanitizeText(row.label)} `, 'cut');
+      const end = this.canvas.put(this.row, TIME_COLUMN_WIDTH - 1, `╌╌ ${sanitizeForTerminal(row.label)} `, 'cut');
       this.canvas.fill(this.row, end, this.laneColumn(this.laneCount - 1) + 2, '╌', 'cut');
       this.row += 1;
     } else if (row.kind === 'event' && row.lane < this.laneCount) this.drawEvent(row);
@@ -107,7 +108,7 @@ class DiagramRenderer {
     this.canvas.put(this.row, x, row.sign ?? '●', row.style);
     const available = this.canvas.width - x - 2;
     // Near the right edge, put the label to the left of its lane if there is more space there.
-    const left = textWidth(sanitizeText(row.label)) > available && x - TIME_COLUMN_WIDTH - 2 > available;
+    const left = textWidth(sanitizeForTerminal(row.label)) > available && x - TIME_COLUMN_WIDTH - 2 > available;
     const text = wrapNote(row.label, left ? x - TIME_COLUMN_WIDTH - 2 : available, row.style);
     const from = left ? x - 1 - Math.max(...text.map(lineWidth)) : x + 2;
     this.drawNote(from, text);
@@ -164,7 +165,7 @@ class DiagramRenderer {
     const nearLeft = right !== arriving;
     // One column of arrow stays visible at each end.
     this.canvas.put(this.row, nearLeft ? lo + 1 : hi - size, label, style);
-    return textWidth(sanitizeText(send.label)) > available;
+    return textWidth(sanitizeForTerminal(send.label)) > available;
   }
 
   /** Draws a row's timestamp and lane lines, as the background for its content. */

@@ -38,8 +38,8 @@ export const serializabilityCheckerBugs = [
     ['intermediate list states may be read', 'if (next < 0) return;\n', 'return;\n'],
     [
       'duplicate list elements are allowed',
-      'if (writer === DUPLICATE_ELEMENT) positions.duplicate[key] = p;',
-      'if (writer === DUPLICATE_ELEMENT) continue;',
+      'if (writer === REPEAT_MARKER) positions.duplicate[key] = p;',
+      'if (writer === REPEAT_MARKER) continue;',
     ],
   ]),
   ...defineBugs({ model: serializable, type: register, path: 'transactions/registers/edges.ts' }, [

@@ -35,13 +35,15 @@ class AppendOnlyChecker {
   private readonly appends: AppendOnlyHistory;
   private readonly order: number[] = [];
   private readonly placed: Uint8Array;
-  /**
-   * Linked lists (operation + 1, terminated by 0): pending appends per symbol with known and
-   * unknown outcome, and waiting reads per length.
-   */
+  // The operations that have been called but not linearized are kept in linked lists. The next three
+  // arrays hold the heads of the lists. A head or link is an operation + 1, or 0 at the end.
+  /** For each symbol, its appends that will return. */
   private readonly open: Int32Array;
+  /** For each symbol, its appends with unknown outcome. */
   private readonly unknown: Int32Array;
+  /** For each length, the reads that wait for the object to reach it. */
   private readonly waiting: Int32Array;
+  /** For each operation, the next one in its list. */
   private readonly link: Int32Array;
   /**
    * Each symbol's next position in the sequence, and for each position the next one with the same

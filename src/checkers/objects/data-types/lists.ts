@@ -1,5 +1,5 @@
 import { READ } from '../../../history/columns.ts';
-import { checkBlockOrder, withSeparatingRead } from '../linearize-ordered-groups.ts';
+import { addReadProvingOrder, checkBlockOrder } from '../linearize-ordered-groups.ts';
 import { invalidResult, type LinearizabilityResult, type ObjectHistory, type ObjectOperations, VALID_RESULT } from '../object-history.ts';
 import { type AppendOnlyHistory, checkAppendOnly } from './append-only.ts';
 import { ElementInterner } from './sets.ts';
@@ -57,7 +57,7 @@ export function checkList(history: ObjectHistory, wantOrder: boolean): Lineariza
   if (blocks === undefined) return result;
   if (blocks.hasThinAirRead) return { valid: false, proof: [longest] };
   const { proof } = checkBlockOrder(history, blocks.block, new Uint8Array(history.count), false);
-  return proof === undefined ? result : { valid: false, proof: withSeparatingRead(history, blocks.block, proof) };
+  return proof === undefined ? result : { valid: false, proof: addReadProvingOrder(history, blocks.block, proof) };
 }
 
 /**

@@ -27,7 +27,7 @@ export function formatValueCode(history: TransactionHistory, code: number): stri
   return `[${first} ... ${last.join(' ')}]`;
 }
 
-export function formatValue(history: TransactionHistory, m: number): string {
+export function formatMicroOpValue(history: TransactionHistory, m: number): string {
   const code = history.txns.value[m];
   return code === NO_VALUE ? (formatColumnValue(history.columns, history.txns.key[m], code) ?? 'nil') : formatValueCode(history, code);
 }
@@ -68,6 +68,6 @@ export function describeTransactions(history: TransactionHistory, sessions: bool
 }
 
 function describeAction(history: TransactionHistory, m: number): string {
-  if (isRead(history, m)) return `read ${formatValue(history, m)} from ${formatKey(history, m)}`;
-  return `${history.txns.f[m] === APPEND ? 'appended' : 'wrote'} ${formatValue(history, m)} to ${formatKey(history, m)}`;
+  if (isRead(history, m)) return `read ${formatMicroOpValue(history, m)} from ${formatKey(history, m)}`;
+  return `${history.txns.f[m] === APPEND ? 'appended' : 'wrote'} ${formatMicroOpValue(history, m)} to ${formatKey(history, m)}`;
 }

@@ -2,7 +2,7 @@ import { NO_VALUE } from '../../../history/value-dictionary.ts';
 import type { CheckProgress } from '../../model.ts';
 import type { TransactionAnalysis } from '../analysis.ts';
 import type { AnomalyCollector } from '../anomalies.ts';
-import { type ExplanationClause, formatKey, formatTxnId, formatValue, microOpsOf } from '../explain/format.ts';
+import { type ExplanationClause, formatKey, formatMicroOpValue, formatTxnId, microOpsOf } from '../explain/format.ts';
 import { buildDependencyGraph, EdgeList, WR, WW } from '../graph/dependency-graph.ts';
 import { findShortCycle } from '../graph/short-cycle.ts';
 import type { Dependency } from '../graph/shortest-paths.ts';
@@ -82,9 +82,9 @@ function explain(
   );
   if (m === undefined) throw new Error('an edge in the dependency graph has no explanation');
   const key = history.txns.key[m];
-  const [writer, written] = [formatTxnId(history, sources[m]), formatValue(history, sources[m])];
+  const [writer, written] = [formatTxnId(history, sources[m]), formatMicroOpValue(history, sources[m])];
   if (isList[key] === 0) {
-    const overwrite = kind === WW ? `, and overwrote it with ${formatValue(history, m)}` : '';
+    const overwrite = kind === WW ? `, and overwrote it with ${formatMicroOpValue(history, m)}` : '';
     return {
       text: `${formatTxnId(history, m)} read ${written} from ${formatKey(history, m)}, which ${writer} wrote${overwrite}`,
       rows: [],
@@ -93,7 +93,7 @@ function explain(
   if (kind === WR)
     return { text: `${formatTxnId(history, m)} read ${written} in ${formatKey(history, m)}, which ${writer} appended`, rows: [] };
   return {
-    text: `${writer} appended ${written} to ${formatKey(history, m)} before ${formatTxnId(history, m)} appended ${formatValue(history, m)}`,
+    text: `${writer} appended ${written} to ${formatKey(history, m)} before ${formatTxnId(history, m)} appended ${formatMicroOpValue(history, m)}`,
     rows: [history.rowOf[orders[key].read]],
   };
 }

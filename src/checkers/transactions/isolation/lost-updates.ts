@@ -2,7 +2,7 @@ import { NO_VALUE } from '../../../history/value-dictionary.ts';
 import type { CheckProgress } from '../../model.ts';
 import type { TransactionAnalysis } from '../analysis.ts';
 import type { AnomalyCollector } from '../anomalies.ts';
-import { formatKey, formatTxnId, formatValue } from '../explain/format.ts';
+import { formatKey, formatMicroOpValue, formatTxnId } from '../explain/format.ts';
 import { listElementsOf } from '../lists/versions.ts';
 import { IntPairMap } from '../pair-map.ts';
 import { isRead, isUpdate } from '../transaction-history.ts';
@@ -35,7 +35,7 @@ export function* checkLostUpdates(
     }
     anomalies.add('lost-update', () => ({
       rows: [other, m, writers.byValue.get(key, version)].filter((microOp) => microOp >= 0).map((microOp) => history.rowOf[microOp]),
-      reason: `${formatTxnId(history, other)} and ${formatTxnId(history, m)} both read ${formatValue(history, read)} from ${formatKey(history, m)} and then updated it, so neither saw the other's update`,
+      reason: `${formatTxnId(history, other)} and ${formatTxnId(history, m)} both read ${formatMicroOpValue(history, read)} from ${formatKey(history, m)} and then updated it, so neither saw the other's update`,
     }));
   }
 }

@@ -5,11 +5,11 @@ import { checkIsolationLevel, type IsolationLevel } from './check-level.ts';
 
 const ADYA = "Adya, Liskov & O'Neil, Generalized isolation level definitions, ICDE 2000";
 
-function isolationModel(level: IsolationLevel, info: Omit<ConsistencyModel, 'judges' | 'check'>): ConsistencyModel {
+function isolationModel(level: IsolationLevel, info: Omit<ConsistencyModel, 'dataTypes' | 'check'>): ConsistencyModel {
   return {
     ...info,
     source: `${info.source}; as interpreted by Elle`,
-    judges: ['list-append', 'rw-register'],
+    dataTypes: ['list-append', 'rw-register'],
     check: (recorded, options) => checkIsolationLevel(recorded, options, level),
   };
 }

@@ -1,10 +1,10 @@
 import type { CheckProgress } from '../../model.ts';
 import { explainUnsourcedRead } from '../../shared/explanation.ts';
 import type { AnomalyCollector, AnomalyName } from '../anomalies.ts';
-import { formatKey, formatTxnId, formatValue, formatValueCode } from '../explain/format.ts';
+import { formatKey, formatMicroOpValue, formatTxnId, formatValueCode } from '../explain/format.ts';
 import { isRead, isUpdate, type TransactionHistory, transactionOf } from '../transaction-history.ts';
 import type { WriterIndex } from '../writer-index.ts';
-import { DUPLICATE_ELEMENT, isPrefix, type ListVersions, listElementsOf } from './versions.ts';
+import { isPrefix, type ListVersions, listElementsOf, REPEAT_MARKER } from './versions.ts';
 
 /**
  * The current transaction's accesses to each key. An entry is current only if `stamp` equals that
@@ -95,7 +95,7 @@ function findBadElements(
     for (let p = length - 1; p >= 0; p--) {
       const writer = lists.elements[from + p];
       if (writer >= 0) continue;
-      if (writer === DUPLICATE_ELEMENT) positions.duplicate[key] = p;
+      if (writer === REPEAT_MARKER) positions.duplicate[key] = p;
       else if (writers.failed.get(key, codes[p]) >= 0) positions.failed[key] = p;
       else positions.garbage[key] = p;
     }
@@ -129,7 +129,7 @@ function checkDirtyUpdates(
     dirty = -1;
     anomalies.add('dirty-update', () => ({
       rows: [history.rowOf[failed], history.rowOf[writer], history.rowOf[lists.longest[key]]],
-      reason: `${formatTxnId(history, writer)} appended ${formatValue(history, writer)} to ${formatKey(history, writer)} after ${formatValue(history, failed)} from ${formatTxnId(history, failed)}, which failed`,
+      reason: `${formatTxnId(history, writer)} appended ${formatMicroOpValue(history, writer)} to ${formatKey(history, writer)} after ${formatMicroOpValue(history, failed)} from ${formatTxnId(history, failed)}, which failed`,
     }));
   }
 }
@@ -153,7 +153,7 @@ function checkAppend(
   if (position < state.maxReadLength[key]) {
     anomalies.add('future-read', () => ({
       rows: [history.rowOf[m]],
-      reason: `${formatTxnId(history, m)} read ${formatValue(history, m)} in ${formatKey(history, m)} before it appended it`,
+      reason: `${formatTxnId(history, m)} read ${formatMicroOpValue(history, m)} in ${formatKey(history, m)} before it appended it`,
     }));
   }
   const previous = writers.previous[m];
@@ -162,7 +162,7 @@ function checkAppend(
   if (before >= 0 && before < position) return;
   anomalies.add('incompatible-order', () => ({
     rows: [history.rowOf[m], history.rowOf[longest]],
-    reason: `${formatTxnId(history, m)} appended ${formatValue(history, previous)} to ${formatKey(history, m)} before ${formatValue(history, m)}, but ${formatTxnId(history, longest)} read ${formatValue(history, longest)}`,
+    reason: `${formatTxnId(history, m)} appended ${formatMicroOpValue(history, previous)} to ${formatKey(history, m)} before ${formatMicroOpValue(history, m)}, but ${formatTxnId(history, longest)} read ${formatMicroOpValue(history, longest)}`,
   }));
 }
 
@@ -195,7 +195,7 @@ function checkRead(
   if (next < 0) return;
   anomalies.add('G1b', () => ({
     rows: [history.rowOf[last], history.rowOf[m]],
-    reason: `${formatTxnId(history, m)} read ${formatKey(history, m)} with ${formatValue(history, last)} at its end, after which ${formatTxnId(history, last)} itself appended ${formatValue(history, next)}`,
+    reason: `${formatTxnId(history, m)} read ${formatKey(history, m)} with ${formatMicroOpValue(history, last)} at its end, after which ${formatTxnId(history, last)} itself appended ${formatMicroOpValue(history, next)}`,
   }));
 }
 
@@ -213,8 +213,8 @@ function checkIncompatibleRead(
   anomalies.add('incompatible-order', () => ({
     rows: [history.rowOf[m], history.rowOf[longest]],
     reason:
-      `${formatTxnId(history, m)} read ${formatValue(history, m)} from ${formatKey(history, m)} and ${formatTxnId(history, longest)} read ` +
-      `${formatValue(history, longest)}: neither is a prefix of the other`,
+      `${formatTxnId(history, m)} read ${formatMicroOpValue(history, m)} from ${formatKey(history, m)} and ${formatTxnId(history, longest)} read ` +
+      `${formatMicroOpValue(history, longest)}: neither is a prefix of the other`,
   }));
   const seen = new Set<number>();
   const reported = new Set<AnomalyName>();
@@ -285,9 +285,10 @@ function checkInternalConsistency(
   }
   if (consistent) return;
   anomalies.add('internal', () => {
-    const readText = `${formatTxnId(history, m)} read ${formatValue(history, m)} from ${formatKey(history, m)}`;
+    const readText = `${formatTxnId(history, m)} read ${formatMicroOpValue(history, m)} from ${formatKey(history, m)}`;
     const own = since === 0 ? '' : ` and had appended to it ${since === 1 ? 'once' : `${since} times`}`;
-    const context = before < 0 ? ', though it had appended to it before' : ` after it had read ${formatValue(history, before)}${own}`;
+    const context =
+      before < 0 ? ', though it had appended to it before' : ` after it had read ${formatMicroOpValue(history, before)}${own}`;
     return { rows: [history.rowOf[m]], reason: `${readText}${context}` };
   });
 }

@@ -1,7 +1,7 @@
 import type { CheckProgress } from '../../model.ts';
 import type { TransactionAnalysis } from '../analysis.ts';
 import type { AnomalyCollector } from '../anomalies.ts';
-import { formatKey, formatTxnId, formatValue, formatValueCode } from '../explain/format.ts';
+import { formatKey, formatMicroOpValue, formatTxnId, formatValueCode } from '../explain/format.ts';
 import { IntPairMap } from '../pair-map.ts';
 import { isAborted, isRead, isUpdate } from '../transaction-history.ts';
 import { isPrefix, listElementsOf } from './versions.ts';
@@ -42,7 +42,7 @@ export function* inferAppendOrders(
       if (committed && writers.distinct[key] === 0)
         anomalies.add('incompatible-order', () => ({
           rows: [history.rowOf[order.read], history.rowOf[m]],
-          reason: `${formatTxnId(history, m)} read ${formatValue(history, m)} from ${formatKey(history, m)} and ${formatTxnId(history, order.read)} read ${formatValue(history, order.read)}: neither is a prefix of the other`,
+          reason: `${formatTxnId(history, m)} read ${formatMicroOpValue(history, m)} from ${formatKey(history, m)} and ${formatTxnId(history, order.read)} read ${formatMicroOpValue(history, order.read)}: neither is a prefix of the other`,
         }));
     }
     if (elements.length <= order.elements.length) continue;

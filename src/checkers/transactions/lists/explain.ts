@@ -1,9 +1,9 @@
 import {
   type ExplanationClause,
   formatKey,
+  formatMicroOpValue,
   formatRowId,
   formatTxnId,
-  formatValue,
   formatValueCode,
   microOpsOf,
 } from '../explain/format.ts';
@@ -32,7 +32,7 @@ export function explainListDependency(
       const writer = last === undefined ? -1 : writers.byValue.get(history.txns.key[m], last);
       if (writer >= 0 && transactionOf(history, writer) === from)
         return {
-          text: `${formatRowId(history, history.row[to])} read ${formatValue(history, writer)} in ${formatKey(history, m)}, which ${formatTxnId(history, writer)} appended`,
+          text: `${formatRowId(history, history.row[to])} read ${formatMicroOpValue(history, writer)} in ${formatKey(history, m)}, which ${formatTxnId(history, writer)} appended`,
           rows: [],
         };
     }
@@ -69,7 +69,7 @@ function explainWriteDependency(
   const position = lengthBeforeAppend(history, lists, m);
   const writer = position === 0 ? -1 : lists.elements[lists.start[key] + position - 1];
   if (writer < 0 || transactionOf(history, writer) !== from) return undefined;
-  const text = `${formatTxnId(history, writer)} appended ${formatValue(history, writer)} to ${formatKey(history, m)} before ${formatTxnId(history, m)} appended ${formatValue(history, m)}`;
+  const text = `${formatTxnId(history, writer)} appended ${formatMicroOpValue(history, writer)} to ${formatKey(history, m)} before ${formatTxnId(history, m)} appended ${formatMicroOpValue(history, m)}`;
   const proof = findSupportingRead(history, lists, key, position, citedRows);
   return { text, rows: proof === undefined ? [] : [proof] };
 }
@@ -114,7 +114,7 @@ function explainAntiDependency(
     const length = lists.length[r] >= 0 ? lists.length[r] : writer < 0 ? -1 : lists.position[writer] + 1;
     if (length !== position) continue;
     return {
-      text: `${formatTxnId(history, r)} read ${formatValueCode(history, history.txns.value[r])} from ${formatKey(history, r)}, missing ${formatValue(history, m)} appended by ${formatTxnId(history, m)}`,
+      text: `${formatTxnId(history, r)} read ${formatValueCode(history, history.txns.value[r])} from ${formatKey(history, r)}, missing ${formatMicroOpValue(history, m)} appended by ${formatTxnId(history, m)}`,
       rows: [],
     };
   }

@@ -3,8 +3,8 @@ import { IntPairMap } from '../pair-map.ts';
 import { isRead, type TransactionHistory, transactionOf } from '../transaction-history.ts';
 import type { WriterIndex } from '../writer-index.ts';
 
-/** Marks a repeated element. Its append is recorded at the first occurrence. */
-export const DUPLICATE_ELEMENT = -2;
+/** Takes the place of an element's append if the element already occurs earlier in the list. */
+export const REPEAT_MARKER = -2;
 
 const EMPTY = new Int32Array();
 
@@ -21,7 +21,7 @@ export interface ListVersions {
   readonly longest: Int32Array;
   /**
    * From `start[key]` up to `start[key + 1]`, `elements` holds the append of each element of the
-   * longest read: a micro-operation, -1 if no non-aborted append exists, or `DUPLICATE_ELEMENT`.
+   * longest read: a micro-operation, -1 if no non-aborted append exists, or `REPEAT_MARKER`.
    */
   readonly start: Int32Array;
   readonly elements: Int32Array;
@@ -86,7 +86,7 @@ function resolveAppends(
   for (let p = 0; p < codes.length; p++) {
     const writer = writers.byValue.get(key, codes[p]);
     const isDuplicate = writer >= 0 && position[writer] >= 0;
-    elements[from + p] = isDuplicate ? DUPLICATE_ELEMENT : writer;
+    elements[from + p] = isDuplicate ? REPEAT_MARKER : writer;
     if (writer < 0 || isDuplicate) continue;
     position[writer] = p;
     history.committed[transactionOf(history, writer)] = 1;

@@ -1,4 +1,4 @@
-import { type ExplanationClause, formatKey, formatRowId, formatTxnId, formatValue, microOpsOf } from '../explain/format.ts';
+import { type ExplanationClause, formatKey, formatMicroOpValue, formatRowId, formatTxnId, microOpsOf } from '../explain/format.ts';
 import { RW, RW_REAL_TIME, WR, WW, WW_REAL_TIME } from '../graph/dependency-graph.ts';
 import type { Dependency } from '../graph/shortest-paths.ts';
 import { isUpdate, type TransactionHistory, transactionOf } from '../transaction-history.ts';
@@ -17,11 +17,11 @@ export function explainRegisterDependency(
   for (const m of microOpsOf(history, to)) {
     const writer = source[m];
     if (includesKey[history.txns.key[m]] === 0 || writer < 0 || transactionOf(history, writer) !== from) continue;
-    const read = `${formatRowId(history, history.row[to])} read ${formatValue(history, writer)} from ${formatKey(history, m)}`;
+    const read = `${formatRowId(history, history.row[to])} read ${formatMicroOpValue(history, writer)} from ${formatKey(history, m)}`;
     if (kind === WR) return { text: `${read}, which ${formatTxnId(history, writer)} wrote`, rows: [] };
     if (kind === WW && overwrite[m] >= 0)
       return {
-        text: `${read}, which ${formatTxnId(history, writer)} wrote, and overwrote it with ${formatValue(history, overwrite[m])}`,
+        text: `${read}, which ${formatTxnId(history, writer)} wrote, and overwrote it with ${formatMicroOpValue(history, overwrite[m])}`,
         rows: [],
       };
   }
@@ -39,14 +39,14 @@ function explainAntiDependency(
     if (includesKey[key] === 0) continue;
     for (const r of microOpsOf(history, from)) {
       if (history.txns.key[r] !== key) continue;
-      const read = `${formatTxnId(history, r)} read ${formatValue(history, r)} from ${formatKey(history, r)}`;
+      const read = `${formatTxnId(history, r)} read ${formatMicroOpValue(history, r)} from ${formatKey(history, r)}`;
       const writer = source[r];
       if (writer === INITIAL_VERSION && isUpdate(history, m))
-        return { text: `${read}, to which ${formatTxnId(history, m)} wrote ${formatValue(history, m)}`, rows: [] };
+        return { text: `${read}, to which ${formatTxnId(history, m)} wrote ${formatMicroOpValue(history, m)}`, rows: [] };
       const overwrite = wrote[m];
       if (writer >= 0 && overwrite >= 0 && source[m] === writer)
         return {
-          text: `${read}, which ${formatTxnId(history, m)} overwrote with ${formatValue(history, overwrite)}`,
+          text: `${read}, which ${formatTxnId(history, m)} overwrote with ${formatMicroOpValue(history, overwrite)}`,
           rows: [writer].map((w) => history.rowOf[w]),
         };
     }
@@ -72,13 +72,13 @@ export function explainRealTimeDependency(
         kind === RW_REAL_TIME ? [read] : isUpdate(history, access) ? [access] : read >= 0 && overwrite[access] >= 0 ? [read] : [];
       const proof = earlier[0] === undefined || earlier[0] < 0 ? undefined : findRealTimeEvidence(history, versions, spans, earlier[0], m);
       if (proof === undefined) continue;
-      const action = `${formatTxnId(history, access)} ${kind === RW_REAL_TIME ? 'read' : 'wrote'} ${formatValue(history, kind === WW_REAL_TIME && !isUpdate(history, access) ? overwrite[access] : access)}`;
+      const action = `${formatTxnId(history, access)} ${kind === RW_REAL_TIME ? 'read' : 'wrote'} ${formatMicroOpValue(history, kind === WW_REAL_TIME && !isUpdate(history, access) ? overwrite[access] : access)}`;
       const rows = [proof.ended, proof.began].map((t) => history.row[t]);
       const describeAccess = (t: number, v: number): string =>
-        `${formatRowId(history, history.row[t])} (${transactionOf(history, v) === t ? 'wrote' : 'read'} ${formatValue(history, v)})`;
+        `${formatRowId(history, history.row[t])} (${transactionOf(history, v) === t ? 'wrote' : 'read'} ${formatMicroOpValue(history, v)})`;
       const since = `${describeAccess(proof.ended, proof.earlier)} had ended before ${describeAccess(proof.began, proof.later)} began`;
       return {
-        text: `${action} in ${formatKey(history, m)} before ${formatTxnId(history, m)} wrote ${formatValue(history, m)}, since ${since}`,
+        text: `${action} in ${formatKey(history, m)} before ${formatTxnId(history, m)} wrote ${formatMicroOpValue(history, m)}, since ${since}`,
         rows: [...rows, history.rowOf[proof.earlier]],
       };
     }

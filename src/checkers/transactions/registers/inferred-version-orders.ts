@@ -1,5 +1,5 @@
 import { PairInterner } from '../../shared/pair-interner.ts';
-import { type ExplanationClause, formatKey, formatRowId, formatValue, microOpsOf } from '../explain/format.ts';
+import { type ExplanationClause, formatKey, formatMicroOpValue, formatRowId, microOpsOf } from '../explain/format.ts';
 import { type DependencyGraph, INFERRED_EDGE } from '../graph/dependency-graph.ts';
 import type { Dependency } from '../graph/shortest-paths.ts';
 import type { RegisterAnalysis } from '../search/scheduler.ts';
@@ -85,8 +85,8 @@ export class InferenceExplainer {
     const writer = transactionOf(history, u);
     const name = (t: number): string => formatRowId(history, history.row[t]);
     const describeAccess = (t: number, version: number): string =>
-      `${transactionOf(history, version) === t ? 'wrote' : 'read'} ${formatValue(history, version)}`;
-    const action = `${name(from)} ${describeAccess(from, u)} in ${formatKey(history, u)} before ${name(to)} wrote ${formatValue(history, v)}`;
+      `${transactionOf(history, version) === t ? 'wrote' : 'read'} ${formatMicroOpValue(history, version)}`;
+    const action = `${name(from)} ${describeAccess(from, u)} in ${formatKey(history, u)} before ${name(to)} wrote ${formatMicroOpValue(history, v)}`;
     const text = `${action}, since ${from === writer ? 'it' : `${name(writer)} (${describeAccess(writer, u)})`} comes before ${b === to ? 'it' : `${name(b)} (${describeAccess(b, v)})`}`;
     return { text, rows: this.supportingRows(pair) };
   }

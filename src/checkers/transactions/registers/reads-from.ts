@@ -3,7 +3,7 @@ import { NO_VALUE } from '../../../history/value-dictionary.ts';
 import type { CheckProgress } from '../../model.ts';
 import { explainUnsourcedRead } from '../../shared/explanation.ts';
 import type { AnomalyCollector } from '../anomalies.ts';
-import { formatKey, formatTxnId, formatValue } from '../explain/format.ts';
+import { formatKey, formatMicroOpValue, formatTxnId } from '../explain/format.ts';
 import { isRead, isUpdate, type TransactionHistory, transactionOf } from '../transaction-history.ts';
 import type { WriterIndex } from '../writer-index.ts';
 
@@ -71,7 +71,7 @@ export function* resolveRegisterReads(
         anomalies.add('internal', () => ({
           rows: [history.rowOf[m]],
           reason:
-            `${formatTxnId(history, m)} read ${formatValue(history, m)} from ${formatKey(history, m)}, although it had previously read or written ` +
+            `${formatTxnId(history, m)} read ${formatMicroOpValue(history, m)} from ${formatKey(history, m)}, although it had previously read or written ` +
             `${formatColumnValue(history.columns, key, previousValue) ?? 'nil'}`,
         }));
         sourceOf(history, writers, anomalies, m);
@@ -92,14 +92,14 @@ function sourceOf(history: TransactionHistory, writers: WriterIndex, anomalies: 
   const code = history.txns.value[m];
   if (code === NO_VALUE) return INITIAL_VERSION;
   const writer = writers.byValue.get(key, code);
-  const read = (): string => `${formatTxnId(history, m)} read ${formatValue(history, m)} from ${formatKey(history, m)}`;
+  const read = (): string => `${formatTxnId(history, m)} read ${formatMicroOpValue(history, m)} from ${formatKey(history, m)}`;
   const ownRow = history.rowOf[m];
   if (writer < 0) {
     const failed = writers.failed.get(key, code);
     if (failed < 0)
       anomalies.add('garbage-read', () => ({
         rows: [ownRow],
-        ...explainUnsourcedRead(history.columns.id[ownRow], formatValue(history, m), 'written', read()),
+        ...explainUnsourcedRead(history.columns.id[ownRow], formatMicroOpValue(history, m), 'written', read()),
       }));
     else
       anomalies.add('G1a', () => ({
@@ -118,7 +118,7 @@ function sourceOf(history: TransactionHistory, writers: WriterIndex, anomalies: 
   if (next < 0) return writer;
   anomalies.add('G1b', () => ({
     rows: [row, ownRow],
-    reason: `${read()}, an intermediate value that ${formatTxnId(history, writer)} later overwrote with ${formatValue(history, next)}`,
+    reason: `${read()}, an intermediate value that ${formatTxnId(history, writer)} later overwrote with ${formatMicroOpValue(history, next)}`,
   }));
   return NO_SOURCE;
 }

@@ -1,7 +1,8 @@
 // biome-ignore-all lint/suspicious/noArrayIndexKey: output is immutable and never reordered
+
 import type { ReactElement } from 'react';
+import { sanitizeForTerminal } from '../../../core/text.ts';
 import type { Line } from '../../../view/block.ts';
-import { sanitizeText } from '../../../view/line-layout.ts';
 import '../styles/output.css';
 
 /** True for a backtick beside a command, which the page sets apart by its font instead. */
@@ -15,10 +16,10 @@ export function StyledLine({ line }: { readonly line: Line }): ReactElement {
     <>
       {line.map((piece, i) =>
         typeof piece === 'string' ? (
-          !isCommandQuote(line, i) && sanitizeText(piece)
+          !isCommandQuote(line, i) && sanitizeForTerminal(piece)
         ) : (
           <span key={i} className={`text-${piece.style}`}>
-            {sanitizeText(piece.text)}
+            {sanitizeForTerminal(piece.text)}
           </span>
         ),
       )}

@@ -11,7 +11,7 @@ import {
   type CassandraEnv,
   type CassandraState,
   type CounterTask,
-  timers,
+  cassandraTimers,
   type WriteReplyTarget,
 } from '../state.ts';
 import { liveReplicas, meetsLevel, rejectAsUnavailable } from './availability.ts';
@@ -45,7 +45,7 @@ export function onCounterAdd(
   const leader = (ring.inDataCentre(ring.dataCentreOf(env.self), live)[0] ?? live[0]) as MachineId;
   const task: CounterTask = { kind: 'count', id: state.nextTaskId++, op, leader, level };
   state.tasks.set(task.id, task);
-  effects.timer(timers.counterTimer, task.id, env.config.counterTimeoutUs, env.config.counterTimeoutUs);
+  effects.timer(cassandraTimers.counterTimer, task.id, env.config.counterTimeoutUs, env.config.counterTimeoutUs);
   effects.awaits?.(op, { need: 1, of: [leader], have: [], what: 'a response from the leader of the counter update' });
   effects.send(leader, { kind: 'count', id: task.id, op, key, delta, level });
 }
@@ -96,7 +96,7 @@ export function onCounterResponse(
   const task = state.tasks.get(id);
   if (task === undefined || task.kind !== 'count') return;
   state.tasks.delete(id);
-  effects.cancel(timers.counterTimer, id);
+  effects.cancel(cassandraTimers.counterTimer, id);
   effects.reply(task.op, result);
 }
 

@@ -2,7 +2,7 @@ import type { MachineId, OpId } from '../../../core/ids.ts';
 import { type LwwRow, newestTimestamp } from '../../../protocols/last-write-wins.ts';
 import type { Hint } from '../messages.ts';
 import { rules } from '../rules.ts';
-import { type CassandraEffects, type CassandraEnv, type CassandraState, HINT_DISPATCH_INTERVAL_US, timers } from '../state.ts';
+import { type CassandraEffects, type CassandraEnv, type CassandraState, cassandraTimers, HINT_DISPATCH_INTERVAL_US } from '../state.ts';
 
 /**
  * Hinted handoff (hints/HintsService): the coordinator stores a write that a replica missed, first
@@ -41,7 +41,7 @@ function reasonToSkipHint(env: CassandraEnv, state: CassandraState, target: Mach
  * resent the next time.
  */
 export function onHintsTimer(env: CassandraEnv, state: CassandraState, effects: CassandraEffects): void {
-  effects.timer(timers.hints, 0, HINT_DISPATCH_INTERVAL_US, HINT_DISPATCH_INTERVAL_US);
+  effects.timer(cassandraTimers.hints, 0, HINT_DISPATCH_INTERVAL_US, HINT_DISPATCH_INTERVAL_US);
   if (state.hints.size === 0) return;
   const clockUs = env.clockUs();
   for (const hint of [...state.hints.map.values()]) {

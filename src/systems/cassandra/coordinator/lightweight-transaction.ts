@@ -8,7 +8,7 @@ import { onPrepare, onPropose } from '../replica/paxos-acceptor.ts';
 import { acknowledgeWrite } from '../replica/storage.ts';
 import { rowValue } from '../row-values.ts';
 import { rules } from '../rules.ts';
-import { type CassandraEffects, type CassandraEnv, type CassandraState, type CasTask, timers } from '../state.ts';
+import { type CassandraEffects, type CassandraEnv, type CassandraState, type CasTask, cassandraTimers } from '../state.ts';
 import { liveReplicas, meetsLevel, rejectAsUnavailable } from './availability.ts';
 import { startRead } from './read.ts';
 import { startWrite } from './write.ts';
@@ -103,7 +103,7 @@ function startRound(
   timed: boolean,
 ): void {
   state.tasks.delete(task.id);
-  effects.cancel(timers.paxosTimer, task.id);
+  effects.cancel(cassandraTimers.paxosTimer, task.id);
   task.id = state.nextTaskId++;
   task.round = round;
   task.responded = [];
@@ -111,7 +111,7 @@ function startRound(
   state.tasks.set(task.id, task);
   if (!timed) return;
   const timeoutUs = remainingUs(env, task);
-  effects.timer(timers.paxosTimer, task.id, timeoutUs, timeoutUs);
+  effects.timer(cassandraTimers.paxosTimer, task.id, timeoutUs, timeoutUs);
 }
 
 /** All rounds share one write_request_timeout, counted from the start (AbstractPaxosCallback). */
@@ -337,7 +337,7 @@ function backOff(state: CassandraState, effects: CassandraEffects, task: CasTask
   task.contentions++;
   effects.because?.(rules.contention, { coordinator: env.self });
   startRound(env, state, effects, task, 'backoff', false);
-  effects.timer(timers.contentionBackOff, task.id, 0, MAX_BACKOFF_US);
+  effects.timer(cassandraTimers.contentionBackOff, task.id, 0, MAX_BACKOFF_US);
 }
 
 export function onBackoffTimer(env: CassandraEnv, state: CassandraState, effects: CassandraEffects, id: number): void {
@@ -372,6 +372,6 @@ function timeoutResult(task: CasTask, received: number, required = task.required
 
 function finishTransaction(state: CassandraState, effects: CassandraEffects, task: CasTask, result: QueryResult): void {
   state.tasks.delete(task.id);
-  effects.cancel(timers.paxosTimer, task.id);
+  effects.cancel(cassandraTimers.paxosTimer, task.id);
   effects.reply(task.op, result);
 }

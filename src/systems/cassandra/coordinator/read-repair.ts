@@ -3,7 +3,7 @@ import type { MachineId } from '../../../core/ids.ts';
 import { areLwwRowsEqual, type LwwRow, mergeLwwRows, NO_TIMESTAMP, newestTimestamp } from '../../../protocols/last-write-wins.ts';
 import { acknowledgeWrite, applyMutation } from '../replica/storage.ts';
 import { rules } from '../rules.ts';
-import { type CassandraEffects, type CassandraEnv, type CassandraState, type ReadTask, timers } from '../state.ts';
+import { type CassandraEffects, type CassandraEnv, type CassandraState, cassandraTimers, type ReadTask } from '../state.ts';
 import { explainReadResult, finishRead, startNextReadRound } from './read-rounds.ts';
 
 /**
@@ -73,7 +73,7 @@ function awaitRepair(env: CassandraEnv, state: CassandraState, effects: Cassandr
 
 function finish(env: CassandraEnv, state: CassandraState, effects: CassandraEffects, task: ReadTask): void {
   state.tasks.delete(task.id);
-  effects.cancel(timers.readTimer, task.id);
+  effects.cancel(cassandraTimers.readTimer, task.id);
   if (effects.because !== undefined) explainReadResult(effects, task.responded.slice(), task.level, task.key, task.merged);
   finishRead(env, state, effects, task, task.merged);
 }

@@ -4,7 +4,7 @@ import type { ConsistencyLevel } from '../consistency-levels.ts';
 import type { QueryResult } from '../messages.ts';
 import { rowValue } from '../row-values.ts';
 import { rules } from '../rules.ts';
-import { type CassandraEffects, type CassandraEnv, type CassandraState, type ReadTask, timers } from '../state.ts';
+import { type CassandraEffects, type CassandraEnv, type CassandraState, cassandraTimers, type ReadTask } from '../state.ts';
 
 /**
  * Starts the next round with the remaining timeout. It gets a new id, so that late responses to the
@@ -18,12 +18,12 @@ export function startNextReadRound(
   round: ReadTask['round'],
 ): void {
   state.tasks.delete(task.id);
-  effects.cancel(timers.readTimer, task.id);
+  effects.cancel(cassandraTimers.readTimer, task.id);
   task.id = state.nextTaskId++;
   task.round = round;
   state.tasks.set(task.id, task);
   const remainingUs = Math.max(0, env.config.readTimeoutUs - (env.monotonicUs() - task.startUs));
-  effects.timer(timers.readTimer, task.id, remainingUs, remainingUs);
+  effects.timer(cassandraTimers.readTimer, task.id, remainingUs, remainingUs);
 }
 
 /** Delivers the row or the error to the client or task that started the read. */

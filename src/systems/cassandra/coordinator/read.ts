@@ -5,7 +5,7 @@ import { readTimeoutError } from '../errors.ts';
 import type { QueryResult, ReplicaReadResponse } from '../messages.ts';
 import { rowValue } from '../row-values.ts';
 import { rules } from '../rules.ts';
-import { type CassandraEffects, type CassandraEnv, type CassandraState, type ReadTask, readLocalRow, timers } from '../state.ts';
+import { type CassandraEffects, type CassandraEnv, type CassandraState, cassandraTimers, type ReadTask, readLocalRow } from '../state.ts';
 import { rejectAsUnavailable } from './availability.ts';
 import { startReadRepair } from './read-repair.ts';
 import { explainReadResult, finishRead, startNextReadRound } from './read-rounds.ts';
@@ -117,7 +117,7 @@ function startReadTimer(env: CassandraEnv, state: CassandraState, effects: Cassa
     waitUs = Math.min(state.speculateUs, readTimeoutUs);
   }
   if (waitUs >= readTimeoutUs) task.speculated = true;
-  effects.timer(timers.readTimer, task.id, waitUs, waitUs);
+  effects.timer(cassandraTimers.readTimer, task.id, waitUs, waitUs);
 }
 
 function recordWait(effects: CassandraEffects, task: ReadTask): void {
@@ -161,7 +161,7 @@ function speculate(env: CassandraEnv, effects: CassandraEffects, task: ReadTask)
   task.contactedCount++;
   const afterUs = env.monotonicUs() - task.startUs;
   const remainingUs = Math.max(0, env.config.readTimeoutUs - afterUs);
-  effects.timer(timers.readTimer, task.id, remainingUs, remainingUs);
+  effects.timer(cassandraTimers.readTimer, task.id, remainingUs, remainingUs);
   if (effects.because !== undefined) {
     const unreachable = task.replicas.slice(0, task.contactedCount - 1).filter((replica) => !task.responded.includes(replica));
     effects.because(rules.speculated, { after: afterUs, peer, unreachable });
@@ -207,7 +207,7 @@ function collectResponse(
     return;
   }
   state.tasks.delete(task.id);
-  effects.cancel(timers.readTimer, task.id);
+  effects.cancel(cassandraTimers.readTimer, task.id);
   // A purely local read says nothing about the latency of other replicas.
   if (task.contactedCount > 1 || from !== env.self) state.latency.add(env.monotonicUs() - task.startUs);
   if (effects.because !== undefined) explainReadResult(effects, task.responded.slice(), task.level, task.key, first);

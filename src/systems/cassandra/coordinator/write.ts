@@ -6,7 +6,14 @@ import type { MutationMessage, PaxosCommit, QueryResult } from '../messages.ts';
 import { applyCommit } from '../replica/paxos-acceptor.ts';
 import { acknowledgeWrite, applyMutation } from '../replica/storage.ts';
 import { rules } from '../rules.ts';
-import { type CassandraEffects, type CassandraEnv, type CassandraState, timers, type WriteReplyTarget, type WriteTask } from '../state.ts';
+import {
+  type CassandraEffects,
+  type CassandraEnv,
+  type CassandraState,
+  cassandraTimers,
+  type WriteReplyTarget,
+  type WriteTask,
+} from '../state.ts';
 import { dataCentreName } from '../topology.ts';
 import { liveReplicas, meetsLevel, rejectAsUnavailable } from './availability.ts';
 import { storeHint } from './hinted-handoff.ts';
@@ -83,7 +90,7 @@ export function startWrite(
   if (remote > 0 || (isReplica && env.config.commitlogSync === 'batch')) state.tasks.set(id, task);
   if (remote > 0) {
     const timeoutUs = Math.max(0, timeoutOf(env, message) - elapsedUs);
-    effects.timer(timers.writeTimer, id, timeoutUs, timeoutUs);
+    effects.timer(cassandraTimers.writeTimer, id, timeoutUs, timeoutUs);
   }
   // Record in the trace that the write is waiting for replicas, unless an immediate local
   // acknowledgement will record it.
@@ -145,7 +152,7 @@ function checkWriteProgress(env: CassandraEnv, state: CassandraState, effects: C
   const allResponded = task.responded.length === task.contacted.length;
   if (allResponded && (responded.length >= task.required || task.level === 'ANY')) {
     state.tasks.delete(task.id);
-    effects.cancel(timers.writeTimer, task.id);
+    effects.cancel(cassandraTimers.writeTimer, task.id);
   }
   if (task.replied) return;
   if (responded.length >= task.required) {

@@ -19,8 +19,8 @@ import {
   type PgEnv,
   type PgMessage,
   type PgState,
+  pgTimers,
   type Query,
-  timers,
 } from './types.ts';
 import { wal } from './wal.ts';
 
@@ -100,8 +100,8 @@ export const pgServer: Process<PgState, ReplicationLogEntry<CommitRecord>, PgMes
   },
 
   onTimer(env, state, effects, kind, tag) {
-    if (kind === timers.walWriter) wal.write(env, state, effects);
-    else if (kind === timers.deadlock) onDeadlockTimer(env, state, effects, tag);
+    if (kind === pgTimers.walWriter) wal.write(env, state, effects);
+    else if (kind === pgTimers.deadlock) onDeadlockTimer(env, state, effects, tag);
     else wal.onTimer(env, state, effects, kind, tag);
   },
 

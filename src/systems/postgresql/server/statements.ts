@@ -5,7 +5,7 @@ import { sqlRules } from '../../../protocols/mvcc/rules.ts';
 import { rules } from './rules.ts';
 import { beginSerializable, checkReadConflicts, checkWriteConflicts } from './serializable-snapshot.ts';
 import { commit, failTransaction, SERIALIZATION_ERROR, sendResult, wakeLockWaiters } from './transactions.ts';
-import { formatLsn, type PgEffects, type PgEnv, type PgState, type Query, type SqlStatement, type Txn, timers } from './types.ts';
+import { formatLsn, type PgEffects, type PgEnv, type PgState, pgTimers, type Query, type SqlStatement, type Txn } from './types.ts';
 
 const DEADLOCK_TIMEOUT_US = 1_000_000;
 
@@ -97,7 +97,7 @@ function write(env: PgEnv, state: PgState, effects: PgEffects, txn: Txn, call: O
   const holder = state.txns.get(blockersOf(state.locks, txn.id)[0] ?? 0)?.client ?? env.self;
   effects.because?.(rules.rowLocked, { key, holder });
   effects.awaits?.(call, { need: 1, of: [env.self], have: [], what: '{key}, locked by {holder:node}', facts: { key, holder } });
-  effects.timer(timers.deadlock, txn.id, DEADLOCK_TIMEOUT_US, DEADLOCK_TIMEOUT_US);
+  effects.timer(pgTimers.deadlock, txn.id, DEADLOCK_TIMEOUT_US, DEADLOCK_TIMEOUT_US);
 }
 
 type StatementResult = Parameters<typeof sendResult>[2];
@@ -193,7 +193,7 @@ export function resumeStatement(env: PgEnv, state: PgState, effects: PgEffects, 
   const txn = state.txns.get(id);
   if (blocked === undefined || txn === undefined) return;
   state.blocked = state.blocked.filter((waiter) => waiter !== blocked);
-  effects.cancel(timers.deadlock, id);
+  effects.cancel(pgTimers.deadlock, id);
   effects.serving(blocked.call);
   writeWithLock(env, state, effects, txn, blocked.call, blocked.query, blocked.query.statement as WriteStatement);
 }

@@ -8,11 +8,11 @@ import {
   type PgEffects,
   type PgEnv,
   type PgState,
+  pgTimers,
   type Query,
   type QueryResult,
   type SynchronousCommitLevel,
   type Txn,
-  timers,
 } from './types.ts';
 import { wal } from './wal.ts';
 
@@ -63,7 +63,7 @@ export function commit(
   state.committing.set(call, { txn: txn.id, result });
   const change = { writes: [...txn.writes.map] };
   if (level === 'off') {
-    if (env.disk.length === state.log.length) effects.timer(timers.walWriter, 0, ...WAL_WRITER_US);
+    if (env.disk.length === state.log.length) effects.timer(pgTimers.walWriter, 0, ...WAL_WRITER_US);
     wal.appendInMemory(state, change, call);
     effects.because?.(rules.asynchronousCommit, { node: env.self });
     finishCommit(env, state, effects, call, undefined);
@@ -93,7 +93,7 @@ export function finishCommit(env: PgEnv, state: PgState, effects: PgEffects, cal
 export function abort(env: PgEnv, state: PgState, effects: PgEffects, txn: Txn): void {
   abortSerializable(state.ssi, txn.id);
   txn.writes.clear();
-  effects.cancel(timers.deadlock, txn.id);
+  effects.cancel(pgTimers.deadlock, txn.id);
   state.blocked = state.blocked.filter((blocked) => blocked.txn !== txn.id);
   endTxn(env, state, effects, txn);
 }

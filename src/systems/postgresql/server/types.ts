@@ -111,7 +111,7 @@ export type PgEffects = Effects<PgMessage>;
 export type Wal = SharedList<ReplicationLogEntry<CommitRecord>>;
 
 /** `replicaReconnect` belongs to the log shipping protocol and must come first. */
-export const timers = timerKinds({ replicaReconnect: 'background', status: 'once', walWriter: 'once', deadlock: 'once' });
+export const pgTimers = timerKinds({ replicaReconnect: 'background', status: 'once', walWriter: 'once', deadlock: 'once' });
 
 /**
  * Formats a WAL position as a log sequence number. Position 0 is the end of an empty cluster's WAL.

@@ -2,7 +2,7 @@ import { SharedMap } from '../../../core/copy.ts';
 import { type CommitQuorum, type CommitWaiter, LogShipping } from '../../../protocols/log-shipping/index.ts';
 import { addRowVersion, oldestSnapshot } from '../../../protocols/mvcc/row-versions.ts';
 import { describeMissingStandbys } from './synchronous-standbys.ts';
-import { type CommitRecord, formatLsn, type PgConfig, type PgEnv, type PgMessage, type PgState, timelineOf, timers } from './types.ts';
+import { type CommitRecord, formatLsn, type PgConfig, type PgEnv, type PgMessage, type PgState, pgTimers, timelineOf } from './types.ts';
 
 /** The defaults of wal_receiver_status_interval and wal_retrieve_retry_interval. */
 const STATUS_INTERVAL_US = 10_000_000;
@@ -25,7 +25,7 @@ export const wal = new LogShipping<CommitRecord, PgState, PgConfig, PgMessage>({
   }),
   reconnectDelayUs: [RETRY_INTERVAL_US, RETRY_INTERVAL_US],
   reconnectsImmediately: true,
-  status: { everyUs: ({ walTimeoutUs }) => Math.min(STATUS_INTERVAL_US, keepaliveUs(walTimeoutUs)), timer: timers.status },
+  status: { everyUs: ({ walTimeoutUs }) => Math.min(STATUS_INTERVAL_US, keepaliveUs(walTimeoutUs)), timer: pgTimers.status },
   // A walsender sends only WAL that has been flushed locally.
   eager: false,
   formatPosition: formatLsn,

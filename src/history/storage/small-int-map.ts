@@ -1,8 +1,8 @@
 /** Keys below this limit index an array, which is faster than the Map used for larger ones. */
 const MAX_DIRECT_SIZE = 1 << 22;
 
-/** A map from value codes to integers, optimized for small codes. Missing entries are 0. */
-export class IntTable {
+/** A map to integers from keys that are usually small, such as value codes. Missing keys give 0. */
+export class SmallIntMap {
   private direct = new Int32Array(64);
   private readonly overflow = new Map<number, number>();
   empty = true;
