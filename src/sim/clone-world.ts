@@ -1,6 +1,7 @@
 import { assertDefined } from '../core/unreachable.ts';
 import type { Call, Machine, ProcessInstance, SimEvent } from './entities.ts';
-import { cloneEvent, EVENT_TIMER } from './event-queue.ts';
+import { EVENT_TIMER } from './event-kinds.ts';
+import { cloneEvent } from './event-queue.ts';
 import { World } from './world.ts';
 
 /**

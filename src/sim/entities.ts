@@ -2,7 +2,7 @@ import { deepCopy } from '../core/copy.ts';
 import { type MachineId, NO_MACHINE, NO_OP, type OpId } from '../core/ids.ts';
 import { randomStream, sampleStream, scaleToRange } from '../core/random.ts';
 import { Disk } from './disk.ts';
-import { EVENT_DELIVER } from './event-queue.ts';
+import { EVENT_DELIVER } from './event-kinds.ts';
 import type { CallTimeouts, Process } from './process.ts';
 import type { ProcessSpec, Program } from './program.ts';
 import { TimerTable } from './timer-table.ts';

@@ -12,7 +12,7 @@ import {
 } from './deferred-effect.ts';
 import type { Disk } from './disk.ts';
 import type { ProcessInstance, ProcessKind } from './entities.ts';
-import { EVENT_EXIT, EVENT_FLUSHED, EVENT_TIMER } from './event-queue.ts';
+import { EVENT_EXIT, EVENT_FLUSHED, EVENT_TIMER } from './event-kinds.ts';
 import type { ExplanationRule, RuleFacts, WaitCondition } from './explanation-rules.ts';
 import type { Kernel } from './kernel.ts';
 import { closeCall, openNetworkCall, sendCallMessage } from './network/calls.ts';

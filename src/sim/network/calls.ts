@@ -1,7 +1,7 @@
 import type { MachineId, OpId } from '../../core/ids.ts';
 import { assertDefined } from '../../core/unreachable.ts';
 import { Call, type ProcessInstance, type SimEvent } from '../entities.ts';
-import { EVENT_CALL_CLOSED, EVENT_CALL_TIMEOUT, EVENT_DELIVER } from '../event-queue.ts';
+import { EVENT_CALL_CLOSED, EVENT_CALL_TIMEOUT, EVENT_DELIVER } from '../event-kinds.ts';
 import type { Kernel } from '../kernel.ts';
 import type { CallTimeouts, CloseReason } from '../process.ts';
 import { TRACE_LOST, TRACE_REPLIED, TRACE_SENT } from '../trace.ts';

@@ -1,5 +1,5 @@
 import type { Call, Machine, SimEvent } from '../entities.ts';
-import { EVENT_CALL_CLOSED, EVENT_DELIVER, EVENT_RETRANSMIT } from '../event-queue.ts';
+import { EVENT_CALL_CLOSED, EVENT_DELIVER, EVENT_RETRANSMIT } from '../event-kinds.ts';
 import type { Kernel } from '../kernel.ts';
 import { type MessageLoss, TRACE_LOST } from '../trace.ts';
 import { MessageBacklog, type StalledChannel } from './backlog.ts';

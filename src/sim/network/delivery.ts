@@ -2,7 +2,7 @@ import { pushAll } from '../../core/arrays.ts';
 import type { MachineId, OpId } from '../../core/ids.ts';
 import { assertDefined } from '../../core/unreachable.ts';
 import type { Machine, ProcessInstance, SimEvent } from '../entities.ts';
-import { EVENT_DELIVER } from '../event-queue.ts';
+import { EVENT_DELIVER } from '../event-kinds.ts';
 import type { Kernel } from '../kernel.ts';
 import { TRACE_HEARTBEAT, TRACE_LOST, TRACE_SENT } from '../trace.ts';
 import { acceptCallEvent, checkCallConnectivity } from './calls.ts';
