@@ -29,6 +29,7 @@ interface PackResult {
 }
 
 let packed: PackResult;
+let install: SpawnSyncReturns<string>;
 
 beforeAll(() => {
   mkdirSync(consumerProject);
@@ -42,6 +43,7 @@ beforeAll(() => {
   const pack = runProcess('npm', ['pack', '--json', '--pack-destination', temporary], copy);
   expect(pack.stderr).not.toMatch(/npm (warn|error)/i);
   packed = (JSON.parse(pack.stdout) as PackResult[])[0] as PackResult;
+  install = runProcess('npm', ['install', '--no-save', join(temporary, packed.filename)], consumerProject);
 });
 
 afterAll(() => rmSync(temporary, { recursive: true, force: true }));
@@ -61,7 +63,6 @@ describe('the tarball', () => {
   });
 
   it('installs offline into an empty folder without warnings, and runs there', () => {
-    const install = runProcess('npm', ['install', '--no-save', join(temporary, packed.filename)], consumerProject);
     expect(install.stderr).toBe('');
     expect(install.stdout).toMatch(/^\s*added 1 package/);
     const installed = join(consumerProject, 'node_modules/.bin/cap-tutor');

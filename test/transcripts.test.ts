@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { memoize } from './harness/memoize.ts';
 import { systems } from './harness/systems.ts';
 import { listDocumentPages, listTranscripts, replayTranscriptFile } from './harness/transcripts.ts';
 
@@ -7,12 +8,11 @@ import { listDocumentPages, listTranscripts, replayTranscriptFile } from './harn
  * them.
  */
 
-const rulesByTranscript = new Map<string, Set<string>>();
+const replayOnce = memoize(replayTranscriptFile);
 
 describe.each(listTranscripts())('%s', (path) => {
   it('matches its recorded output and meets its expectations', async () => {
-    const { diff, failures, commands, rules } = await replayTranscriptFile(path);
-    rulesByTranscript.set(path, new Set(rules));
+    const { diff, failures, commands } = await replayOnce(path);
     expect(failures).toEqual([]);
     expect(diff).toBe('');
     expect(commands).toBeGreaterThan(0);
@@ -34,8 +34,9 @@ describe('explanation rule coverage', () => {
    */
   const uncovered: readonly string[] = [];
 
-  it('every explanation rule is used in some transcript', () => {
-    const covered = new Set([...rulesByTranscript.values()].flatMap((rules) => [...rules]));
+  it('every explanation rule is used in some transcript', async () => {
+    const covered = new Set<string>();
+    for (const path of listTranscripts()) for (const rule of (await replayOnce(path)).rules) covered.add(rule);
     // A rule shared by several systems needs to be covered by only one of them.
     const shown = new Set(systems.flatMap(({ name, rules }) => rules.filter(({ id }) => covered.has(`${name} ${id}`))));
     const missing = systems.flatMap(({ name, rules }) => rules.flatMap((rule) => (shown.has(rule) ? [] : [`${name} ${rule.id}`])));

@@ -7,12 +7,6 @@ import { type ExportOptions, runExportCommand } from '../../src/frontends/export
 import { CliWorkspace } from '../harness/cli-workspace.ts';
 import { PROJECT_ROOT } from '../harness/terminal.ts';
 
-// The real function finds the folder relative to dist/.
-vi.mock('../../src/frontends/io/built-in-files.ts', async (original) => ({
-  ...(await original<object>()),
-  builtInChaptersFolder: () => join(PROJECT_ROOT, 'chapters'),
-}));
-
 const workspace = new CliWorkspace();
 afterAll(() => workspace.remove());
 

@@ -107,7 +107,8 @@ describe('a failing worker thread', () => {
     expect(results.end).toMatchObject({ kind: 'broken', at: 4, error: expect.stringMatching(message) });
   });
 
-  it('does not block stopping the hunt if it hangs', async () => {
+  // If stopping blocks, only the timeout can fail this test.
+  it('does not block stopping the hunt if it hangs', { timeout: 30_000 }, async () => {
     const request = { property: 'two leaders', cluster: 'etcd', bounds: {} };
     const one = createHunt(request.property, request.cluster);
     const pool = new WorkerPool(one, new RunResultCollector(one.bounds), 1);
@@ -117,6 +118,6 @@ describe('a failing worker thread', () => {
     await started;
     channel.close();
     pool.stop();
-    await finished;
+    await expect(finished).resolves.toBeUndefined();
   });
 });

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { ConsistencyModel, Verdict } from '../../src/checkers/model.ts';
+import { memoize } from '../harness/memoize.ts';
 import { isThoroughMode } from '../harness/run-counts.ts';
 import { type CheckersUnderTest, referenceVerdict } from './cross-check.ts';
 import { findReferenceDefinition, referenceDefinitions } from './definitions/index.ts';
@@ -17,13 +18,11 @@ const SEED = 11;
 
 const targets = listOracleTargets(realCheckers);
 const historiesPerTarget = Math.ceil(HISTORIES / targets.length);
-const tallies = new Map<OracleTarget, VerdictTally>();
+const tallyOfTarget = memoize((target: OracleTarget) => crossCheckBatch(realCheckers, target, SEED, 0, historiesPerTarget));
 
 describe('every checker agrees with its reference definition', () => {
   it.each(targets)('$model on $type', (target) => {
-    const result = crossCheckBatch(realCheckers, target, SEED, 0, historiesPerTarget);
-    tallies.set(target, result);
-    expect(result.mismatches.map(formatMismatch)).toEqual([]);
+    expect(tallyOfTarget(target).mismatches.map(formatMismatch)).toEqual([]);
   });
 });
 
@@ -59,9 +58,7 @@ describe('the oracle detects a broken checker', () => {
 
 describe('generated histories and reference definitions', () => {
   const tallyOf = (model: string): VerdictTally =>
-    targets
-      .filter((target) => target.model === model)
-      .reduce((total, target) => mergeTallies(total, tallies.get(target) ?? EMPTY_TALLY), EMPTY_TALLY);
+    targets.filter((target) => target.model === model).reduce((total, target) => mergeTallies(total, tallyOfTarget(target)), EMPTY_TALLY);
 
   it.each([...new Set(targets.map(({ model }) => model))])(
     'valid and invalid histories are both common for %s, and undecided ones are rare',

@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { NO_OP } from '../../../src/core/ids.ts';
 import type { Session } from '../../../src/session/session.ts';
+import { memoize } from '../../harness/memoize.ts';
 import { propertyRunsPerCase } from '../../harness/run-counts.ts';
 import {
   anyForegroundOperation,
@@ -28,9 +29,9 @@ function observableState(session: Session, first: number): string {
   return JSON.stringify([results, nodes], null, 1);
 }
 
-let runsWithSkips = 0;
-
-it.each(systems)('$name: skipping idle time gives the same results as simulating every event', ({ name: system }) => {
+/** Checks the property for one system, and returns the number of runs that skipped any event. */
+const expectSameAsStepping = memoize((system: string): number => {
+  let runsWithSkips = 0;
   fc.assert(
     fc.property(anySeed, anyScript, fc.array(anyForegroundOperation, { minLength: 2, maxLength: 6 }), (seed, before, after) => {
       const skipping = openSeededSession(system, seed);
@@ -56,8 +57,14 @@ it.each(systems)('$name: skipping idle time gives the same results as simulating
     }),
     propertyRunsPerCase(60, systems.length, 5),
   );
+  return runsWithSkips;
+});
+
+it.each(systems)('$name: skipping idle time gives the same results as simulating every event', ({ name }) => {
+  expectSameAsStepping(name);
 });
 
 it('skips idle time in enough runs for the comparison to be meaningful', () => {
+  const runsWithSkips = systems.reduce((sum, { name }) => sum + expectSameAsStepping(name), 0);
   expect(runsWithSkips).toBeGreaterThan(systems.length);
 });
