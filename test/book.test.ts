@@ -3,27 +3,21 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { listChapters, parseBook } from '../src/book/contents.ts';
-import type { SessionFactory } from '../src/book/types.ts';
 import { validateChapter } from '../src/book/validate/chapter.ts';
 import { lintChapter } from '../src/book/validate/lint.ts';
 import { openSession } from '../src/commands/index.ts';
 import { assertDefined } from '../src/core/unreachable.ts';
 import { formatProblem } from './book/chapter-fixtures.ts';
-import { seedsFromCommands } from './harness/run-counts.ts';
 import { PROJECT_ROOT } from './harness/terminal.ts';
 
 /**
- * Validates the built-in chapters. The validation rules themselves are tested in test/book, and
- * recorded output in transcripts.test.ts.
+ * Validates the built-in chapters. The validation rules themselves are tested in test/book, recorded
+ * output in transcripts.test.ts, and other seeds in seeds/chapters.test.ts.
  */
 
 const folder = join(PROJECT_ROOT, 'chapters');
 const files = listChapters(readdirSync(folder)).map(({ file }) => ({ file, text: readFileSync(join(folder, file), 'utf8') }));
 const book = parseBook(files);
-const withSeed =
-  (seed: number): SessionFactory =>
-  (options) =>
-    openSession({ seed, ...options });
 
 describe('the book', () => {
   it('parses without problems', () => {
@@ -40,17 +34,11 @@ describe.each(book.chapters.map((chapter) => [chapter.file, chapter] as const))(
   ).text;
 
   it('passes validation', () => {
-    expect(validateChapter(chapter, withSeed(1)).map(formatProblem)).toEqual([]);
+    expect(validateChapter(chapter, (options) => openSession({ seed: 1, ...options })).map(formatProblem)).toEqual([]);
   });
 
   it('passes the lint checks for width, glyphs and reading time', () => {
     expect(lintChapter(chapter, text).map(formatProblem)).toEqual([]);
-  });
-
-  // Claims must not depend on one random schedule. Including seed 1, this tries three seeds, or
-  // twenty in thorough mode.
-  it.each(seedsFromCommands(text).slice(1))('has correct claims and answers with seed %i', (seed) => {
-    expect(validateChapter(chapter, withSeed(seed)).map(formatProblem)).toEqual([]);
   });
 });
 

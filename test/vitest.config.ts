@@ -19,7 +19,7 @@ const SLOW_TESTS = [
   'properties/',
   'tui/book',
   'tui/read-through',
-  'export/',
+  'export/shipped-lessons',
   'packaging',
 ];
 

@@ -1,31 +1,20 @@
 import '../harness/systems.ts';
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { stripVTControlCharacters } from 'node:util';
 import chalk from 'chalk';
 import { marked } from 'marked';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { parseLesson } from '../../src/book/parse/lesson.ts';
-import { replayTranscript } from '../../src/book/transcripts/replay.ts';
 import type { Chapter } from '../../src/book/types.ts';
-import { openSession } from '../../src/commands/index.ts';
-import { assertDefined } from '../../src/core/unreachable.ts';
 import { renderAsciicast } from '../../src/frontends/export/asciicast.ts';
 import { findFailedExpectations } from '../../src/frontends/export/failed-expectations.ts';
 import { renderHandout } from '../../src/frontends/export/markdown.ts';
 import { screenToSvg } from '../../src/frontends/export/screen-to-svg.ts';
 import { audienceRows, openPresentation } from '../../src/frontends/export/screens.ts';
 import { renderStill } from '../../src/frontends/export/still.ts';
-import { runJob } from '../../src/frontends/io/job-runner.ts';
-import { isThoroughMode } from '../harness/run-counts.ts';
+import { parse, verifiedHandout } from './helpers.ts';
 
 const { Terminal } = createRequire(import.meta.url)('@xterm/headless') as typeof import('@xterm/headless');
-
-function parse(text: string, file: string = 'talk.md'): Chapter {
-  const { chapter, problems } = parseLesson(text, file);
-  expect(problems).toEqual([]);
-  return assertDefined(chapter, 'a lesson without problems has a chapter');
-}
 
 const CHAPTERS = new URL('../../chapters/', import.meta.url);
 const load = (path: string): Chapter => parse(readFileSync(new URL(path, CHAPTERS), 'utf8'), path);
@@ -52,17 +41,6 @@ expect op 4 unknown
 ~~~
 ${'A paragraph.\n\n'.repeat(20)}The last words.
 `);
-
-async function verifiedHandout(chapters: readonly Chapter[], scene?: number): Promise<string> {
-  const text = renderHandout('Title', chapters, scene);
-  parse(text);
-  const observer = { shouldCancel: () => false, onProgress: () => {}, onFinish: () => {} };
-  const lesson = text.startsWith('---') ? { lesson: parse(text) } : {};
-  const result = await replayTranscript(text, 'handout.md', { open: openSession, run: (job) => runJob(job, observer), ...lesson });
-  expect(result).toMatchObject({ text, failed: [], refused: [] });
-  expect(result?.commands).toBeGreaterThan(0);
-  return text;
-}
 
 describe('the Markdown handout', () => {
   it.each([undefined, 0, 1, 2])('passes verify for scene %s', async (scene) => {
@@ -108,16 +86,6 @@ describe('the Markdown handout', () => {
     const html = await marked(await verifiedHandout([parse(script, '<img>.cap')]));
     expect(html).toContain('MARK');
     expect(html).not.toMatch(/<script|<img|<!--|href="javascript/);
-  });
-
-  it('passes verify for shipped lessons and each of their scenes', { timeout: 600_000 }, async () => {
-    const book = (isThoroughMode ? readdirSync(CHAPTERS) : []).filter((name) => /^\d/.test(name)).map(load);
-    const workshops = (isThoroughMode ? readdirSync(new URL('workshops', CHAPTERS)) : ['skew.cap']).map((name) =>
-      load(`workshops/${name}`),
-    );
-    if (isThoroughMode) await verifiedHandout(book);
-    for (const workshop of workshops) await verifiedHandout([workshop]);
-    for (const chapter of [...book, ...workshops]) for (const scene of chapter.sections.keys()) await verifiedHandout([chapter], scene);
   });
 });
 

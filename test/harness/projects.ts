@@ -17,6 +17,7 @@ const PROJECT_BY_PREFIX: readonly (readonly [string, ProjectName])[] = [
   ['backward-compatibility.', 'process'],
   ['cli/', 'process'],
   ['docs.', 'process'],
+  ['export/shipped-lessons.', 'process'],
   ['hunt/cli.', 'process'],
   ['install.', 'process'],
   ['packaging.', 'process'],
@@ -24,9 +25,12 @@ const PROJECT_BY_PREFIX: readonly (readonly [string, ProjectName])[] = [
   ['checkers/', 'random'],
   ['history/', 'random'],
   ['hunt/', 'random'],
+  ['lang/parser-properties.', 'random'],
   ['oracle/', 'random'],
   ['properties/', 'random'],
   ['seeds/', 'random'],
+  ['why/explanation-properties.', 'random'],
+  ['why/remedies.', 'random'],
   ['why/systems.', 'random'],
 ];
 

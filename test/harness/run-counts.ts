@@ -1,10 +1,7 @@
 import { createHash } from 'node:crypto';
 import { parseTranscript } from '../../src/book/transcripts/transcript.ts';
 
-/**
- * True for `npm run test:all`, which runs every case. `npm test` runs a sample that takes about
- * three minutes.
- */
+/** True for `npm run test:all`, which tries more seeds and more runs of each property. */
 export const isThoroughMode = process.env['THOROUGH'] === '1';
 
 /**
@@ -33,9 +30,4 @@ export function propertyRuns(max: number): { readonly numRuns: number } {
  */
 export function propertyRunsPerCase(total: number, caseCount: number, min: number): { readonly numRuns: number } {
   return { numRuns: isThoroughMode ? Math.max(total, min) : Math.max(Math.ceil(total / caseCount), min) };
-}
-
-/** Returns every fourth item of a list of expensive cases, or all of them in thorough mode. */
-export function sampleUnlessThorough<T>(items: readonly T[]): readonly T[] {
-  return items.filter((_, i) => isThoroughMode || i % 4 === 0);
 }

@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { sampleUnlessThorough } from '../harness/run-counts.ts';
 import { BugInjector } from './planted/bug-injector.ts';
 import { plantedBugShards } from './planted/index.ts';
 import { realCheckers } from './real-checkers.ts';
@@ -11,7 +10,7 @@ const injector = await BugInjector.create(process.cwd());
 const [firstShard, secondShard] = plantedBugShards;
 
 describe('the oracle detects a bug planted in a checker', () => {
-  it.each(sampleUnlessThorough(firstShard))('$model: $description', async (bug) => {
+  it.each(firstShard)('$model: $description', async (bug) => {
     expect(await injector.detect(bug)).toBeDefined();
   });
 });

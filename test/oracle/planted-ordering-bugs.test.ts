@@ -1,12 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { sampleUnlessThorough } from '../harness/run-counts.ts';
 import { BugInjector } from './planted/bug-injector.ts';
 import { plantedBugShards } from './planted/index.ts';
 
 const injector = await BugInjector.create(process.cwd());
 
 describe('the oracle detects a bug planted in an ordering checker', () => {
-  it.each(sampleUnlessThorough(plantedBugShards[1]))('$model: $description', async (bug) => {
+  it.each(plantedBugShards[1])('$model: $description', async (bug) => {
     expect(await injector.detect(bug)).toBeDefined();
   });
 });
