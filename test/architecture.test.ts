@@ -1,9 +1,9 @@
 import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, posix } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { findAbsolutePaths, findDisabledTests, findImpureCode, findTypeSafetyViolations } from './harness/architecture/code-rules.ts';
 import { findFileCycles, findLayerCycles } from './harness/architecture/import-cycles.ts';
-import { findImportViolations, layerOf } from './harness/architecture/layer-rules.ts';
+import { findImportViolations, importsOf, layerOf } from './harness/architecture/layer-rules.ts';
 import { formatViolation, listFiles, parseSource, readSource } from './harness/architecture/source-files.ts';
 import { PROJECT_ROOT } from './harness/terminal.ts';
 
@@ -91,6 +91,20 @@ describe('layer dependencies', () => {
 
   it('assigns every file to a layer', () => {
     expect(src.filter(({ path }) => layerOf(path) === undefined).map(({ path }) => path)).toEqual([]);
+  });
+});
+
+describe('an exercise kind', () => {
+  const kindFolderOf = (path: string) => /^src\/book\/exercises\/(?!puzzle\/)([^/]+)\//.exec(path)?.[1];
+
+  it('is imported only by its own folder, the registry and the parser of its fence', () => {
+    const importers = src.filter((file) =>
+      importsOf(file).some(({ to }) => {
+        const folder = kindFolderOf(posix.join(posix.dirname(file.path), to));
+        return folder !== undefined && folder !== kindFolderOf(file.path);
+      }),
+    );
+    expect(importers.map(({ path }) => path).sort()).toEqual(['src/book/exercises/registry.ts', 'src/book/parse/fence.ts']);
   });
 });
 

@@ -1,6 +1,7 @@
 import '../harness/systems.ts';
+import type { CommandExercise } from '../../src/book/exercises/do/types.ts';
 import { parseChapter } from '../../src/book/parse/chapter.ts';
-import type { Chapter, ChapterParseResult, CommandExercise, Exercise, SessionFactory } from '../../src/book/types.ts';
+import type { Chapter, ChapterParseResult, Exercise, SessionFactory } from '../../src/book/types.ts';
 import { openSession } from '../../src/commands/index.ts';
 import type { Problem } from '../../src/core/problem.ts';
 import { assertDefined } from '../../src/core/unreachable.ts';

@@ -33,7 +33,7 @@ const exercises = chapters.flatMap(({ number, sections }, i) => {
     .flatMap(({ blocks }) => blocks)
     .flatMap((block) => {
       if (block.kind === 'exercise') return [`${number} ${kindAt(block.at.line)} ${block.exercise.slug}`];
-      if (block.kind === 'timeline') return [`${number} order ${block.name}`];
+      if (block.kind === 'timeline') return [`${number} order ${block.exercise.slug}`];
       return block.kind === 'run' && block.guess !== undefined ? [`${number} predict ${block.name}`] : [];
     });
 });

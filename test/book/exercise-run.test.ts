@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { ExerciseRun } from '../../src/book/exercises/exercise-run.ts';
+import { ExerciseRun } from '../../src/book/exercises/do/exercise-run.ts';
 import { EMPTY_EXERCISE_PROGRESS } from '../../src/book/progress.ts';
 import { isProblem } from '../../src/core/problem.ts';
 import { runToCompletion } from '../../src/core/run-to-completion.ts';

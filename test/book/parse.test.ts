@@ -246,7 +246,7 @@ describe('exercise errors', () => {
     [
       'an unsupported kind',
       PREDICT_EXERCISE_YAML.replace('kind: predict', 'kind: hunt'),
-      /there is no exercise kind "hunt"; one of predict, do/,
+      /there is no exercise kind "hunt"; one of predict, judge, do, break, repair, design, order, explain$/,
     ],
     [
       'no slug',

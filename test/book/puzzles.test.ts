@@ -1,12 +1,18 @@
 import { describe, expect, it } from 'vitest';
-import { buildPuzzleChoices, gradePuzzle, solvePuzzle } from '../../src/book/exercises/puzzle.ts';
-import { countReplicasBeforeAck, measureWriteTiming } from '../../src/book/exercises/write-timing.ts';
-import type { Puzzle } from '../../src/book/types.ts';
+import { designRules } from '../../src/book/exercises/design/grade.ts';
+import { orderRules } from '../../src/book/exercises/order/grade.ts';
+import type { Puzzle } from '../../src/book/exercises/puzzle/rules.ts';
+import { countReplicasBeforeAck, measureWriteTiming } from '../../src/book/exercises/timeline/write-timing.ts';
 import { validateChapter } from '../../src/book/validate/chapter.ts';
 import { runToCompletion } from '../../src/core/run-to-completion.ts';
 import { buildChapter, buildExercise, codeFence, formatProblem, openTestSession, parseTestChapter } from './chapter-fixtures.ts';
 
 const validate = (body: string): string[] => validateChapter(buildChapter(body), openTestSession).map(formatProblem);
+const rulesOf = ({ kind }: Puzzle) => (kind === 'design' ? designRules : orderRules);
+const buildPuzzleChoices = (puzzle, open) => rulesOf(puzzle).listChoices(puzzle, open);
+const gradePuzzle = (puzzle, answer, open) => rulesOf(puzzle).grade(puzzle, answer, open);
+const solvePuzzle = (puzzle, open) => rulesOf(puzzle).solve(puzzle, open);
+
 const buildPuzzle = (yaml: string): Puzzle => {
   const exercise = buildExercise(yaml);
   if (exercise.kind !== 'design' && exercise.kind !== 'order') throw new Error('invariant violated: it is a puzzle');
@@ -183,7 +189,7 @@ ana: set order ana
   it('finds how many nodes store the write before it is acknowledged', () => {
     const block = buildChapter(codeFence('cap timeline name=when-ok', TIMELINE)).sections[0]?.blocks[0];
     if (block?.kind !== 'timeline') throw new Error('invariant violated: the chapter has one timeline');
-    const rows = block.rows.map((row) => runToCompletion(measureWriteTiming(row, openTestSession)));
+    const rows = block.exercise.rows.map((row) => runToCompletion(measureWriteTiming(row, openTestSession)));
     expect(rows.map(({ marks }) => marks.map(({ node }) => node).join(''))).toEqual(['abc', expect.stringMatching(/^a/)]);
     expect(rows.map(countReplicasBeforeAck)).toEqual([2, 1]);
     expect(validate(codeFence('cap timeline name=when-ok', TIMELINE))).toEqual([]);

@@ -9,7 +9,7 @@ import { nextEnterAction } from '../../src/reader/state/navigation.ts';
 import type { InteractivePart } from '../../src/reader/state/page-parts.ts';
 import { currentInteractivePart, revealedParts } from '../../src/reader/state/reader-state.ts';
 import { commandRows, questionViewOf } from '../../src/reader/state/selectors.ts';
-import { predictionVerdict } from '../../src/reader/wording/feedback.ts';
+import { predictionVerdict } from '../../src/reader/wording/labels.ts';
 import { toPlainText } from '../../src/view/block.ts';
 import { PROJECT_ROOT } from '../harness/terminal.ts';
 import { book, HeadlessReader } from '../tui/headless-reader.ts';
@@ -55,21 +55,22 @@ async function typeInBoth(page: Page, reader: HeadlessReader, line: string): Pro
 /** Solves an exercise with its solution. For a prediction it picks the last choice. */
 async function answerInBoth(page: Page, reader: HeadlessReader, part: InteractivePart): Promise<void> {
   const main = page.getByRole('main');
-  switch (part.kind) {
+  switch (part.kind === 'run' ? 'run' : part.exercise.kind) {
     case 'run':
       await main.locator('.choice:enabled').last().click();
       return reader.press(String(part.guess?.choices.length));
-    case 'ack-timing':
+    case 'timeline':
       await main.locator('.choice:enabled').first().click();
       return reader.press('1');
-    case 'written-answer':
+    case 'explain':
       await main.getByLabel('Your answer').fill('It has no quorum.');
       await main.getByRole('button', { name: 'Submit answer' }).click();
       return reader.type('It has no quorum.');
-    case 'puzzle':
+    case 'design':
+    case 'order':
       await main.getByRole('button', { name: 'Solution' }).click();
       return reader.type('solution');
-    case 'command-exercise':
+    case 'do':
       await main.getByRole('button', { name: 'Go to the prompt' }).click();
       for (const { source } of part.exercise.solution) await typeInBoth(page, reader, source);
       await main.locator('.part').last().getByText('✓ Solved.').waitFor();

@@ -6,7 +6,6 @@ import { progressKeysOf } from '../../src/book/exercises/progress-keys.ts';
 import { EMPTY_PROGRESS, exerciseProgress, parseProgress, serializeProgress } from '../../src/book/progress.ts';
 import { openSession } from '../../src/commands/index.ts';
 import { isProblem, Problem } from '../../src/core/problem.ts';
-import { assertDefined } from '../../src/core/unreachable.ts';
 import {
   type BookAction,
   type BookEffect,
@@ -23,6 +22,7 @@ import { partIds } from '../../src/reader/progress/anchors.ts';
 import { nextEnterAction } from '../../src/reader/state/navigation.ts';
 import { buildScenes, type InteractivePart } from '../../src/reader/state/page-parts.ts';
 import { currentInteractivePart, isPartFinished } from '../../src/reader/state/reader-state.ts';
+import { buildChapter, codeFence } from '../book/chapter-fixtures.ts';
 
 const folder = new URL('../../chapters/', import.meta.url);
 const { chapters } = parseBook(
@@ -57,16 +57,19 @@ function openReader(place?: string, progress = EMPTY_PROGRESS, memoryProblem?: P
 const submit = (line: string): BookAction => ({ type: 'submit-line', line });
 
 function answerTo(part: InteractivePart): readonly BookAction[] {
-  switch (part.kind) {
+  switch (part.kind === 'run' ? 'run' : part.exercise.kind) {
     case 'run':
-    case 'ack-timing':
+    case 'timeline':
       return [{ type: 'choose', index: 0 }];
-    case 'puzzle':
+    case 'design':
+    case 'order':
       return [submit('solution')];
-    case 'written-answer':
+    case 'explain':
       return [submit('The node cannot reach a majority.')];
-    case 'command-exercise':
+    case 'do':
       return part.exercise.solution.map(({ source }) => submit(source));
+    default:
+      throw new Error(`no answer for the kind ${part.exercise.kind}`);
   }
 }
 
@@ -108,12 +111,8 @@ describe('the reader without a terminal', () => {
   });
 
   it('keeps the id that saved bookmarks use for an unnamed timeline', () => {
-    const parts = chapters.flatMap((chapter) => buildScenes(chapter)).flatMap((scene) => scene.parts);
-    const { rows, at } = assertDefined(
-      parts.find((part) => part.kind === 'ack-timing'),
-      'the book has a timeline',
-    ).block;
-    expect(partIds([{ kind: 'ack-timing', block: { kind: 'timeline', rows, at } }])).toEqual(['> clocks']);
+    const [{ parts }] = buildScenes(buildChapter(codeFence('cap timeline', '# one\nset x 1\n# two\nset x 2')));
+    expect(partIds(parts)).toEqual(['> clocks', '']);
   });
 });
 
@@ -125,10 +124,10 @@ describe('a linked sandbox', () => {
     const part = chapters
       .flatMap((chapter) => buildScenes(chapter))
       .flatMap(({ parts }) => parts)
-      .find((candidate) => candidate.kind === 'command-exercise');
+      .find((candidate) => candidate.exercise?.kind === 'do');
     const { send } = openReader(part?.exercise.slug);
     const before = send(submit('show'));
-    expect(currentInteractivePart(before.reading)?.kind).toBe('command-exercise');
+    expect(currentInteractivePart(before.reading)?.exercise.kind).toBe('do');
     expect(linkCommands(send(open('set+x+1'), submit('read x')))).toEqual(['set x 1', 'read x']);
     expect(send(submit('reset'))).toEqual(before);
   });

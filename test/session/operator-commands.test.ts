@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { ExerciseRun } from '../../src/book/exercises/exercise-run.ts';
+import { ExerciseRun } from '../../src/book/exercises/do/exercise-run.ts';
 import { parseChapter } from '../../src/book/parse/chapter.ts';
 import { openSession } from '../../src/commands/index.ts';
 import { isProblem } from '../../src/core/problem.ts';

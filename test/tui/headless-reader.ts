@@ -18,7 +18,7 @@ import type { BookLocation } from '../../src/reader/controller/locations.ts';
 import { bookmarkedLocation, findLocation, openChapterAt, reconcileProgress } from '../../src/reader/controller/locations.ts';
 import type { SceneRunner } from '../../src/reader/playback/scene-runner.ts';
 import { nextEnterAction } from '../../src/reader/state/navigation.ts';
-import type { Scene } from '../../src/reader/state/page-parts.ts';
+import { type Scene, takesCommands } from '../../src/reader/state/page-parts.ts';
 import { currentInteractivePart, playingRun, revealedParts, runStateOf } from '../../src/reader/state/reader-state.ts';
 import { PROJECT_ROOT } from '../harness/terminal.ts';
 
@@ -170,9 +170,7 @@ export class HeadlessReader {
     const unplayed = revealedParts(reading).some(
       (candidate) => candidate.kind === 'run' && runStateOf(reading, candidate).recording === undefined,
     );
-    return (
-      this.jobs.busy || running !== undefined || unplayed || (part?.kind === 'command-exercise' && !reading.commandExercises.has(part))
-    );
+    return this.jobs.busy || running !== undefined || unplayed || (takesCommands(part) && !reading.exerciseClusters.has(part));
   }
 }
 

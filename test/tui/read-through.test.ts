@@ -8,8 +8,15 @@ import { renderPage } from '../../src/frontends/tui/views/page.ts';
 import { buildScenesForReader } from '../../src/reader/controller/locations.ts';
 import type { RecordedStep, RunRecording } from '../../src/reader/playback/record-run.ts';
 import { nextEnterAction } from '../../src/reader/state/navigation.ts';
-import type { RunPart } from '../../src/reader/state/page-parts.ts';
-import { currentInteractivePart, revealedParts, runAwaitingAnswer, runStateOf, withRunState } from '../../src/reader/state/reader-state.ts';
+import { type RunPart, takesCommands } from '../../src/reader/state/page-parts.ts';
+import {
+  currentInteractivePart,
+  exerciseStateOf,
+  revealedParts,
+  runAwaitingAnswer,
+  runStateOf,
+  withRunState,
+} from '../../src/reader/state/reader-state.ts';
 import { isThoroughMode } from '../harness/run-counts.ts';
 import { book, HeadlessReader, reopen, SceneCache } from './headless-reader.ts';
 
@@ -27,14 +34,7 @@ async function readThrough(reader: HeadlessReader, answer: (reader: HeadlessRead
     if (reader.state.size.columns === 80 && !reader.state.look.colour && !hasMoreBelow(reader.state)) expectNoSkippedText(reader, seen);
     const action = hasMoreBelow(reader.state) ? 'more' : nextEnterAction(reader.state.reading).action;
     if (reader.state.chapter !== chapter || action === 'chapter') return keys;
-    if (
-      action === 'guess' ||
-      action === 'ack-timing' ||
-      action === 'command-exercise' ||
-      action === 'puzzle' ||
-      action === 'written-answer'
-    )
-      await answer(reader);
+    if (action === 'guess' || action === 'exercise') await answer(reader);
     else await reader.press('return');
     await reader.finishPlayback();
     expectFitsScreen(reader);
@@ -78,26 +78,26 @@ async function solve(reader: HeadlessReader): Promise<void> {
     expect.soft(reader.screen).toMatch(/✓ Correct: |✗ Your answer: /);
     return;
   }
-  if (part.kind === 'written-answer') {
+  if (part.exercise.kind === 'explain') {
     await reader.type('The node cannot reach a quorum. '.repeat(12));
     for (const text of ['Model answer', ...part.exercise.points]) expect.soft(reader.screen).toContain(text.slice(0, 40));
     return;
   }
-  if (part.kind === 'ack-timing') return reader.press('2');
-  if (part.kind === 'puzzle') {
+  if (part.exercise.kind === 'timeline') return reader.press('2');
+  if (!takesCommands(part)) {
     await reader.type('solution');
-    expect(reader.state.reading.puzzles.get(part)?.result?.correct, part.puzzle.slug).toBe(true);
+    expect(exerciseStateOf(reader.state.reading, part).result?.correct, part.name).toBe(true);
     return;
   }
   for (const { source } of part.exercise.solution) await reader.type(source);
-  expect(reader.state.reading.commandExercises.get(part)?.exercise.status, part.exercise.slug).toBe('solved');
+  expect(exerciseStateOf(reader.state.reading, part).run?.status, part.name).toBe('solved');
 }
 
 async function askForHelp(reader: HeadlessReader): Promise<void> {
   const part = assertDefined(currentInteractivePart(reader.state.reading), 'an interactive part is open');
   if (part.kind === 'run') return reader.press('1');
-  if (part.kind === 'written-answer') return reader.press('return', 'return');
-  if (part.kind === 'ack-timing') return reader.press('1');
+  if (part.exercise.kind === 'explain') return reader.press('return', 'return');
+  if (part.exercise.kind === 'timeline') return reader.press('1');
   await reader.type('hint');
   await reader.type('skip');
 }
@@ -235,7 +235,7 @@ describe('reader input', () => {
 describe('reopening the book', () => {
   it('restores the position, answers and typed commands', async () => {
     const reader = new HeadlessReader(book, { place: { chapter: 0, scene: 0 } });
-    while (currentInteractivePart(reader.state.reading)?.kind !== 'command-exercise') {
+    while (!takesCommands(currentInteractivePart(reader.state.reading))) {
       if (nextEnterAction(reader.state.reading).action === 'guess') await reader.press('1');
       else await reader.press('return');
       await reader.finishPlayback();
@@ -257,7 +257,7 @@ describe('reopening the book', () => {
   });
 
   it('restores the picks and result of a puzzle', async () => {
-    const scene = buildScenesForReader(book, 2, { chapters: new Map() }).findIndex(({ parts }) => parts[0]?.kind === 'puzzle');
+    const scene = buildScenesForReader(book, 2, { chapters: new Map() }).findIndex(({ parts }) => parts[0]?.exercise?.kind === 'design');
     const reader = new HeadlessReader(book, { place: { chapter: 2, scene } });
     await reader.waitUntilIdle();
     for (const key of ['3', '1']) {

@@ -1,7 +1,9 @@
+import { pushAll } from '../../core/arrays.ts';
 import { isProblem, Problem, type SourceSpan } from '../../core/problem.ts';
 import { clipInput } from '../../core/text.ts';
+import { parseTimeline } from '../exercises/timeline/parse.ts';
 import { parseTranscriptFence } from '../transcripts/transcript.ts';
-import type { CommandLine, PageBlock } from '../types.ts';
+import type { CommandLine, PageBlock, Scenario } from '../types.ts';
 import { parseExercise } from './exercise.ts';
 import { parseCommandLine } from './fields.ts';
 import { type CodeFence, isCommandFence, isTranscriptFence } from './markdown-segments.ts';
@@ -19,7 +21,7 @@ export function parseFence(fence: CodeFence, at: SourceSpan, taken: Set<string>)
   if (comparedNode !== undefined) return parseComparison(fence, comparedNode, at);
   const name = /name=(\S+)/.exec(fence.info)?.[1];
   if (/^cap timeline(?: name=\S+)?$/.test(fence.info)) {
-    return (name === undefined ? undefined : reserveName(name, at, taken)) ?? parseTimeline(fence, name, at);
+    return (name === undefined ? undefined : reserveName(name, at, taken)) ?? parseTimelineFence(fence, name, at);
   }
   const recorded = isTranscriptFence(fence.info);
   if (!recorded && !isCommandFence(fence.info)) {
@@ -52,36 +54,28 @@ function parseLines(body: readonly string[], first: number): ParsedLines {
 }
 
 /** Splits a fence into scenarios, each starting with a `# title` line. */
-function parseScenarios({ body, line }: CodeFence): readonly { readonly title: string; readonly parsed: ParsedLines }[] {
+function parseScenarios({ body, line }: CodeFence): { readonly scenarios: readonly Scenario[]; readonly problems: readonly Problem[] } {
   const starts = body.flatMap((source, i) => (/^#\s*\S/.test(source) ? [i] : []));
-  return starts.map((from, k) => ({
-    title: (body[from] ?? '').replace(/^#\s*/, '').trim(),
-    parsed: parseLines(body.slice(from + 1, starts[k + 1]), line + 2 + from),
-  }));
+  const problems: Problem[] = [];
+  const scenarios = starts.map((from, k) => {
+    const parsed = parseLines(body.slice(from + 1, starts[k + 1]), line + 2 + from);
+    if ('problems' in parsed) pushAll(problems, parsed.problems);
+    return { title: (body[from] ?? '').replace(/^#\s*/, '').trim(), lines: 'lines' in parsed ? parsed.lines : [] };
+  });
+  return { scenarios, problems };
 }
 
 function parseComparison(fence: CodeFence, machine: string, at: SourceSpan): PageBlock | readonly Problem[] {
-  const scenarios = parseScenarios(fence);
+  const { scenarios, problems } = parseScenarios(fence);
   if (scenarios.length !== 2) return [new Problem('a twins block needs exactly two scenarios', 'start each with a line: # title', at)];
-  const problems = scenarios.flatMap(({ parsed }) => ('problems' in parsed ? parsed.problems : []));
-  const both = scenarios.map(({ title, parsed }) => ({ title, lines: 'lines' in parsed ? parsed.lines : [] }));
-  return problems.length > 0 ? problems : { kind: 'twins', machine, scenarios: both, at };
+  return problems.length > 0 ? problems : { kind: 'twins', machine, scenarios, at };
 }
 
-/** Parses a `cap timeline` fence. Each row starts with a `# setting | comment` line. */
-function parseTimeline(fence: CodeFence, name: string | undefined, at: SourceSpan): PageBlock | readonly Problem[] {
-  const scenarios = parseScenarios(fence);
-  const problems = scenarios.flatMap(({ parsed }) => ('problems' in parsed ? parsed.problems : []));
+function parseTimelineFence(fence: CodeFence, name: string | undefined, at: SourceSpan): PageBlock | readonly Problem[] {
+  const { scenarios, problems } = parseScenarios(fence);
   if (scenarios.length < 2)
-    problems.push(new Problem('a timeline needs at least two settings', 'start each with a line: # setting | comment', at));
-  const rows = scenarios.map(({ title, parsed }) => {
-    const [setting = '', comment = ''] = title.split(/\s+\|\s+/);
-    const all = 'lines' in parsed ? parsed.lines : [];
-    const isExpect = ({ statements }: CommandLine): boolean => statements.every(({ verb }) => verb === 'expect');
-    const expectsStart = all.findLastIndex((line) => !isExpect(line)) + 1;
-    return { setting, comment, lines: all.slice(0, expectsStart), expects: all.slice(expectsStart) };
-  });
-  if (problems.length === 0 && rows.some(({ lines }) => (lines.at(-1)?.statements.length ?? 0) === 0))
-    problems.push(new Problem('each setting must end with a write', 'for example ana: set order ana', at));
-  return problems.length > 0 ? problems : { kind: 'timeline', rows, at, ...(name === undefined ? {} : { name }) };
+    return [...problems, new Problem('a timeline needs at least two settings', 'start each with a line: # setting | comment', at)];
+  if (problems.length > 0) return problems;
+  const exercise = parseTimeline(scenarios, name, at);
+  return isProblem(exercise) ? [exercise] : { kind: 'timeline', exercise, at };
 }

@@ -1,4 +1,6 @@
-import type { Problem } from '../../core/problem.ts';
+import type { SourceSpan } from '../../core/problem.ts';
+import { Problem } from '../../core/problem.ts';
+import { runToCompletion } from '../../core/run-to-completion.ts';
 import type { Statement } from '../../lang/statement.ts';
 import { runStatement } from '../../session/run-statement.ts';
 import type { CommandReply, SessionApi } from '../../session/types.ts';
@@ -43,3 +45,15 @@ export function toExpectationResult(statement: Statement, reply: CommandReply): 
 
 export const allExpectationsHold = (results: readonly ExpectationResult[]): boolean =>
   results.length > 0 && results.every(({ held }) => held);
+
+/** Runs the lines, and reports each rejected command and each `expect` that does not hold. */
+export const findRunProblems = (session: SessionApi, lines: readonly CommandLine[]): readonly Problem[] =>
+  runToCompletion(runLines(session, lines)).flatMap(statementProblems);
+
+function statementProblems({ line, statement, reply }: StatementResult): readonly Problem[] {
+  const at: SourceSpan = { from: line.column, to: line.column + line.source.length, line: line.line };
+  if (reply.problem !== undefined) return [new Problem(`this command was rejected: ${reply.problem.what}`, reply.problem.remedy, at)];
+  const failed = reply.rows.find(({ held }) => held === false);
+  if (failed === undefined) return [];
+  return [new Problem(`${statement.text} does not hold: ${failed.actual ?? 'the result differs'}`, 'correct the claim, or the run', at)];
+}

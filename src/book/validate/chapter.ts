@@ -1,11 +1,11 @@
-import { Problem, type SourceSpan } from '../../core/problem.ts';
+import { isProblem, Problem } from '../../core/problem.ts';
 import { runToCompletion } from '../../core/run-to-completion.ts';
 import type { SessionApi } from '../../session/types.ts';
-import { validateTimeline } from '../exercises/write-timing.ts';
+import { kindOf } from '../exercises/registry.ts';
 import { chapterSessionFactory, inheritedCommands, runBlocksOf } from '../run/section-setup.ts';
-import { checkExpectations, runLines } from '../run/statements.ts';
-import type { Chapter, CommandLine, PageBlock, RunBlock, Section, SessionFactory, StatementResult } from '../types.ts';
-import { validateChoices, validateExercise } from './exercise.ts';
+import { checkExpectations, findRunProblems, runLines } from '../run/statements.ts';
+import type { Chapter, CommandLine, PageBlock, RunBlock, Section, SessionFactory } from '../types.ts';
+import { validateChoices } from './choices.ts';
 
 /**
  * Runs every block of a chapter and tries every exercise with correct and incorrect answers.
@@ -24,22 +24,12 @@ export function validateChapter(chapter: Chapter, baseFactory: SessionFactory, s
 
 /** Validates a block that runs in its own sessions rather than the section's. */
 function validateStandaloneBlock(block: PageBlock, open: SessionFactory, strict: boolean): readonly Problem[] {
-  const validateScenario = (lines: readonly CommandLine[]): readonly Problem[] =>
-    runToCompletion(runLines(open({}), lines)).flatMap(statementProblems);
-  switch (block.kind) {
-    case 'twins':
-      return block.scenarios.flatMap(({ lines }) => validateScenario(lines));
-    case 'timeline': {
-      const errors = block.rows.flatMap(({ lines, expects }) => validateScenario([...lines, ...expects]));
-      return errors.length > 0
-        ? errors
-        : validateTimeline(block, open).map((what) => new Problem(`this timeline: ${what}`, undefined, block.at));
-    }
-    case 'exercise':
-      return validateExercise(block.exercise, open, strict);
-    default:
-      return [];
-  }
+  if (block.kind === 'twins') return block.scenarios.flatMap(({ lines }) => findRunProblems(open({}), lines));
+  if (!('exercise' in block)) return [];
+  const { exercise } = block;
+  return kindOf(exercise)
+    .validate(exercise, open, strict)
+    .map((error) => (isProblem(error) ? error : new Problem(`exercise ${exercise.slug}: ${error}`, undefined, exercise.at)));
 }
 
 /**
@@ -48,10 +38,7 @@ function validateStandaloneBlock(block: PageBlock, open: SessionFactory, strict:
 function validateRunBlocks(section: Section, open: SessionFactory, before: readonly CommandLine[], strict: boolean): readonly Problem[] {
   const session = open({});
   runToCompletion(runLines(session, before));
-  return runBlocksOf(section).flatMap((block) => [
-    ...runToCompletion(runLines(session, block.lines)).flatMap(statementProblems),
-    ...validatePrediction(block, session, strict),
-  ]);
+  return runBlocksOf(section).flatMap((block) => [...findRunProblems(session, block.lines), ...validatePrediction(block, session, strict)]);
 }
 
 /**
@@ -64,14 +51,6 @@ function validatePrediction({ guess, name }: RunBlock, session: SessionApi, stri
   const errors = validateChoices(guess.choices, results, strict);
   const unnamed = name === undefined ? ['its block has no name, so the answer cannot be saved: write cap name=…'] : [];
   return [...unnamed, ...errors].map((what) => new Problem(`the guess "${guess.ask}": ${what}`, undefined, guess.at));
-}
-
-export function statementProblems({ line, statement, reply }: StatementResult): readonly Problem[] {
-  const at: SourceSpan = { from: line.column, to: line.column + line.source.length, line: line.line };
-  if (reply.problem !== undefined) return [new Problem(`this command was rejected: ${reply.problem.what}`, reply.problem.remedy, at)];
-  const failed = reply.rows.find(({ held }) => held === false);
-  if (failed === undefined) return [];
-  return [new Problem(`${statement.text} does not hold: ${failed.actual ?? 'the result differs'}`, 'correct the claim, or the run', at)];
 }
 
 /**
@@ -93,9 +72,8 @@ export function hasAssertion(block: PageBlock | undefined): boolean {
     case 'twins':
       return block.scenarios.some(({ lines }) => lines.some(hasExpect));
     case 'timeline':
-      return block.rows.some((row) => row.expects.length > 0);
     case 'exercise':
-      return block.exercise.kind !== 'explain';
+      return kindOf(block.exercise).hasAssertion(block.exercise);
     default:
       return false;
   }

@@ -1,39 +1,31 @@
-import { EMPTY_EXERCISE_PROGRESS, type ReaderProgress, recordExerciseProgress } from '../../book/progress.ts';
 import { isProblem } from '../../core/problem.ts';
 import { type ExerciseVerb, parseBookCommand } from '../../lang/book-commands.ts';
 import { normalizeTypedCommand } from '../format/command-line.ts';
 import { applyEnter, nextEnterAction } from '../state/navigation.ts';
-import type { CommandExercisePart, PuzzlePart, RunPart } from '../state/page-parts.ts';
-import { INITIAL_PUZZLE_STATE, type PuzzleState } from '../state/puzzle-state.ts';
-import {
-  currentInteractivePart,
-  isPartFinished,
-  puzzleStateOf,
-  revealNextParts,
-  startPlayback,
-  withPuzzleState,
-} from '../state/reader-state.ts';
+import type { ExercisePart, RunPart } from '../state/page-parts.ts';
+import { takesCommands } from '../state/page-parts.ts';
+import { currentExercise, currentInteractivePart, isPartFinished, revealNextParts, startPlayback } from '../state/reader-state.ts';
 import { lastVisibleStep } from '../state/selectors.ts';
 import { advancePage } from './advance.ts';
 import type { BookState, CommandTarget, ReducerResult, SandboxOrigin } from './book-state.ts';
-import { currentChapter, resetSandboxPanel, withoutEffects } from './book-state.ts';
+import { resetSandboxPanel, withoutEffects } from './book-state.ts';
 import { currentContentsIndex } from './contents.ts';
+import { sendToExercise } from './exercises.ts';
 import { closeLink } from './link-sandbox.ts';
 import { findLocation } from './locations.ts';
 import { goBack, goToLocation, startReview } from './navigation.ts';
 import { showGlossary, showSearch, showSources, showTakeaways } from './reference-pages.ts';
 
 /** Returns the exercise that typed commands currently go to, if any. */
-export function activeCommandExercise({ reading }: BookState): CommandExercisePart | undefined {
-  const part = currentInteractivePart(reading);
-  return reading.selectedRun === undefined && part?.kind === 'command-exercise' && reading.commandExercises.has(part) ? part : undefined;
+export function activeCommandExercise({ reading }: BookState): ExercisePart | undefined {
+  const part = currentExercise(reading);
+  return part !== undefined && reading.exerciseClusters.has(part) ? part : undefined;
 }
 
 /** Returns the cluster that the prompt currently refers to. */
 export function promptTarget(state: BookState): CommandTarget {
   if (state.link !== undefined) return state.link.target;
-  const exercisePart = activeCommandExercise(state);
-  return exercisePart === undefined ? (state.panel.sandbox ?? currentSandboxOrigin(state)) : { kind: 'command-exercise', exercisePart };
+  return activeCommandExercise(state) ?? state.panel.sandbox ?? currentSandboxOrigin(state);
 }
 
 /**
@@ -80,20 +72,14 @@ function openPlace(state: BookState, name: string): BookState {
 
 function handleExerciseCommand(state: BookState, verb: ExerciseVerb): ReducerResult {
   if (verb === 'reset' && state.link !== undefined) return closeLink(state);
-  const puzzle = activePuzzle(state);
-  if (puzzle !== undefined) return handlePuzzleCommand(state, puzzle, verb);
-  const exercisePart = activeCommandExercise(state);
-  const next =
-    verb === 'reset'
-      ? { ...state, panel: resetSandboxPanel(state.panel) }
-      : exercisePart === undefined
-        ? handleQuestionCommand(state, verb)
-        : state;
-  return { state: next, effects: exercisePart === undefined ? [] : [{ type: 'exercise-command', exercisePart, what: verb }] };
+  const next = verb === 'reset' ? { ...state, panel: resetSandboxPanel(state.panel) } : state;
+  const part = activeCommandExercise(state);
+  if (part !== undefined) return { state: next, effects: [{ type: 'exercise-command', part, verb }] };
+  return sendToExercise(state, { type: verb }) ?? withoutEffects(verb === 'reset' ? next : handleQuestionCommand(state, verb));
 }
 
 /**
- * Handles `hint`, `skip` and `solution` for predictions and written answers, which can only be
+ * Handles `hint`, `skip` and `solution` for a question that has no help and can only be
  * skipped.
  */
 function handleQuestionCommand(state: BookState, verb: string): BookState {
@@ -105,47 +91,13 @@ function handleQuestionCommand(state: BookState, verb: string): BookState {
   return { ...state, reading: applyEnter({ ...reading, remindedPart: part }).reading, panel: resetSandboxPanel(state.panel) };
 }
 
-function activePuzzle({ reading }: BookState): PuzzlePart | undefined {
-  const part = currentInteractivePart(reading);
-  return reading.selectedRun === undefined && part?.kind === 'puzzle' && !isPartFinished(reading, part) ? part : undefined;
-}
-
-function handlePuzzleCommand(state: BookState, part: PuzzlePart, verb: ExerciseVerb): ReducerResult {
-  const { reading, panel } = state;
-  const current = puzzleStateOf(reading, part);
-  const update = (next: PuzzleState): BookState => ({ ...state, reading: withPuzzleState(reading, part, next) });
-  switch (verb) {
-    case 'solution':
-      return { state, effects: [{ type: 'solve-puzzle', puzzlePart: part }] };
-    case 'skip':
-      return { state: { ...update({ ...current, dismissed: 'skipped' }), progress: recordSkip(state, part.puzzle.slug) }, effects: [] };
-    case 'reset':
-      return {
-        state: update({
-          ...INITIAL_PUZZLE_STATE,
-          hints: current.hints,
-          ...(current.choices === undefined ? {} : { choices: current.choices }),
-        }),
-        effects: [],
-      };
-    case 'hint': {
-      const remark = part.puzzle.hints[current.hints] ?? 'There are no more hints. `solution` shows one answer.';
-      const log = [...panel.log, { command: verb, blocks: [], remark }];
-      return { state: { ...update({ ...current, hints: current.hints + 1 }), panel: { ...panel, open: true, log } }, effects: [] };
-    }
-  }
-}
-
-const recordSkip = (state: BookState, slug: string): ReaderProgress =>
-  recordExerciseProgress(state.progress, currentChapter(state).slug, slug, { ...EMPTY_EXERCISE_PROGRESS, state: 'skipped' });
-
-function queueCommand(state: BookState, exercisePart: CommandExercisePart | undefined, line: string): ReducerResult {
+function queueCommand(state: BookState, exercisePart: ExercisePart | undefined, line: string): ReducerResult {
   const { panel, reading, link } = state;
   if (link !== undefined) return { state, effects: [{ type: 'run-line', line, fromPrompt: true, target: link.target }] };
   if (exercisePart !== undefined)
     return {
       state: { ...state, panel: { ...panel, open: true } },
-      effects: [{ type: 'run-line', line, fromPrompt: true, target: { kind: 'command-exercise', exercisePart } }],
+      effects: [{ type: 'run-line', line, fromPrompt: true, target: exercisePart }],
     };
   // In a presentation, a typed command never advances the script.
   const nextAction = state.presentation === undefined ? nextEnterAction(reading).action : undefined;
@@ -153,8 +105,8 @@ function queueCommand(state: BookState, exercisePart: CommandExercisePart | unde
   // meant for the exercise's cluster.
   if (nextAction === 'reveal-exercise' && lastVisibleStep(reading).run === undefined) {
     const next = revealNextParts(reading);
-    const upcoming = currentInteractivePart(next);
-    if (upcoming?.kind === 'command-exercise') return queueCommand({ ...state, reading: next }, upcoming, line);
+    const upcoming = currentExercise(next);
+    if (takesCommands(upcoming)) return queueCommand({ ...state, reading: next }, upcoming, line);
   }
   if (panel.sandbox === undefined && panel.previous !== undefined && line === 'undo')
     return {

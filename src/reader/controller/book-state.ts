@@ -1,6 +1,4 @@
-import type { ExerciseState } from '../../book/exercises/exercise-run.ts';
-import type { PuzzleChoices, PuzzleResult } from '../../book/exercises/puzzle.ts';
-import type { WriteTiming } from '../../book/exercises/write-timing.ts';
+import type { ExerciseUpdate, Simulation, SimulationResult } from '../../book/exercises/interaction.ts';
 import type { Bookmark, ExerciseProgress, ReaderProgress } from '../../book/progress.ts';
 import type { Chapter } from '../../book/types.ts';
 import type { Problem } from '../../core/problem.ts';
@@ -11,8 +9,7 @@ import type { NodeComparison } from '../playback/compare-scenarios.ts';
 import type { ClusterSnapshot, RunRecording } from '../playback/record-run.ts';
 import type { PresentationScene, PresentationStep } from '../presentation/steps.ts';
 import type { SearchHit } from '../reference/search.ts';
-import type { AckTimingPart, CommandExercisePart, ComparisonPart, PuzzlePart, RunPart, Scene } from '../state/page-parts.ts';
-import type { PuzzleState } from '../state/puzzle-state.ts';
+import type { ComparisonPart, ExercisePart, RunPart, Scene } from '../state/page-parts.ts';
 import type { ReaderState } from '../state/reader-state.ts';
 import type { BookLocation } from './locations.ts';
 
@@ -74,7 +71,6 @@ export interface PresentationState {
   readonly screen: number;
   /** While the step's line is being animated, the real time since it started. */
   readonly animationMs: number | undefined;
-  readonly solutions: ReadonlyMap<PuzzlePart, PuzzleState>;
   /** The panels of the steps at which commands were typed. */
   readonly detours: ReadonlyMap<PresentationStep, SandboxPanel>;
 }
@@ -134,7 +130,7 @@ export interface CommandLogEntry {
 }
 
 /** The cluster that a typed command runs on: a sandbox or an exercise. */
-export type CommandTarget = SandboxOrigin | LinkTarget | { readonly kind: 'command-exercise'; readonly exercisePart: CommandExercisePart };
+export type CommandTarget = SandboxOrigin | LinkTarget | ExercisePart;
 
 /**
  * The point from which a sandbox is forked: after `steps` steps of `run`, or at the start of the
@@ -152,13 +148,16 @@ export type BookEffect =
   /** Simulates a run. `prefetch-run` only fills the cache and dispatches no action. */
   | { readonly type: 'record-run' | 'prefetch-run'; readonly scene: Scene; readonly run: RunPart }
   | { readonly type: 'compare'; readonly comparisonPart: ComparisonPart }
-  | { readonly type: 'measure-timings'; readonly timingPart: AckTimingPart }
-  | { readonly type: 'load-puzzle' | 'solve-puzzle'; readonly puzzlePart: PuzzlePart }
-  | { readonly type: 'grade-puzzle'; readonly puzzlePart: PuzzlePart; readonly picks: readonly string[] }
-  /** Sets up an exercise and replays the lines previously typed into it. */
+  | {
+      readonly type: 'simulate-exercise';
+      readonly part: ExercisePart;
+      readonly simulation: Simulation<unknown>;
+      readonly isLoading: boolean;
+    }
+  /** Sets up an exercise's cluster and replays the lines previously typed into it. */
   | {
       readonly type: 'start-exercise';
-      readonly exercisePart: CommandExercisePart;
+      readonly part: ExercisePart;
       readonly savedProgress: ExerciseProgress;
       readonly typed: readonly string[];
     }
@@ -170,13 +169,13 @@ export type BookEffect =
       /** Set if the reader has just entered the line. No other line may save a file. */
       readonly fromPrompt?: true;
     }
-  | { readonly type: 'exercise-command'; readonly exercisePart: CommandExercisePart; readonly what: ExerciseVerb }
+  | { readonly type: 'exercise-command'; readonly part: ExercisePart; readonly verb: ExerciseVerb }
   | { readonly type: 'cancel'; readonly only?: CommandTarget };
 
 /** What the user asks for, whether by key, click or script. Indexes start at 0. */
 export type UserAction =
   | { readonly type: 'advance' | 'skip-animation' | 'undo-choice' | 'toggle-panel' | 'cancel-command' }
-  /** Answers a prediction, picks a puzzle option or ticks a point of a written answer. */
+  /** Answers a prediction, or chooses an option of the current exercise. */
   | { readonly type: 'choose'; readonly index: number }
   /** Text from the prompt: a written answer if one is expected, and otherwise a command. */
   | { readonly type: 'submit-line'; readonly line: string }
@@ -210,21 +209,18 @@ export type BookAction =
   | { readonly type: 'tick'; readonly ms: number }
   | { readonly type: 'run-recorded'; readonly run: RunPart; readonly recording: RunRecording }
   | { readonly type: 'comparison-loaded'; readonly comparisonPart: ComparisonPart; readonly comparison: NodeComparison }
-  | { readonly type: 'timings-measured'; readonly timingPart: AckTimingPart; readonly timings: readonly WriteTiming[] }
-  | { readonly type: 'puzzle-loaded'; readonly puzzlePart: PuzzlePart; readonly choices: PuzzleChoices }
-  /** A puzzle answer was graded. `isSolution` is true if the `solution` command supplied it. */
+  /** `isLoading` is true if the page requested the simulation, and false if an answer did. */
   | {
-      readonly type: 'puzzle-graded';
-      readonly puzzlePart: PuzzlePart;
-      readonly picks: readonly string[];
-      readonly result: PuzzleResult;
-      readonly isSolution: boolean;
+      readonly type: 'exercise-simulated';
+      readonly part: ExercisePart;
+      readonly result: SimulationResult<unknown>;
+      readonly isLoading: boolean;
     }
+  /** An exercise's cluster has started or changed. */
   | {
       readonly type: 'exercise-updated';
-      readonly exercisePart: CommandExercisePart;
-      readonly state: ExerciseState;
-      readonly progress: ExerciseProgress;
+      readonly part: ExercisePart;
+      readonly update: ExerciseUpdate<unknown>;
       readonly snapshot: ClusterSnapshot;
       /** The cluster after the exercise's follow-up test, if that has just passed. */
       readonly followUpSnapshot: ClusterSnapshot | undefined;

@@ -1,7 +1,8 @@
 import type { Bookmark } from '../../book/progress.ts';
 import { parseBookCommand } from '../../lang/book-commands.ts';
 import { anchorBookmark, partIds } from '../progress/anchors.ts';
-import { ackTimingStateOf, puzzleStateOf, type ReaderState, revealedParts, runStateOf, writtenAnswerOf } from '../state/reader-state.ts';
+import { takesCommands, takesText } from '../state/page-parts.ts';
+import { exerciseStateOf, type ReaderState, revealedParts, runStateOf } from '../state/reader-state.ts';
 import type { BookEffect, BookState, ReducerResult, SandboxOrigin } from './book-state.ts';
 import { currentChapter } from './book-state.ts';
 import { effectsForNewParts } from './load-parts.ts';
@@ -18,28 +19,26 @@ export function createBookmark(state: BookState): Bookmark {
     section: scenes[furthestScene]?.slug ?? 'start',
     open: revealedCounts[furthestScene] ?? 0,
   };
-  const details = scene === furthestScene ? { ...currentPicks(reading), ...currentInput(state) } : progress.at;
+  const details = scene === furthestScene ? { ...currentAnswer(reading), ...currentCommands(state) } : progress.at;
   return anchorBookmark({ ...details, ...place }, partIds(scenes[furthestScene]?.parts ?? []));
 }
 
-function currentPicks(reading: ReaderState): Pick<Bookmark, 'picks' | 'seen'> {
+function currentAnswer(reading: ReaderState): Pick<Bookmark, 'picks' | 'typed' | 'seen'> {
   const part = revealedParts(reading).at(-1);
   if (part?.kind === 'run') return runStateOf(reading, part).state === 'done' ? { seen: true } : {};
-  if (part?.kind === 'ack-timing') return { picks: ackTimingStateOf(reading, part).picks.map(String) };
-  if (part?.kind !== 'puzzle') return {};
-  const { dismissed, picks } = puzzleStateOf(reading, part);
-  return dismissed === undefined ? { picks } : {};
+  return part?.kind === 'exercise' ? part.interaction.save(exerciseStateOf(reading, part)) : {};
 }
 
-function currentInput({ reading, panel: { log, sandbox } }: BookState): Pick<Bookmark, 'typed' | 'copy'> {
+function currentCommands({ reading, panel: { log, sandbox } }: BookState): Pick<Bookmark, 'typed' | 'copy'> {
   const parts = revealedParts(reading);
   const part = parts.at(-1);
-  if (part?.kind === 'written-answer') return { typed: [writtenAnswerOf(reading, part).answer].filter(Boolean) };
+  // The bookmark's `typed` field then holds the answer.
+  if (takesText(part)) return {};
   const typed = log.flatMap(({ command }) =>
     command === undefined || command.split(';').some((statement) => parseBookCommand(statement)?.argument === '') ? [] : [command],
   );
-  if (sandbox === undefined) return part?.kind === 'command-exercise' ? { typed } : {};
-  if (part?.kind === 'command-exercise' || sandbox.scene !== reading.scenes[reading.scene]) return {};
+  if (sandbox === undefined) return takesCommands(part) ? { typed } : {};
+  if (takesCommands(part) || sandbox.scene !== reading.scenes[reading.scene]) return {};
   return { typed, copy: { part: sandbox.run === undefined ? -1 : parts.indexOf(sandbox.run), steps: sandbox.steps } };
 }
 

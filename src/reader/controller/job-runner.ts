@@ -1,11 +1,8 @@
-import { ExerciseRun } from '../../book/exercises/exercise-run.ts';
-import { buildPuzzleChoices, gradePuzzle, solvePuzzle } from '../../book/exercises/puzzle.ts';
-import { measureWriteTiming, type WriteTiming } from '../../book/exercises/write-timing.ts';
+import type { ClusterReport, ExerciseCluster } from '../../book/exercises/interaction.ts';
 import { chapterSessionFactory } from '../../book/run/section-setup.ts';
 import type { Chapter, SessionFactory, Task } from '../../book/types.ts';
 import type { Problem } from '../../core/problem.ts';
 import { assertDefined, unreachable } from '../../core/unreachable.ts';
-import type { ExerciseVerb } from '../../lang/book-commands.ts';
 import type { FileAccess, SessionApi } from '../../session/types.ts';
 import { styled, textBlock } from '../../view/block.ts';
 import { LINK_SETTINGS, runLink } from '../links/run-link.ts';
@@ -13,9 +10,9 @@ import { compareScenarios } from '../playback/compare-scenarios.ts';
 import { takeSnapshot } from '../playback/record-run.ts';
 import { runReaderLine } from '../playback/sandbox-command.ts';
 import { SceneRunner } from '../playback/scene-runner.ts';
-import type { AckTimingPart, CommandExercisePart, ComparisonPart, PuzzlePart, RunPart, Scene } from '../state/page-parts.ts';
+import type { ComparisonPart, ExercisePart, RunPart, Scene } from '../state/page-parts.ts';
 import { promptTarget } from './book-commands.ts';
-import type { BookAction, BookEffect, BookState, CommandLogEntry, CommandTarget } from './book-state.ts';
+import type { BookAction, BookEffect, BookState, CommandTarget } from './book-state.ts';
 import { currentChapter } from './book-state.ts';
 import { completeCommand, type LineCompletion } from './completion.ts';
 import type { MemoryCheck, ReaderHost } from './host.ts';
@@ -23,6 +20,8 @@ import { SandboxPreview } from './sandbox-preview.ts';
 
 /** An effect that needs the simulator. Jobs run one at a time, in the order requested. */
 export type SimulationJob = Exclude<BookEffect, { readonly type: 'cancel' }>;
+
+type JobOf<Type extends SimulationJob['type']> = Extract<SimulationJob, { readonly type: Type }>;
 
 const targetOf = (job: SimulationJob): CommandTarget | undefined => (job.type === 'run-line' ? job.target : undefined);
 
@@ -42,7 +41,7 @@ export class JobRunner {
   private chapter: Pick<Chapter, 'promises' | 'technical'> = { promises: [] };
   private readonly dispatch: (action: BookAction) => void;
   private readonly scenes: Map<Scene, SceneRunner>;
-  private readonly exercises = new Map<CommandExercisePart, ExerciseRun>();
+  private readonly exercises = new Map<ExercisePart, ExerciseCluster<unknown>>();
   /** A sandbox lives as long as the state refers to it, so `back` finds it unchanged. */
   private readonly sandboxes = new WeakMap<CommandTarget, SessionApi>();
   private readonly preview = new SandboxPreview();
@@ -66,7 +65,7 @@ export class JobRunner {
     this.dispatch = dispatch;
   }
 
-  complete(exercisePart: CommandExercisePart | undefined, line: string, cursor: number): LineCompletion {
+  complete(exercisePart: ExercisePart | undefined, line: string, cursor: number): LineCompletion {
     const session =
       (exercisePart === undefined ? undefined : this.exercises.get(exercisePart)?.session) ?? this.lastSandbox ?? this.open({});
     return completeCommand(session, line, cursor);
@@ -75,7 +74,7 @@ export class JobRunner {
   /** The session behind the prompt, for reading only. Before any command, it is the page's. */
   async promptSession(state: BookState): Promise<SessionApi> {
     const target = promptTarget(state);
-    if (target.kind === 'command-exercise') return this.runOf(target.exercisePart).session;
+    if (target.kind === 'exercise') return this.clusterOf(target).session;
     return (
       this.sandboxes.get(target) ?? (target.kind === 'link' ? this.baseFactory({}) : this.preview.sessionAt(target, this.open, this.host))
     );
@@ -163,20 +162,14 @@ export class JobRunner {
       case 'compare':
         return this.compare(job.comparisonPart);
       case 'start-exercise':
-        return this.startExercise(job.exercisePart, job.typed, new ExerciseRun(job.exercisePart.exercise, this.open, job.savedProgress));
-      case 'measure-timings':
-        return this.measureTimings(job.timingPart);
-      case 'load-puzzle':
-        return this.loadPuzzle(job.puzzlePart);
-      case 'grade-puzzle':
-        return this.gradeAnswer(job.puzzlePart, job.picks, false);
-      case 'solve-puzzle':
-        return this.solve(job.puzzlePart);
+        return this.startExercise(job);
+      case 'simulate-exercise':
+        return this.simulateExercise(job);
       case 'run-line':
         if (job.target.kind === 'link' && job.fromPrompt !== true) return this.runLink(job.target, job.line);
         return this.runLine(job.target, job.line, job.fromPrompt !== true);
       case 'exercise-command':
-        return this.help(job.exercisePart, job.what);
+        return this.reportCluster(job.part, this.clusterOf(job.part).handle(job.verb));
       default:
         return unreachable(job);
     }
@@ -193,37 +186,15 @@ export class JobRunner {
     this.dispatch({ type: 'comparison-loaded', comparisonPart, comparison: yield* compareScenarios(comparisonPart, this.open) });
   }
 
-  private *measureTimings(timingPart: AckTimingPart): Task<void> {
-    const timings: WriteTiming[] = [];
-    for (const row of timingPart.block.rows) timings.push(yield* measureWriteTiming(row, this.open));
-    this.dispatch({ type: 'timings-measured', timingPart, timings });
+  private *simulateExercise({ part, simulation, isLoading }: JobOf<'simulate-exercise'>): Task<void> {
+    this.dispatch({ type: 'exercise-simulated', part, isLoading, result: yield* simulation(this.open) });
   }
 
-  private *loadPuzzle(puzzlePart: PuzzlePart): Task<void> {
-    this.dispatch({ type: 'puzzle-loaded', puzzlePart, choices: yield* buildPuzzleChoices(puzzlePart.puzzle, this.open) });
-  }
-
-  private *gradeAnswer(puzzlePart: PuzzlePart, picks: readonly string[], isSolution: boolean): Task<void> {
-    this.dispatch({
-      type: 'puzzle-graded',
-      puzzlePart,
-      picks,
-      isSolution,
-      result: yield* gradePuzzle(puzzlePart.puzzle, picks, this.open),
-    });
-  }
-
-  private *solve(puzzlePart: PuzzlePart): Task<void> {
-    const solution = yield* solvePuzzle(puzzlePart.puzzle, this.open);
-    if (solution !== undefined) yield* this.gradeAnswer(puzzlePart, solution, true);
-  }
-
-  private *startExercise(exercisePart: CommandExercisePart, typed: readonly string[], run: ExerciseRun): Task<void> {
-    this.exercises.set(exercisePart, run);
-    yield* run.start();
-    yield* run.grade();
-    this.reportExercise(exercisePart);
-    for (const line of typed) yield* this.runLine({ kind: 'command-exercise', exercisePart }, line, true);
+  private *startExercise({ part, savedProgress, typed }: JobOf<'start-exercise'>): Task<void> {
+    const cluster = assertDefined(part.interaction.cluster, 'the exercise takes commands').open(part.exercise, this.open, savedProgress);
+    this.exercises.set(part, cluster);
+    yield* this.reportCluster(part, cluster.start());
+    for (const line of typed) yield* this.runLine(part, line, true);
   }
 
   private *runLine(target: CommandTarget, source: string, replayed: boolean): Task<void> {
@@ -231,7 +202,7 @@ export class JobRunner {
     const { blocks, quit } = yield* runReaderLine(session, source, this.chapter, replayed ? 'replayed' : this.filesOf(session));
     this.dispatch({ type: 'output', target, entry: { command: source, blocks }, snapshot: takeSnapshot(session) });
     if (quit) this.dispatch({ type: 'quit', code: 0 });
-    if (target.kind === 'command-exercise') yield* this.grade(target.exercisePart, this.runOf(target.exercisePart), replayed);
+    if (target.kind === 'exercise') yield* this.reportCluster(target, this.clusterOf(target).grade(replayed));
   }
 
   private *runLink(target: CommandTarget, fragment: string): Task<void> {
@@ -244,12 +215,12 @@ export class JobRunner {
     return this.files.get(session);
   }
 
-  private runOf(exercisePart: CommandExercisePart): ExerciseRun {
-    return assertDefined(this.exercises.get(exercisePart), 'an exercise is begun before it is typed in');
+  private clusterOf(part: ExercisePart): ExerciseCluster<unknown> {
+    return assertDefined(this.exercises.get(part), 'an exercise is begun before it is typed in');
   }
 
   private *sessionFor(target: CommandTarget): Task<SessionApi> {
-    if (target.kind === 'command-exercise') return this.runOf(target.exercisePart).session;
+    if (target.kind === 'exercise') return this.clusterOf(target).session;
     const session =
       this.sandboxes.get(target) ??
       (target.kind === 'link'
@@ -260,44 +231,10 @@ export class JobRunner {
     return session;
   }
 
-  private *grade(exercisePart: CommandExercisePart, run: ExerciseRun, replayed: boolean): Task<void> {
-    const before = run.state;
-    const { solved, followUpSession } = yield* run.grade(replayed);
-    const { feedback, commandCount, status } = run.state;
-    // Give no feedback for commands that only inspect the cluster.
-    if (feedback !== undefined && status !== 'solved' && commandCount !== before.commandCount)
-      this.dispatch({ type: 'output', entry: { blocks: [], remark: feedback } });
-    // The goal concerns the state after the follow-up commands, so show that state in the header.
-    this.reportExercise(
-      exercisePart,
-      solved && before.status !== 'solved' && exercisePart.exercise.again.length > 0 ? followUpSession : undefined,
-    );
-  }
-
-  private *help(exercisePart: CommandExercisePart, verb: ExerciseVerb): Task<void> {
-    const run = this.runOf(exercisePart);
-    if (verb === 'reset') {
-      run.reset();
-      yield* this.startExercise(exercisePart, [], run);
-      return;
-    }
-    const entry = (remark: string): CommandLogEntry => ({ command: verb, blocks: [], remark });
-    if (verb === 'hint') this.dispatch({ type: 'output', entry: entry(run.hint() ?? 'That was the last hint. `solution` shows one way.') });
-    else if (verb === 'solution')
-      this.dispatch({ type: 'output', entry: { command: verb, blocks: [{ kind: 'verbatim', lines: run.solution() }] } });
-    else run.skip();
-    this.reportExercise(exercisePart);
-  }
-
-  private reportExercise(exercisePart: CommandExercisePart, followUpSession?: SessionApi): void {
-    const run = this.runOf(exercisePart);
-    this.dispatch({
-      type: 'exercise-updated',
-      exercisePart,
-      state: run.state,
-      progress: run.progress,
-      snapshot: takeSnapshot(run.session),
-      followUpSnapshot: followUpSession && takeSnapshot(followUpSession),
-    });
+  private *reportCluster(part: ExercisePart, task: Task<ClusterReport<unknown>>): Task<void> {
+    const { output, followUpSession, ...update } = yield* task;
+    if (output !== undefined) this.dispatch({ type: 'output', entry: output });
+    const snapshot = takeSnapshot(this.clusterOf(part).session);
+    this.dispatch({ type: 'exercise-updated', part, update, snapshot, followUpSnapshot: followUpSession && takeSnapshot(followUpSession) });
   }
 }

@@ -1,6 +1,7 @@
 import { exerciseProgress } from '../../book/progress.ts';
 import type { PagePart } from '../state/page-parts.ts';
-import { revealedParts, runStateOf } from '../state/reader-state.ts';
+import { takesCommands } from '../state/page-parts.ts';
+import { exerciseStateOf, revealedParts, runStateOf } from '../state/reader-state.ts';
 import type { BookEffect, BookState } from './book-state.ts';
 import { currentChapter } from './book-state.ts';
 
@@ -18,11 +19,11 @@ export function effectsForNewParts(state: BookState, before?: BookState, typed: 
     if (alreadyVisible.has(part)) return [];
     if (part.kind === 'run') return runStateOf(reading, part).recording === undefined ? [{ type: 'record-run', scene, run: part }] : [];
     if (part.kind === 'comparison') return reading.comparisons.has(part) ? [] : [{ type: 'compare', comparisonPart: part }];
-    if (part.kind === 'ack-timing')
-      return reading.ackTimings.get(part)?.timings === undefined ? [{ type: 'measure-timings', timingPart: part }] : [];
-    if (part.kind === 'puzzle') return reading.puzzles.get(part)?.choices === undefined ? [{ type: 'load-puzzle', puzzlePart: part }] : [];
-    if (part.kind !== 'command-exercise' || part !== last || reading.commandExercises.has(part)) return [];
+    if (part.kind !== 'exercise') return [];
+    const simulation = part.interaction.load(part.exercise, exerciseStateOf(reading, part));
+    const load: readonly BookEffect[] = simulation === undefined ? [] : [{ type: 'simulate-exercise', part, simulation, isLoading: true }];
+    if (!takesCommands(part) || part !== last || reading.exerciseClusters.has(part)) return load;
     const record = exerciseProgress(progress, currentChapter(state).slug, part.exercise.slug);
-    return [{ type: 'start-exercise', exercisePart: part, savedProgress: { ...record, state: 'open' }, typed }];
+    return [...load, { type: 'start-exercise', part, savedProgress: { ...record, state: 'open' }, typed }];
   });
 }

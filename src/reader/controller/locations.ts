@@ -63,6 +63,8 @@ function listNamedLocations(chapters: readonly Chapter[]): readonly NamedLocatio
       for (const [part, block] of blocks.entries()) {
         const place = { chapter: c, scene, part };
         if (block.kind === 'exercise') places.push({ ...place, names: [...spellings(block.exercise.slug), `${number}.${++exercises}`] });
+        else if (block.kind === 'timeline' && block.exercise.slug !== '')
+          questions.push({ ...place, names: spellings(block.exercise.slug) });
         else if ('name' in block && block.name !== undefined) questions.push({ ...place, names: spellings(block.name) });
       }
     }

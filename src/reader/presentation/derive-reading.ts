@@ -1,17 +1,7 @@
 import { animationDurationMs } from '../playback/animation.ts';
 import { animationOf, type RunRecording } from '../playback/record-run.ts';
-import type { PagePart, RunPart } from '../state/page-parts.ts';
-import { INITIAL_PUZZLE_STATE } from '../state/puzzle-state.ts';
-import {
-  ackTimingStateOf,
-  puzzleStateOf,
-  type ReaderState,
-  type RunState,
-  runStateOf,
-  withAckTimingState,
-  withPuzzleState,
-  withWrittenAnswer,
-} from '../state/reader-state.ts';
+import type { RunPart } from '../state/page-parts.ts';
+import { exerciseStateOf, type ReaderState, type RunState, runStateOf, withExerciseState } from '../state/reader-state.ts';
 import { currentScene, currentStep, type PresentationState } from './state.ts';
 
 /** Shorter animations are skipped, so that they do not consume a key press. */
@@ -36,8 +26,10 @@ export function deriveReading(presentation: PresentationState, previous: ReaderS
     runs,
   };
   for (const [i, part] of currentScene(presentation).parts.slice(0, revealed).entries()) {
-    if (part.kind !== 'run') reading = withExerciseStatus(presentation, reading, part, i !== pending?.part);
-    else if (i === pending?.part) runs.set(part, playback ?? pausedAt(part, runStateOf(previous, part), pending.line));
+    if (part.kind === 'exercise')
+      reading = withExerciseState(reading, part, part.interaction.present(exerciseStateOf(reading, part), i !== pending?.part));
+    if (part.kind !== 'run') continue;
+    if (i === pending?.part) runs.set(part, playback ?? pausedAt(part, runStateOf(previous, part), pending.line));
     else runs.set(part, finished(runStateOf(previous, part)));
   }
   return reading;
@@ -81,22 +73,4 @@ function playbackOf(presentation: PresentationState, reading: ReaderState): RunS
     elapsedMs -= durationMs;
   }
   return undefined;
-}
-
-/** Shows the answer of a finished exercise, and hides it again when the exercise is reopened. */
-function withExerciseStatus({ solutions }: PresentationState, reading: ReaderState, part: PagePart, isFinished: boolean): ReaderState {
-  switch (part.kind) {
-    case 'ack-timing':
-      return withAckTimingState(reading, part, { ...ackTimingStateOf(reading, part), revealed: isFinished });
-    case 'written-answer':
-      return withWrittenAnswer(reading, part, { skipped: isFinished });
-    case 'puzzle': {
-      const { choices, dismissed } = puzzleStateOf(reading, part);
-      if (!isFinished && dismissed === undefined) return reading;
-      const solution = isFinished ? { ...solutions.get(part), dismissed: 'skipped' as const } : {};
-      return withPuzzleState(reading, part, { ...INITIAL_PUZZLE_STATE, ...solution, ...(choices === undefined ? {} : { choices }) });
-    }
-    default:
-      return reading;
-  }
 }

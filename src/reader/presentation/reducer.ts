@@ -1,16 +1,15 @@
 import type { Chapter } from '../../book/types.ts';
 import { parseBookCommand } from '../../lang/book-commands.ts';
-import { questionAnsweredBy } from '../controller/answers.ts';
+import { isTextAnswer } from '../controller/answers.ts';
 import { activeCommandExercise } from '../controller/book-commands.ts';
 import type { BookAction, BookEffect, BookState, ReducerResult } from '../controller/book-state.ts';
 import { resetSandboxPanel, withoutEffects } from '../controller/book-state.ts';
 import { effectsForNewParts } from '../controller/load-parts.ts';
-import { INITIAL_PUZZLE_STATE } from '../state/puzzle-state.ts';
 import { playingRun, runAwaitingAnswer, runStateOf, withRunState } from '../state/reader-state.ts';
 import { deriveReading } from './derive-reading.ts';
 import { startPresentation } from './start.ts';
 import type { PresentationPosition, PresentationState, Presenting } from './state.ts';
-import { adjacentPosition, currentScene, currentStep, positionOf, resolvePosition } from './state.ts';
+import { adjacentPosition, currentStep, positionOf, resolvePosition } from './state.ts';
 
 type BookReducer = (state: BookState, action: BookAction) => ReducerResult;
 type Result = ReducerResult<Presenting>;
@@ -22,14 +21,10 @@ export function reducePresentation(before: Presenting, action: BookAction, reduc
   return { state, effects: state.reading === before.reading ? effects : [...effects, ...loadEffects(state, before)] };
 }
 
+/** A new step may show the answer of a visible exercise, which then has more to load. */
 function loadEffects(state: Presenting, before?: Presenting): readonly BookEffect[] {
-  const { presentation } = state;
-  const step = currentStep(presentation);
-  if (before !== undefined && step === currentStep(before.presentation)) return effectsForNewParts(state, before);
-  const effects = [...effectsForNewParts(state)];
-  for (const part of currentScene(presentation).parts.slice(0, step.pending?.part ?? step.revealed))
-    if (part.kind === 'puzzle' && !presentation.solutions.has(part)) effects.push({ type: 'solve-puzzle', puzzlePart: part });
-  return effects;
+  const isSameStep = before !== undefined && currentStep(state.presentation) === currentStep(before.presentation);
+  return effectsForNewParts(state, isSameStep ? before : undefined);
 }
 
 function applyAction(state: Presenting, action: BookAction): Result | undefined {
@@ -56,12 +51,7 @@ function applyAction(state: Presenting, action: BookAction): Result | undefined 
     case 'run-command':
       return applyCommand(state, action.line);
     case 'submit-line':
-      return questionAnsweredBy(state, action.line.trim()) === undefined ? applyCommand(state, action.line) : undefined;
-    case 'puzzle-graded': {
-      if (!action.isSolution) return undefined;
-      const solution = { ...INITIAL_PUZZLE_STATE, picks: action.picks, result: action.result };
-      return withoutEffects(update(state, { solutions: new Map(presentation.solutions).set(action.puzzlePart, solution) }));
-    }
+      return isTextAnswer(state, action.line.trim()) ? undefined : applyCommand(state, action.line);
     default:
       return undefined;
   }
@@ -75,7 +65,7 @@ function delegate(before: Presenting, action: BookAction, reduceInBook: BookRedu
   const state: Presenting = { ...book, presentation: before.presentation, progress: before.progress };
   if (action.type === 'run-recorded') return { state: update(state, {}), effects };
   // An exercise keeps the whole screen until a command is typed.
-  if (action.type === 'exercise-updated' && (!before.panel.open || activeCommandExercise(state) !== action.exercisePart))
+  if (action.type === 'exercise-updated' && (!before.panel.open || activeCommandExercise(state) !== action.part))
     return { state: { ...state, panel: before.panel }, effects };
   return { state, effects };
 }

@@ -38,5 +38,5 @@ export function adjacentPosition({ scenes, scene, step }: PresentationState, by:
 
 export function createPresentation(chapter: Chapter, position: PresentationPosition = { scene: 0, step: 0 }): PresentationState {
   const scenes = buildPresentationScenes(chapter);
-  return { scenes, ...resolvePosition(scenes, position), screen: 0, animationMs: undefined, solutions: new Map(), detours: new Map() };
+  return { scenes, ...resolvePosition(scenes, position), screen: 0, animationMs: undefined, detours: new Map() };
 }

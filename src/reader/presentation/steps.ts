@@ -1,7 +1,7 @@
 import type { Chapter, SpeakerNote } from '../../book/types.ts';
 import { assertDefined } from '../../core/unreachable.ts';
 import { contentSectionsOf } from '../reference/back-matter.ts';
-import { buildScenes, isInteractivePart, type PagePart, type RunPart, type Scene } from '../state/page-parts.ts';
+import { buildScenes, isInteractivePart, type PagePart, type RunPart, type Scene, takesCommands } from '../state/page-parts.ts';
 
 /** A part of a scene and, if it is a run, one of its lines. Both are indexes. */
 export interface PageLocation {
@@ -49,10 +49,9 @@ export function buildPresentationScenes(chapter: Chapter): readonly Presentation
 
 function presentedParts(part: PagePart): readonly PagePart[] {
   if (part.kind === 'score') return [];
-  if (part.kind !== 'command-exercise') return [part];
-  const { setup, solution, again, lesson } = part.exercise;
-  const heading = again.slice(0, 1).map(({ line, column }) => ({ source: '# Testing the solution', statements: [], line, column }));
-  const lines = [...solution, ...heading, ...again];
+  if (part.kind !== 'exercise' || part.interaction.cluster === undefined) return [part];
+  const { setup, lesson } = part.exercise;
+  const lines = part.interaction.cluster.demonstration(part.exercise);
   return [part, { kind: 'run', title: 'One solution', standalone: true, setup, lines, ...(lesson === undefined ? {} : { lesson }) }];
 }
 
@@ -79,7 +78,7 @@ function listSteps(parts: readonly SourcePart[]): readonly PresentationStep[] {
     const stops = stopsOf(part);
     // A question or exercise gets its own step, because it may hide or replace the cluster.
     const isPlainRun = part.kind === 'run' && part.guess === undefined && !part.standalone;
-    const isSolution = parts[index - 1]?.part.kind === 'command-exercise';
+    const isSolution = takesCommands(parts[index - 1]?.part);
     if (stops.length > 0 && !isPlainRun && (steps.length > 0 || (index > 0 && part.kind !== 'run'))) {
       if (!isSolution) addStep(index);
       from = { part: index, line: 0 };

@@ -6,21 +6,7 @@ import { isInteractivePart, type PagePart, type Scene } from '../state/page-part
 // edits to a chapter.
 
 /** The block name or exercise slug, which is unique in its chapter. */
-export function partName(part: PagePart): string | undefined {
-  switch (part.kind) {
-    case 'run':
-      return part.name;
-    case 'ack-timing':
-      return part.block.name;
-    case 'puzzle':
-      return part.puzzle.slug;
-    case 'command-exercise':
-    case 'written-answer':
-      return part.exercise.slug;
-    default:
-      return undefined;
-  }
-}
+export const partName = (part: PagePart): string | undefined => (isInteractivePart(part) ? part.name : undefined);
 
 const UNNAMED_PREFIX = '> ';
 /** Stored in bookmarks, so it must not change. Only runs and timelines can be unnamed. */
@@ -34,7 +20,7 @@ export function partIds(parts: readonly PagePart[]): readonly string[] {
   const counts = new Map<string, number>();
   return parts.map((part) => {
     if (!isInteractivePart(part)) return '';
-    const id = partName(part) ?? `${UNNAMED_PREFIX}${part.kind === 'run' ? part.lines[0]?.source : UNNAMED_TIMELINE_ID}`;
+    const id = part.name ?? `${UNNAMED_PREFIX}${part.kind === 'run' ? part.lines[0]?.source : UNNAMED_TIMELINE_ID}`;
     const count = (counts.get(id) ?? 0) + 1;
     counts.set(id, count);
     return count === 1 ? id : `${id} #${count}`;

@@ -1,5 +1,12 @@
 import { progressKeysOf } from '../../book/exercises/progress-keys.ts';
-import { type ChapterProgress, chapterProgress, EMPTY_EXERCISE_PROGRESS, type ReaderProgress } from '../../book/progress.ts';
+import { kindOf } from '../../book/exercises/registry.ts';
+import {
+  type ChapterProgress,
+  chapterProgress,
+  EMPTY_EXERCISE_PROGRESS,
+  type ReaderProgress,
+  recordExerciseProgress,
+} from '../../book/progress.ts';
 import type { Chapter, Section } from '../../book/types.ts';
 import type { MissedQuestion } from '../state/page-parts.ts';
 
@@ -24,16 +31,16 @@ export function missedQuestions(chapter: Chapter | undefined, progress: ReaderPr
  */
 export function formatChapterScore(chapter: Chapter, progress: ReaderProgress, retryLeadIn: string = 'Type `review` to'): string {
   const records = chapterProgress(progress, chapter.slug).exercises;
-  const kinds = new Map(
+  const scorings = new Map(
     chapter.sections
       .flatMap(({ blocks }) => blocks)
-      .flatMap((block) => (block.kind === 'exercise' ? [[block.exercise.slug, block.exercise.kind] as const] : [])),
+      .flatMap((block) => ('exercise' in block ? [[block.exercise.slug, kindOf(block.exercise).scoring] as const] : [])),
   );
   const tasks = chapter.sections
     .flatMap(progressKeysOf)
-    .map((name) => ({ kind: kinds.get(name) ?? 'predict', ...(records.get(name) ?? EMPTY_EXERCISE_PROGRESS) }));
-  const questions = tasks.filter(({ kind }) => kind === 'predict');
-  const exercises = tasks.filter(({ kind }) => kind !== 'predict' && kind !== 'explain');
+    .map((name) => ({ scoring: scorings.get(name) ?? 'question', ...(records.get(name) ?? EMPTY_EXERCISE_PROGRESS) }));
+  const questions = tasks.filter(({ scoring }) => scoring === 'question');
+  const exercises = tasks.filter(({ scoring }) => scoring === 'exercise');
   const right = questions.filter(({ state }) => state === 'solved').length;
   const unanswered = questions.filter(({ state }) => state !== 'solved' && state !== 'missed').length;
   const solved = exercises.filter(({ state }) => state === 'solved');
@@ -56,3 +63,7 @@ export function countTasks(
   const names = sections.flatMap(progressKeysOf);
   return { done: names.filter((name) => (exercises.get(name)?.state ?? 'open') !== 'open').length, total: names.length };
 }
+
+/** Records that a missed question has been answered correctly. */
+export const recordReview = (progress: ReaderProgress, { chapter, name }: MissedQuestion): ReaderProgress =>
+  recordExerciseProgress(progress, chapter.slug, name, { ...EMPTY_EXERCISE_PROGRESS, reviewed: true });

@@ -1,12 +1,12 @@
-import type { InteractivePart, RunPart } from './page-parts.ts';
-import { isExercisePart } from './page-parts.ts';
+import type { ExercisePart, RunPart } from './page-parts.ts';
+import { isFullExercise, takesText } from './page-parts.ts';
 import {
-  ackTimingStateOf,
+  currentExercise,
   currentInteractivePart,
+  exerciseStateOf,
   goToScene,
   isPartFinished,
   playingRun,
-  puzzleStateOf,
   type ReaderState,
   revealedParts,
   revealNextParts,
@@ -14,31 +14,16 @@ import {
   runStateOf,
   skipAnimation,
   startPlayback,
-  withAckTimingState,
   withExerciseState,
-  withPuzzleState,
-  withWrittenAnswer,
 } from './reader-state.ts';
 
 /**
- * What advancing does next. `scene` and `chapter` move to the next one. `guess` and the part kinds
- * name a question that needs an answer.
+ * What advancing does next. `scene` and `chapter` move to the next one. `guess` and `exercise` name
+ * a part that needs an answer.
  */
 export type EnterAction =
-  | {
-      readonly action:
-        | 'skip-animation'
-        | 'run'
-        | 'replay'
-        | 'guess'
-        | 'ack-timing'
-        | 'command-exercise'
-        | 'puzzle'
-        | 'written-answer'
-        | 'reveal-text'
-        | 'reveal-exercise'
-        | 'chapter';
-    }
+  | { readonly action: 'skip-animation' | 'run' | 'replay' | 'guess' | 'reveal-text' | 'reveal-exercise' | 'chapter' }
+  | { readonly action: 'exercise'; readonly part: ExercisePart }
   | { readonly action: 'scene'; readonly number: string; readonly title: string };
 
 export function nextEnterAction(reading: ReaderState): EnterAction {
@@ -46,12 +31,12 @@ export function nextEnterAction(reading: ReaderState): EnterAction {
   if (reading.selectedRun !== undefined) return { action: 'replay' };
   const part = currentInteractivePart(reading);
   if (part !== undefined && !isPartFinished(reading, part)) {
-    if (part.kind !== 'run') return { action: part.kind };
+    if (part.kind === 'exercise') return { action: 'exercise', part };
     return { action: runStateOf(reading, part).state === 'asked' ? 'guess' : 'run' };
   }
   const { scenes, scene, revealedCounts } = reading;
   const rest = scenes[scene]?.parts.slice(revealedCounts[scene]) ?? [];
-  if (rest.length > 0) return { action: isExercisePart(rest[0]) ? 'reveal-exercise' : 'reveal-text' };
+  if (rest.length > 0) return { action: isFullExercise(rest[0]) ? 'reveal-exercise' : 'reveal-text' };
   const next = scenes[scene + 1];
   return next === undefined ? { action: 'chapter' } : { action: 'scene', number: next.number, title: next.title };
 }
@@ -75,10 +60,7 @@ export function applyEnter(reading: ReaderState): {
     case 'run':
       return { reading: part?.kind === 'run' ? startPlayback(reading, part) : reading };
     case 'guess':
-    case 'ack-timing':
-    case 'command-exercise':
-    case 'puzzle':
-    case 'written-answer':
+    case 'exercise':
       return part === undefined || reading.remindedPart === part
         ? { reading: continueWithoutAnswer(reading) }
         : { reading: { ...reading, remindedPart: part }, needsAnswer: true };
@@ -96,20 +78,18 @@ export function applyEnter(reading: ReaderState): {
 function continueWithoutAnswer(reading: ReaderState): ReaderState {
   const run = runAwaitingAnswer(reading);
   if (run !== undefined) return startPlayback(reading, run);
-  const part = currentInteractivePart(reading);
-  if (part?.kind === 'written-answer') return withWrittenAnswer(reading, part, { skipped: true });
-  if (part?.kind === 'ack-timing') return withAckTimingState(reading, part, { ...ackTimingStateOf(reading, part), revealed: true });
-  const postponed = postponeExercise(reading, part);
-  if (postponed === undefined) return reading;
-  return nextEnterAction(postponed).action === 'scene' ? goToScene(postponed, postponed.scene + 1) : applyEnter(postponed).reading;
+  const part = currentExercise(reading);
+  const state = part?.interaction.update(part.exercise, exerciseStateOf(reading, part), { type: 'pass' })?.state;
+  if (part === undefined || state === undefined) return reading;
+  const passed = withExerciseState(reading, part, state);
+  // A question now shows its answer, but an exercise that is left for later has nothing to add.
+  return part.scoring === 'exercise' ? applyEnter(passed).reading : passed;
 }
 
-function postponeExercise(reading: ReaderState, part: InteractivePart | undefined): ReaderState | undefined {
-  if (part?.kind === 'puzzle') return withPuzzleState(reading, part, { ...puzzleStateOf(reading, part), dismissed: 'later' });
-  const exercise = part?.kind === 'command-exercise' ? reading.commandExercises.get(part) : undefined;
-  return part?.kind !== 'command-exercise' || exercise === undefined
-    ? undefined
-    : withExerciseState(reading, part, { ...exercise, finished: true });
+/** True if the page waits for typed text, so that a digit starts the answer instead of choosing. */
+export function awaitsText(reading: ReaderState): boolean {
+  const next = nextEnterAction(reading);
+  return next.action === 'exercise' && takesText(next.part);
 }
 
 /** Selects the previous or next finished run, moving to the adjacent scene at either end. */

@@ -1,16 +1,8 @@
+import type { Interaction } from '../../book/exercises/interaction.ts';
+import type { Scoring } from '../../book/exercises/kind.ts';
+import { kindOf } from '../../book/exercises/registry.ts';
 import { inheritedCommands } from '../../book/run/section-setup.ts';
-import type {
-  Chapter,
-  CommandExercise,
-  CommandLine,
-  ComparisonBlock,
-  ExplainExercise,
-  PageBlock,
-  Prediction,
-  Puzzle,
-  Section,
-  TimelineBlock,
-} from '../../book/types.ts';
+import type { Chapter, CommandLine, ComparisonBlock, Exercise, PageBlock, Prediction, Section } from '../../book/types.ts';
 import type { Problem } from '../../core/problem.ts';
 import type { Statement } from '../../lang/statement.ts';
 import { contentSectionsOf } from '../reference/back-matter.ts';
@@ -21,7 +13,7 @@ import { contentSectionsOf } from '../reference/back-matter.ts';
 export type PagePart = TextPart | PicturePart | BrokenPart | ComparisonPart | ScorePart | InteractivePart;
 
 /** A part at which the page stops and waits for the reader. */
-export type InteractivePart = RunPart | AckTimingPart | CommandExercisePart | PuzzlePart | WrittenAnswerPart;
+export type InteractivePart = RunPart | ExercisePart;
 
 export interface TextPart {
   readonly kind: 'text';
@@ -76,29 +68,16 @@ export interface RunPart {
   readonly repeats?: MissedQuestion;
 }
 
-/** Asks when a write is acknowledged under each of several settings. */
-export interface AckTimingPart {
-  readonly kind: 'ack-timing';
-  readonly block: TimelineBlock;
+/** An exercise that has a state machine of its own. */
+export interface ExercisePart {
+  readonly kind: 'exercise';
+  /** The key under which the reader's result is saved. */
+  readonly name?: string;
+  readonly exercise: Exercise;
+  readonly interaction: Interaction<Exercise>;
+  readonly scoring: Scoring;
+  /** Set if this repeats a missed question. */
   readonly repeats?: MissedQuestion;
-}
-
-/** An exercise answered by picking numbered options. */
-export interface PuzzlePart {
-  readonly kind: 'puzzle';
-  readonly puzzle: Puzzle;
-}
-
-/** An exercise solved by typing commands. */
-export interface CommandExercisePart {
-  readonly kind: 'command-exercise';
-  readonly exercise: CommandExercise;
-}
-
-/** A free-text question that the reader checks against a model answer. */
-export interface WrittenAnswerPart {
-  readonly kind: 'written-answer';
-  readonly exercise: ExplainExercise;
 }
 
 /** A chapter section presented as one interactive page. */
@@ -124,19 +103,16 @@ export interface Scene {
 export const choiceExpectationsOf = ({ guess }: RunPart): readonly Statement[] =>
   guess?.choices.flatMap((choice) => choice.expects.flatMap(({ statements }) => statements)) ?? [];
 
-const INTERACTIVE_KINDS: ReadonlySet<string> = new Set<InteractivePart['kind']>([
-  'run',
-  'ack-timing',
-  'command-exercise',
-  'puzzle',
-  'written-answer',
-]);
-export const isInteractivePart = (part: PagePart | undefined): part is InteractivePart =>
-  part !== undefined && INTERACTIVE_KINDS.has(part.kind);
+export const isInteractivePart = (part: PagePart | undefined): part is InteractivePart => part?.kind === 'run' || part?.kind === 'exercise';
 
-/** True for exercises that need more than a prediction. */
-export const isExercisePart = (part: PagePart | undefined): boolean =>
-  part?.kind === 'command-exercise' || part?.kind === 'puzzle' || part?.kind === 'written-answer';
+/** True for exercises that need more than a quick answer. They open on a key press of their own. */
+export const isFullExercise = (part: PagePart | undefined): boolean => part?.kind === 'exercise' && part.scoring !== 'question';
+
+/** True for an exercise on whose cluster typed commands run. */
+export const takesCommands = (part: PagePart | undefined): boolean => part?.kind === 'exercise' && part.interaction.cluster !== undefined;
+
+/** True for an exercise that takes typed text as its answer. */
+export const takesText = (part: PagePart | undefined): boolean => part?.kind === 'exercise' && part.interaction.takesText;
 
 /** The terms that the header may use in a lesson that defines none. */
 const ASSUMED_TERMS: readonly string[] = ['leader', 'linearizable', 'available'];
@@ -188,8 +164,6 @@ function partOf(block: PageBlock): PagePart {
       return { kind: 'broken', problem: block.problem };
     case 'twins':
       return { kind: 'comparison', block };
-    case 'timeline':
-      return { kind: 'ack-timing', block };
     case 'run': {
       const { name, guess, lines } = block;
       return {
@@ -201,27 +175,26 @@ function partOf(block: PageBlock): PagePart {
         ...(guess === undefined ? {} : { guess }),
       };
     }
+    case 'timeline':
     case 'exercise':
       return exercisePart(block.exercise);
   }
 }
 
-function exercisePart(exercise: Extract<PageBlock, { readonly kind: 'exercise' }>['exercise']): PagePart {
-  if (exercise.kind === 'do') return { kind: 'command-exercise', exercise };
-  if (exercise.kind === 'explain') return { kind: 'written-answer', exercise };
-  if (exercise.kind !== 'predict') return { kind: 'puzzle', puzzle: exercise };
-  const { slug, title, setup, command, question, choices, lesson, showsHistory, at } = exercise;
-  const guess = { ask: question, choices, at };
+function exercisePart(exercise: Exercise): PagePart {
+  const { player, scoring } = kindOf(exercise);
+  const { slug, title, lesson } = exercise;
+  if (!('toRun' in player)) return { kind: 'exercise', exercise, interaction: player, scoring, ...(slug === '' ? {} : { name: slug }) };
+  const { prediction, ...run } = player.toRun(exercise);
   return {
     kind: 'run',
     name: slug,
     title,
     setup: [],
-    lines: [...setup, ...command],
-    guess,
+    ...run,
+    guess: prediction,
     standalone: true,
     ...(lesson === undefined ? {} : { lesson }),
-    ...(showsHistory === undefined ? {} : { showsHistory }),
   };
 }
 
@@ -232,7 +205,7 @@ function exercisePart(exercise: Extract<PageBlock, { readonly kind: 'exercise' }
 function repeatQuestion(repeats: MissedQuestion): readonly PagePart[] {
   const { chapter, section, name } = repeats;
   const parts = section.blocks.map((block) => partOf(block));
-  const index = parts.findIndex((part) => (part.kind === 'ack-timing' ? part.block.name : part.kind === 'run' && part.name) === name);
+  const index = parts.findIndex((part) => isInteractivePart(part) && part.name === name);
   const run = parts[index];
   // A standalone exercise needs no lead-in, unless it opens its section.
   const lead =
@@ -245,17 +218,17 @@ function repeatQuestion(repeats: MissedQuestion): readonly PagePart[] {
     kind: 'text',
     markdown: [`**A question that you missed in ${section.number} (${section.title}):**`, ...paragraphs].join('\n\n'),
   };
-  if (run?.kind === 'ack-timing')
-    return [text, { kind: 'ack-timing', repeats, block: { kind: 'timeline', rows: run.block.rows, at: run.block.at } }];
-  if (run?.kind !== 'run') return [];
-  const earlier = parts.slice(0, index).flatMap((part) => (part.kind === 'run' && !part.standalone ? part.lines : []));
+  if (!isInteractivePart(run)) return [];
+  // Without its name, the repeated question does not replace the first result.
   const { name: _, ...unnamed } = run;
+  if (unnamed.kind === 'exercise') return unnamed.scoring === 'question' ? [text, { ...unnamed, repeats }] : [];
+  const earlier = parts.slice(0, index).flatMap((part) => (part.kind === 'run' && !part.standalone ? part.lines : []));
   return [
     text,
     {
       ...unnamed,
       repeats,
-      setup: run.standalone ? [] : [...inheritedCommands(chapter, section), ...earlier],
+      setup: unnamed.standalone ? [] : [...inheritedCommands(chapter, section), ...earlier],
       standalone: true,
       promised: chapter.promises,
     },

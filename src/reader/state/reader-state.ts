@@ -1,30 +1,20 @@
-import type { ExerciseState } from '../../book/exercises/exercise-run.ts';
+import type { ExerciseView, InputDevice } from '../../book/exercises/view.ts';
 import type { Bookmark, ExerciseProgress } from '../../book/progress.ts';
 import { animationDurationMs } from '../playback/animation.ts';
 import type { NodeComparison } from '../playback/compare-scenarios.ts';
 import { animationOf, type ClusterSnapshot, type RunRecording } from '../playback/record-run.ts';
 import { recordedChoice } from '../progress/anchors.ts';
+import type { ExercisePart } from './page-parts.ts';
 import {
-  type AckTimingPart,
-  type CommandExercisePart,
   type ComparisonPart,
   type InteractivePart,
-  isExercisePart,
+  isFullExercise,
   isInteractivePart,
   type PagePart,
-  type PuzzlePart,
   type RunPart,
   type Scene,
-  type WrittenAnswerPart,
+  takesCommands,
 } from './page-parts.ts';
-import {
-  type AckTimingState,
-  INITIAL_ACK_TIMING_STATE,
-  INITIAL_PUZZLE_STATE,
-  isAckTimingFinished,
-  isPuzzleFinished,
-  type PuzzleState,
-} from './puzzle-state.ts';
 
 /**
  * The immutable state of reading a chapter: revealed parts, answers and playback positions. It is
@@ -41,10 +31,10 @@ export interface ReaderState {
   /** For each scene, the index of the first of the most recently revealed parts. */
   readonly firstNewParts: readonly number[];
   readonly runs: ReadonlyMap<RunPart, RunState>;
-  readonly ackTimings: ReadonlyMap<AckTimingPart, AckTimingState>;
-  readonly commandExercises: ReadonlyMap<CommandExercisePart, CommandExerciseState>;
-  readonly puzzles: ReadonlyMap<PuzzlePart, PuzzleState>;
-  readonly writtenAnswers: ReadonlyMap<WrittenAnswerPart, WrittenAnswerState>;
+  /** The state of each exercise, which only its `interaction` can interpret. */
+  readonly exercises: ReadonlyMap<ExercisePart, unknown>;
+  /** The cluster of each started exercise that takes commands, as the reader left it. */
+  readonly exerciseClusters: ReadonlyMap<ExercisePart, ClusterSnapshot>;
   readonly comparisons: ReadonlyMap<ComparisonPart, NodeComparison>;
   /** An earlier run selected with the arrow keys. The header shows its cluster state. */
   readonly selectedRun?: RunPart;
@@ -61,26 +51,7 @@ export interface RunState {
   readonly elapsedMs: number;
 }
 
-export interface CommandExerciseState {
-  readonly exercise: ExerciseState;
-  /** The exercise's cluster, as the reader left it. */
-  readonly snapshot: ClusterSnapshot;
-  /** True once solved, skipped or postponed. */
-  readonly finished: boolean;
-}
-
-export interface WrittenAnswerState {
-  /** The reader's text. It can be replaced until the page advances. */
-  readonly answer: string;
-  /** True if the reader continued without answering. */
-  readonly skipped: boolean;
-  /** Indexes of the key points that the reader has marked as covered. */
-  readonly ticked: ReadonlySet<number>;
-}
-
 const INITIAL_RUN_STATE: RunState = { state: 'new', shownSteps: 0, elapsedMs: 0 };
-const EMPTY_ANSWER: WrittenAnswerState = { answer: '', skipped: false, ticked: new Set() };
-
 /** Starts reading at `scene`, with its first parts revealed. */
 export function createReaderState(scenes: readonly Scene[], scene = 0): ReaderState {
   const zeros = scenes.map(() => 0);
@@ -91,23 +62,19 @@ export function createReaderState(scenes: readonly Scene[], scene = 0): ReaderSt
     revealedCounts: zeros,
     firstNewParts: zeros,
     runs: new Map(),
-    ackTimings: new Map(),
-    commandExercises: new Map(),
-    puzzles: new Map(),
-    writtenAnswers: new Map(),
+    exercises: new Map(),
+    exerciseClusters: new Map(),
     comparisons: new Map(),
   });
 }
 
 export const runStateOf = (reading: ReaderState, run: RunPart): RunState => reading.runs.get(run) ?? INITIAL_RUN_STATE;
-export const writtenAnswerOf = (reading: ReaderState, part: WrittenAnswerPart): WrittenAnswerState =>
-  reading.writtenAnswers.get(part) ?? EMPTY_ANSWER;
 
-export const puzzleStateOf = (reading: ReaderState, part: PuzzlePart): PuzzleState => reading.puzzles.get(part) ?? INITIAL_PUZZLE_STATE;
-export const ackTimingStateOf = (reading: ReaderState, part: AckTimingPart): AckTimingState =>
-  reading.ackTimings.get(part) ?? INITIAL_ACK_TIMING_STATE;
+export const exerciseStateOf = (reading: ReaderState, part: ExercisePart): unknown =>
+  reading.exercises.get(part) ?? part.interaction.initial;
 
-export const isAwaitingAnswer = ({ answer, skipped }: WrittenAnswerState): boolean => answer === '' && !skipped;
+export const exerciseViewOf = (reading: ReaderState, part: ExercisePart, device: InputDevice): ExerciseView =>
+  part.interaction.view(part.exercise, exerciseStateOf(reading, part), device);
 
 export const revealedParts = ({ scenes, scene, revealedCounts }: ReaderState): readonly PagePart[] =>
   scenes[scene]?.parts.slice(0, revealedCounts[scene]) ?? [];
@@ -115,6 +82,12 @@ export const revealedParts = ({ scenes, scene, revealedCounts }: ReaderState): r
 /** The last revealed part that takes input. */
 export const currentInteractivePart = (reading: ReaderState): InteractivePart | undefined =>
   revealedParts(reading).findLast(isInteractivePart);
+
+/** The exercise that takes the reader's input, unless an earlier run is selected. */
+export function currentExercise(reading: ReaderState): ExercisePart | undefined {
+  const part = currentInteractivePart(reading);
+  return part?.kind === 'exercise' && reading.selectedRun === undefined ? part : undefined;
+}
 
 /** The run whose question is open, unless an earlier run is selected. */
 export function runAwaitingAnswer(reading: ReaderState): RunPart | undefined {
@@ -132,41 +105,18 @@ export const withRunState = (reading: ReaderState, run: RunPart, change: Partial
   runs: new Map(reading.runs).set(run, { ...runStateOf(reading, run), ...change }),
 });
 
-export const withExerciseState = (reading: ReaderState, part: CommandExercisePart, state: CommandExerciseState): ReaderState => ({
+export const withExerciseState = (reading: ReaderState, part: ExercisePart, state: unknown): ReaderState => ({
   ...reading,
-  commandExercises: new Map(reading.commandExercises).set(part, state),
-});
-
-export const withPuzzleState = (reading: ReaderState, part: PuzzlePart, state: PuzzleState): ReaderState => ({
-  ...reading,
-  puzzles: new Map(reading.puzzles).set(part, state),
-});
-
-export const withAckTimingState = (reading: ReaderState, part: AckTimingPart, state: AckTimingState): ReaderState => ({
-  ...reading,
-  ackTimings: new Map(reading.ackTimings).set(part, state),
+  exercises: new Map(reading.exercises).set(part, state),
 });
 
 /** True if the part needs no further input. */
 export function isPartFinished(reading: ReaderState, part: InteractivePart): boolean {
-  switch (part.kind) {
-    case 'run':
-      return runStateOf(reading, part).state === 'done';
-    case 'ack-timing':
-      return isAckTimingFinished(ackTimingStateOf(reading, part));
-    case 'command-exercise':
-      return reading.commandExercises.get(part)?.finished ?? revealedParts(reading).at(-1) !== part;
-    case 'puzzle':
-      return isPuzzleFinished(puzzleStateOf(reading, part));
-    case 'written-answer':
-      return !isAwaitingAnswer(writtenAnswerOf(reading, part));
-  }
+  if (part.kind === 'run') return runStateOf(reading, part).state === 'done';
+  // Only the last revealed exercise gets a cluster when a bookmark is restored.
+  if (takesCommands(part) && !reading.exerciseClusters.has(part)) return revealedParts(reading).at(-1) !== part;
+  return part.interaction.isFinished(exerciseStateOf(reading, part));
 }
-
-export const withWrittenAnswer = (reading: ReaderState, part: WrittenAnswerPart, change: Partial<WrittenAnswerState>): ReaderState => ({
-  ...reading,
-  writtenAnswers: new Map(reading.writtenAnswers).set(part, { ...writtenAnswerOf(reading, part), ...change }),
-});
 
 const replaceAt = (numbers: readonly number[], index: number, value: number): readonly number[] =>
   numbers.map((n, i) => (i === index ? value : n));
@@ -178,7 +128,7 @@ export function revealNextParts(reading: ReaderState): ReaderState {
   const from = revealedCounts[scene] ?? 0;
   const interactiveIndex = parts.findIndex((part, i) => i >= from && isInteractivePart(part));
   // An exercise after text waits for another key, because its panel would cover the unread text.
-  const deferExercise = interactiveIndex > from && isExercisePart(parts[interactiveIndex]);
+  const deferExercise = interactiveIndex > from && isFullExercise(parts[interactiveIndex]);
   const to = interactiveIndex < 0 ? parts.length : deferExercise ? interactiveIndex : interactiveIndex + 1;
   const next = {
     ...reading,
@@ -265,7 +215,11 @@ export function resumeReading(reading: ReaderState, place: ScenePosition, record
     const seen = parts.slice(0, counts[i]);
     const last = i === scene ? seen.findLast(isInteractivePart) : undefined;
     for (const part of seen) {
-      if (isInteractivePart(part)) next = restorePart(next, part, records, part === seen.at(-1) && i === scene ? place : undefined);
+      if (part.kind === 'exercise') {
+        const isDone = (records.get(part.name ?? '')?.state ?? 'open') !== 'open';
+        const saved = part === seen.at(-1) && i === scene ? place : undefined;
+        next = withExerciseState(next, part, part.interaction.restore(saved, isDone));
+      }
       if (part.kind !== 'run') continue;
       const record = records.get(part.name ?? '');
       const choice = record && recordedChoice(part.guess?.choices ?? [], record);
@@ -275,35 +229,6 @@ export function resumeReading(reading: ReaderState, place: ScenePosition, record
     }
   }
   return (next.revealedCounts[scene] ?? 0) === 0 ? revealNextParts(next) : next;
-}
-
-/**
- * Marks a part before the bookmark as finished. `position` is given only for the bookmarked part,
- * and holds its saved input.
- */
-function restorePart(
-  reading: ReaderState,
-  part: InteractivePart,
-  records: ReadonlyMap<string, ExerciseProgress>,
-  position: ScenePosition | undefined,
-): ReaderState {
-  const done = (name = ''): boolean => (records.get(name)?.state ?? 'open') !== 'open';
-  const picks = position?.picks ?? [];
-  switch (part.kind) {
-    case 'written-answer':
-      return withWrittenAnswer(reading, part, { answer: position?.typed?.[0] ?? '', skipped: position === undefined });
-    case 'ack-timing':
-      return withAckTimingState(reading, part, {
-        picks: picks.map(Number),
-        revealed: position === undefined || (picks.length === 0 && done(part.block.name)),
-      });
-    case 'puzzle':
-      if (picks.length > 0) return withPuzzleState(reading, part, { ...INITIAL_PUZZLE_STATE, picks });
-      if (done(part.puzzle.slug)) return withPuzzleState(reading, part, { ...INITIAL_PUZZLE_STATE, dismissed: 'skipped' });
-      return position === undefined ? withPuzzleState(reading, part, { ...INITIAL_PUZZLE_STATE, dismissed: 'later' }) : reading;
-    default:
-      return reading;
-  }
 }
 
 type ScenePosition = Omit<Bookmark, 'chapter' | 'section'>;

@@ -9,8 +9,9 @@ import { renderSystemComparison } from '../format/system-comparison.ts';
 import { animatedVirtualTimeUs, animationDurationMs, frameAt, isTimeLapse } from '../playback/animation.ts';
 import { animationOf, type ClusterSnapshot, type RecordedStep } from '../playback/record-run.ts';
 import type { RunPart } from './page-parts.ts';
-import { choiceExpectationsOf } from './page-parts.ts';
+import { choiceExpectationsOf, takesCommands } from './page-parts.ts';
 import {
+  currentExercise,
   currentInteractivePart,
   isPartFinished,
   playingRun,
@@ -39,9 +40,9 @@ export function lastVisibleStep(reading: ReaderState): { readonly run: RunPart |
 
 /** The cluster state to show in the header. */
 export function visibleSnapshot(reading: ReaderState): ClusterSnapshot | undefined {
-  const part = currentInteractivePart(reading);
-  const exercise = part?.kind === 'command-exercise' && reading.selectedRun === undefined ? reading.commandExercises.get(part) : undefined;
-  if (exercise !== undefined) return exercise.snapshot;
+  const exercise = currentExercise(reading);
+  const cluster = exercise && reading.exerciseClusters.get(exercise);
+  if (cluster !== undefined) return cluster;
   const { run, steps } = lastVisibleStep(reading);
   const recording = run && runStateOf(reading, run).recording;
   const snapshot = recording?.steps[steps - 1]?.after ?? recording?.start;
@@ -255,12 +256,7 @@ export function questionViewOf(reading: ReaderState, run: RunPart): QuestionView
  */
 export function shouldHideVerdict(reading: ReaderState): boolean {
   const part = currentInteractivePart(reading);
-  if (
-    part !== undefined &&
-    part.kind !== 'command-exercise' &&
-    !isPartFinished(reading, part) &&
-    (part.kind !== 'run' || part.guess !== undefined)
-  )
+  if (part !== undefined && !takesCommands(part) && !isPartFinished(reading, part) && (part.kind !== 'run' || part.guess !== undefined))
     return true;
   const next = reading.scenes[reading.scene]?.parts.find(
     (candidate) => candidate.kind === 'run' && candidate.guess !== undefined && !isPartFinished(reading, candidate),

@@ -1,17 +1,25 @@
-/** Headings and prompts of the page. `modelAnswer` is Markdown; the rest are plain text. */
+import type { Line } from '../../view/block.ts';
+import { styled } from '../../view/block.ts';
+import type { QuestionView } from '../state/selectors.ts';
+
+/** Headings and prompts of the page, as plain text. */
 export const LABELS = {
-  ackLegend: 'Each letter marks the moment when that node has the write on disk.',
-  commandLimit: (most: number): string => `at most ${most} commands`,
-  ackQuestion: 'When is the write acknowledged?',
-  chosenOrder: 'Your order:',
   suggestions: 'Commands to try:',
   sandboxPanel: 'your commands',
   detourPanel: 'detour',
   brokenBlock: '✗ this block cannot be read: ',
   unexpectedResult: (failedExpectation: string): string => `✗ the chapter expects a different result: ${failedExpectation}`,
-  replyTo: (to: string): string => `Your reply to ${to}`,
-  modelAnswer: (model: string): string => `**Model answer:** ${model}`,
   comparisonVerdict: (same: boolean): string => (same ? 'same' : 'differ'),
-  answerPoints: (answer: string, instruction: string = 'Press the number of'): string =>
-    answer === '' ? 'A good answer covers:' : `${instruction} each point that your answer covers:`,
 } as const;
+
+export function predictionVerdict(view: Exclude<QuestionView, { readonly kind: 'open' }>): readonly Line[] {
+  if (view.kind === 'pending') return view.text === '' ? [] : [['Your answer: ', styled(view.text, 'strong')]];
+  if (view.isCorrect) return [[styled('✓ Correct: ', 'ok'), styled(view.text, 'strong')]];
+  const answer: Line = ['Correct answer: ', styled(view.answer, 'strong')];
+  return view.text === ''
+    ? [answer]
+    : [
+        [styled('✗ Your answer: ', 'lost'), view.text],
+        ['  ', ...answer],
+      ];
+}

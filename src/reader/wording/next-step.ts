@@ -21,14 +21,8 @@ export function nextStepHint(state: BookState): Line {
       return [key(`1-${runAwaitingAnswer(reading)?.guess?.choices.length ?? 1}`), ' your guess', ...HELP_HINT];
     case 'replay':
       return [key('Enter'), ' replays it   ', key('Esc'), ' back to reading'];
-    case 'ack-timing':
-      return [key('1, 2 …'), ' after which node?   ', key('Enter'), ' shows the answer'];
-    case 'puzzle':
-      return [dim('choose with numbers · hint · solution · Enter later')];
-    case 'command-exercise':
-      return [dim('type a command · hint · solution · reset · Enter later')];
-    case 'written-answer':
-      return [dim('type your answer, then Enter')];
+    case 'exercise':
+      return next.part.interaction.instructions.keys;
     case 'run':
       return enterHint('runs it');
     case 'reveal-exercise':
@@ -50,20 +44,10 @@ function chapterEndHint({ chapters, chapter, reviewing }: BookState): Line {
   return next === undefined ? [key('quit'), ' closes the book'] : [key('Enter'), ` → ${next.number} ${next.title}`];
 }
 
-export function reminderFor(part: InteractivePart): string {
-  switch (part.kind) {
-    case 'run':
-      return `Press 1 to ${part.guess?.choices.length} to answer, or Enter again to see the answer.`;
-    case 'ack-timing':
-      return 'Press a number for each row, or Enter again to see the answers.';
-    case 'puzzle':
-      return 'Choose with the number keys, or press Enter again to do this later.';
-    case 'command-exercise':
-      return 'Type a command or hint, or press Enter again to do this later.';
-    case 'written-answer':
-      return 'Type your answer, or press Enter again to see a model answer.';
-  }
-}
+export const reminderFor = (part: InteractivePart): string =>
+  part.kind === 'run'
+    ? `Press 1 to ${part.guess?.choices.length} to answer, or Enter again to see the answer.`
+    : part.interaction.instructions.reminder;
 
 /** A button that moves on. `passes` is true if it leaves a question unanswered. */
 export interface NextStepButton {
@@ -76,12 +60,9 @@ export function nextStepButton({ reading, chapters, chapter, reviewing }: BookSt
   const next = nextEnterAction(reading);
   switch (next.action) {
     case 'guess':
-    case 'ack-timing':
-    case 'written-answer':
       return { label: 'Show the answer', passes: true };
-    case 'puzzle':
-    case 'command-exercise':
-      return { label: 'Do this later', passes: true };
+    case 'exercise':
+      return { label: next.part.scoring === 'exercise' ? 'Do this later' : 'Show the answer', passes: true };
     case 'run':
       return { label: 'Run', passes: false };
     case 'replay':

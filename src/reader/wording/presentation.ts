@@ -26,17 +26,8 @@ function forwardHint({ presentation, reading }: Presenting): Line {
   if (guess !== undefined) return [...hint(`1-${guess.choices.length}`, 'guess'), ...hint('→', 'reveals')];
   const next = adjacentPosition(presentation, 1);
   if (next === undefined) return ['The end.   ', ...hint('quit', 'exits')];
-  switch (currentScene(presentation).parts[currentStep(presentation).pending?.part ?? -1]?.kind) {
-    case 'run':
-      return hint('→', 'runs it');
-    case 'command-exercise':
-      return [...hint('type', 'commands'), ...hint('→', 'solution')];
-    case 'puzzle':
-    case 'ack-timing':
-      return [...hint('1-9', 'choose'), ...hint('→', 'reveals')];
-    case 'written-answer':
-      return hint('→', 'model answer');
-    default:
-      return hint('→', next.scene === presentation.scene ? 'continues' : 'next scene');
-  }
+  const pending = currentScene(presentation).parts[currentStep(presentation).pending?.part ?? -1];
+  if (pending?.kind === 'run') return hint('→', 'runs it');
+  if (pending?.kind === 'exercise') return pending.interaction.instructions.presenterKeys.flatMap(([key, action]) => hint(key, action));
+  return hint('→', next.scene === presentation.scene ? 'continues' : 'next scene');
 }

@@ -2,6 +2,7 @@ import type { CommandLine } from '../../book/types.ts';
 import type { Statement } from '../../lang/statement.ts';
 import { findSystemInfo } from '../../systems/index.ts';
 import type { SystemInfo } from '../../systems/system.ts';
+import { takesCommands } from '../state/page-parts.ts';
 import type { ReaderState } from '../state/reader-state.ts';
 import { revealedParts } from '../state/reader-state.ts';
 
@@ -22,7 +23,8 @@ const startedSystem = (lines: readonly CommandLine[]): SystemInfo | undefined =>
 function recentCommands(reading: ReaderState): readonly Statement[] | undefined {
   const current = revealedParts(reading).at(-1);
   const defaultSystem = findSystemInfo('etcd');
-  const wanted = current?.kind === 'command-exercise' ? (startedSystem(current.exercise.setup) ?? defaultSystem) : undefined;
+  const wanted =
+    current?.kind === 'exercise' && takesCommands(current) ? (startedSystem(current.exercise.setup) ?? defaultSystem) : undefined;
   let system = defaultSystem;
   let latest: readonly Statement[] | undefined;
   const pages = [...reading.scenes.slice(0, reading.scene).map(({ parts }) => parts), revealedParts(reading)];
@@ -48,10 +50,9 @@ function suggestedCommands(reading: ReaderState): readonly string[] {
   const recent = recentCommands(reading);
   const current = revealedParts(reading).at(-1);
   if (recent === undefined) return DIAGNOSTIC_COMMANDS;
-  if (current?.kind !== 'command-exercise') return recent.map(({ text }) => text);
-  const { solution, also } = current.exercise;
-  const verbs = new Set([solution, ...also].flat().flatMap(({ statements }) => statements.map(({ verb }) => verb)));
-  return [...verbs].sort().map((verb) => recent.findLast((statement) => statement.verb === verb)?.text ?? `help ${verb}`);
+  const verbs = current?.kind === 'exercise' ? current.interaction.cluster?.usefulVerbs(current.exercise) : undefined;
+  if (verbs === undefined) return recent.map(({ text }) => text);
+  return [...new Set(verbs)].sort().map((verb) => recent.findLast((statement) => statement.verb === verb)?.text ?? `help ${verb}`);
 }
 
 export const commandsToTry = (reading: ReaderState): readonly string[] => [

@@ -1,11 +1,12 @@
-import type { ComparisonBlock, PageBlock, RunBlock, SessionFactory } from '../../../book/types.ts';
+import { allExpectationsHold, checkExpectations } from '../../../book/run/statements.ts';
+import type { AnswerChoice, ComparisonBlock, PageBlock, RunBlock, SessionFactory } from '../../../book/types.ts';
 import { runToCompletion } from '../../../core/run-to-completion.ts';
 import { compareScenarios } from '../../../reader/playback/compare-scenarios.ts';
 import { recordRun } from '../../../reader/playback/record-run.ts';
 import { LABELS } from '../../../reader/wording/labels.ts';
 import type { SessionApi } from '../../../session/types.ts';
-import { choiceList, correctAnswer, type PrintedExercise, printExercise, printTimeline } from './exercises.ts';
-import { bulletList, escapeText, fence, prose } from './syntax.ts';
+import { type PrintedExercise, printAnswer, printExercise } from './exercises.ts';
+import { bulletList, escapeText, fence, numberedList, prose } from './syntax.ts';
 import { verifiedTranscript } from './transcripts.ts';
 
 /** Converts a block to Markdown. Examples run in `session`, and exercises in new sessions. */
@@ -25,7 +26,6 @@ export function printBlock(block: PageBlock, session: SessionApi, open: SessionF
     case 'twins':
       return printComparison(block, open);
     case 'timeline':
-      return printTimeline(block, open);
     case 'exercise':
       return printExercise(block.exercise, open);
     case 'broken':
@@ -43,10 +43,16 @@ function printRun({ lines, guess }: RunBlock, session: SessionApi): readonly str
   return [
     verifiedTranscript(session, lines.slice(0, questionLine)),
     prose(`**Question:** ${guess.ask}`),
-    choiceList(guess.choices),
+    numberedList(guess.choices.map(({ text }) => text)),
     verifiedTranscript(session, lines.slice(questionLine)),
     correctAnswer(session, guess.choices),
   ];
+}
+
+/** Names the choice whose expectations hold in the session. */
+function correctAnswer(session: SessionApi, choices: readonly AnswerChoice[]): string {
+  const correct = choices.find(({ expects }) => allExpectationsHold(runToCompletion(checkExpectations(session.fork(), expects))));
+  return printAnswer(correct?.text ?? 'none of the choices');
 }
 
 function printComparison(block: ComparisonBlock, open: SessionFactory): readonly string[] {

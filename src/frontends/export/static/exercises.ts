@@ -1,82 +1,44 @@
-import { listGoalItems } from '../../../book/exercises/grade.ts';
-import { buildPuzzleChoices, solvePuzzle } from '../../../book/exercises/puzzle.ts';
-import { countReplicasBeforeAck, measureWriteTiming } from '../../../book/exercises/write-timing.ts';
-import type { CommandExercise, Exercise, ExplainExercise, Puzzle, TimelineBlock } from '../../../book/types.ts';
-import { runToCompletion } from '../../../core/run-to-completion.ts';
-import { LABELS } from '../../../reader/wording/labels.ts';
-import { formatRoundedTime } from '../../../view/rounded-time.ts';
-import { box, element, escapeText, list, table } from './markup.ts';
+import { kindOf } from '../../../book/exercises/registry.ts';
+import type { WorksheetPart } from '../../../book/exercises/worksheet.ts';
+import type { Exercise } from '../../../book/types.ts';
+import type { SessionApi } from '../../../session/types.ts';
+import { box, element, escapeText, list, SCROLLABLE } from './markup.ts';
 import { renderInlineProse, renderProse } from './prose.ts';
 import type { ChapterSimulation } from './simulation.ts';
 
-const code = (text: string): string => element('code', escapeText(text === '' ? "''" : text));
-
-function exerciseBoxes({ title, question, lesson }: Exercise, task: readonly string[], label: string, answer: readonly string[]): string {
-  return box('ask', `Exercise: ${title}`, [renderProse(question), ...task]) + box('key', label, [...answer, renderProse(lesson)]);
-}
-
-export function renderCommandExercise(exercise: CommandExercise, simulation: ChapterSimulation): string {
-  const { setup, solution, again, goal, most } = exercise;
+/** Renders the worksheet of any exercise as a box for the task and a box for its answer. */
+export function renderExercise(exercise: Exercise, simulation: ChapterSimulation): string {
+  const { task, answer } = kindOf(exercise).print(exercise, simulation.open);
   const session = simulation.open({});
-  const task = [
-    simulation.show(setup, session),
-    element('p', most === undefined ? 'Goal:' : `Goal, in ${LABELS.commandLimit(most)}:`),
-    list(
-      'ul',
-      listGoalItems(exercise).map(({ label }) => escapeText(label)),
-    ),
-  ];
-  return exerciseBoxes(exercise, task, 'One solution', [
-    simulation.show(solution, session),
-    simulation.check([...again, ...goal], session),
-  ]);
-}
-
-export function renderWrittenAnswer(exercise: ExplainExercise): string {
-  const points = list('ul', exercise.points.map(renderInlineProse));
-  return exerciseBoxes(exercise, [], 'Model answer', [
-    renderProse(exercise.model),
-    points && element('p', LABELS.answerPoints('')),
-    points,
-  ]);
-}
-
-export function renderPuzzle(puzzle: Puzzle, simulation: ChapterSimulation): string {
-  const picks = runToCompletion(solvePuzzle(puzzle, simulation.open));
-  const boxes = (task: readonly string[], answer: string): string =>
-    exerciseBoxes(puzzle, task, 'One solution', [
-      picks === undefined ? simulation.fail('this exercise has no solution', puzzle.at) : answer,
-    ]);
-  if (puzzle.kind === 'design') {
-    const settings = puzzle.choose.map(({ name, options }) => [escapeText(name), options.map(code).join(' · ')]);
-    const incidents = puzzle.incidents.map(({ text }) => escapeText(text));
-    const chosen = puzzle.choose.map(({ name }, i) => `${escapeText(name)}: ${code(picks?.[i] ?? '')}`);
-    return boxes([table(['Setting', 'Options'], settings), element('p', 'Goal:'), list('ul', incidents)], list('ul', chosen));
-  }
-  const options = runToCompletion(buildPuzzleChoices(puzzle, simulation.open)).steps[0]?.options ?? [];
-  const items = new Map(options.map(({ id, text }) => [id, escapeText(text)]));
-  return boxes(
-    [list('ul', [...items.values()])],
-    list(
-      'ol',
-      (picks ?? []).map((id) => items.get(id) ?? ''),
-    ),
+  const render = (part: WorksheetPart): string => {
+    const html = renderWorksheetPart(part, session, simulation);
+    return html === '' || part.label === undefined ? html : element('p', escapeText(part.label)) + html;
+  };
+  return (
+    box('ask', `Exercise: ${exercise.title}`, [renderProse(exercise.question), ...task.map(render)]) +
+    box('key', 'Answer', [...answer.map(render), renderProse(exercise.lesson)])
   );
 }
 
-export function renderAckTiming({ rows }: TimelineBlock, simulation: ChapterSimulation): string {
-  const failures = rows.map(({ lines, expects }) => simulation.check([...lines, ...expects])).join('');
-  if (failures !== '') return box('ask', LABELS.ackQuestion, [failures]);
-  const measured = rows.map((row) => ({ ...row, timing: runToCompletion(measureWriteTiming(row, simulation.open)) }));
-  const arrivals = measured.map(({ setting, timing }) => [
-    code(setting),
-    escapeText(timing.marks.map(({ node, atUs }) => `${node} at ${formatRoundedTime(atUs)}`).join(', ')),
-  ]);
-  const answers = measured.map(({ setting, comment, timing }) => {
-    const node = timing.marks[countReplicasBeforeAck(timing) - 1]?.node;
-    const place = node === undefined ? 'before any node has it' : `after ${node}`;
-    const when = timing.ackUs === undefined ? 'never' : `${place}, at ${formatRoundedTime(timing.ackUs)}`;
-    return `${code(setting)}: ${element('b', escapeText(when))}. ${renderInlineProse(comment)}`;
-  });
-  return box('ask', LABELS.ackQuestion, [table(['Setting', 'On disk'], arrivals)]) + box('key', 'Answer', [list('ul', answers)]);
+function renderWorksheetPart(part: WorksheetPart, session: SessionApi, simulation: ChapterSimulation): string {
+  switch (part.kind) {
+    case 'text':
+      return renderProse(part.markdown);
+    case 'answer':
+      return element('p', element('b', escapeText(part.text)));
+    case 'bullets': {
+      const items = part.items.map((item, i) => `${escapeText(item)} ${renderInlineProse(part.comments?.[i] ?? '')}`.trimEnd());
+      return list('ul', items);
+    }
+    case 'numbered':
+      return list('ol', part.items.map(escapeText));
+    case 'transcript':
+      return simulation.show(part.lines, session);
+    case 'listing':
+      return part.lines.length === 0 ? '' : element('pre', escapeText(part.lines.map(({ source }) => source).join('\n')), SCROLLABLE);
+    case 'check':
+      return simulation.check(part.lines, session);
+    case 'failure':
+      return simulation.fail(part.problem.what, part.problem.at);
+  }
 }

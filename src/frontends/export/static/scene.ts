@@ -2,7 +2,7 @@ import { runToCompletion } from '../../../core/run-to-completion.ts';
 import { compareScenarios } from '../../../reader/playback/compare-scenarios.ts';
 import { SceneRunner } from '../../../reader/playback/scene-runner.ts';
 import type { ComparisonPart, PagePart, Scene } from '../../../reader/state/page-parts.ts';
-import { renderAckTiming, renderCommandExercise, renderPuzzle, renderWrittenAnswer } from './exercises.ts';
+import { renderExercise } from './exercises.ts';
 import { element, escapeText, SCROLLABLE, table } from './markup.ts';
 import { renderProse } from './prose.ts';
 import type { ChapterSimulation } from './simulation.ts';
@@ -22,14 +22,8 @@ function renderPart(part: PagePart, runner: SceneRunner, simulation: ChapterSimu
       return simulation.showRecording(part, runToCompletion(runner.play(part)));
     case 'comparison':
       return renderComparison(part, simulation);
-    case 'ack-timing':
-      return renderAckTiming(part.block, simulation);
-    case 'command-exercise':
-      return renderCommandExercise(part.exercise, simulation);
-    case 'puzzle':
-      return renderPuzzle(part.puzzle, simulation);
-    case 'written-answer':
-      return renderWrittenAnswer(part.exercise);
+    case 'exercise':
+      return renderExercise(part.exercise, simulation);
     case 'broken':
       return simulation.fail(part.problem.what, part.problem.at);
     case 'score':

@@ -1,7 +1,6 @@
 import { chapterSessionFactory } from '../../../book/run/section-setup.ts';
-import { runLines } from '../../../book/run/statements.ts';
+import { findRunProblems } from '../../../book/run/statements.ts';
 import type { Chapter, CommandLine, SessionFactory } from '../../../book/types.ts';
-import { statementProblems } from '../../../book/validate/chapter.ts';
 import { openSession } from '../../../commands/index.ts';
 import { Problem, type SourceSpan } from '../../../core/problem.ts';
 import { runToCompletion } from '../../../core/run-to-completion.ts';
@@ -30,8 +29,9 @@ export class ChapterSimulation {
 
   /** Runs commands that the page does not list, and returns the HTML of any failures. */
   check(lines: readonly CommandLine[], session: SessionApi = this.open({})): string {
-    const problems = runToCompletion(runLines(session, lines)).flatMap(statementProblems);
-    return problems.map(({ what, at }) => this.fail(what, at)).join('');
+    return findRunProblems(session, lines)
+      .map(({ what, at }) => this.fail(what, at))
+      .join('');
   }
 
   /** Runs commands and renders them with their results. */

@@ -1,6 +1,7 @@
 import { parseBookCommand } from '../../../lang/book-commands.ts';
-import { questionAnsweredBy } from '../../../reader/controller/answers.ts';
-import { nextEnterAction } from '../../../reader/state/navigation.ts';
+import { isTextAnswer } from '../../../reader/controller/answers.ts';
+import { awaitsText } from '../../../reader/state/navigation.ts';
+import { takesText } from '../../../reader/state/page-parts.ts';
 import { revealedParts } from '../../../reader/state/reader-state.ts';
 import { EDIT_KEY_BINDINGS } from '../../terminal/edit-commands.ts';
 import { CTRL, type InputEvent, type KeyEvent, keyEvent, keyId, withoutAlt } from '../../terminal/keys.ts';
@@ -43,7 +44,7 @@ function routeToField(store: TuiStore, field: FieldController, event: InputEvent
 function handlePastedLineEnd(store: TuiStore, field: FieldController, event: KeyEvent): void {
   const text = field.textBeforeCursor;
   const isNewAnswer = field.state?.kind === 'answer' && field.state.editor.line.text === '';
-  if (isNewAnswer && questionAnsweredBy(store.state, text.trim()) === undefined) {
+  if (isNewAnswer && !isTextAnswer(store.state, text.trim())) {
     field.close();
     sendToBook(store, { type: 'paste', text });
     routeInput(store, field, event);
@@ -73,12 +74,12 @@ function handleFieldKey(store: TuiStore, field: FieldController, event: KeyEvent
 
 function startsAnswer({ reading, editor, overlay }: TuiState, event: InputEvent): boolean {
   if (event.type === 'key' || editor.line.text !== '' || editor.search !== undefined) return false;
-  if (revealedParts(reading).at(-1)?.kind !== 'written-answer' || reading.selectedRun !== undefined) return false;
+  if (!takesText(revealedParts(reading).at(-1)) || reading.selectedRun !== undefined) return false;
   if (event.type === 'paste') return true;
   if (overlay !== undefined) return /^[a-z/]/i.test(event.text);
   // Space and `?` control the page instead of starting an answer. After an answer is submitted,
   // digits tick its self-assessment checklist.
-  return !(nextEnterAction(reading).action === 'written-answer' ? /^[ ?]/ : /^[1-9 ?]/).test(event.text);
+  return !(awaitsText(reading) ? /^[ ?]/ : /^[1-9 ?]/).test(event.text);
 }
 
 function isEmptiedAnswer({ state, textBeforeCursor }: FieldController): boolean {

@@ -1,9 +1,9 @@
 import { parseBookCommand } from '../../../lang/book-commands.ts';
-import { questionAnsweredBy } from '../../../reader/controller/answers.ts';
+import { isTextAnswer } from '../../../reader/controller/answers.ts';
 import { withoutEffects } from '../../../reader/controller/book-state.ts';
 import { isPresenting } from '../../../reader/presentation/state.ts';
-import { nextEnterAction } from '../../../reader/state/navigation.ts';
-import { currentInteractivePart, isPartFinished, playingRun } from '../../../reader/state/reader-state.ts';
+import { awaitsText } from '../../../reader/state/navigation.ts';
+import { currentExercise, currentInteractivePart, exerciseViewOf, isPartFinished, playingRun } from '../../../reader/state/reader-state.ts';
 import type { Completer } from '../../terminal/completion.ts';
 import { CTRL, type InputEvent, keyEvent, keyId, withoutAlt } from '../../terminal/keys.ts';
 import { handleEditorInput, replaceEditorText } from '../../terminal/line-editor.ts';
@@ -22,7 +22,7 @@ export function handleInput(state: TuiState, event: InputEvent, completer?: Comp
     // together.
     if (line === '' && state.editor.search === undefined)
       return withoutEffects({ ...state, editor: handleEditorInput(state.editor, CLEAR_LINE).editor });
-    if (event.pasted === 'inner' && questionAnsweredBy(state, line) !== undefined)
+    if (event.pasted === 'inner' && isTextAnswer(state, line))
       return withoutEffects({ ...state, editor: replaceEditorText(state.editor, `${line} `) });
   }
   const [first, ...rest] = splitKeyPresses(state, event);
@@ -111,9 +111,7 @@ function handlePageKey(state: TuiState, id: string): TuiResult | undefined {
     case 'tab':
       return applyBookAction(state, { type: 'toggle-panel' });
     case 'backspace':
-      return currentInteractivePart(state.reading)?.kind === 'puzzle' && playingRun(state.reading) === undefined
-        ? applyBookAction(state, { type: 'undo-choice' })
-        : undefined;
+      return canUndoChoice(state) ? applyBookAction(state, { type: 'undo-choice' }) : undefined;
     case '?':
       return applyBookAction(state, {
         type: 'open-overlay',
@@ -122,10 +120,13 @@ function handlePageKey(state: TuiState, id: string): TuiResult | undefined {
     case 'C-z':
       return { state, effects: [{ type: 'suspend' }] };
     default:
-      return /^[1-9]$/.test(id) && nextEnterAction(state.reading).action !== 'written-answer'
-        ? handleDigit(state, Number(id) - 1)
-        : undefined;
+      return /^[1-9]$/.test(id) && !awaitsText(state.reading) ? handleDigit(state, Number(id) - 1) : undefined;
   }
+}
+
+function canUndoChoice({ reading }: TuiState): boolean {
+  const part = currentExercise(reading);
+  return part !== undefined && exerciseViewOf(reading, part, 'keyboard').actions.some(({ input }) => input === 'undo');
 }
 
 function handlePromptKey(before: TuiState, event: InputEvent, completer?: Completer): TuiResult {
@@ -163,7 +164,7 @@ function handleDigit(state: TuiState, index: number): TuiResult {
 /** Commands are saved in the history file; written answers are not. */
 function handleSubmit(state: TuiState, lines: readonly string[]): TuiResult {
   const text = lines.join(' ').trim();
-  if (questionAnsweredBy(state, text) !== undefined) return applyBookAction(state, { type: 'submit-line', line: text });
+  if (isTextAnswer(state, text)) return applyBookAction(state, { type: 'submit-line', line: text });
   let result: TuiResult = { state, effects: [{ type: 'save-history', lines }] };
   for (const line of lines)
     result = andThen(result, (next) =>

@@ -27,6 +27,6 @@ export function createTuiState({ size, look, history, ...book }: TuiOptions): Tu
 export function reduce(before: TuiState, action: TuiAction, completer?: Completer): TuiResult {
   if (action.type === 'resized') return withoutEffects(updateScroll({ ...before, size: action.size }, before));
   const { state, effects } = action.type === 'input' ? handleInput(before, action.event, completer) : applyBookAction(before, action);
-  const isLoading = action.type === 'run-recorded' || action.type === 'puzzle-loaded' || action.type === 'timings-measured';
+  const isLoading = action.type === 'run-recorded' || (action.type === 'exercise-simulated' && action.isLoading);
   return { state: state.reading === before.reading ? state : updateScroll(state, before, isLoading), effects };
 }

@@ -1,8 +1,8 @@
 import { stripVTControlCharacters } from 'node:util';
 import { splitWords } from '../../../glossary/stemming.ts';
 import { isPresenting } from '../../../reader/presentation/state.ts';
-import { isInteractivePart, type PagePart } from '../../../reader/state/page-parts.ts';
-import { isPartFinished, playingRun, puzzleStateOf, revealedParts } from '../../../reader/state/reader-state.ts';
+import { isFullExercise, isInteractivePart, type PagePart, takesCommands } from '../../../reader/state/page-parts.ts';
+import { exerciseViewOf, isPartFinished, playingRun, revealedParts } from '../../../reader/state/reader-state.ts';
 import { computeLayout } from '../views/layout.ts';
 import { type RenderedPage, renderPage, rowsReservedForAnswer } from '../views/page.ts';
 import { renderPresentationPage } from '../views/presentation-page.ts';
@@ -33,7 +33,7 @@ function scrollOffsetForRow(state: TuiState, row: number): number {
   const { bodyHeight } = computeLayout(state);
   const top = Math.min(breakAtOrBefore(page, row), breakAtOrAfter(page, page.rows.length + rowsReservedForAnswer(state) - bodyHeight));
   const last = revealedParts(state.reading).at(-1);
-  if (top !== page.partStarts.at(-1) || (last?.kind !== 'run' && last?.kind !== 'ack-timing')) return top;
+  if (top !== page.partStarts.at(-1) || !isInteractivePart(last) || isFullExercise(last)) return top;
   // The paragraph that sets up a question matters more than room for the explanation after it.
   const setup = breakAtOrBefore(page, top - 1);
   return page.rows.length - setup <= bodyHeight ? setup : top;
@@ -107,7 +107,7 @@ function followGrowth(state: TuiState, before: TuiState, isLoading: boolean): nu
   const isAnswer =
     part.kind === 'run'
       ? part.guess !== undefined && isPartFinished(state.reading, part)
-      : part.kind === 'puzzle' && puzzleStateOf(state.reading, part).result !== undefined;
+      : exerciseViewOf(state.reading, part, 'keyboard').parts.some((shown) => shown.kind === 'feedback' && shown.correct !== undefined);
   // A part also grows when it has loaded, just after it opens. The reader has not read the text
   // above it yet.
   const unread = Math.max(state.firstNewRow, page.partStarts[state.reading.firstNewParts[state.reading.scene] ?? 0] ?? 0);
@@ -137,20 +137,19 @@ export function firstVisibleRow(state: TuiState): number {
   const { partStarts, rows } = renderPage(state);
   const part = revealedParts(reading).at(-1);
   if (reading.selectedRun !== undefined) return partStarts[revealedParts(reading).indexOf(reading.selectedRun)] ?? 0;
-  const end = part?.kind === 'command-exercise' ? rows.length : screenEnd(state);
+  const end = takesCommands(part) ? rows.length : screenEnd(state);
   const minTop = end - (rows[end - 1] === '' ? 1 : 0) - pageHeight(state);
   const paragraphStart = minTop <= 0 ? 0 : rows.indexOf('', minTop - 1) + 1;
   return clamp(
     paragraphStart > 0 && paragraphStart < end ? paragraphStart : minTop,
-    part?.kind === 'command-exercise' && !isPartFinished(reading, part) ? (partStarts.at(-1) ?? 0) : end,
+    isInteractivePart(part) && takesCommands(part) && !isPartFinished(reading, part) ? (partStarts.at(-1) ?? 0) : end,
   );
 }
 
 /** The row after the last one that is drawn. */
 export function visibleRowsEnd(state: TuiState): number {
   const isPinned =
-    sandboxPanelHeight(state) > 0 &&
-    (state.reading.selectedRun !== undefined || revealedParts(state.reading).at(-1)?.kind === 'command-exercise');
+    sandboxPanelHeight(state) > 0 && (state.reading.selectedRun !== undefined || takesCommands(revealedParts(state.reading).at(-1)));
   return isPinned ? firstVisibleRow(state) + pageHeight(state) : screenEnd(state);
 }
 
@@ -160,10 +159,7 @@ export function visibleRowsEnd(state: TuiState): number {
 export function hasMoreBelow(state: TuiState): boolean {
   if (hasMoreInPanel(state)) return true;
   if (isPresenting(state)) return !state.panel.open && renderPresentationPage(state).hasMore;
-  if (
-    state.reading.selectedRun !== undefined ||
-    (sandboxPanelHeight(state) > 0 && revealedParts(state.reading).at(-1)?.kind === 'command-exercise')
-  )
+  if (state.reading.selectedRun !== undefined || (sandboxPanelHeight(state) > 0 && takesCommands(revealedParts(state.reading).at(-1))))
     return false;
   return state.top + computeLayout(state).bodyHeight < renderPage(state).rows.length;
 }

@@ -1,62 +1,105 @@
-import type { NodeComparison } from '../../../reader/playback/compare-scenarios.ts';
-import type { CommandExercisePart, ComparisonPart } from '../../../reader/state/page-parts.ts';
-import type { CommandExerciseState } from '../../../reader/state/reader-state.ts';
-import { exerciseLesson, goalChecklist } from '../../../reader/wording/feedback.ts';
-import { LABELS } from '../../../reader/wording/labels.ts';
+import type { ChoiceGroup, ExerciseView, PartOf, ViewOption, ViewPart } from '../../../book/exercises/view.ts';
 import type { Line } from '../../../view/block.ts';
-import { fitToWidth } from '../markdown/ansi-width.ts';
+import { styled } from '../../../view/block.ts';
+import { lineWidth } from '../../../view/line-layout.ts';
+import { render } from '../../../view/render.ts';
 import type { RowRenderer } from './renderer.ts';
+import { renderTimeAxes } from './time-axes.ts';
 
-/** Renders an exercise's question and a checklist of the goals met so far. */
-export function renderCommandExercise(
-  part: CommandExercisePart,
-  state: CommandExerciseState | undefined,
-  draw: RowRenderer,
-): readonly string[] {
-  const { title, question, most } = part.exercise;
-  const limit = most === undefined ? '' : `   ${LABELS.commandLimit(most)}`;
-  const lesson = exerciseLesson(part, state);
-  return [
-    draw.line([
-      { text: '◆ ', style: 'accent' },
-      { text: title, style: 'strong' },
-      { text: limit, style: 'dim' },
-    ]),
-    ...draw.indent(2, (inner) => inner.markdown(question)),
-    '',
-    ...goalChecklist(part, state).flatMap((line) => draw.indent(2, (inner) => inner.wrap(line, 2))),
-    ...(state?.exercise.problem === undefined ? [] : draw.wrap([{ text: `✗ ${state.exercise.problem.toString()}`, style: 'error' }])),
-    ...(lesson === undefined ? [] : ['', ...draw.indent(2, (inner) => inner.markdown(lesson))]),
-  ];
-}
-
-const MAX_CARD_WIDTH = 26;
+type Rows = readonly string[];
 
 /**
- * Renders a node's state in two scenarios side by side, and whether the node could tell them apart.
+ * Renders the view of any exercise. `draft` is an answer that is being typed. Once something
+ * follows a text answer, the rows above it are shortened to fit `height`.
  */
-export function renderNodeComparison(
-  { block }: ComparisonPart,
-  comparison: NodeComparison | undefined,
-  draw: RowRenderer,
-): readonly string[] {
-  const width = Math.min(MAX_CARD_WIDTH, Math.floor((draw.width - 12) / 2));
-  const height = Math.max(1, ...(comparison?.cards ?? []).map(({ holds }) => holds.length));
-  const [left = [], right = []] = block.scenarios.map(({ title }, i) => {
-    const holds = comparison?.cards[i]?.holds ?? [];
-    const inside = [block.machine, ...Array.from({ length: height }, (_, k) => holds[k] ?? '')];
-    return [
-      fitToWidth(title, width + 2),
-      `┌${'─'.repeat(width)}┐`,
-      ...inside.map((row) => `│ ${fitToWidth(row, width - 2)} │`),
-      `└${'─'.repeat(width)}┘`,
-    ];
+export function renderExercise({ title, question, parts, problem }: ExerciseView, draft: string, height: number, draw: RowRenderer): Rows {
+  const text = parts.find((part) => part.kind === 'text-answer');
+  const limit = parts.find((part) => part.kind === 'commands')?.limit;
+  const note: Line = limit === undefined ? [] : [styled(`   ${limit}`, 'dim')];
+  const heading = draw.line([styled(text === undefined ? '◆ ' : '✎ ', 'accent'), styled(title, 'strong'), ...note]);
+  const renderParts = (shown: readonly ViewPart[]): Rows => shown.flatMap((part) => renderViewPart(part, draw));
+  const split = text === undefined ? parts.length : parts.indexOf(text);
+  const above = [...renderMarkdown(question, draw), ...renderParts(parts.slice(0, split))];
+  const below = [
+    ...renderParts(parts.slice(split)),
+    ...(problem === undefined ? [] : draw.wrap([styled(`✗ ${problem.toString()}`, 'error')])),
+  ];
+  const typed = text === undefined ? '' : draft || text.answer;
+  const answer = typed === '' ? [] : draw.indent(2, (inner) => inner.wrap([styled(typed, 'strong')]));
+  const whole = [...above, ...afterBlankRow(answer)];
+  const available = Math.max(2, height - below.length - 1);
+  if (text === undefined || below.length === 0 || whole.length <= available) return [heading, ...whole, ...below];
+  const visible = answer.length === 0 ? above : answer;
+  return [heading, ...(visible.length <= available ? visible : [...visible.slice(0, available - 1), '  …']), ...below];
+}
+
+const afterBlankRow = (rows: Rows): Rows => (rows.length === 0 ? [] : ['', ...rows]);
+const renderMarkdown = (markdown: string, draw: RowRenderer): Rows => draw.indent(2, (inner) => inner.markdown(markdown));
+const renderSection = (draw: RowRenderer, rows: (inner: RowRenderer) => Rows): Rows => ['', ...draw.indent(2, rows)];
+
+function renderViewPart(part: ViewPart, draw: RowRenderer): Rows {
+  switch (part.kind) {
+    case 'text':
+    case 'feedback':
+      return afterBlankRow(renderMarkdown(part.markdown, draw));
+    case 'figure':
+      return renderSection(draw, ({ look, width }) => render([part.block], { ...look, width }));
+    case 'choices':
+      return renderSection(draw, (inner) => part.options.flatMap((option, i) => inner.wrap(renderOption(option, i), 2)));
+    case 'choice-groups':
+      return renderSection(draw, (inner) => renderChoiceGroups(part.groups, inner));
+    case 'checklist':
+      return renderSection(draw, (inner) => [
+        ...(part.title === undefined ? [] : [inner.line([styled(part.title, 'strong')])]),
+        ...part.lines.flatMap((line) => inner.wrap(line, 2)),
+      ]);
+    case 'ticks':
+      return [
+        '',
+        draw.line([styled(`  ${part.title}`, 'dim')]),
+        ...part.options.flatMap((option, i) => draw.wrap(renderTick(option, i), 4)),
+      ];
+    case 'text-answer':
+      return renderMarkdown(part.reply ?? '', draw);
+    case 'commands':
+      // The prompt is always on the screen.
+      return [];
+    case 'attempts':
+      return renderAttempts(part, draw);
+    case 'time-axes':
+      return renderTimeAxes(part, draw);
+  }
+}
+
+function renderOption({ text, enabled, picked }: ViewOption, index: number): Line {
+  if (picked === true) return [styled(`${index + 1}▸${text}`, 'strong')];
+  return enabled ? [styled(`${index + 1} `, 'accent'), text] : [styled(`${index + 1} `, 'dim'), styled(text, 'dim')];
+}
+
+const renderTick = ({ text, picked }: ViewOption, index: number): Line => [
+  '  ',
+  styled(String(index + 1), 'accent'),
+  ' ',
+  picked === true ? styled('✓', 'ok') : '·',
+  ` ${text}`,
+];
+
+/** Each group takes one row if it fits, and otherwise one row per option. */
+function renderChoiceGroups(groups: readonly ChoiceGroup[], draw: RowRenderer): Rows {
+  const labelWidth = Math.max(0, ...groups.map(({ label }) => label.length)) + 3;
+  return groups.flatMap(({ label, options }) => {
+    const name: Line = [styled(label.padEnd(labelWidth), options.some(({ picked }) => picked) ? 'strong' : 'accent')];
+    const lines = options.map(renderOption);
+    const row = lines.flatMap((line): Line => [...line, '   ']);
+    if (labelWidth + lineWidth(row) <= draw.width) return [draw.line([...name, ...row])];
+    return [draw.line(name), ...lines.map((line) => draw.line(['  ', ...line]))];
   });
-  const verdict: Line =
-    comparison === undefined
-      ? ['        ']
-      : comparison.same
-        ? [{ text: `  ${LABELS.comparisonVerdict(true)}  `, style: 'ok' }]
-        : [{ text: ` ${LABELS.comparisonVerdict(false)} `, style: 'lost' }];
-  return left.map((row, i) => draw.line([row, ...(i === 3 ? verdict : ['        ']), right[i] ?? '']));
+}
+
+function renderAttempts({ table = [], list }: PartOf<'attempts'>, draw: RowRenderer): Rows {
+  const rows = table.map((row) =>
+    row.map((value, i) => `  ${value.padEnd(Math.max(...table.map((other) => other[i]?.length ?? 0)))}`).join(''),
+  );
+  if (rows.length > 0 && rows.every((row) => row.length <= draw.width)) return ['', ...rows.map((row) => draw.line([styled(row, 'dim')]))];
+  return draw.wrap([styled(`  earlier: ${list.join('   ')}`, 'dim')], 10);
 }

@@ -2,27 +2,18 @@ import type { ReaderProgress } from '../../../book/progress.ts';
 import { maxOf, pushAll } from '../../../core/arrays.ts';
 import { currentChapter } from '../../../reader/controller/book-state.ts';
 import { formatChapterScore } from '../../../reader/progress/score.ts';
-import { isInteractivePart, type PagePart, type RunPart } from '../../../reader/state/page-parts.ts';
-import {
-  ackTimingStateOf,
-  isPartFinished,
-  puzzleStateOf,
-  revealedParts,
-  runStateOf,
-  writtenAnswerOf,
-} from '../../../reader/state/reader-state.ts';
+import { isInteractivePart, type PagePart, type RunPart, takesText } from '../../../reader/state/page-parts.ts';
+import { exerciseStateOf, exerciseViewOf, revealedParts, runStateOf } from '../../../reader/state/reader-state.ts';
 import { questionViewOf } from '../../../reader/state/selectors.ts';
 import { LABELS } from '../../../reader/wording/labels.ts';
 import type { BlockKind, RenderedMarkdown } from '../markdown/render.ts';
 import type { TuiState } from '../state/tui-state.ts';
-import { renderAckTiming } from './ack-timing.ts';
+import { renderNodeComparison } from './comparison.ts';
 import { renderExampleRun, renderQuestion } from './example-run.ts';
-import { renderCommandExercise, renderNodeComparison } from './exercise.ts';
+import { renderExercise } from './exercise.ts';
 import { computeLayout } from './layout.ts';
 import { findPageBreaks } from './page-breaks.ts';
-import { puzzleFeedbackHeight, renderPuzzle } from './puzzle.ts';
 import { createRowRenderer, type RowRenderer } from './renderer.ts';
-import { renderWrittenAnswer } from './written-answer.ts';
 
 export interface RenderedPage {
   readonly rows: readonly string[];
@@ -49,7 +40,7 @@ export function renderPage(state: TuiState): RenderedPage {
   const { reading, look, size } = state;
   const results = state.progress.chapters;
   const { width, bodyHeight } = computeLayout(state);
-  const draft = revealedParts(reading).at(-1)?.kind === 'written-answer' ? state.editor.line.text : '';
+  const draft = takesText(revealedParts(reading).at(-1)) ? state.editor.line.text : '';
   const cached = pageCache.get(reading);
   if (cached?.size === size && cached.results === results && cached.look === look && cached.draft === draft) return cached.page;
   const draw = createRowRenderer(width, look);
@@ -88,20 +79,10 @@ export function renderPart(state: TuiState, part: PagePart, draw: RowRenderer): 
       return renderNodeComparison(part, reading.comparisons.get(part), draw);
     case 'run':
       return renderExampleRun(reading, part, draw);
-    case 'command-exercise':
-      return renderCommandExercise(part, reading.commandExercises.get(part), draw);
-    case 'ack-timing':
-      return renderAckTiming(part.block, ackTimingStateOf(reading, part), draw);
-    case 'puzzle':
-      return renderPuzzle(part.puzzle, puzzleStateOf(reading, part), draw);
-    case 'written-answer':
-      return renderWrittenAnswer(
-        part,
-        writtenAnswerOf(reading, part),
-        state.presentation === undefined && revealedParts(reading).at(-1) === part ? editor.line.text : '',
-        draw,
-        computeLayout(state).bodyHeight,
-      );
+    case 'exercise': {
+      const draft = state.presentation === undefined && revealedParts(reading).at(-1) === part ? editor.line.text : '';
+      return renderExercise(exerciseViewOf(reading, part, 'keyboard'), draft, computeLayout(state).bodyHeight, draw);
+    }
   }
 }
 
@@ -115,21 +96,15 @@ export function rowsReservedForAnswer(state: TuiState): number {
   const parts = scenes[scene]?.parts ?? [];
   const from = revealedCounts[scene] ?? 0;
   const current = parts[from - 1];
-  const draw = createRowRenderer(computeLayout(state).width, look);
-  if (current?.kind === 'command-exercise') return draw.markdown(current.exercise.lesson ?? '').length + 1;
-  if (current?.kind === 'written-answer' && !isPartFinished(reading, current)) {
-    const written = renderWrittenAnswer(
-      current,
-      { ...writtenAnswerOf(reading, current), answer: current.exercise.model },
-      '',
-      draw,
-      computeLayout(state).bodyHeight,
-    );
-    return written.length - renderPart(state, current, draw).length;
+  const { width, bodyHeight } = computeLayout(state);
+  const draw = createRowRenderer(width, look);
+  if (current?.kind === 'exercise') {
+    const { exercise, interaction } = current;
+    return interaction.reservedLines(exercise, exerciseStateOf(reading, current), {
+      text: (markdown) => draw.markdown(markdown).length,
+      view: (shown) => renderExercise(interaction.view(exercise, shown, 'keyboard'), '', bodyHeight, draw).length,
+    });
   }
-  if (current?.kind === 'puzzle' && !isPartFinished(reading, current)) return puzzleFeedbackHeight(current.puzzle, draw);
-  if (current?.kind === 'ack-timing' && !isPartFinished(reading, current))
-    return current.block.rows.reduce((sum, row) => sum + draw.markdown(row.comment).length, 0);
   if (current?.kind !== 'run' || runStateOf(reading, current).state === 'done') return 0;
   const until = parts.findIndex((part, i) => i >= from && isInteractivePart(part));
   const next = parts[until];

@@ -1,4 +1,5 @@
 import type { CommandLogEntry } from '../../../reader/controller/book-state.ts';
+import { takesCommands } from '../../../reader/state/page-parts.ts';
 import { revealedParts } from '../../../reader/state/reader-state.ts';
 import { LABELS } from '../../../reader/wording/labels.ts';
 import { commandsToTry } from '../../../reader/wording/suggestions.ts';
@@ -48,7 +49,7 @@ export function renderSandboxPanel(state: TuiState): RenderedPanel {
 function reservedPageRows(state: TuiState, body: number): number {
   if (state.presentation !== undefined) return Math.floor(body / (state.panel.sandbox === undefined ? 3 : 6));
   const minimum = Math.min(MIN_PAGE_ROWS, Math.floor(body / 2));
-  if (revealedParts(state.reading).at(-1)?.kind !== 'command-exercise') return minimum;
+  if (!takesCommands(revealedParts(state.reading).at(-1))) return minimum;
   const { rows, partStarts } = renderPage(state);
   return Math.max(minimum, Math.min(rows.length - (partStarts.at(-1) ?? 0), body - MIN_PANEL_ROWS));
 }

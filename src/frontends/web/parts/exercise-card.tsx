@@ -1,24 +1,47 @@
+// biome-ignore-all lint/suspicious/noArrayIndexKey: these lists are never reordered
+
 import type { ReactNode } from 'react';
-import type { Problem } from '../../../core/problem.ts';
+import type { ExercisePart } from '../../../reader/state/page-parts.ts';
+import { takesCommands } from '../../../reader/state/page-parts.ts';
+import { currentInteractivePart, exerciseViewOf, revealedParts } from '../../../reader/state/reader-state.ts';
+import { useBook } from '../book-context.ts';
 import { Markdown } from '../markdown.tsx';
+import { ActionButton } from './action-button.tsx';
+import { ExercisePartView } from './exercise-part-view.tsx';
 import { Feedback } from './feedback.tsx';
+import { focusPrompt } from './focus-prompt.ts';
 
-interface ExerciseCardProps {
-  readonly title: string;
-  readonly question: string;
-  readonly problem?: Problem | undefined;
-  readonly lesson?: string | undefined;
-  readonly children: ReactNode;
-}
-
-export function ExerciseCard({ title, question, problem, lesson = '', children }: ExerciseCardProps): ReactNode {
+/** Draws the view of any exercise. */
+export function ExerciseCard({ part, isOpen }: { readonly part: ExercisePart; readonly isOpen: boolean }): ReactNode {
+  const { reading } = useBook().state;
+  const { title, question, parts, problem, actions } = exerciseViewOf(reading, part, 'pointer');
+  const status = { isOpen, isCurrent: currentInteractivePart(reading) === part, isLast: revealedParts(reading).at(-1) === part };
   return (
     <section className="card exercise-card part-stack">
       <h2 className="part-title">{title}</h2>
       <Markdown source={question} />
-      {children}
+      {parts.map((shown, i) => (
+        <ExercisePartView key={i} part={shown} {...status} />
+      ))}
       {problem !== undefined && <Feedback correct={false}>✗ {problem.toString()}</Feedback>}
-      <Markdown source={lesson} />
+      {isOpen && actions.length > 0 && (
+        <div className="part-actions">
+          {takesCommands(part) && (
+            <button type="button" className="button primary" onClick={focusPrompt}>
+              Go to the prompt
+            </button>
+          )}
+          {actions.map(({ label, input, disabled = false }) => (
+            <ActionButton
+              key={input}
+              action={input === 'undo' ? { type: 'undo-choice' } : { type: 'run-command', line: input }}
+              disabled={disabled}
+            >
+              {label}
+            </ActionButton>
+          ))}
+        </div>
+      )}
     </section>
   );
 }

@@ -1,22 +1,7 @@
 import type { PagePart } from '../../../reader/state/page-parts.ts';
-import {
-  ackTimingStateOf,
-  isAwaitingAnswer,
-  puzzleStateOf,
-  type ReaderState,
-  revealedParts,
-  runStateOf,
-  writtenAnswerOf,
-} from '../../../reader/state/reader-state.ts';
+import { exerciseViewOf, type ReaderState, revealedParts, runStateOf } from '../../../reader/state/reader-state.ts';
 import { commandRows, questionViewOf } from '../../../reader/state/selectors.ts';
-import {
-  formatAckFeedback,
-  formatPuzzleFeedback,
-  goalChecklist,
-  predictionVerdict,
-  puzzleLesson,
-} from '../../../reader/wording/feedback.ts';
-import { LABELS } from '../../../reader/wording/labels.ts';
+import { predictionVerdict } from '../../../reader/wording/labels.ts';
 import { toPlainText } from '../../../view/block.ts';
 
 export interface PartResult {
@@ -39,36 +24,9 @@ export function latestResult(reading: ReaderState): PartResult | undefined {
 }
 
 function describeResult(reading: ReaderState, part: PagePart): readonly string[] {
-  switch (part.kind) {
-    case 'run': {
-      if (runStateOf(reading, part).state !== 'done') return [];
-      const results = commandRows(reading, part).map(({ source, result }) => `${source}: ${result.map(toPlainText).join(', ')}`);
-      const question = questionViewOf(reading, part);
-      return question?.kind === 'graded'
-        ? [...results.slice(-1), ...predictionVerdict(question).map(toPlainText), question.feedback]
-        : results;
-    }
-    case 'ack-timing': {
-      const { timings, picks, revealed } = ackTimingStateOf(reading, part);
-      return part.block.rows.flatMap(({ setting, comment }, i) => {
-        const timing = timings?.[i];
-        return timing !== undefined && (revealed || i === picks.length - 1)
-          ? [`${setting}: ${formatAckFeedback(timing, picks[i], comment)}`]
-          : [];
-      });
-    }
-    case 'puzzle': {
-      const state = puzzleStateOf(reading, part);
-      return [state.result === undefined ? (puzzleLesson(part.puzzle, state) ?? '') : formatPuzzleFeedback(state.result, '')];
-    }
-    case 'command-exercise': {
-      const state = reading.commandExercises.get(part);
-      if (state === undefined || state.exercise.commandCount === 0) return [];
-      return state.exercise.status === 'solved' ? ['Exercise solved.'] : goalChecklist(part, state).map(toPlainText);
-    }
-    case 'written-answer':
-      return isAwaitingAnswer(writtenAnswerOf(reading, part)) ? [] : [LABELS.modelAnswer(part.exercise.model)];
-    default:
-      return [];
-  }
+  if (part.kind === 'exercise') return exerciseViewOf(reading, part, 'pointer').announcement;
+  if (part.kind !== 'run' || runStateOf(reading, part).state !== 'done') return [];
+  const results = commandRows(reading, part).map(({ source, result }) => `${source}: ${result.map(toPlainText).join(', ')}`);
+  const question = questionViewOf(reading, part);
+  return question?.kind === 'graded' ? [...results.slice(-1), ...predictionVerdict(question).map(toPlainText), question.feedback] : results;
 }

@@ -5,14 +5,11 @@ import { LABELS } from '../../../reader/wording/labels.ts';
 import { useBook } from '../book-context.ts';
 import { Markdown } from '../markdown.tsx';
 import { Blocks } from '../output/blocks.tsx';
-import { AckTiming } from './ack-timing.tsx';
 import { ChapterScore } from './chapter-score.tsx';
-import { CommandExercise } from './command-exercise.tsx';
 import { Comparison } from './comparison.tsx';
 import { ExampleRun } from './example-run.tsx';
+import { ExerciseCard } from './exercise-card.tsx';
 import { Feedback } from './feedback.tsx';
-import { PuzzleView } from './puzzle-view.tsx';
-import { WrittenAnswer } from './written-answer.tsx';
 
 export function PartView({ part }: { readonly part: PagePart }): ReactNode {
   const { reading } = useBook().state;
@@ -40,13 +37,7 @@ export function PartView({ part }: { readonly part: PagePart }): ReactNode {
       return <Comparison part={part} />;
     case 'run':
       return <ExampleRun run={part} isOpen={isOpen} />;
-    case 'ack-timing':
-      return <AckTiming part={part} isOpen={isOpen} />;
-    case 'command-exercise':
-      return <CommandExercise part={part} isOpen={isOpen} />;
-    case 'puzzle':
-      return <PuzzleView part={part} isOpen={isOpen} />;
-    case 'written-answer':
-      return <WrittenAnswer part={part} />;
+    case 'exercise':
+      return <ExerciseCard part={part} isOpen={isOpen} />;
   }
 }

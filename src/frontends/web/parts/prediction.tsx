@@ -1,7 +1,7 @@
 // biome-ignore-all lint/suspicious/noArrayIndexKey: these lists are never reordered
 import { type ReactNode, useId } from 'react';
 import type { QuestionView } from '../../../reader/state/selectors.ts';
-import { predictionVerdict } from '../../../reader/wording/feedback.ts';
+import { predictionVerdict } from '../../../reader/wording/labels.ts';
 import { Markdown } from '../markdown.tsx';
 import { StyledLine } from '../output/styled-line.tsx';
 import { ChoiceButton } from './choice-button.tsx';

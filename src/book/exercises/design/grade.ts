@@ -1,0 +1,113 @@
+import { checkRequestedModel, parseModel, resolveDataTypes } from '../../../checkers/model-selection.ts';
+import { isProblem, Problem } from '../../../core/problem.ts';
+import { runToCompletion } from '../../../core/run-to-completion.ts';
+import { readHistory } from '../../../history/read.ts';
+import { parseCommandLine } from '../../parse/fields.ts';
+import { RunCache } from '../../run/cache.ts';
+import { runLines, toExpectationResult } from '../../run/statements.ts';
+import type { CommandLine, ExpectationResult, SessionFactory, SourceLine, Task } from '../../types.ts';
+import type { PuzzleRules } from '../puzzle/rules.ts';
+import { toPuzzleResult } from '../puzzle/rules.ts';
+import type { DesignExercise, DesignIncident } from './parse.ts';
+import { substituteChoices } from './parse.ts';
+
+export const designRules: PuzzleRules<DesignExercise> = {
+  picksEachOnce: false,
+  *listChoices({ choose }) {
+    return { steps: choose.map(({ name, options }) => ({ name, options: options.map((text) => ({ id: text, text })) })) };
+  },
+  *grade(design, answer, open) {
+    const results: ExpectationResult[] = [];
+    for (const incident of design.incidents) results.push(yield* runDesignIncident(design, incident, answer, open));
+    return toPuzzleResult(design, answer, results);
+  },
+  *solve(design, open) {
+    for (const answer of enumerateDesignAnswers(design)) if ((yield* designRules.grade(design, answer, open)).correct) return answer;
+    return undefined;
+  },
+};
+
+/** Returns every combination of the design's options. */
+export function enumerateDesignAnswers({ choose }: DesignExercise): readonly (readonly string[])[] {
+  return choose.reduce<readonly (readonly string[])[]>(
+    (all, { options }) => all.flatMap((prefix) => options.map((option) => [...prefix, option])),
+    [[]],
+  );
+}
+
+type IncidentResult = Pick<ExpectationResult, 'held' | 'problem' | 'actual'>;
+
+/**
+ * Caches the result of each failure scenario by its script text, because many answers produce the
+ * same script.
+ */
+const cache = new RunCache<string, IncidentResult>();
+
+/**
+ * Runs one failure scenario of a design exercise with the reader's settings, in a new session.
+ * `expect` lines in its script count towards the goal.
+ */
+function* runDesignIncident(
+  { choose }: DesignExercise,
+  incident: DesignIncident,
+  answer: readonly string[],
+  open: SessionFactory,
+): Task<ExpectationResult> {
+  const fill = (lines: readonly SourceLine[]): readonly SourceLine[] =>
+    lines.map((line) => ({ ...line, source: substituteChoices(line.source, choose, answer) }));
+  const run = fill(incident.run);
+  const goal = fill(incident.goal);
+  const key = [...run, ...goal].map(({ source }) => source).join('\n');
+  const result = cache.forFactory(open).get(key) ?? (yield* evaluateIncident(run, goal, incident.recorded, open));
+  cache.forFactory(open).set(key, result);
+  return { text: incident.text, ...result };
+}
+
+function* evaluateIncident(
+  run: readonly SourceLine[],
+  goal: readonly SourceLine[],
+  recorded: boolean,
+  open: SessionFactory,
+): Task<IncidentResult> {
+  const lines = parseAll(recorded ? goal : [...run, ...goal]);
+  if (isProblem(lines)) return { held: false, problem: lines };
+  return recorded
+    ? checkRecordedHistory(
+        run.map(({ source }) => source),
+        lines,
+      )
+    : yield* runAndCheck(lines, open);
+}
+
+function parseAll(sources: readonly SourceLine[]): readonly CommandLine[] | Problem {
+  const lines = sources.map(({ source, line, column }) => parseCommandLine(source, line, column));
+  return lines.find(isProblem) ?? (lines as readonly CommandLine[]);
+}
+
+function* runAndCheck(lines: readonly CommandLine[], open: SessionFactory): Task<IncidentResult> {
+  const ran = yield* runLines(open({}), lines);
+  const problem = ran.find(({ reply }) => reply.problem !== undefined)?.reply.problem;
+  if (problem !== undefined) return { held: false, problem };
+  const results = ran
+    .filter(({ statement }) => statement.verb === 'expect')
+    .map(({ statement, reply }) => toExpectationResult(statement, reply));
+  const failed = results.find(({ held }) => !held);
+  return { held: failed === undefined && results.length > 0, ...(failed?.actual === undefined ? {} : { actual: failed.actual }) };
+}
+
+/** A recorded history has no cluster, so it supports only `expect check MODEL`. */
+function checkRecordedHistory(lines: readonly string[], goal: readonly CommandLine[]): IncidentResult {
+  const columns = readHistory(new TextEncoder().encode(lines.join('\n')), 'the recorded history', 'jsonl');
+  const recorded = isProblem(columns) ? columns : resolveDataTypes(columns, undefined, 'the recorded history');
+  if (isProblem(recorded)) return { held: false, problem: recorded };
+  for (const { words, place } of goal.flatMap(({ statements }) => statements)) {
+    const [check, name, violated] = words.map(({ text }) => text);
+    const request = check === 'check' && name !== undefined ? parseModel(name, undefined, place) : undefined;
+    if (request === undefined)
+      return { held: false, problem: new Problem('a recorded history supports only expect check MODEL', 'expect check linearizable') };
+    if (isProblem(request)) return { held: false, problem: request };
+    const { valid } = runToCompletion(checkRequestedModel(request, recorded, { steps: 100_000, order: false }));
+    if (valid !== (violated !== 'violated')) return { held: false, actual: `${name} ${valid === true ? 'holds' : 'is violated'}` };
+  }
+  return { held: goal.length > 0 };
+}

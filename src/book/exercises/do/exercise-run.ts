@@ -1,0 +1,162 @@
+import type { Problem } from '../../../core/problem.ts';
+import { formatStatement } from '../../../lang/format.ts';
+import type { Statement } from '../../../lang/statement.ts';
+import type { SessionApi } from '../../../session/types.ts';
+import { EMPTY_EXERCISE_PROGRESS, type ExerciseProgress } from '../../progress.ts';
+import { firstRejection, runLines } from '../../run/statements.ts';
+import type { CommandLine, ExpectationResult, SessionFactory, StatementResult, Task } from '../../types.ts';
+import type { ExerciseVerdict } from './grade.ts';
+import { gradeCommandExercise, parseSessionScript } from './grade.ts';
+import { isNearMissAttempt } from './near-miss.ts';
+import type { CommandExercise } from './types.ts';
+
+/** An immutable snapshot of a command exercise in progress. */
+export interface ExerciseRunState {
+  readonly status: ExerciseProgress['state'];
+  /** Hints shown so far, in order. */
+  readonly hints: readonly string[];
+  readonly attempts: number;
+  readonly sawSolution: boolean;
+  /** Markdown feedback on the last attempt. */
+  readonly feedback?: string;
+  /** Results of the goal's expectations after the last command. */
+  readonly goal: readonly ExpectationResult[];
+  /** Number of state-changing commands that the reader has typed and not undone. */
+  readonly commandCount: number;
+  /** Set if the exercise is broken and can only be skipped. */
+  readonly problem?: Problem;
+}
+
+/**
+ * A command exercise in progress. It does no I/O: the caller drives its tasks and renders `state`.
+ * Hint, skip, solution and reset work in every state, so the reader cannot get stuck.
+ */
+export class ExerciseRun {
+  readonly exercise: CommandExercise;
+  private readonly open: SessionFactory;
+  private currentSession: SessionApi;
+  private baseline: readonly string[] = [];
+  private currentState: ExerciseRunState;
+
+  /** `saved` restores the progress of earlier attempts, including the hints already shown. */
+  constructor(exercise: CommandExercise, open: SessionFactory, saved: ExerciseProgress = EMPTY_EXERCISE_PROGRESS) {
+    this.exercise = exercise;
+    this.open = open;
+    this.currentSession = open({});
+    const { state, attempts, sawSolution } = saved;
+    this.currentState = { status: state, attempts, sawSolution, hints: exercise.hints.slice(0, saved.hints), goal: [], commandCount: 0 };
+  }
+
+  get state(): ExerciseRunState {
+    return this.currentState;
+  }
+
+  /** The exercise's session. Do not cache it: `start` and `reset` replace it. */
+  get session(): SessionApi {
+    return this.currentSession;
+  }
+
+  /** Runs the setup in a new session. Call it before the reader types, and again after `reset`. */
+  *start(): Task<readonly StatementResult[]> {
+    this.currentSession = this.open({});
+    const ran = yield* runLines(this.currentSession, this.exercise.setup);
+    this.baseline = parseSessionScript(this.currentSession).map(formatStatement);
+    const problem = firstRejection(ran);
+    if (problem !== undefined) this.update({ problem });
+    return ran;
+  }
+
+  /**
+   * Grades the session after each typed command. A command `replayed` from a bookmark does not
+   * count as a new attempt.
+   */
+  *grade(replayed: boolean = false): Task<ExerciseVerdict> {
+    const typed = this.typedStatements();
+    const { most = Number.POSITIVE_INFINITY } = this.exercise;
+    const graded = yield* gradeCommandExercise(this.exercise, this.currentSession, this.open);
+    const exceedsLimit = graded.solved && typed.length > most;
+    const verdict = exceedsLimit ? { ...graded, solved: false } : graded;
+    const feedback = exceedsLimit
+      ? `You reached the goal in ${typed.length} commands, but the limit is ${most}. Type \`reset\` to try a shorter way.`
+      : graded.nearMiss !== undefined && isNearMissAttempt(graded.nearMiss, typed, this.currentSession.system)
+        ? graded.nearMiss.feedback
+        : undefined;
+    const { feedback: _, ...rest } = this.currentState;
+    const isNewAttempt = typed.length > rest.commandCount && !replayed;
+    this.currentState = {
+      ...rest,
+      goal: verdict.goal,
+      commandCount: typed.length,
+      ...(feedback === undefined ? {} : { feedback }),
+    };
+    if (verdict.solved) this.update({ status: 'solved' });
+    else if (this.currentState.status === 'open' && isNewAttempt) this.update({ attempts: this.currentState.attempts + 1 });
+    return verdict;
+  }
+
+  /** Reveals the next hint, if any is left. */
+  hint(): string | undefined {
+    const next = this.exercise.hints[this.currentState.hints.length];
+    if (next !== undefined) this.update({ hints: [...this.currentState.hints, next] });
+    return next;
+  }
+
+  skip(): void {
+    if (this.currentState.status === 'open') this.update({ status: 'skipped' });
+  }
+
+  /**
+   * Returns the solution's commands and records that it was shown. The exercise can still be solved
+   * afterwards.
+   */
+  solution(): readonly string[] {
+    this.update({ sawSolution: true });
+    return this.exercise.solution.map(({ source }) => source);
+  }
+
+  /** Restarts the exercise, keeping its hints and attempt count. Call `start` next. */
+  reset(): void {
+    const { hints, attempts, sawSolution } = this.currentState;
+    this.currentSession = this.open({});
+    this.baseline = [];
+    this.currentState = { status: 'open', hints, attempts, sawSolution, goal: [], commandCount: 0 };
+  }
+
+  /** The part of the state that is saved to the progress file. */
+  get progress(): ExerciseProgress {
+    const { status, attempts, hints, sawSolution } = this.currentState;
+    return { state: status, attempts, hints: hints.length, sawSolution };
+  }
+
+  /**
+   * Returns the statements after the setup, or the whole script if the reader started a new
+   * cluster.
+   */
+  private typedStatements(): readonly Statement[] {
+    const script = parseSessionScript(this.currentSession);
+    const continued = this.baseline.every((line, i) => script[i] !== undefined && formatStatement(script[i]) === line);
+    return continued ? script.slice(this.baseline.length) : script;
+  }
+
+  private update(change: Partial<ExerciseRunState>): void {
+    this.currentState = { ...this.currentState, ...change };
+  }
+}
+
+/**
+ * Runs lines as a reader would, grading after each until the exercise is solved. Used by chapter
+ * validation and tests.
+ */
+export function* runAndGradeLines(
+  run: ExerciseRun,
+  lines: readonly CommandLine[],
+): Task<{ readonly ran: readonly StatementResult[]; readonly verdict: ExerciseVerdict }> {
+  const ran: StatementResult[] = [];
+  let verdict: ExerciseVerdict | undefined;
+  for (const line of lines) {
+    ran.push(...(yield* runLines(run.session, [line])));
+    verdict = yield* run.grade();
+    if (verdict.solved) break;
+  }
+  return { ran, verdict: verdict ?? (yield* run.grade()) };
+}

@@ -1,0 +1,76 @@
+import { isProblem } from '../../../core/problem.ts';
+import { parseLine } from '../../../lang/parse.ts';
+import type { Statement } from '../../../lang/statement.ts';
+import type { SessionApi } from '../../../session/types.ts';
+import { allExpectationsHold, checkExpectations, runLines, toExpectationResult } from '../../run/statements.ts';
+import type { ExpectationResult, SessionFactory, Task } from '../../types.ts';
+import { fingerprintNearMiss, fingerprintSession } from './near-miss.ts';
+import type { CommandExercise, NearMiss } from './types.ts';
+
+/** The result of checking the reader's cluster against an exercise's goal. */
+export interface ExerciseVerdict {
+  readonly solved: boolean;
+  readonly goal: readonly ExpectationResult[];
+  /** If solved, the forked session after the follow-up commands (`again:`) have run. */
+  readonly followUpSession?: SessionApi;
+  /** The anticipated mistake that the reader's attempt matched, if the goal was not reached. */
+  readonly nearMiss?: NearMiss;
+}
+
+/**
+ * Grades a session on forks, leaving it unchanged. Near misses are matched by resulting state
+ * rather than typed commands, and before the `again:` commands run, so feedback never contradicts
+ * the screen.
+ */
+export function* gradeCommandExercise(exercise: CommandExercise, session: SessionApi, open: SessionFactory): Task<ExerciseVerdict> {
+  const fork = session.fork();
+  const goal = (yield* runLines(fork, [...exercise.again, ...exercise.goal]))
+    .filter(({ statement }) => statement.verb === 'expect')
+    .map(({ statement, reply }) => toExpectationResult(statement, reply));
+  if (allExpectationsHold(goal)) return { solved: true, goal, followUpSession: fork };
+  const result = { solved: false, goal };
+  const before = exercise.again.length === 0 ? fork : session.fork();
+  for (const nearMiss of exercise.near) {
+    const matches =
+      nearMiss.when.length > 0
+        ? allExpectationsHold(yield* checkExpectations(before, nearMiss.when))
+        : fingerprintSession(session, nearMiss) === (yield* fingerprintNearMiss(exercise, nearMiss, open));
+    if (matches) return { ...result, nearMiss };
+  }
+  return result;
+}
+
+/**
+ * One line of the goal checklist, with the indexes of its expectations in `ExerciseVerdict.goal`.
+ */
+export interface GoalItem {
+  readonly label: string;
+  readonly resultIndexes: readonly number[];
+}
+
+/**
+ * Builds the checklist shown to the reader: every `goal:` line, plus the `again:` expectations that
+ * have a trailing comment.
+ */
+export function listGoalItems({ again, goal }: CommandExercise): readonly GoalItem[] {
+  let next = 0;
+  return [...again, ...goal].flatMap((line): readonly GoalItem[] => {
+    const expects = line.statements.filter(({ verb }) => verb === 'expect');
+    const resultIndexes = expects.map(() => next++);
+    if (expects.length === 0 || (line.remark === undefined && !goal.includes(line))) return [];
+    if (line.remark !== undefined) return [{ label: line.remark, resultIndexes }];
+    return expects.map(({ text }, i) => ({ label: text.replace(/^expect\s+/, ''), resultIndexes: resultIndexes.slice(i, i + 1) }));
+  });
+}
+
+/** Parses a session's own script. The program generated it, so a syntax error is a bug. */
+export function parseSessionScript(session: SessionApi): readonly Statement[] {
+  return session
+    .script()
+    .split('\n')
+    .flatMap((line) => {
+      const parsed = parseLine(line);
+      if (isProblem(parsed)) throw new Error(`invariant violated: a saved script can be read back: ${parsed.what}`);
+      return parsed;
+    });
+}

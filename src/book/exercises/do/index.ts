@@ -1,0 +1,40 @@
+import type { ExerciseKind } from '../kind.ts';
+import type { Worksheet } from '../worksheet.ts';
+import { listGoalItems } from './grade.ts';
+import { commandInteraction, describeLimit } from './interaction.ts';
+import { parseCommandExercise } from './parse.ts';
+import type { CommandExercise } from './types.ts';
+import { validateCommandExercise } from './validate.ts';
+
+export const commandKind: ExerciseKind<CommandExercise> = {
+  id: 'do',
+  parsers: {
+    do: (map, at) => parseCommandExercise(map, 'do', at),
+    break: (map, at) => parseCommandExercise(map, 'break', at),
+    repair: (map, at) => parseCommandExercise(map, 'repair', at),
+  },
+  scoring: 'exercise',
+  minutes: 2,
+  player: commandInteraction,
+  readingText: () => [],
+  validate: validateCommandExercise,
+  hasAssertion: () => true,
+  print: printCommandExercise,
+};
+
+function printCommandExercise(exercise: CommandExercise): Worksheet {
+  const { setup, solution, again, goal } = exercise;
+  const limit = describeLimit(exercise);
+  const goals = listGoalItems(exercise).map(({ label }) => label);
+  return {
+    task: [
+      { kind: 'transcript', label: 'Setup:', lines: setup },
+      { kind: 'bullets', label: limit === undefined ? 'Goal:' : `Goal, in ${limit}:`, items: goals },
+    ],
+    answer: [
+      { kind: 'transcript', label: 'One solution:', lines: solution },
+      { kind: 'transcript', label: 'Testing the solution:', lines: again },
+      { kind: 'check', lines: goal },
+    ],
+  };
+}

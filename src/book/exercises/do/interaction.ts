@@ -1,0 +1,128 @@
+import type { ExerciseVerb } from '../../../lang/book-commands.ts';
+import type { Line } from '../../../view/block.ts';
+import { styled, toPlainText } from '../../../view/block.ts';
+import type { Task } from '../../types.ts';
+import type { ClusterReport, ExerciseCluster, Interaction } from '../interaction.ts';
+import type { ExerciseView } from '../view.ts';
+import { HELP_ACTIONS, statusMark, textParts } from '../view.ts';
+import type { ExerciseRunState } from './exercise-run.ts';
+import { ExerciseRun } from './exercise-run.ts';
+import { listGoalItems } from './grade.ts';
+import type { CommandExercise } from './types.ts';
+
+export interface CommandExerciseState {
+  /** Undefined until the setup has run. */
+  readonly run?: ExerciseRunState;
+  /** True once solved, skipped or postponed. */
+  readonly finished: boolean;
+}
+
+const INITIAL_STATE: CommandExerciseState = { finished: false };
+
+export const commandInteraction: Interaction<CommandExercise, CommandExerciseState> = {
+  initial: INITIAL_STATE,
+  instructions: {
+    keys: [styled('type a command · hint · solution · reset · Enter later', 'dim')],
+    reminder: 'Type a command or hint, or press Enter again to do this later.',
+    presenterKeys: [
+      ['type', 'commands'],
+      ['→', 'solution'],
+    ],
+  },
+  takesText: false,
+  cluster: {
+    open: (exercise, open, saved) => clusterOf(new ExerciseRun(exercise, open, saved)),
+    demonstration({ solution, again }) {
+      const heading = again.slice(0, 1).map(({ line, column }) => ({ source: '# Testing the solution', statements: [], line, column }));
+      return [...solution, ...heading, ...again];
+    },
+    usefulVerbs: ({ solution, also }) => [solution, ...also].flat().flatMap(({ statements }) => statements.map(({ verb }) => verb)),
+  },
+  load: () => undefined,
+  update: (_, state, { type }) => (type === 'pass' && state.run !== undefined ? { state: { ...state, finished: true } } : undefined),
+  isFinished: ({ finished }) => finished,
+  view: viewCommandExercise,
+  reservedLines: ({ lesson = '' }, _, measure) => measure.text(lesson) + 1,
+  // The reader saves and replays the typed commands, from which the state follows.
+  save: () => ({}),
+  restore: () => INITIAL_STATE,
+  present: (state) => state,
+};
+
+type Report = ClusterReport<CommandExerciseState>;
+
+function clusterOf(run: ExerciseRun): ExerciseCluster<CommandExerciseState> {
+  const report = (): Report => ({ state: { run: run.state, finished: run.state.status !== 'open' }, record: run.progress });
+
+  function* start(): Task<Report> {
+    yield* run.start();
+    yield* run.grade();
+    return report();
+  }
+
+  function* grade(replayed: boolean): Task<Report> {
+    const before = run.state;
+    const { solved, followUpSession } = yield* run.grade(replayed);
+    const { feedback, commandCount, status } = run.state;
+    // Give no feedback for commands that only inspect the cluster.
+    const hasFeedback = feedback !== undefined && status !== 'solved' && commandCount !== before.commandCount;
+    return {
+      ...report(),
+      ...(hasFeedback ? { output: { blocks: [], remark: feedback } } : {}),
+      // The goal concerns the state after the follow-up commands, so show that state.
+      followUpSession: solved && before.status !== 'solved' && run.exercise.again.length > 0 ? followUpSession : undefined,
+    };
+  }
+
+  function* handle(command: ExerciseVerb): Task<Report> {
+    switch (command) {
+      case 'reset':
+        run.reset();
+        return yield* start();
+      case 'skip':
+        run.skip();
+        return report();
+      case 'hint': {
+        const remark = run.hint() ?? 'That was the last hint. `solution` shows one way.';
+        return { ...report(), output: { command, blocks: [], remark } };
+      }
+      case 'solution': {
+        const lines = run.solution();
+        return { ...report(), output: { command, blocks: [{ kind: 'verbatim', lines }] } };
+      }
+    }
+  }
+
+  return {
+    get session() {
+      return run.session;
+    },
+    start,
+    grade,
+    handle,
+  };
+}
+
+export const describeLimit = ({ most }: CommandExercise): string | undefined =>
+  most === undefined ? undefined : `at most ${most} commands`;
+
+function viewCommandExercise(exercise: CommandExercise, { run }: CommandExerciseState): ExerciseView {
+  const isSolved = run?.status === 'solved';
+  const lines = listGoalItems(exercise).map(({ label, resultIndexes }): Line => {
+    const isMet = isSolved || resultIndexes.every((i) => run?.goal[i]?.held === true);
+    return [statusMark(isMet ? true : undefined), label];
+  });
+  const result = isSolved ? ['Exercise solved.'] : lines.map(toPlainText);
+  return {
+    title: exercise.title,
+    question: exercise.question,
+    parts: [
+      { kind: 'checklist', lines },
+      { kind: 'commands', limit: describeLimit(exercise), isSolved },
+      ...textParts(isSolved || run?.status === 'skipped' ? exercise.lesson : undefined),
+    ],
+    problem: run?.problem,
+    actions: run === undefined ? [] : [{ label: 'Start over', input: 'reset' }, ...HELP_ACTIONS],
+    announcement: run === undefined || run.commandCount === 0 ? [] : result,
+  };
+}

@@ -1,0 +1,95 @@
+import { styled } from '../../../view/block.ts';
+import { EMPTY_EXERCISE_PROGRESS } from '../../progress.ts';
+import type { ExerciseUpdate, Interaction } from '../interaction.ts';
+import type { ExerciseKind } from '../kind.ts';
+import type { ExerciseInput, ExerciseView, InputDevice, ViewPart } from '../view.ts';
+import { askAboutJargon } from './jargon.ts';
+import type { ExplainExercise } from './parse.ts';
+import { parseExplainExercise } from './parse.ts';
+
+export interface WrittenAnswerState {
+  /** The reader's text. It can be replaced until the page advances. */
+  readonly answer: string;
+  /** True if the reader continued without answering. */
+  readonly skipped: boolean;
+  /** Indexes of the key points that the reader has marked as covered. */
+  readonly ticked: ReadonlySet<number>;
+}
+
+const INITIAL_STATE: WrittenAnswerState = { answer: '', skipped: false, ticked: new Set() };
+const POINTS_LABEL = 'A good answer covers:';
+
+const formatModelAnswer = ({ model }: ExplainExercise): string => `**Model answer:** ${model}`;
+const isFinished = ({ answer, skipped }: WrittenAnswerState): boolean => answer !== '' || skipped;
+
+const interaction: Interaction<ExplainExercise, WrittenAnswerState> = {
+  initial: INITIAL_STATE,
+  instructions: {
+    keys: [styled('type your answer, then Enter', 'dim')],
+    reminder: 'Type your answer, or press Enter again to see a model answer.',
+    presenterKeys: [['→', 'model answer']],
+  },
+  takesText: true,
+  load: () => undefined,
+  update: updateWrittenAnswer,
+  isFinished,
+  view: viewWrittenAnswer,
+  // The model answer stands in for the reader's, whose length is not known yet.
+  reservedLines: ({ model }, state, measure) => (isFinished(state) ? 0 : measure.view({ ...state, answer: model }) - measure.view(state)),
+  save: ({ answer }) => ({ typed: answer === '' ? [] : [answer] }),
+  restore: (saved) => ({ ...INITIAL_STATE, answer: saved?.typed?.[0] ?? '', skipped: saved === undefined }),
+  present: (state, showsAnswer) => ({ ...state, skipped: showsAnswer }),
+};
+
+export const explainKind: ExerciseKind<ExplainExercise> = {
+  id: 'explain',
+  parsers: { explain: parseExplainExercise },
+  scoring: 'ungraded',
+  minutes: 1,
+  player: interaction,
+  readingText: ({ model }) => [model],
+  validate: () => [],
+  hasAssertion: () => false,
+  print: (exercise) => ({
+    task: [],
+    answer: [
+      { kind: 'text', markdown: formatModelAnswer(exercise) },
+      { kind: 'bullets', label: POINTS_LABEL, items: exercise.points },
+    ],
+  }),
+};
+
+function updateWrittenAnswer(
+  { points }: ExplainExercise,
+  state: WrittenAnswerState,
+  input: ExerciseInput,
+): ExerciseUpdate<WrittenAnswerState> | undefined {
+  if (input.type === 'pass') return { state: { ...state, skipped: true } };
+  if (input.type === 'answer')
+    return { state: { ...state, answer: input.text }, record: { ...EMPTY_EXERCISE_PROGRESS, state: 'solved', attempts: 1 } };
+  if (input.type !== 'choose' || points[input.index] === undefined || state.answer === '') return undefined;
+  const ticked = new Set(state.ticked);
+  if (!ticked.delete(input.index)) ticked.add(input.index);
+  return { state: { ...state, ticked } };
+}
+
+/** Once the question is answered or passed, the model answer and its key points follow. */
+function viewWrittenAnswer(exercise: ExplainExercise, state: WrittenAnswerState, device: InputDevice): ExerciseView {
+  const { to, title, question, points } = exercise;
+  const { answer, ticked } = state;
+  const jargonQuestion = to === undefined ? undefined : askAboutJargon(answer);
+  const parts: ViewPart[] = [{ kind: 'text-answer', answer, reply: jargonQuestion && `> **${to}:** ${jargonQuestion}` }];
+  if (isFinished(state)) parts.push({ kind: 'feedback', markdown: formatModelAnswer(exercise) });
+  if (isFinished(state) && points.length > 0) {
+    const instruction = `${device === 'keyboard' ? 'Press the number of' : 'Tick'} each point that your answer covers:`;
+    const options = points.map((text, i) => ({ text, enabled: answer !== '', picked: ticked.has(i) }));
+    parts.push({ kind: 'ticks', title: answer === '' ? POINTS_LABEL : instruction, options });
+  }
+  return {
+    title: to === undefined ? title : `Your reply to ${to}`,
+    question,
+    parts,
+    actions: [],
+    announcement: isFinished(state) ? [formatModelAnswer(exercise)] : [],
+  };
+}

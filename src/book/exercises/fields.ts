@@ -1,0 +1,52 @@
+import type { SourceSpan } from '../../core/problem.ts';
+import { YamlFieldReader } from '../parse/fields.ts';
+import type { YamlNode } from '../parse/yaml.ts';
+import type { Exercise } from '../types.ts';
+
+export const COMMON_EXERCISE_KEYS = ['kind', 'slug', 'title', 'setup', 'question', 'hints', 'lesson'];
+
+export function parseCommonFields(fields: YamlFieldReader, at: SourceSpan): Omit<Exercise, 'kind'> | undefined {
+  const slug = fields.slug('slug', 'stale-follower');
+  const title = fields.text('title', 'Reading during a partition');
+  const question = fields.text('question', 'What comes back?');
+  const lesson = fields.optional('lesson');
+  const setup = fields.commands('setup');
+  const hints = fields.texts('hints');
+  if (slug === undefined || title === undefined || question === undefined) return undefined;
+  return { slug, title, question, setup, hints, at, ...(lesson === undefined ? {} : { lesson }) };
+}
+
+/** A likely wrong answer, as option ids. `undefined` matches any option. */
+export interface NearMissAnswer {
+  readonly answer: readonly (string | undefined)[];
+  readonly feedback: string;
+}
+
+/**
+ * Parses a `near:` list of likely wrong answers. `parseAnswer` parses each `answer:` value or
+ * reports an error.
+ */
+export function parseNearMissAnswers(
+  fields: YamlFieldReader,
+  parseAnswer: (answer: YamlNode, nearMissFields: YamlFieldReader) => NearMissAnswer['answer'] | undefined,
+): readonly NearMissAnswer[] {
+  return fields.items('near').flatMap((item) => {
+    if (item.kind !== 'map')
+      return fields.reject('near', 'a near miss must be written as key: value', 'give it answer: and feedback:') ?? [];
+    const nearMissFields = new YamlFieldReader(item, 'a near miss', ['answer', 'feedback']);
+    const value = nearMissFields.get('answer');
+    const answer =
+      value === undefined
+        ? nearMissFields.reject('answer', 'a near miss needs answer:', 'give the wrong answer that it matches')
+        : parseAnswer(value, nearMissFields);
+    const feedback = nearMissFields.text('feedback', 'If one node fails, every write fails.');
+    fields.problems.push(...nearMissFields.problems);
+    return answer === undefined || feedback === undefined ? [] : [{ answer, feedback }];
+  });
+}
+
+/** Returns the strings of a scalar or a nested list. */
+export function flattenYamlStrings(value: YamlNode): readonly string[] {
+  if (value.kind === 'text') return [value.text];
+  return value.kind === 'list' ? value.items.flatMap(flattenYamlStrings) : [];
+}

@@ -1,0 +1,99 @@
+import type { ExerciseVerb } from '../../lang/book-commands.ts';
+import type { SessionApi } from '../../session/types.ts';
+import type { Block, Line } from '../../view/block.ts';
+import type { Bookmark, ExerciseProgress } from '../progress.ts';
+import type { CommandLine, SessionFactory, Task } from '../types.ts';
+import type { ExerciseInput, ExerciseView, InputDevice } from './view.ts';
+
+/**
+ * The state machine of an exercise `E`. Its immutable state `S` is opaque to the reader, which
+ * stores it, forwards input and runs the simulations that it requests.
+ */
+export interface Interaction<E, S = unknown> {
+  readonly initial: S;
+  readonly instructions: Instructions;
+  /** True if text typed at the prompt is an answer rather than a command. */
+  readonly takesText: boolean;
+  /** Set if typed commands run on the exercise's own cluster. */
+  readonly cluster?: ClusterSupport<E, S>;
+  /** The simulation that the state still lacks, requested when the exercise comes into view. */
+  load(exercise: E, state: S): Simulation<S> | undefined;
+  /** Returns undefined if the input means nothing to the exercise in this state. */
+  update(exercise: E, state: S, input: ExerciseInput): ExerciseUpdate<S> | undefined;
+  /** True if the page may move on. */
+  isFinished(state: S): boolean;
+  view(exercise: E, state: S, device: InputDevice): ExerciseView;
+  /**
+   * The lines to keep free below the exercise, so that the page does not move when it is answered.
+   * The count must not depend on the right answer, or it would reveal it.
+   */
+  reservedLines(exercise: E, state: S, measure: LineCounter<S>): number;
+  /** The input to keep in the bookmark. */
+  save(state: S): SavedInput;
+  /** `saved` is undefined if the reader had already moved past the exercise. */
+  restore(saved: SavedInput | undefined, isDone: boolean): S;
+  /** Shows or hides the answer, as a presentation steps forward or back over the exercise. */
+  present(state: S, showsAnswer: boolean): S;
+}
+
+export type SavedInput = Pick<Bookmark, 'picks' | 'typed'>;
+
+/** How to answer at a keyboard. */
+export interface Instructions {
+  readonly keys: Line;
+  /** Shown when Enter is pressed instead of answering. */
+  readonly reminder: string;
+  /** What each key does in a presentation. */
+  readonly presenterKeys: readonly (readonly [key: string, action: string])[];
+}
+
+/** Counts the lines that content takes on the display. */
+export interface LineCounter<S> {
+  text(markdown: string): number;
+  view(state: S): number;
+}
+
+export interface ExerciseUpdate<S> {
+  readonly state?: S;
+  /** Progress to merge into the saved record. */
+  readonly record?: ExerciseProgress;
+  /** A one-line message, shown until the next action. */
+  readonly notice?: string;
+  /** An entry for the log of the reader's commands. `remark` is Markdown. */
+  readonly output?: { readonly command?: string; readonly blocks: readonly Block[]; readonly remark?: string };
+  readonly simulation?: Simulation<S> | undefined;
+}
+
+/**
+ * Work for the simulator. The reader may act while it runs, so its result is a function of the
+ * state at the time it ends.
+ */
+export type Simulation<S> = (open: SessionFactory) => Task<SimulationResult<S>>;
+
+export interface SimulationResult<S> {
+  applyTo(state: S): ExerciseUpdate<S>;
+}
+
+export interface ClusterSupport<E, S> {
+  /** `saved` restores earlier attempts, such as the hints already shown. */
+  open(exercise: E, open: SessionFactory, saved: ExerciseProgress): ExerciseCluster<S>;
+  /** The commands that a presentation runs after the exercise, to show a solution. */
+  demonstration(exercise: E): readonly CommandLine[];
+  /** The verbs to suggest to the reader. */
+  usefulVerbs(exercise: E): readonly string[];
+}
+
+/** The running cluster of an exercise. Its tasks run one at a time, in the order typed. */
+export interface ExerciseCluster<S> {
+  /** Do not cache it: starting over replaces it. */
+  readonly session: SessionApi;
+  start(): Task<ClusterReport<S>>;
+  /** Called after each typed line. A line that is `replayed` from a bookmark is no new attempt. */
+  grade(replayed: boolean): Task<ClusterReport<S>>;
+  handle(verb: ExerciseVerb): Task<ClusterReport<S>>;
+}
+
+export interface ClusterReport<S> extends ExerciseUpdate<S> {
+  /** A cluster to show instead of the reader's, after commands that tested the solution. */
+  readonly followUpSession?: SessionApi | undefined;
+}

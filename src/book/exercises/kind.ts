@@ -1,0 +1,47 @@
+import type { Problem, SourceSpan } from '../../core/problem.ts';
+import type { YamlMap } from '../parse/yaml.ts';
+import type { CommandLine, Exercise, Prediction, SessionFactory } from '../types.ts';
+import type { Interaction } from './interaction.ts';
+import type { Worksheet } from './worksheet.ts';
+
+/**
+ * Everything that the book knows about one kind of exercise. Each kind has a folder that exports
+ * one of these, and a line in `registry.ts`. `E` is the parsed exercise.
+ */
+export interface ExerciseKind<E extends Exercise = Exercise> {
+  readonly id: E['kind'];
+  /** A parser for each value of `kind:` that an author may write for it. */
+  readonly parsers: Readonly<Record<string, ExerciseParser<E>>>;
+  readonly scoring: Scoring;
+  /** The estimated time to answer, including retries and reading the result. */
+  readonly minutes: number;
+  readonly player: Interaction<E> | PredictionPlayer<E>;
+  /** The text that every reader sees besides the question and the lesson, for the reading time. */
+  readingText(exercise: E): readonly string[];
+  /**
+   * Tries the exercise with right and wrong answers. A string is reported at the exercise's first
+   * line. `strict` adds the editorial rules.
+   */
+  validate(exercise: E, open: SessionFactory, strict: boolean): readonly (string | Problem)[];
+  /** True if `validate` would notice a change in the simulated outcome, so it can back a claim. */
+  hasAssertion(exercise: E): boolean;
+  /** The task and its answer for paper and for the web page without scripts. */
+  print(exercise: E, open: SessionFactory): Worksheet;
+}
+
+/** Returns the exercise that opens at `at`, or all of its errors. */
+export type ExerciseParser<E> = (map: YamlMap, at: SourceSpan) => E | readonly Problem[];
+
+/**
+ * How an answer counts.
+ *
+ * - `question`: only the first answer counts, and a wrong one comes back in reviews.
+ * - `exercise`: the reader may retry until it is solved, or leave it for later.
+ * - `ungraded`: any answer completes it.
+ */
+export type Scoring = 'question' | 'exercise' | 'ungraded';
+
+/** Plays an exercise like the text's own examples: as a run that pauses for a prediction. */
+export interface PredictionPlayer<E> {
+  toRun(exercise: E): { readonly lines: readonly CommandLine[]; readonly prediction: Prediction; readonly showsHistory?: true };
+}

@@ -1,0 +1,65 @@
+import { runToCompletion } from '../../../core/run-to-completion.ts';
+import type { Line } from '../../../view/block.ts';
+import { styled } from '../../../view/block.ts';
+import { formatRoundedTime } from '../../../view/rounded-time.ts';
+import type { SessionFactory } from '../../types.ts';
+import type { ExerciseKind } from '../kind.ts';
+import { puzzleInteraction } from '../puzzle/interaction.ts';
+import { printUnsolvable, validateNearMisses } from '../puzzle/rules.ts';
+import type { PuzzleState } from '../puzzle/state.ts';
+import type { ViewPart } from '../view.ts';
+import { statusMark } from '../view.ts';
+import type { Worksheet } from '../worksheet.ts';
+import { orderRules } from './grade.ts';
+import type { OrderExercise } from './parse.ts';
+import { parseOrderExercise } from './parse.ts';
+
+export const orderKind: ExerciseKind<OrderExercise> = {
+  id: 'order',
+  parsers: { order: parseOrderExercise },
+  scoring: 'exercise',
+  minutes: 1,
+  player: puzzleInteraction(orderRules, viewOrder),
+  readingText: () => [],
+  validate: validateOrder,
+  hasAssertion: () => true,
+  print: printOrder,
+};
+
+/** The items, then the order chosen so far with its results. */
+function viewOrder(_: OrderExercise, { choices, picks, result }: PuzzleState, verdict: readonly ViewPart[]): readonly ViewPart[] {
+  const items = choices?.steps[0]?.options ?? [];
+  const options = items.map(({ id, text }) => ({ text, enabled: result !== undefined || !picks.includes(id) }));
+  const lines = items.map((_, i): Line => {
+    const item = items.find(({ id }) => id === picks[i]);
+    if (item === undefined) return [styled('  …', 'dim')];
+    const itemResult = result?.results.length === items.length ? result.results[i] : undefined;
+    const when: Line = itemResult?.afterUs === undefined ? [] : [styled(`   after ${formatRoundedTime(itemResult.afterUs)}`, 'dim')];
+    return [itemResult === undefined ? '  ' : statusMark(itemResult.held), item.text, ...when];
+  });
+  return [{ kind: 'choices', label: 'Items to put in order', options }, { kind: 'checklist', title: 'Your order:', lines }, ...verdict];
+}
+
+function validateOrder(order: OrderExercise, open: SessionFactory, strict: boolean): readonly string[] {
+  const { steps, problem } = runToCompletion(orderRules.listChoices(order, open));
+  if (problem !== undefined) return [`its setup or command was rejected: ${problem.toString()}`];
+  if (runToCompletion(orderRules.solve(order, open)) === undefined) return ['it has no correct answer'];
+  const shown = steps[0]?.options.map(({ id }) => id) ?? [];
+  const isTrivial = strict && runToCompletion(orderRules.grade(order, shown, open)).correct;
+  const nearMissErrors = validateNearMisses(order, strict, (near) => {
+    const answer = near.answer.map((id) => id ?? '');
+    if (answer.toSorted().join() !== shown.toSorted().join()) return `must list each item once: ${shown.join(', ')}`;
+    return [runToCompletion(orderRules.grade(order, answer, open))];
+  });
+  return [...(isTrivial ? ['its items are already in a correct order'] : []), ...nearMissErrors];
+}
+
+function printOrder(order: OrderExercise, open: SessionFactory): Worksheet {
+  const options = runToCompletion(orderRules.listChoices(order, open)).steps[0]?.options ?? [];
+  const items = new Map(options.map(({ id, text }) => [id, text]));
+  const solution = runToCompletion(orderRules.solve(order, open))?.map((id) => items.get(id) ?? '');
+  return {
+    task: [{ kind: 'bullets', label: 'Put these in order:', items: [...items.values()] }],
+    answer: [solution === undefined ? printUnsolvable(order) : { kind: 'numbered', items: solution }],
+  };
+}

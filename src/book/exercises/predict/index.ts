@@ -1,0 +1,79 @@
+import type { Problem } from '../../../core/problem.ts';
+import { runToCompletion } from '../../../core/run-to-completion.ts';
+import { allExpectationsHold, checkExpectations, firstRejection, runLines } from '../../run/statements.ts';
+import type { ExpectationResult, SessionFactory, Task } from '../../types.ts';
+import { validateChoices } from '../../validate/choices.ts';
+import type { ExerciseKind } from '../kind.ts';
+import type { Worksheet } from '../worksheet.ts';
+import { parseHistoryExercise } from './judge.ts';
+import type { PredictExercise } from './parse.ts';
+import { parsePredictExercise } from './parse.ts';
+
+export const predictKind: ExerciseKind<PredictExercise> = {
+  id: 'predict',
+  parsers: { predict: parsePredictExercise, judge: parseHistoryExercise },
+  scoring: 'question',
+  minutes: 0.75,
+  player: {
+    toRun: ({ setup, command, question, choices, showsHistory, at }) => ({
+      lines: [...setup, ...command],
+      prediction: { ask: question, choices, at },
+      ...(showsHistory === undefined ? {} : { showsHistory }),
+    }),
+  },
+  readingText: ({ choices }) => choices.map(({ text }) => text),
+  validate: validatePredictExercise,
+  hasAssertion: () => true,
+  print: printPredictExercise,
+};
+
+/** The simulated outcome of a multiple-choice prediction. */
+interface PredictionResult {
+  /** The results of each choice's expectations. */
+  readonly results: readonly (readonly ExpectationResult[])[];
+  /** Indexes of the choices whose expectations all held. A valid chapter has exactly one. */
+  readonly correctChoices: readonly number[];
+  /** Set if the setup or command was rejected, which means the exercise is broken. */
+  readonly problem?: Problem;
+}
+
+/** Runs a predict exercise in a new session and checks each choice. */
+function* evaluatePrediction(exercise: PredictExercise, open: SessionFactory): Task<PredictionResult> {
+  const session = open({});
+  const ran = yield* runLines(session, [...exercise.setup, ...exercise.command]);
+  const results: (readonly ExpectationResult[])[] = [];
+  const fork = session.fork();
+  for (const { expects } of exercise.choices) results.push(yield* checkExpectations(fork, expects));
+  const correctChoices = results.flatMap((choiceResults, i) => (allExpectationsHold(choiceResults) ? [i] : []));
+  const problem = firstRejection(ran);
+  return problem === undefined ? { results, correctChoices } : { results, correctChoices, problem };
+}
+
+function validatePredictExercise(exercise: PredictExercise, open: SessionFactory, strict: boolean): readonly string[] {
+  const { results, problem } = runToCompletion(evaluatePrediction(exercise, open));
+  if (problem !== undefined) return [`its setup or command was rejected: ${problem.toString()}`];
+  return validateChoices(exercise.choices, results, strict);
+}
+
+function printPredictExercise(exercise: PredictExercise, open: SessionFactory): Worksheet {
+  const { setup, command, choices, showsHistory } = exercise;
+  const [shown, hidden] = showsHistory === true ? [[...setup, ...command], []] : [setup, command];
+  // Expectations and comments would give the answer away.
+  const asked = hidden.flatMap((line) =>
+    line.statements
+      .filter(({ verb }) => verb !== 'expect')
+      .map(({ text, written = text, background }) => ({ ...line, source: background ? `${written} &` : written })),
+  );
+  const [correct = -1] = runToCompletion(evaluatePrediction(exercise, open)).correctChoices;
+  return {
+    task: [
+      { kind: 'transcript', lines: shown },
+      { kind: 'listing', label: 'Then:', lines: asked },
+      { kind: 'numbered', items: choices.map(({ text }) => text) },
+    ],
+    answer: [
+      { kind: 'transcript', lines: hidden },
+      { kind: 'answer', text: choices[correct]?.text ?? 'none of the choices' },
+    ],
+  };
+}

@@ -1,0 +1,153 @@
+import { styled } from '../../../view/block.ts';
+import { EMPTY_EXERCISE_PROGRESS } from '../../progress.ts';
+import type { SessionFactory, Task } from '../../types.ts';
+import type { ExerciseUpdate, Interaction, Simulation } from '../interaction.ts';
+import type { ExerciseInput, ExerciseView, InputDevice, ViewPart } from '../view.ts';
+import { HELP_ACTIONS, textParts } from '../view.ts';
+import type { Puzzle, PuzzleResult, PuzzleRules } from './rules.ts';
+import type { GradedAnswer, PuzzleState } from './state.ts';
+import {
+  INITIAL_PUZZLE_STATE,
+  isAnswerComplete,
+  isPuzzleFinished,
+  pickOption,
+  presentPuzzle,
+  undoPick,
+  withPuzzleChoices,
+} from './state.ts';
+
+/** The parts of a puzzle's view. `verdict` holds the feedback and the lesson, once they are due. */
+type PuzzleLayout<P> = (puzzle: P, state: PuzzleState, verdict: readonly ViewPart[]) => readonly ViewPart[];
+
+type Update = ExerciseUpdate<PuzzleState>;
+
+/** The state machine that all puzzles share: pick an option per step, then grade and retry. */
+export function puzzleInteraction<P extends Puzzle>(rules: PuzzleRules<P>, layOut: PuzzleLayout<P>): Interaction<P, PuzzleState> {
+  return {
+    initial: INITIAL_PUZZLE_STATE,
+    instructions: {
+      keys: [styled('choose with numbers · hint · solution · Enter later', 'dim')],
+      reminder: 'Choose with the number keys, or press Enter again to do this later.',
+      presenterKeys: [
+        ['1-9', 'choose'],
+        ['→', 'reveals'],
+      ],
+    },
+    takesText: false,
+    load: (puzzle, state) => loadPuzzle(rules, puzzle, state),
+    update: (puzzle, state, input) => (isPuzzleFinished(state) ? undefined : updatePuzzle(rules, puzzle, state, input)),
+    isFinished: isPuzzleFinished,
+    view: (puzzle, state, device) => viewPuzzle(layOut, puzzle, state, device),
+    reservedLines({ near, lesson }, state, measure) {
+      if (isPuzzleFinished(state)) return 0;
+      const feedback = near.map(({ feedback }) => measure.text(feedback));
+      return Math.max(1, ...feedback, lesson === undefined ? 0 : measure.text(lesson) + 2) + 2;
+    },
+    save: ({ dismissed, picks }) => (dismissed === undefined ? { picks } : {}),
+    restore(saved, isDone) {
+      const picks = saved?.picks ?? [];
+      if (picks.length > 0) return { ...INITIAL_PUZZLE_STATE, picks };
+      if (isDone) return { ...INITIAL_PUZZLE_STATE, dismissed: 'skipped' };
+      return saved === undefined ? { ...INITIAL_PUZZLE_STATE, dismissed: 'later' } : INITIAL_PUZZLE_STATE;
+    },
+    present: presentPuzzle,
+  };
+}
+
+function loadPuzzle<P extends Puzzle>(rules: PuzzleRules<P>, puzzle: P, before: PuzzleState): Simulation<PuzzleState> | undefined {
+  const needsSolution = before.showsSolution === true && before.solution === undefined;
+  if (before.choices !== undefined && !needsSolution) return undefined;
+  return function* (open) {
+    const choices = before.choices ?? (yield* rules.listChoices(puzzle, open));
+    const solution = needsSolution ? yield* findSolution(rules, puzzle, open) : undefined;
+    return {
+      applyTo(current) {
+        const state = withPuzzleChoices({ ...current, solution: solution ?? current.solution }, choices);
+        if (state.showsSolution === true) return { state: presentPuzzle(state, true) };
+        // Picks restored from a bookmark may form a complete answer, which is graded again.
+        return {
+          state,
+          simulation: state.picks.length > 0 && state.result === undefined ? gradeIfComplete(rules, puzzle, state) : undefined,
+        };
+      },
+    };
+  };
+}
+
+function updatePuzzle<P extends Puzzle>(rules: PuzzleRules<P>, puzzle: P, state: PuzzleState, input: ExerciseInput): Update | undefined {
+  switch (input.type) {
+    case 'choose': {
+      const next = pickOption(state, input.index, rules.picksEachOnce);
+      return next === undefined
+        ? { notice: 'That number cannot be chosen now.' }
+        : { state: next, simulation: gradeIfComplete(rules, puzzle, next) };
+    }
+    case 'undo': {
+      const next = undoPick(state);
+      return next && { state: next };
+    }
+    case 'hint': {
+      const remark = puzzle.hints[state.hints] ?? 'There are no more hints. `solution` shows one answer.';
+      return { state: { ...state, hints: state.hints + 1 }, output: { command: 'hint', blocks: [], remark } };
+    }
+    case 'solution':
+      return {
+        *simulation(open) {
+          const solution = yield* findSolution(rules, puzzle, open);
+          return { applyTo: (current) => (solution === undefined ? {} : withGradedAnswer(current, solution, true)) };
+        },
+      };
+    case 'skip':
+      return { state: { ...state, dismissed: 'skipped' }, record: { ...EMPTY_EXERCISE_PROGRESS, state: 'skipped' } };
+    case 'pass':
+      return { state: { ...state, dismissed: 'later' } };
+    case 'reset':
+      return { state: { ...INITIAL_PUZZLE_STATE, hints: state.hints, choices: state.choices } };
+    case 'answer':
+      return undefined;
+  }
+}
+
+function gradeIfComplete<P extends Puzzle>(rules: PuzzleRules<P>, puzzle: P, state: PuzzleState): Simulation<PuzzleState> | undefined {
+  if (!isAnswerComplete(state)) return undefined;
+  const { picks } = state;
+  return function* (open) {
+    const result = yield* rules.grade(puzzle, picks, open);
+    // The result is stale if the picks have changed meanwhile.
+    return { applyTo: (current) => (current.picks === picks ? withGradedAnswer(current, { picks, result }, false) : {}) };
+  };
+}
+
+function* findSolution<P extends Puzzle>(rules: PuzzleRules<P>, puzzle: P, open: SessionFactory): Task<GradedAnswer | undefined> {
+  const picks = yield* rules.solve(puzzle, open);
+  return picks && { picks, result: yield* rules.grade(puzzle, picks, open) };
+}
+
+const withGradedAnswer = (state: PuzzleState, answer: GradedAnswer, sawSolution: boolean): Update => ({
+  state: { ...state, ...answer },
+  record: { state: answer.result.correct ? 'solved' : 'open', attempts: state.attempts.length + 1, hints: state.hints, sawSolution },
+});
+
+function viewPuzzle<P extends Puzzle>(layOut: PuzzleLayout<P>, puzzle: P, state: PuzzleState, device: InputDevice): ExerciseView {
+  const { choices, result, dismissed } = state;
+  const lesson = dismissed === 'skipped' || result?.correct === true ? puzzle.lesson : undefined;
+  const retry = device === 'keyboard' ? 'Press a number to try again.' : dismissed === undefined ? 'Choose again.' : '';
+  const feedback: readonly ViewPart[] =
+    result === undefined ? [] : [{ kind: 'feedback', markdown: formatFeedback(result, retry), correct: result.correct }];
+  const undoLabel = result === undefined ? 'Undo choice' : 'Start over';
+  return {
+    title: puzzle.title,
+    question: puzzle.question,
+    parts: layOut(puzzle, state, [...feedback, ...textParts(lesson)]),
+    problem: choices?.problem,
+    actions: [{ label: undoLabel, input: 'undo', disabled: undoPick(state) === undefined }, ...HELP_ACTIONS],
+    announcement: [result === undefined ? (lesson ?? '') : formatFeedback(result, '')],
+  };
+}
+
+function formatFeedback({ correct, nearMiss, results }: PuzzleResult, retry: string): string {
+  if (correct) return '✓ Correct.';
+  const failed = results.find(({ held }) => !held);
+  const reason = nearMiss?.feedback ?? `Not met: ${failed?.text ?? ''}${failed?.actual === undefined ? '' : ` (${failed.actual})`}.`;
+  return `✗ ${reason} ${retry}`;
+}

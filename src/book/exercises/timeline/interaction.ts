@@ -1,0 +1,94 @@
+import { styled } from '../../../view/block.ts';
+import { EMPTY_EXERCISE_PROGRESS } from '../../progress.ts';
+import type { SessionFactory, Task } from '../../types.ts';
+import type { ExerciseUpdate, Interaction, SimulationResult } from '../interaction.ts';
+import type { ExerciseView, PartOf, TimeAxis } from '../view.ts';
+import type { TimelineExercise } from './parse.ts';
+import type { WriteTiming } from './write-timing.ts';
+import { countReplicasBeforeAck, measureWriteTiming } from './write-timing.ts';
+
+export interface TimelineState {
+  /** Undefined until the writes have been simulated. */
+  readonly timings?: readonly WriteTiming[];
+  /** For each setting answered so far, how many nodes the reader thinks store the write first. */
+  readonly picks: readonly number[];
+  /** True if the answers are shown although the reader has not given them all. */
+  readonly revealed: boolean;
+}
+
+export const timelineInteraction: Interaction<TimelineExercise, TimelineState> = {
+  initial: { picks: [], revealed: false },
+  instructions: {
+    keys: [styled('1, 2 …', 'strong'), ' after which node?   ', styled('Enter', 'strong'), ' shows the answer'],
+    reminder: 'Press a number for each row, or Enter again to see the answers.',
+    presenterKeys: [
+      ['1-9', 'choose'],
+      ['→', 'reveals'],
+    ],
+  },
+  takesText: false,
+  load: (timeline, { timings }) => (timings === undefined ? (open) => measureTimings(timeline, open) : undefined),
+  update(_, state, input) {
+    if (isFinished(state)) return undefined;
+    if (input.type === 'pass') return { state: { ...state, revealed: true } };
+    if (input.type !== 'choose') return undefined;
+    if (state.timings?.[state.picks.length]?.marks[input.index] === undefined)
+      return { notice: 'Press one of the numbers shown on the highlighted row.' };
+    return gradeIfAnswered({ ...state, picks: [...state.picks, input.index + 1] });
+  },
+  isFinished,
+  view: viewTimeline,
+  reservedLines: ({ rows }, state, measure) => (isFinished(state) ? 0 : rows.reduce((sum, { comment }) => sum + measure.text(comment), 0)),
+  save: ({ picks }) => ({ picks: picks.map(String) }),
+  restore(saved, isDone) {
+    const picks = (saved?.picks ?? []).map(Number);
+    return { picks, revealed: saved === undefined || (picks.length === 0 && isDone) };
+  },
+  present: (state, revealed) => ({ ...state, revealed }),
+};
+
+const isAnswered = ({ timings, picks }: TimelineState): boolean => timings !== undefined && picks.length >= timings.length;
+
+function isFinished(state: TimelineState): boolean {
+  return state.revealed || isAnswered(state);
+}
+
+function* measureTimings({ rows }: TimelineExercise, open: SessionFactory): Task<SimulationResult<TimelineState>> {
+  const timings: WriteTiming[] = [];
+  for (const row of rows) timings.push(yield* measureWriteTiming(row, open));
+  return { applyTo: (state) => gradeIfAnswered({ ...state, timings }) };
+}
+
+function gradeIfAnswered(state: TimelineState): ExerciseUpdate<TimelineState> {
+  if (!isAnswered(state)) return { state };
+  const isCorrect = state.timings?.every((timing, i) => countReplicasBeforeAck(timing) === state.picks[i]);
+  return { state, record: { ...EMPTY_EXERCISE_PROGRESS, state: isCorrect ? 'solved' : 'missed', attempts: 1 } };
+}
+
+function viewTimeline({ title, rows }: TimelineExercise, { timings = [], picks, revealed }: TimelineState): ExerciseView {
+  const spanUs = Math.max(1, ...timings.flatMap(({ marks, ackUs = 0 }) => [...marks.map(({ atUs }) => atUs), ackUs]));
+  const axes = rows.map(({ setting, comment }, i): TimeAxis => {
+    const timing = timings[i];
+    const axis = { label: setting, marks: timing?.marks, spanUs, isActive: i === picks.length && !revealed };
+    if (timing === undefined || !(revealed || i < picks.length)) return axis;
+    const feedback = feedbackOn(timing, picks[i], comment);
+    return { ...axis, answer: { marksBeforeAck: countReplicasBeforeAck(timing), ackUs: timing.ackUs ?? 0, feedback } };
+  });
+  const latest = revealed ? axes : axes.slice(Math.max(0, picks.length - 1));
+  return {
+    title,
+    question: '',
+    parts: [{ kind: 'time-axes', legend: 'Each letter marks the moment when that node has the write on disk.', axes }],
+    actions: [],
+    announcement: latest.flatMap(({ label, answer }) => (answer === undefined ? [] : [`${label}: ${answer.feedback.markdown}`])),
+  };
+}
+
+/** `pick` is undefined if the setting was skipped. */
+function feedbackOn(timing: WriteTiming, pick: number | undefined, comment: string): PartOf<'feedback'> {
+  if (pick === undefined) return { kind: 'feedback', markdown: comment };
+  const after = (count: number): string => `after ${timing.marks[count - 1]?.node}`;
+  const count = countReplicasBeforeAck(timing);
+  const correct = pick === count;
+  return { kind: 'feedback', correct, markdown: correct ? `✓ ${comment}` : `✗ Not ${after(pick)}, but ${after(count)}. ${comment}` };
+}

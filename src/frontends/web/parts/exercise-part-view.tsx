@@ -1,0 +1,106 @@
+// biome-ignore-all lint/suspicious/noArrayIndexKey: these lists are never reordered
+
+import type { ReactElement, ReactNode } from 'react';
+import type { ChoiceGroup, PartOf, ViewPart } from '../../../book/exercises/view.ts';
+import type { Block } from '../../../view/block.ts';
+import { useBook } from '../book-context.ts';
+import { Markdown } from '../markdown.tsx';
+import { Blocks } from '../output/blocks.tsx';
+import { AnswerForm } from './answer-form.tsx';
+import { Checklist } from './checklist.tsx';
+import { ChoiceButton } from './choice-button.tsx';
+import { Feedback } from './feedback.tsx';
+import { TimeAxes } from './time-axes.tsx';
+
+interface ExercisePartProps {
+  readonly part: ViewPart;
+  /** True while the exercise waits for an answer. */
+  readonly isOpen: boolean;
+  /** True until a later example or exercise is revealed. */
+  readonly isCurrent: boolean;
+  /** True until anything after the exercise is revealed. */
+  readonly isLast: boolean;
+}
+
+export function ExercisePartView({ part, isOpen, isCurrent, isLast }: ExercisePartProps): ReactElement | null {
+  switch (part.kind) {
+    case 'text':
+      return <Markdown source={part.markdown} />;
+    case 'feedback':
+      return (
+        <Feedback correct={part.correct}>
+          <Markdown source={part.markdown} />
+        </Feedback>
+      );
+    case 'figure':
+      return <Blocks blocks={[part.block]} />;
+    case 'choices':
+      return !isOpen ? null : (
+        <fieldset className="choices stacked" aria-label={part.label}>
+          {part.options.map((option, i) => (
+            <ChoiceButton key={i} index={i} {...option} />
+          ))}
+        </fieldset>
+      );
+    case 'choice-groups':
+      return <ChoiceGroups groups={part.groups} isOpen={isOpen} />;
+    case 'checklist':
+      return <Checklist title={part.title ?? 'Goals'} lines={part.lines} />;
+    case 'ticks':
+      return <Ticks part={part} isCurrent={isCurrent} />;
+    case 'text-answer':
+      return (
+        <>
+          {isLast ? (
+            <AnswerForm key={part.answer} answer={part.answer} />
+          ) : (
+            part.answer !== '' && <p className="written-answer">{part.answer}</p>
+          )}
+          <Markdown source={part.reply ?? ''} />
+        </>
+      );
+    case 'commands':
+      if (part.isSolved) return <Feedback correct>✓ Solved.</Feedback>;
+      return isOpen ? <p className="part-note">Type {part.limit ?? 'your commands'} at the prompt.</p> : null;
+    case 'attempts':
+      return <Blocks blocks={[attemptsTable(part)]} />;
+    case 'time-axes':
+      return <TimeAxes part={part} isOpen={isOpen} />;
+  }
+}
+
+function ChoiceGroups({ groups, isOpen }: { readonly groups: readonly ChoiceGroup[]; readonly isOpen: boolean }): ReactNode {
+  return groups.map(({ label, options }) => (
+    <fieldset className="choices" key={label}>
+      <legend className="part-label">{label}</legend>
+      {options.map((option, i) => (
+        <ChoiceButton key={i} index={i} {...option} enabled={isOpen && option.enabled} />
+      ))}
+    </fieldset>
+  ));
+}
+
+function Ticks({ part: { title, options }, isCurrent }: { readonly part: PartOf<'ticks'>; readonly isCurrent: boolean }): ReactNode {
+  const { dispatch } = useBook();
+  if (!options.some(({ enabled }) => enabled)) return <Checklist title={title} lines={options.map(({ text }) => ['•', text])} />;
+  return (
+    <fieldset className="choices stacked answer-points" disabled={!isCurrent}>
+      <legend className="part-label">{title}</legend>
+      {options.map(({ text, picked = false }, index) => (
+        <label key={index}>
+          <input type="checkbox" checked={picked} onChange={() => dispatch({ type: 'choose', index })} />
+          {text}
+        </label>
+      ))}
+    </fieldset>
+  );
+}
+
+function attemptsTable({ table, list }: PartOf<'attempts'>): Block {
+  const [headings = [], ...rows] = table ?? [['Earlier attempts'], ...list.map((attempt) => [attempt])];
+  return {
+    kind: 'table',
+    columns: headings.map((title) => ({ title, align: 'left' })),
+    rows: rows.map((row) => row.map((cell) => [cell])),
+  };
+}

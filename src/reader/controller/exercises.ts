@@ -1,0 +1,53 @@
+import type { ExerciseUpdate } from '../../book/exercises/interaction.ts';
+import type { ExerciseInput } from '../../book/exercises/view.ts';
+import type { ExerciseProgress, ReaderProgress } from '../../book/progress.ts';
+import { exerciseProgress, recordExerciseProgress } from '../../book/progress.ts';
+import { recordReview } from '../progress/score.ts';
+import type { ExercisePart } from '../state/page-parts.ts';
+import { currentExercise, exerciseStateOf, isPartFinished, withExerciseState } from '../state/reader-state.ts';
+import type { BookAction, BookState, ReducerResult } from './book-state.ts';
+import { currentChapter } from './book-state.ts';
+import { appendToLog } from './command-log.ts';
+
+/** Returns undefined if there is no current exercise, or if the input means nothing to it. */
+export function sendToExercise(state: BookState, input: ExerciseInput): ReducerResult | undefined {
+  const part = currentExercise(state.reading);
+  const update = part?.interaction.update(part.exercise, exerciseStateOf(state.reading, part), input);
+  return part && update && applyExerciseUpdate(state, part, update);
+}
+
+export function applyExerciseUpdate(before: BookState, part: ExercisePart, update: ExerciseUpdate<unknown>): ReducerResult {
+  const { record, notice, output, simulation } = update;
+  const state: BookState = {
+    ...before,
+    reading: update.state === undefined ? before.reading : withExerciseState(before.reading, part, update.state),
+    progress: record === undefined ? before.progress : recordResult(before, part, record),
+    notice: notice ?? before.notice,
+  };
+  return {
+    state: output === undefined ? state : appendToLog(state, output),
+    effects: simulation === undefined ? [] : [{ type: 'simulate-exercise', part, simulation, isLoading: false }],
+  };
+}
+
+function recordResult(state: BookState, { name, scoring, repeats }: ExercisePart, record: ExerciseProgress): ReaderProgress {
+  const { progress } = state;
+  const { slug } = currentChapter(state);
+  if (repeats !== undefined) return record.state === 'solved' ? recordReview(progress, repeats) : progress;
+  if (name === undefined || (scoring === 'question' && exerciseProgress(progress, slug, name).attempts > 0)) return progress;
+  return recordExerciseProgress(progress, slug, name, record);
+}
+
+/** The panel shows the exercise's cluster. It stays open while the exercise does, or has output. */
+export function applyClusterUpdate(
+  before: BookState,
+  { part, update, snapshot, followUpSnapshot }: Extract<BookAction, { readonly type: 'exercise-updated' }>,
+): ReducerResult {
+  const { state, effects } = applyExerciseUpdate(before, part, update);
+  const reading = { ...state.reading, exerciseClusters: new Map(state.reading.exerciseClusters).set(part, snapshot) };
+  const open = !isPartFinished(reading, part) || state.panel.log.length > 0;
+  return {
+    state: { ...state, reading, panel: { ...state.panel, open, snapshot: followUpSnapshot ?? snapshot, followUpSnapshot } },
+    effects,
+  };
+}
