@@ -8,7 +8,7 @@ import { writeToDist } from './dist.mjs';
 import { importNodeBuiltins } from './node-builtins.mjs';
 import { bundledPackages, notices } from './notices.mjs';
 import { bundle, options } from './options.mjs';
-import { replaceImports, SIZE_REPLACEMENTS, SPEED_REPLACEMENTS } from './replacements.mjs';
+import { REPLACEMENTS, replaceImports } from './replacements.mjs';
 import { mergeStartupChunks } from './startup-chunks.mjs';
 import { buildWebAssets } from './web.mjs';
 
@@ -18,7 +18,7 @@ const data = await buildData();
 const result = await bundle({
   ...options,
   banner: {},
-  plugins: [replaceImports([...SIZE_REPLACEMENTS, ...SPEED_REPLACEMENTS], { required: true }), importNodeBuiltins, mergeStartupChunks],
+  plugins: [replaceImports(REPLACEMENTS, { required: true }), importNodeBuiltins, mergeStartupChunks],
   entryPoints: { cli: 'src/cli.ts', library: 'src/library/index.ts' },
   outdir: 'dist',
   sourcemap: process.argv.includes('--sourcemap'),

@@ -1,5 +1,5 @@
 // The program and its benchmarks share these options, so that the benchmarks measure what ships.
-import { replaceImports, SIZE_REPLACEMENTS } from './replacements.mjs';
+import { REPLACEMENTS, replaceImports } from './replacements.mjs';
 import { requireBuildTools } from './tools.mjs';
 
 /** esbuild options, without entry points or an output folder. */
@@ -20,7 +20,7 @@ export const options = {
   // Bundled CommonJS packages call require("node:..."), which an ES module does not have.
   // build.mjs uses node-builtins.mjs instead, because its chunks must also run in a browser.
   banner: { js: 'import{createRequire as __cr}from"node:module";const require=__cr(import.meta.url);' },
-  plugins: [replaceImports(SIZE_REPLACEMENTS)],
+  plugins: [replaceImports(REPLACEMENTS)],
 };
 
 /** Runs esbuild. Exits if it is not installed, or if it fails; it prints its own errors. */

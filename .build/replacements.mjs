@@ -2,20 +2,13 @@
 // measured reason for each.
 import { fileURLToPath } from 'node:url';
 
-/** Remove code that the program never runs. */
-export const SIZE_REPLACEMENTS = [
+/** Each removes code that the program never runs. */
+export const REPLACEMENTS = [
   { importer: 'ink', specifier: './devtools.js', file: 'ink-devtools.mjs' },
   { importer: 'commander', specifier: 'node:child_process', file: 'child-process.cjs' },
   { importer: 'marked-terminal', specifier: 'cli-highlight', file: 'cli-highlight.mjs' },
   { importer: 'marked-terminal', specifier: 'cli-table3', file: 'cli-table3.mjs' },
   { importer: 'marked-terminal', specifier: 'node-emoji', file: 'node-emoji.mjs' },
-];
-
-/** Speed up Ink's text measurement. The benchmark's reference programs are built without them. */
-export const SPEED_REPLACEMENTS = [
-  { importer: 'ink', specifier: 'string-width', file: 'ink-cells.mjs' },
-  { importer: 'ink', specifier: '@alcalzone/ansi-tokenize', file: 'ink-cells.mjs' },
-  { importer: 'widest-line', specifier: 'string-width', file: 'ink-cells.mjs' },
 ];
 
 /**

@@ -13,7 +13,7 @@ const COMMAND_LINE = [...SIMULATOR, 'src/frontends/run/run.ts', 'src/frontends/i
 const LAZY_MODULES = [
   { filter: /src[\\/]systems[\\/][\w-]+[\\/]index\.ts$/, loaded: SIMULATOR },
   {
-    filter: /src[\\/]frontends[\\/](lazy-commands|present.present|export.export|tui.index|tui.ink.show-book)\.tsx?$/,
+    filter: /src[\\/]frontends[\\/](lazy-commands|present.present|export.export|tui.index|tui.ink.app)\.tsx?$/,
     loaded: COMMAND_LINE,
   },
 ];

@@ -70,7 +70,7 @@ describe('the screen', () => {
     expect(term.xterm.modes.bracketedPasteMode).toBe(true);
     const rows = term.rows();
     expect(rows[0]).toBe('Demo');
-    expect(rows.slice(13)).toEqual(['ready', '60 x 16 stacked', '> type here']);
+    expect(rows.slice(13)).toEqual(['ready', '60 x 16 stacked', '>']);
     const line = term.xterm.buffer.active.getLine(4);
     expect(line?.translateToString(true)).toBe('  const a = 1');
     expect(line?.getCell(2)?.getFgColor()).toBe(4);
@@ -116,11 +116,11 @@ describe('the screen', () => {
     const term = await open();
     term.resize(120, 30);
     await term.waitForText('120 x 30 wide');
-    expect(term.rows()[29]).toBe('> type here');
+    expect(term.rows()[29]).toBe('>');
     term.resize(24, 5);
     await term.waitForText('24 x 5 stacked');
     expect(term.rows()).toHaveLength(5);
-    expect(term.rows()[4]).toBe('> type here');
+    expect(term.rows()[4]).toBe('>');
   });
 
   it.skipIf(lacksPosix)('resumes after being suspended', async () => {
@@ -156,7 +156,7 @@ describe('exiting', () => {
     term.send(typed);
     await expectTerminalRestored(term, 70);
     expect(term.scrollback()).toContain(message);
-    expect(term.scrollback()).not.toContain('type here');
+    expect(term.scrollback()).not.toContain('Demo');
   });
 
   it.skipIf(lacksPosix).each([

@@ -17,7 +17,7 @@ export async function runScreen(store: TuiStore, begin: () => void, save: () => 
     screen.painter.paint();
     await loadSystems();
     begin();
-    const { showBook } = await import('./ink/show-book.tsx');
+    const { showBook } = await import('./ink/app.tsx');
     await showBook(store, process, screen);
   } finally {
     screen.close();

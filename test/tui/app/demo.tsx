@@ -48,7 +48,7 @@ function Demo(): ReactElement {
       <Text>{lines.map((line) => fitToWidth(line, columns)).join('\n')}</Text>
       <Text>{fitToWidth(status, columns)}</Text>
       <Text>{fitToWidth(`${columns} x ${rows} ${wide ? 'wide' : 'stacked'}`, columns)}</Text>
-      <Prompt editor={editor} prompt="> " width={columns} place={{ row: rows - 1, column: 0 }} active placeholder="type here" />
+      <Prompt editor={editor} prompt="> " width={columns} row={rows - 1} />
     </Box>
   );
 }

@@ -4,21 +4,28 @@ import { playingRun } from '../../../reader/state/reader-state.ts';
 import type { TuiState, TuiStore } from '../state/tui-state.ts';
 import { renderFrame } from '../views/frame.ts';
 import { FieldController } from './field-controller.ts';
+import { showFullScreen } from './full-screen.tsx';
+import { useInkInput } from './ink-input.ts';
 import { Painter } from './painter.ts';
 import { Prompt } from './prompt.tsx';
 import { routeInput, submitField } from './route-input.ts';
+import type { Screen, ScreenIo } from './screen.ts';
 import { TextField } from './text-field.tsx';
-import { useInkInput } from './use-ink-input.ts';
 import { useKeys } from './use-keys.ts';
 import { useTerminalSize } from './use-terminal-size.ts';
 
 /** Time between animation frames. */
 const FRAME_INTERVAL_MS = 40;
 
+/** Mounts the book on an open screen. Import this module lazily, to defer loading Ink and React. */
+export function showBook(store: TuiStore, io: ScreenIo, screen: Screen): Promise<void> {
+  return showFullScreen(<BookApp store={store} />, io, undefined, screen);
+}
+
 /**
  * The root component. It renders the store's state and dispatches key, resize and animation events.
  */
-export function BookApp({ store }: { readonly store: TuiStore }): ReactElement {
+function BookApp({ store }: { readonly store: TuiStore }): ReactElement {
   const { exit } = useApp();
   const size = useTerminalSize();
   const state = useSyncExternalStore(store.subscribe, () => store.state);
@@ -39,7 +46,7 @@ export function BookApp({ store }: { readonly store: TuiStore }): ReactElement {
       {rows.length === 0 ? null : <Text wrap="truncate">{rows.join('\n')}</Text>}
       {field === undefined ? (
         <Box>
-          <Prompt editor={state.editor} prompt={prompt.label} width={prompt.width} place={{ row: prompt.row, column: 0 }} active={true} />
+          <Prompt editor={state.editor} prompt={prompt.label} width={prompt.width} row={prompt.row} />
           <Text wrap="truncate">{prompt.hint}</Text>
         </Box>
       ) : (

@@ -1,4 +1,5 @@
 import { EventEmitter } from 'node:events';
+import { useStdin } from 'ink';
 
 /**
  * A `stdin` for Ink that carries only the keys meant for the focused component. Raw terminal input
@@ -37,4 +38,10 @@ export class InkInput extends EventEmitter {
   setEncoding(): void {}
   ref(): void {}
   unref(): void {}
+}
+
+export function useInkInput(): InkInput {
+  const { stdin } = useStdin();
+  if (stdin instanceof InkInput) return stdin;
+  throw new Error('components that read keys must be rendered by showFullScreen');
 }

@@ -10,24 +10,20 @@ export interface PromptProps {
   /** The label before the input field, such as `> `. */
   readonly prompt: string;
   readonly width: number;
-  /** The prompt's screen position, used to place the terminal cursor. */
-  readonly place: { readonly row: number; readonly column: number };
-  /** Whether the prompt has focus and shows the cursor. */
-  readonly active: boolean;
-  readonly placeholder?: string;
+  /** The prompt's screen row, used to place the terminal cursor. */
+  readonly row: number;
 }
 
 /** The command prompt: a label and the part of the editor's line around the cursor. */
-export function Prompt({ editor, prompt, width, place, active, placeholder = '' }: PromptProps): ReactElement {
+export function Prompt({ editor, prompt, width, row }: PromptProps): ReactElement {
   const label = clipStyled(promptLabelOf(editor, prompt), Math.max(0, width - 2));
   const fieldWidth = Math.max(1, width - styledWidth(label));
   const field = visibleInputOf(editor.line, fieldWidth);
-  const column = place.column + styledWidth(label) + field.column;
-  useTerminalCursor(place.row, column, active);
+  useTerminalCursor(row, styledWidth(label) + field.column);
   return (
     <Box width={width} height={1}>
       <Text>{label}</Text>
-      {field.text === '' ? <Text color="gray">{clipStyled(placeholder, fieldWidth)}</Text> : <Text>{field.text}</Text>}
+      <Text>{field.text}</Text>
     </Box>
   );
 }

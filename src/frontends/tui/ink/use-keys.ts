@@ -3,7 +3,7 @@ import { keyboardDecoder } from '../../io/locale.ts';
 import { InputDecoder } from '../../terminal/input-decoder.ts';
 import type { InputEvent } from '../../terminal/keys.ts';
 import { PasteDetector } from '../../terminal/paste-detector.ts';
-import { useInkInput } from './use-ink-input.ts';
+import { useInkInput } from './ink-input.ts';
 
 /**
  * Calls `handler` for every key, text and paste event. Use it instead of Ink's `useInput`, which

@@ -3,9 +3,9 @@ import { useLayoutEffect } from 'react';
 import { Painter } from './painter.ts';
 
 /** Places the real cursor, which screen readers and input methods follow. */
-export function useTerminalCursor(row: number, column: number, isVisible = true): void {
+export function useTerminalCursor(row: number, column: number): void {
   const { stdout } = useStdout();
   useLayoutEffect(() => {
-    if (stdout instanceof Painter) stdout.setCursor(isVisible ? { row, column } : undefined);
-  }, [stdout, isVisible, row, column]);
+    if (stdout instanceof Painter) stdout.setCursor({ row, column });
+  }, [stdout, row, column]);
 }
