@@ -2,9 +2,11 @@ import { existsSync, lstatSync, mkdirSync, realpathSync, unlinkSync } from 'node
 import { join } from 'node:path';
 
 /**
- * Works around a fault in `npm install --global GIT-URL`. npm runs a second `npm install` in a temporary clone, which
- * inherits --global and so replaces the destination folder with a link to that clone. The package would be unpacked
- * through the link and deleted with the clone. This puts the empty folder back.
+ * Works around a fault in `npm install --global GIT-URL`, which otherwise reports success and
+ * leaves no program. npm runs a second `npm install` in a temporary clone, which inherits --global
+ * and so replaces the destination folder with a link to that clone. The package would be unpacked
+ * through the link and deleted with the clone. This puts the empty folder back. It can go when
+ * "installs globally from its git URL" in the install tests passes without it.
  */
 export function undoTemporaryGlobalLink(clone) {
   // npm sets _PACOTE_NO_PREPARE_ only for that second install, so links made by `npm link` or `npm install -g .` stay.

@@ -1,4 +1,5 @@
 // Builds the program when a package manager installs or packs a clone, fetching the build tools if it has not.
+// package.json checks that this folder exists, because npm also runs `prepare` in an unpacked tarball.
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';

@@ -250,7 +250,7 @@ describe('the project root', () => {
     const manifest = JSON.parse(readFileSync(join(PROJECT_ROOT, 'package.json'), 'utf8')) as Record<string, unknown>;
     expect(Object.keys(manifest)).not.toContain('dependencies');
     const scripts = manifest['scripts'] as Record<string, string>;
-    // `prepare` is for clones only; install.test.ts checks that the tarball does not have it.
+    // `prepare` is for clones only: installing a tarball does not run it.
     expect(Object.keys(scripts).filter((name) => /install/.test(name))).toEqual([]);
   });
 

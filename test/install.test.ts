@@ -41,15 +41,23 @@ function freshClone(): string {
 }
 
 describe('a fresh clone', () => {
-  it('packs a built program without a prepare script, and keeps its own manifest', () => {
+  it('packs a built program and leaves the manifest unchanged', () => {
     const clone = freshClone();
     const manifest = readFileSync(join(clone, 'package.json'), 'utf8');
     const tarball = run('npm pack --silent', clone, { NODE_ENV: 'production' }).stdout.trim();
     expect(run(`tar -xzf ${tarball}`, clone).status).toBe(0);
     expect(run('node package/bin/cap-tutor.js', clone).stdout).toBe('running\n');
-    expect(readFileSync(join(clone, 'package/package.json'), 'utf8')).not.toContain('"prepare"');
+    expect(readFileSync(join(clone, 'package/package.json'), 'utf8')).toBe(manifest);
     expect(readFileSync(join(clone, 'package.json'), 'utf8')).toBe(manifest);
     expect(existsSync(join(clone, 'node_modules/esbuild')), 'build tools left in production').toBe(false);
+  });
+
+  it('packs a program that also installs from the unpacked folder', () => {
+    const clone = freshClone();
+    run(`tar -xzf ${run('npm pack --silent', clone).stdout.trim()}`, clone);
+    const install = run('npm install --global --prefix global ./package', clone);
+    expect(install.status, install.stderr).toBe(0);
+    expect(run(join('global', process.platform === 'win32' ? '' : 'bin', 'cap-tutor'), clone).stdout).toBe('running\n');
   });
 
   it('installs globally from its git URL', () => {

@@ -35,8 +35,8 @@ beforeAll(() => {
   mkdirSync(consumerProject);
   writeFileSync(join(temporary, 'npmrc'), '');
   writeFileSync(join(temporary, 'global-npmrc'), '');
-  // Packs a copy, because packing edits package.json while other tests read it. `npm test` has just
-  // built, so that step is emptied.
+  // Packs a copy, because packing rebuilds dist/ while other tests use it. The tests run after a
+  // build, so that step is emptied.
   const copy = join(temporary, 'copy');
   cpSync(PROJECT_ROOT, copy, { recursive: true, filter: (path) => !['node_modules', '.git'].includes(basename(path)) });
   writeFileSync(join(copy, '.build/prepare.mjs'), '');
@@ -62,8 +62,9 @@ describe('the tarball', () => {
     expect(packed.size).toBeLessThan(1_700_000);
   });
 
-  it('installs offline into an empty folder without warnings, and runs there', () => {
-    expect(install.stderr).toBe('');
+  it('installs offline into an empty folder, and runs there', () => {
+    // npm 11 points out the `prepare` script, although it does not run it for a tarball.
+    expect(install.stderr.replace(/^npm warn install-scripts.*\n/gm, '')).toBe('');
     expect(install.stdout).toMatch(/^\s*added 1 package/);
     const installed = join(consumerProject, 'node_modules/.bin/cap-tutor');
 
