@@ -9,7 +9,6 @@ export const options = {
   format: 'esm', // Yoga, Ink's layout engine, uses top-level await.
   platform: 'node',
   target: 'node20',
-  charset: 'utf8',
   minify: true,
   metafile: true,
   legalComments: 'none', // Licences are collected in THIRD-PARTY-NOTICES.txt.

@@ -1,6 +1,7 @@
 // Keeps the number of files loaded at start-up small. esbuild makes one chunk for each combination
 // of entry points that share a module, so every lazily loaded module would split the start-up code
 // further. If it imports all the code that is loaded before it anyway, that code stays together.
+// Without this plugin, `run` executes about 9% more instructions.
 import { readFile } from 'node:fs/promises';
 import { extname, resolve } from 'node:path';
 

@@ -13,6 +13,7 @@ export async function buildWebAssets() {
     platform: 'browser',
     format: 'iife', // A page opened from file:// can start only classic workers.
     target: 'es2023',
+    charset: 'utf8', // Smaller than escapes, which Node decodes faster.
     splitting: false,
     banner: {},
     plugins: [],

@@ -28,5 +28,10 @@ if (process.argv.length === 3 && (process.argv[2] === '--version' || process.arg
             'Run `npm pack --ignore-scripts=false` in a clone of its repository, then install the tarball.',
     );
   }
+  // Compiling is half of the start-up time. Node caches the result from version 22.8 on.
+  if (major >= 22) {
+    const { enableCompileCache } = await import('node:module');
+    if (enableCompileCache) enableCompileCache();
+  }
   await import(built.href);
 }
