@@ -78,6 +78,10 @@ function selectTasks(args: readonly string[]): readonly Task[] {
   return args.some((arg) => arg.startsWith('-')) ? fail(USAGE) : args.map(selectSuite);
 }
 
+// Measured processes inherit this environment. Loading extra certificates would add the same long
+// delay to the start of each, and so flatter the ratios.
+delete process.env['NODE_EXTRA_CA_CERTS'];
+
 const tasks = selectTasks(process.argv.slice(2));
 requireBuild(process.cwd());
 provideEmbeddedData();

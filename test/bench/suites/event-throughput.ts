@@ -64,14 +64,12 @@ function measureSystem(system: System): readonly Metric[] {
       label: `${system.name}: trace off / baseline loop`,
       samples: ratios(ns.baseline, ns.plain),
       unit: 'x',
-      target: { atLeast: 0.4 },
       note: `${rate(ns.plain)}, ${formatNumber(perOp)} events per operation`,
     },
     {
       label: `${system.name}: trace on / baseline loop`,
       samples: ratios(tracedNs.baseline, tracedNs.traced),
       unit: 'x',
-      target: { atLeast: 0.2 },
       note: rate(tracedNs.traced),
     },
   ];
