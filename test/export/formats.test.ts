@@ -9,9 +9,9 @@ import type { Chapter } from '../../src/book/types.ts';
 import { renderAsciicast } from '../../src/frontends/export/asciicast.ts';
 import { findFailedExpectations } from '../../src/frontends/export/failed-expectations.ts';
 import { renderHandout } from '../../src/frontends/export/markdown.ts';
+import { renderSceneSvg } from '../../src/frontends/export/scene-svg.ts';
 import { screenToSvg } from '../../src/frontends/export/screen-to-svg.ts';
 import { audienceRows, openPresentation } from '../../src/frontends/export/screens.ts';
-import { renderStill } from '../../src/frontends/export/still.ts';
 import { parse, verifiedHandout } from './helpers.ts';
 
 const { Terminal } = createRequire(import.meta.url)('@xterm/headless') as typeof import('@xterm/headless');
@@ -132,9 +132,9 @@ describe('the asciicast', () => {
 
 describe('the SVG still', () => {
   it('shows the last screen of a scene, with values as text', () => {
-    expect(renderStill(TALK)).toContain('The last words.');
-    expect(renderStill(TALK, 1)).toContain('&lt;b&gt;&amp;');
-    expect(renderStill(TALK, 1)).not.toMatch(/<b>|The last words/);
+    expect(renderSceneSvg(TALK)).toContain('The last words.');
+    expect(renderSceneSvg(TALK, 1)).toContain('&lt;b&gt;&amp;');
+    expect(renderSceneSvg(TALK, 1)).not.toMatch(/<b>|The last words/);
   });
 
   it('positions text after leading and repeated spaces', () => {
@@ -154,7 +154,7 @@ it('exports no speaker note, and the same bytes at any colour level', () => {
   const [plain, coloured] = ([0, 3] as const).map((supported) => {
     chalk.level = supported;
     const lesson = parse('Some **bold** `code`. <!-- note: SECRET -->');
-    return renderHandout('Talk', [lesson]) + renderAsciicast('Talk', [lesson]) + renderStill(lesson);
+    return renderHandout('Talk', [lesson]) + renderAsciicast('Talk', [lesson]) + renderSceneSvg(lesson);
   });
   expect(plain).toBe(coloured);
   expect(plain).toContain('font-weight="bold">bold<');

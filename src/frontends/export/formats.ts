@@ -8,8 +8,8 @@ import { findFailedExpectations } from './failed-expectations.ts';
 import { renderHtmlDocument } from './html-document.ts';
 import type { ExportInput } from './load-input.ts';
 import { renderHandout } from './markdown.ts';
+import { renderSceneSvg } from './scene-svg.ts';
 import { renderStaticBook } from './static-book.ts';
-import { renderStill } from './still.ts';
 import { readWebAssets } from './web-assets.ts';
 
 interface RenderedExport {
@@ -48,5 +48,5 @@ export const EXPORT_FORMATS: ReadonlyMap<string, Renderer> = new Map([
   ['.html', renderPage],
   ['.md', withFailures(({ title, chapters }, scene) => renderHandout(title, chapters, scene))],
   ['.cast', withFailures(({ title, chapters }, scene) => renderAsciicast(title, chapters, scene))],
-  ['.svg', withFailures((input, scene) => renderStill(firstChapter(input), scene))],
+  ['.svg', withFailures((input, scene) => renderSceneSvg(firstChapter(input), scene))],
 ]);

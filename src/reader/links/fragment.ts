@@ -20,7 +20,8 @@ export function decodeRunLink(fragment: string): string | Problem {
 
 /** Also escapes the punctuation at which chat programs and Markdown would end a link. */
 export function encodeRunLink(commands: readonly string[]): string {
-  // A comment, quote or `&` can change the meaning of a following `;`, but not of a newline.
+  // Commands are joined with `;` to keep the link readable. A command with a comment, quote or `&`
+  // could swallow that `;`, so it is followed by a newline instead.
   const script = commands.map((command) => command + (/[#&'"\P{ASCII}]/u.test(command) ? '\n' : ';')).join('');
   const encoded = encodeURIComponent(script.slice(0, -1))
     .replace(/%(?:3B|40|3D|3A|2C|2F)/g, decodeURIComponent)

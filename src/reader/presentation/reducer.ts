@@ -6,10 +6,10 @@ import type { BookAction, BookEffect, BookState, ReducerResult } from '../contro
 import { resetSandboxPanel, withoutEffects } from '../controller/book-state.ts';
 import { effectsForNewParts } from '../controller/load-parts.ts';
 import { playingRun, runAwaitingAnswer, runStateOf, withRunState } from '../state/reader-state.ts';
-import { deriveReading } from './derive-reading.ts';
 import { startPresentation } from './start.ts';
 import type { PresentationPosition, PresentationState, Presenting } from './state.ts';
 import { adjacentPosition, currentStep, positionOf, resolvePosition } from './state.ts';
+import { readerStateAtStep } from './step-reader-state.ts';
 
 type BookReducer = (state: BookState, action: BookAction) => ReducerResult;
 type Result = ReducerResult<Presenting>;
@@ -72,7 +72,7 @@ function delegate(before: Presenting, action: BookAction, reduceInBook: BookRedu
 
 function update(state: Presenting, change: Partial<PresentationState>): Presenting {
   const presentation = { ...state.presentation, ...change };
-  return { ...state, presentation, reading: deriveReading(presentation, state.reading) };
+  return { ...state, presentation, reading: readerStateAtStep(presentation, state.reading) };
 }
 
 function isAnimating({ reading }: Presenting): boolean {

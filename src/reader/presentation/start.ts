@@ -3,8 +3,8 @@ import type { Chapter } from '../../book/types.ts';
 import type { InitialStateOptions } from '../controller/book-state.ts';
 import { contentSectionsOf } from '../reference/back-matter.ts';
 import { createReaderState } from '../state/reader-state.ts';
-import { deriveReading } from './derive-reading.ts';
 import { createPresentation, type PresentationPosition, type PresentationState } from './state.ts';
+import { readerStateAtStep } from './step-reader-state.ts';
 
 /** The initial state of a presentation. The `opened` action then starts its simulations. */
 export function startPresentation(
@@ -16,7 +16,7 @@ export function startPresentation(
     contentSectionsOf(source).length > 0 ? source.sections : source.sections.map((section) => ({ ...section, slug: 'start' }));
   const chapter = { ...source, sections, technical: true };
   const presentation = createPresentation(chapter, position);
-  const reading = deriveReading(presentation, createReaderState(presentation.scenes));
+  const reading = readerStateAtStep(presentation, createReaderState(presentation.scenes));
   return {
     chapters: [chapter],
     chapter: 0,

@@ -7,7 +7,7 @@ import type { Operation } from '../../../history/operation.ts';
 import type { SessionApi } from '../../../session/types.ts';
 import { displayValue } from '../../../view/operation-result.ts';
 import { RunCache } from '../../run/cache.ts';
-import { runAndPoll } from '../../run/poll.ts';
+import { runAndPoll } from '../../run/run-and-poll.ts';
 import { firstRejection, runLines } from '../../run/statements.ts';
 import type { ExpectationResult, SessionFactory, Task } from '../../types.ts';
 import type { PuzzleChoices, PuzzleOption, PuzzleRules } from '../puzzle/rules.ts';

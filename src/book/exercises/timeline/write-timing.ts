@@ -1,6 +1,6 @@
 import { assertDefined } from '../../../core/unreachable.ts';
 import type { SessionApi } from '../../../session/types.ts';
-import { runAndPoll } from '../../run/poll.ts';
+import { runAndPoll } from '../../run/run-and-poll.ts';
 import { runLines } from '../../run/statements.ts';
 import type { SessionFactory, Task } from '../../types.ts';
 import type { TimelineRow } from './parse.ts';

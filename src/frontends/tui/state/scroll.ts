@@ -198,7 +198,10 @@ export function scrollPanel(state: TuiState, direction: 1 | -1): TuiState {
   return { ...state, panel: { ...state.panel, scrollOffset } };
 }
 
-/** Scrolls another page to where it was left, to the search result, or to its newest parts. */
+/**
+ * Sets the scroll position after the reader has jumped to another page. A page reached by `back`
+ * resumes where it was left, a search result shows its paragraph, and any other its newest parts.
+ */
 export function scrollAfterJump(state: TuiState, before: TuiState): TuiState {
   if (isPresenting(state)) return state;
   const { reading, backStack } = state;

@@ -2,6 +2,7 @@ import { renderHistoryDiagram } from '../../../reader/format/history-diagram.ts'
 import { isPresenting, type Presenting } from '../../../reader/presentation/state.ts';
 import { headerSnapshot, headerVerdictLine, headerWriteStatusLines } from '../../../reader/wording/header.ts';
 import { LABELS } from '../../../reader/wording/labels.ts';
+import { toAscii } from '../../../view/ascii-fallback.ts';
 import type { Line } from '../../../view/block.ts';
 import { clipLine, lineWidth } from '../../../view/line-layout.ts';
 import { renderLine } from '../../../view/render.ts';
@@ -9,7 +10,6 @@ import { promptLabelOf, visibleInputOf } from '../../terminal/visible-input.ts';
 import { fitToWidth, styledWidth } from '../markdown/ansi-width.ts';
 import { firstVisibleRow, hasMoreBelow, pageHeight, visibleRowsEnd } from '../state/scroll.ts';
 import type { TuiState } from '../state/tui-state.ts';
-import { toAsciiLine } from './ascii.ts';
 import { renderCompactCluster, renderSidebarCluster, renderTitleRow } from './header.ts';
 import { renderKeyHint, renderNotice } from './key-hint.ts';
 import { computeLayout, type ScreenLayout } from './layout.ts';
@@ -167,4 +167,12 @@ function renderTwoColumns(state: TuiState, { columns, bodyHeight, sidebarWidth, 
     { length: headerHeight + bodyHeight },
     (_, i) => `${fitToWidth(left[i] ?? '', columns - sidebarWidth - 3)}${line} ${fitToWidth(right[i] ?? '', sidebarWidth)}`,
   );
+}
+
+/** Converts a line to ASCII, including chapter text, and preserves its ANSI styles. */
+function toAsciiLine(line: string): string {
+  return line
+    .split(/(\u001b\[[\d;]*m)/)
+    .map((piece, i) => (i % 2 === 1 ? piece : toAscii(piece)))
+    .join('');
 }

@@ -1,6 +1,6 @@
 import { pushAll } from '../../../core/arrays.ts';
-import { questionLineOf } from '../../../reader/presentation/derive-reading.ts';
 import { currentScene, currentStep, type Presenting } from '../../../reader/presentation/state.ts';
+import { questionLineOf } from '../../../reader/presentation/step-reader-state.ts';
 import type { PageLocation } from '../../../reader/presentation/steps.ts';
 import type { PagePart, RunPart } from '../../../reader/state/page-parts.ts';
 import { runStateOf } from '../../../reader/state/reader-state.ts';

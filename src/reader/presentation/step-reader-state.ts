@@ -11,7 +11,7 @@ const MIN_ANIMATION_MS = 500;
  * Computes the reader state for the current step, keeping the recordings and guesses of `previous`.
  * Recordings hold a snapshot per command, so moving in either direction replays nothing.
  */
-export function deriveReading(presentation: PresentationState, previous: ReaderState): ReaderState {
+export function readerStateAtStep(presentation: PresentationState, previous: ReaderState): ReaderState {
   const { scenes, scene } = presentation;
   const step = currentStep(presentation);
   const playback = playbackOf(presentation, previous);

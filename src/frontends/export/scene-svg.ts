@@ -6,7 +6,7 @@ import { screenToSvg } from './screen-to-svg.ts';
 import { audienceRows, openPresentation, SCREEN_SIZE } from './screens.ts';
 
 /** Draws the last `present` screen of a scene, by default of the last one. */
-export function renderStill(chapter: Chapter, scene: number = Infinity): string {
+export function renderSceneSvg(chapter: Chapter, scene: number = Infinity): string {
   return withForcedColour(() => {
     const show = openPresentation(chapter, { scene, step: Infinity });
     while (hasMoreBelow(show.state)) show.press('pagedown');
