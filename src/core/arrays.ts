@@ -1,5 +1,5 @@
-// Spreading an array into a call overflows the stack at about 120,000 items. Use these helpers
-// instead for arrays of unbounded length.
+// Spreading an array into a call overflows the stack at about 120,000 items. Use `pushAll`, `maxOf`
+// and `minOf` instead for arrays of unbounded length.
 
 export function pushAll<T>(target: T[], items: Iterable<T>): void {
   for (const item of items) target.push(item);
@@ -13,4 +13,16 @@ export function maxOf(values: readonly number[], floor = Number.NEGATIVE_INFINIT
 /** The smallest of `ceiling` and the values. */
 export function minOf(values: readonly number[], ceiling = Number.POSITIVE_INFINITY): number {
   return values.reduce((a, b) => Math.min(a, b), ceiling);
+}
+
+/** Copies `source` to the start of `target` and returns `target`. */
+export function copyInto<A extends Int32Array | Uint8Array | Float64Array>(source: A, target: A): A {
+  target.set(source);
+  return target;
+}
+
+export function doubleCapacity(old: Int32Array): Int32Array<ArrayBuffer> {
+  const doubled = new Int32Array(old.length * 2);
+  doubled.set(old);
+  return doubled;
 }

@@ -20,6 +20,21 @@ export function lowerBound<T extends number | string>(ascending: ArrayLike<T>, l
 }
 
 /**
+ * Binary search: the first index in [from, to) at which `isBefore` is false, or `to`. It must be
+ * true for some prefix of the range and false for the rest.
+ */
+export function partitionPoint(from: number, to: number, isBefore: (index: number) => boolean): number {
+  let lo = from;
+  let hi = to;
+  while (lo < hi) {
+    const middle = (lo + hi) >> 1;
+    if (isBefore(middle)) lo = middle + 1;
+    else hi = middle;
+  }
+  return lo;
+}
+
+/**
  * Inserts an item into a sorted array, after any equal ones, and returns the array. On short arrays
  * this is much faster than `sort`.
  */

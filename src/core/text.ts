@@ -3,6 +3,11 @@ export function formatCount(n: number, singular: string, plural = `${singular}s`
   return `${n} ${n === 1 ? singular : plural}`;
 }
 
+/** Joins items as `a, b and c`. */
+export function joinWithAnd(items: readonly string[]): string {
+  return items.length < 2 ? items.join('') : `${items.slice(0, -1).join(', ')} and ${items.at(-1)}`;
+}
+
 /**
  * Shortens user input for quoting in a message: at most `length` UTF-16 units, without splitting a
  * surrogate pair. Control characters become `·`. To fit a layout, use `clipToWidth` instead.

@@ -1,4 +1,5 @@
 import type { Copyable } from '../core/copy.ts';
+import { lowerBound } from '../core/order.ts';
 
 /** Upper bounds of the histogram buckets, growing by 20% from 1 µs to over a minute. */
 const BOUNDS: readonly number[] = (() => {
@@ -24,14 +25,8 @@ export class LatencyHistogram implements Copyable {
   }
 
   add(latencyUs: number): void {
-    let lo = 0;
-    let hi = BOUNDS.length - 1;
-    while (lo < hi) {
-      const mid = (lo + hi) >> 1;
-      if ((BOUNDS[mid] as number) < latencyUs) lo = mid + 1;
-      else hi = mid;
-    }
-    this.counts[lo] = (this.counts[lo] as number) + 1;
+    const bucket = Math.min(lowerBound(BOUNDS, latencyUs), BOUNDS.length - 1);
+    this.counts[bucket] = (this.counts[bucket] as number) + 1;
     this.total++;
   }
 

@@ -73,12 +73,6 @@ export class ChainIndex {
     return index === this.rowsFrom[run] ? NONE : this.rows[index - 1];
   }
 
-  /** The first row of a run whose position exceeds `limit`, or NONE. */
-  firstAbove(run: number, positions: Int32Array | undefined, limit: number): number {
-    const index = this.upperBound(run, positions, limit);
-    return index === this.rowsFrom[run + 1] ? NONE : this.rows[index];
-  }
-
   private upperBound(run: number, positions: Int32Array | undefined, limit: number): number {
     let low = this.rowsFrom[run];
     let high = this.rowsFrom[run + 1];

@@ -1,6 +1,7 @@
+import { doubleCapacity } from '../../core/arrays.ts';
 import { type EffectiveHistory, NONE } from './effective-operations.ts';
 import { TopologicalSort } from './topological-sort.ts';
-import { doubleCapacity, WriteOrderEdges } from './write-order-edges.ts';
+import { WriteOrderEdges } from './write-order-edges.ts';
 
 /** Merging 16 clock entries costs about as much as one step of other work. */
 const LOG2_ENTRIES_PER_STEP = 4;

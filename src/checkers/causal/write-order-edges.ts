@@ -1,3 +1,4 @@
+import { doubleCapacity } from '../../core/arrays.ts';
 import { NONE } from './effective-operations.ts';
 
 /**
@@ -40,10 +41,4 @@ export class WriteOrderEdges {
     }
     return { newest, older };
   }
-}
-
-export function doubleCapacity(old: Int32Array): Int32Array<ArrayBuffer> {
-  const fresh = new Int32Array(old.length * 2);
-  fresh.set(old);
-  return fresh;
 }

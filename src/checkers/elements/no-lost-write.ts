@@ -1,10 +1,10 @@
 import { ADD, type HistoryColumns, NEVER, OK, READ } from '../../history/columns.ts';
 import { type CheckProgress, type ConsistencyModel, combineKeyFindings, type Finding, type KeyFinding } from '../model.ts';
 import { describePastWrite, formatRowValue } from '../shared/format.ts';
-import { withEmptyStringAsNil } from '../shared/reads-from.ts';
+import { mayHaveWritten, withEmptyStringAsNil } from '../shared/reads-from.ts';
 import { groupRowsByKey, sortedUniqueRows } from '../shared/rows.ts';
 import { keysWithStringAppends, STRING_APPENDS_UNDECIDED } from '../shared/string-appends.ts';
-import { mayHaveWritten, WriteIndex } from '../staleness/write-index.ts';
+import { WriteIndex } from '../staleness/write-index.ts';
 import { buildElementIndex, type ElementIndex, findLastMissingReads } from './element-index.ts';
 
 /** For each key, the number of lost writes and a finding about one of them. */

@@ -1,4 +1,4 @@
-import { clipInput } from '../../core/text.ts';
+import { clipInput, joinWithAnd } from '../../core/text.ts';
 import { ACQUIRE, ADD, APPEND, DEQUEUE, ENQUEUE, type HistoryColumns, OK, READ, RELEASE, REMOVE, UNKNOWN } from '../../history/columns.ts';
 import { NO_VALUE } from '../../history/value-dictionary.ts';
 import { describeRegisterViolation } from '../registers/describe.ts';
@@ -45,7 +45,7 @@ export function describeObjectViolation(columns: HistoryColumns, witness: readon
 export function formatOperationIds({ id }: HistoryColumns, rows: readonly number[]): string {
   const ids = rows.slice(0, MAX_LISTED_IDS).map((row) => `#${id[row]}`);
   if (rows.length > MAX_LISTED_IDS) return `${ids.join(', ')} and ${rows.length - MAX_LISTED_IDS} more`;
-  return ids.length < 2 ? ids.join('') : `${ids.slice(0, -1).join(', ')} and ${ids.at(-1)}`;
+  return joinWithAnd(ids);
 }
 
 class ViolationDescriber {

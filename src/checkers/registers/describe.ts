@@ -1,4 +1,4 @@
-import { clipInput } from '../../core/text.ts';
+import { clipInput, joinWithAnd } from '../../core/text.ts';
 import { formatColumnValue, type HistoryColumns, operationAt } from '../../history/columns.ts';
 import type { Operation } from '../../history/operation.ts';
 import { NO_VALUE, unquoteText } from '../../history/value-dictionary.ts';
@@ -122,5 +122,5 @@ function formatValue(value: Operation['value']): string {
 function formatIds(operations: readonly Operation[]): string {
   const ids = operations.slice(0, MAX_LISTED_IDS).map((op) => `#${op.id}`);
   if (operations.length > MAX_LISTED_IDS) ids.push(`${operations.length - MAX_LISTED_IDS} more`);
-  return ids.length < 2 ? ids.join('') : `${ids.slice(0, -1).join(', ')} and ${ids.at(-1)}`;
+  return joinWithAnd(ids);
 }

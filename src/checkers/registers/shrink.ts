@@ -1,6 +1,7 @@
 import { lowerBound } from '../../core/order.ts';
 import { APPEND, CAS, CAS_MISMATCH, FAIL, type HistoryColumns, NEVER, OK, READ, UNKNOWN, WRITE } from '../../history/columns.ts';
 import { unquoteText } from '../../history/value-dictionary.ts';
+import { mayHaveWritten } from '../shared/reads-from.ts';
 import type { ShrinkRules } from '../shrink-rules.ts';
 
 /**
@@ -20,16 +21,12 @@ export function registerShrinkRules(columns: HistoryColumns, isString: boolean, 
         before = dropping.size;
         const remaining = rows.filter((row) => !dropping.has(row));
         const observers = hasAppends ? new StringObservers(columns, remaining) : new ValueObservers(columns, remaining, inRealTime);
-        for (const row of dropping) if (mayWrite(columns, row) && observers.mayHaveObserved(row)) dropping.delete(row);
+        for (const row of dropping) if (mayHaveWritten(columns, row) && observers.mayHaveObserved(row)) dropping.delete(row);
         if (dropping.size === before) for (const row of observers.sourcesToKeep(dropping)) dropping.delete(row);
       }
       return rows.filter((row) => !dropping.has(row));
     },
   };
-}
-
-function mayWrite({ effect, status }: HistoryColumns, row: number): boolean {
-  return effect[row] !== READ && status[row] !== FAIL && status[row] !== CAS_MISMATCH;
 }
 
 /** The observation of a failed comparison: any value except the expected one. */
@@ -68,7 +65,7 @@ class ValueObservers {
     this.columns = columns;
     this.inRealTime = inRealTime;
     for (const row of remaining) {
-      if (mayWrite(columns, row)) this.written.add(value[row]);
+      if (mayHaveWritten(columns, row)) this.written.add(value[row]);
       const observed = observedBy(columns, row);
       if (observed === undefined) continue;
       const known = this.readsByValue.get(observed) ?? { calls: [], latest: [] };
@@ -113,7 +110,7 @@ class ValueObservers {
     const sources = new Map<number, number>();
     for (const row of [...dropping].reverse()) {
       const latest = this.readsByValue.get(value[row])?.latest.at(-1);
-      if (latest === undefined || this.written.has(value[row]) || !mayWrite(this.columns, row)) continue;
+      if (latest === undefined || this.written.has(value[row]) || !mayHaveWritten(this.columns, row)) continue;
       const known = sources.get(value[row]);
       if (known === undefined || call[known] > latest) sources.set(value[row], row);
     }

@@ -1,3 +1,4 @@
+import { partitionPoint } from '../../core/order.ts';
 import { APPEND, CAS, READ } from '../../history/columns.ts';
 import { NO_VALUE } from '../../history/value-dictionary.ts';
 import type { CheckProgress } from '../model.ts';
@@ -54,7 +55,8 @@ export class RegisterSaturation {
     const { graph, problem } = this;
     const width = problem.chains.length;
     for (const [process, processWrites] of writes) {
-      const past = lastBelow(processWrites, problem.position, graph.clocks[read * width + process]);
+      const known = graph.clocks[read * width + process];
+      const past = partitionPoint(0, processWrites.length, (i) => problem.position[processWrites[i]] < known) - 1;
       let last = past < 0 ? -1 : processWrites[past];
       // A compare-and-set is also a write, but cannot precede its own read, so use the process's
       // previous write.
@@ -73,28 +75,10 @@ export class RegisterSaturation {
   /** A process's first write that follows `source`, excluding `source` and `read` themselves. */
   private firstAfter(processWrites: Int32Array, source: number, read: number): number {
     if (this.problem.completed[source] === 0) return -1;
-    let lo = 0;
-    let hi = processWrites.length;
-    while (lo < hi) {
-      const middle = (lo + hi) >> 1;
-      if (this.graph.reaches(source, processWrites[middle])) hi = middle;
-      else lo = middle + 1;
-    }
-    while (processWrites[lo] === source || processWrites[lo] === read) lo++;
-    return processWrites[lo] ?? -1;
+    let at = partitionPoint(0, processWrites.length, (i) => !this.graph.reaches(source, processWrites[i]));
+    while (processWrites[at] === source || processWrites[at] === read) at++;
+    return processWrites[at] ?? -1;
   }
-}
-
-/** The index of a process's last write whose position is below `limit`, or -1. */
-function lastBelow(processWrites: Int32Array, position: Int32Array, limit: number): number {
-  let lo = 0;
-  let hi = processWrites.length;
-  while (lo < hi) {
-    const middle = (lo + hi) >> 1;
-    if (position[processWrites[middle]] < limit) lo = middle + 1;
-    else hi = middle;
-  }
-  return lo - 1;
 }
 
 const MULTIPLE_WRITERS = -2;

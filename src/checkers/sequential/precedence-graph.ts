@@ -1,3 +1,4 @@
+import { doubleCapacity } from '../../core/arrays.ts';
 import { READ } from '../../history/columns.ts';
 import type { CheckProgress } from '../model.ts';
 import type { SequentialProblem } from './checker-input.ts';
@@ -65,15 +66,10 @@ export class PrecedenceGraph {
   }
 
   private grow(): void {
-    const doubled = (old: Int32Array): Int32Array<ArrayBuffer> => {
-      const fresh = new Int32Array(old.length * 2);
-      fresh.set(old);
-      return fresh;
-    };
-    this.from = doubled(this.from);
-    this.to = doubled(this.to);
-    this.pathFrom = doubled(this.pathFrom);
-    this.pathTo = doubled(this.pathTo);
+    this.from = doubleCapacity(this.from);
+    this.to = doubleCapacity(this.to);
+    this.pathFrom = doubleCapacity(this.pathFrom);
+    this.pathTo = doubleCapacity(this.pathTo);
   }
 
   /** Builds the adjacency lists. */

@@ -1,16 +1,16 @@
-import { HashConsedTree } from '../shared/hash-consed-tree.ts';
+import { createTreeNodes } from '../shared/pair-interner.ts';
 
 /**
  * Interns fixed-length integer vectors: two vectors are equal if and only if their ids are. Each is
  * a hash-consed binary tree, so updating one entry copies one path.
  */
-export class VectorInterner extends HashConsedTree {
+export class VectorInterner {
+  private readonly nodes = createTreeNodes();
   private readonly depth: number;
   /** A buffer for the nodes on the path being updated. */
   private readonly path: Int32Array;
 
   constructor(length: number) {
-    super();
     let depth = 1;
     while (1 << depth < length) depth++;
     this.depth = depth;
@@ -20,7 +20,7 @@ export class VectorInterner extends HashConsedTree {
   /** The all-zero vector, which needs only one node per level. */
   zeros(): number {
     let node = 0;
-    for (let level = 0; level < this.depth; level++) node = this.intern(node, node);
+    for (let level = 0; level < this.depth; level++) node = this.nodes.add(node, node);
     return node;
   }
 
@@ -30,13 +30,13 @@ export class VectorInterner extends HashConsedTree {
     let node = vector;
     for (let level = depth - 1; level >= 0; level--) {
       path[level] = node;
-      node = ((index >> level) & 1) === 0 ? this.left[node] : this.right[node];
+      node = ((index >> level) & 1) === 0 ? this.nodes.left[node] : this.nodes.right[node];
     }
     let changed = value;
     for (let level = 0; level < depth; level++) {
       const at = path[level];
-      if (((index >> level) & 1) === 0) changed = this.intern(changed, this.right[at]);
-      else changed = this.intern(this.left[at], changed);
+      if (((index >> level) & 1) === 0) changed = this.nodes.add(changed, this.nodes.right[at]);
+      else changed = this.nodes.add(this.nodes.left[at], changed);
     }
     return changed;
   }

@@ -1,4 +1,5 @@
 import { runToCompletion } from '../../core/run-to-completion.ts';
+import { joinWithAnd } from '../../core/text.ts';
 import { CAS, formatColumnValue, type HistoryColumns, OK } from '../../history/columns.ts';
 import type { CheckProgress, ConsistencyModel, Finding, TypedHistory, Verdict } from '../model.ts';
 import { explainUnsourcedRead } from '../shared/explanation.ts';
@@ -254,7 +255,7 @@ function isWriteNeeded(columns: HistoryColumns, witness: readonly number[], writ
 
 function formatIds({ id }: HistoryColumns, rows: readonly number[]): string {
   const ids = rows.map((row) => `#${id[row]}`);
-  return ids.length < 2 ? ids.join('') : `${ids.slice(0, -1).join(', ')} and ${ids.at(-1)}`;
+  return joinWithAnd(ids);
 }
 
 /** Builds the consistency model for a session guarantee. */

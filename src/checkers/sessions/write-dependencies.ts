@@ -1,3 +1,4 @@
+import { partitionPoint } from '../../core/order.ts';
 import { CAS, CAS_MISMATCH, FAIL } from '../../history/columns.ts';
 import { PairInterner } from '../shared/pair-interner.ts';
 import { isWrite } from '../shared/reads-from.ts';
@@ -170,14 +171,8 @@ export class WriteDependencies {
   /** The last read in a (key, process) cell at or before `row`, or -1. */
   lastUpTo(cell: number, row: number): number {
     const { from, rows } = this.cells;
-    let lo = from[cell];
-    let hi = from[cell + 1];
-    while (lo < hi) {
-      const middle = (lo + hi) >> 1;
-      if (rows[middle] <= row) lo = middle + 1;
-      else hi = middle;
-    }
-    return lo > from[cell] ? rows[lo - 1] : NONE;
+    const end = partitionPoint(from[cell], from[cell + 1], (i) => rows[i] <= row);
+    return end > from[cell] ? rows[end - 1] : NONE;
   }
 
   /**

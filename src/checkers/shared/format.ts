@@ -1,3 +1,4 @@
+import { joinWithAnd } from '../../core/text.ts';
 import { formatColumnValue, type HistoryColumns } from '../../history/columns.ts';
 
 /** Formats the value that an operation read or wrote. */
@@ -16,7 +17,7 @@ export function describePastWrite(columns: HistoryColumns, row: number): string 
 export function formatRowIds({ id }: HistoryColumns, rows: readonly number[]): string {
   const ids = rows.map((row) => `#${id[row]}`);
   if (ids.length > 12) return `these ${ids.length} operations`;
-  return ids.length < 2 ? ids.join('') : `${ids.slice(0, -1).join(', ')} and ${ids.at(-1)}`;
+  return joinWithAnd(ids);
 }
 
 /** Describes a read that is `versions` versions behind in every order. */

@@ -1,15 +1,27 @@
-const INITIAL_CAPACITY = 64;
+import { doubleCapacity } from '../../core/arrays.ts';
 
 /**
  * Assigns dense ids to integer pairs such as (key, value), in order of first appearance. Uses open
  * addressing in typed arrays to avoid allocating an object per pair.
  */
 export class PairInterner {
-  private table = new Int32Array(INITIAL_CAPACITY * 2);
-  private mask = INITIAL_CAPACITY * 2 - 1;
-  private left = new Int32Array(INITIAL_CAPACITY);
-  private right = new Int32Array(INITIAL_CAPACITY);
+  /** The two members of each pair, by id. Adding a pair may replace these arrays. */
+  left: Int32Array;
+  right: Int32Array;
+  /** Each slot holds an id + 1, or 0 if empty. At most half of the slots are used. */
+  private table: Int32Array;
+  private mask: number;
   private count = 0;
+
+  /** The table grows as needed; passing the `expected` number of pairs avoids rehashing. */
+  constructor(expected = 64) {
+    let capacity = 8;
+    while (capacity < expected) capacity *= 2;
+    this.left = new Int32Array(capacity);
+    this.right = new Int32Array(capacity);
+    this.table = new Int32Array(capacity * 2);
+    this.mask = capacity * 2 - 1;
+  }
 
   get size(): number {
     return this.count;
@@ -46,17 +58,45 @@ export class PairInterner {
   }
 
   private grow(): void {
-    const size = this.left.length * 2;
-    const left = new Int32Array(size);
-    const right = new Int32Array(size);
-    left.set(this.left);
-    right.set(this.right);
-    this.left = left;
-    this.right = right;
-    this.mask = size * 2 - 1;
-    this.table = new Int32Array(size * 2);
-    for (let id = 0; id < this.count; id++) this.table[this.findSlot(left[id], right[id])] = id + 1;
+    this.left = doubleCapacity(this.left);
+    this.right = doubleCapacity(this.right);
+    this.table = new Int32Array(this.table.length * 2);
+    this.mask = this.table.length - 1;
+    for (let id = 0; id < this.count; id++) this.table[this.findSlot(this.left[id], this.right[id])] = id + 1;
   }
+}
+
+/** A map from at most `capacity` integer pairs to non-negative integers. */
+export class IntPairMap {
+  private readonly pairs: PairInterner;
+  private readonly values: Int32Array;
+
+  constructor(capacity: number) {
+    this.pairs = new PairInterner(capacity);
+    this.values = new Int32Array(capacity);
+  }
+
+  /** The value stored for a pair, or -1. */
+  get(a: number, b: number): number {
+    const id = this.pairs.find(a, b);
+    return id < 0 ? -1 : this.values[id];
+  }
+
+  set(a: number, b: number, value: number): void {
+    const id = this.pairs.add(a, b);
+    if (id >= this.values.length) throw new Error('the pair map is full');
+    this.values[id] = value;
+  }
+}
+
+/**
+ * A store of hash-consed binary trees. A node is the pair of its children, so two trees are equal if
+ * and only if their ids are, and updating a leaf copies one path. Id 0 is the null node.
+ */
+export function createTreeNodes(): PairInterner {
+  const nodes = new PairInterner(1024);
+  nodes.add(0, -1);
+  return nodes;
 }
 
 /** Murmur3-style mixing, so that adjacent pairs hash far apart. */

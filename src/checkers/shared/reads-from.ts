@@ -348,3 +348,11 @@ export function computeSessionOrder({ count, process, status }: HistoryColumns):
   }
   return { sessionOf, count: last.length, previous };
 }
+
+/**
+ * True for a register update that may have taken effect. A `cas` that did not fail counts as a
+ * write of its new value.
+ */
+export function mayHaveWritten({ effect, status }: HistoryColumns, row: number): boolean {
+  return effect[row] !== READ && status[row] !== FAIL && status[row] !== CAS_MISMATCH;
+}

@@ -1,3 +1,4 @@
+import { partitionPoint } from '../../core/order.ts';
 import type { ClusterZones } from './value-intervals.ts';
 
 /**
@@ -19,14 +20,8 @@ export function findZoneConflict({ order, from, until }: ClusterZones): readonly
   // contain it.
   for (const c of order) {
     if (from[c] < until[c]) continue;
-    let lo = 0;
-    let hi = size;
-    while (lo < hi) {
-      const middle = (lo + hi) >> 1;
-      if (from[forward[middle]] < until[c]) lo = middle + 1;
-      else hi = middle;
-    }
-    const enclosing = forward[lo - 1];
+    const started = partitionPoint(0, size, (i) => from[forward[i]] < until[c]);
+    const enclosing = forward[started - 1];
     if (enclosing !== undefined && from[c] < until[enclosing]) return [enclosing, c];
   }
   return undefined;

@@ -1,9 +1,8 @@
 import { type HistoryColumns, OK, READ, UNKNOWN } from '../../history/columns.ts';
 import { type Explanation, explainUnsourcedRead } from '../shared/explanation.ts';
 import { formatRowValue } from '../shared/format.ts';
-import { computeReadsFrom, INITIAL_STATE, type ReadsFrom, THIN_AIR } from '../shared/reads-from.ts';
+import { computeReadsFrom, INITIAL_STATE, mayHaveWritten, type ReadsFrom, THIN_AIR } from '../shared/reads-from.ts';
 import { groupRowsByKey, type RowGroups } from '../shared/rows.ts';
-import { mayHaveWritten } from './write-index.ts';
 
 const NONE = -1;
 

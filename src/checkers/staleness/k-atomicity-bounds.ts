@@ -1,3 +1,4 @@
+import { partitionPoint } from '../../core/order.ts';
 import type { HistoryColumns } from '../../history/columns.ts';
 import type { CheckProgress } from '../model.ts';
 import { findZoneConflict } from './conflicting-value-intervals.ts';
@@ -55,18 +56,6 @@ export function* measureKAtomicity(
   return { min, max };
 }
 
-/** Counts the values of the ascending sequence `at` that are below `limit`. */
-function countBelow(size: number, at: (i: number) => number, limit: number): number {
-  let lo = 0;
-  let hi = size;
-  while (lo < hi) {
-    const middle = (lo + hi) >> 1;
-    if (at(middle) < limit) lo = middle + 1;
-    else hi = middle;
-  }
-  return lo;
-}
-
 /**
  * The k obtained by ordering writes by when they had certainly taken effect, which respects real
  * time.
@@ -74,7 +63,7 @@ function countBelow(size: number, at: (i: number) => number, limit: number): num
 function upperBoundOnK({ order, from, until }: ClusterZones): number {
   let max = 1;
   for (let at = 0; at < order.length; at++) {
-    const passed = countBelow(order.length, (i) => from[order[i]], until[order[at]]);
+    const passed = partitionPoint(0, order.length, (i) => from[order[i]] < until[order[at]]);
     max = Math.max(max, passed - at);
   }
   return max;
@@ -102,7 +91,7 @@ export function lowerBoundOnK(
     // began before `c` took effect.
     const older = Math.max(
       1,
-      countBelow(size, (i) => columns.call[write[i]], from[c]),
+      partitionPoint(0, size, (i) => columns.call[write[i]] < from[c]),
     );
     let olderCount = 0;
     for (let at = older; at > 0; at -= at & -at) olderCount += tree[at];

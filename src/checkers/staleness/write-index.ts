@@ -1,14 +1,8 @@
-import { CAS_MISMATCH, FAIL, type HistoryColumns, READ } from '../../history/columns.ts';
+import { partitionPoint } from '../../core/order.ts';
+import { type HistoryColumns, READ } from '../../history/columns.ts';
 import { PairInterner } from '../shared/pair-interner.ts';
+import { mayHaveWritten } from '../shared/reads-from.ts';
 import { groupRows, type RowGroups } from '../shared/rows.ts';
-
-/**
- * True for a register update that may have taken effect. A `cas` that did not fail counts as a
- * write of its new value.
- */
-export function mayHaveWritten({ effect, status }: HistoryColumns, row: number): boolean {
-  return effect[row] !== READ && status[row] !== FAIL && status[row] !== CAS_MISMATCH;
-}
 
 /** Indexes writes by key and value, in call order. */
 export class WriteIndex {
@@ -47,14 +41,8 @@ export class WriteIndex {
     if (g < 0) return -1;
     const { call } = this.columns;
     const { from, rows } = this.groups;
-    let lo = from[g];
-    let hi = from[g + 1];
-    while (lo < hi) {
-      const middle = (lo + hi) >> 1;
-      if (call[rows[middle]] < rank) lo = middle + 1;
-      else hi = middle;
-    }
-    return lo > from[g] ? this.latest[lo - 1] : -1;
+    const end = partitionPoint(from[g], from[g + 1], (i) => call[rows[i]] < rank);
+    return end > from[g] ? this.latest[end - 1] : -1;
   }
 
   /** All writes of a value to a key, in call order. */

@@ -1,3 +1,4 @@
+import { copyInto } from '../../core/arrays.ts';
 import { takesValueFromCompletion } from '../classify-operations.ts';
 import { assignClientSessions } from '../client-sessions.ts';
 import {
@@ -17,7 +18,7 @@ import {
 } from '../columns.ts';
 import { NO_VALUE, ValueDictionary } from '../value-dictionary.ts';
 import { FaultTracker } from './fault-tracker.ts';
-import { copyInto, MicroOperationBuffer } from './micro-operations.ts';
+import { MicroOperationBuffer } from './micro-operations.ts';
 import { SmallIntMap } from './small-int-map.ts';
 import { OperationTimestamps } from './timestamps.ts';
 

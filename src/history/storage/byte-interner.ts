@@ -1,3 +1,5 @@
+import { copyInto } from '../../core/arrays.ts';
+
 const INITIAL_CAPACITY = 32;
 
 /** Interns byte strings, numbering them in insertion order. */
@@ -58,11 +60,7 @@ export class ByteInterner {
   private append(data: Uint8Array, from: number, to: number): number {
     const start = this.starts[this.count];
     const end = start + to - from;
-    if (end > this.bytes.length) {
-      const grown = new Uint8Array(Math.max(end, this.bytes.length * 2));
-      grown.set(this.bytes);
-      this.bytes = grown;
-    }
+    if (end > this.bytes.length) this.bytes = copyInto(this.bytes, new Uint8Array(Math.max(end, this.bytes.length * 2)));
     for (let i = from, at = start; i < to; i++, at++) this.bytes[at] = data[i];
     this.starts[this.count + 1] = end;
     return this.count++;
@@ -85,18 +83,12 @@ export class ByteInterner {
 
   private grow(): void {
     const size = this.slots.length;
-    const hashes = new Int32Array(size);
-    hashes.set(this.hashes);
-    this.hashes = hashes;
-    const starts = new Int32Array(size + 1);
-    starts.set(this.starts);
-    this.starts = starts;
-    const reserved = new Uint8Array(size);
-    reserved.set(this.reserved);
-    this.reserved = reserved;
+    this.hashes = copyInto(this.hashes, new Int32Array(size));
+    this.starts = copyInto(this.starts, new Int32Array(size + 1));
+    this.reserved = copyInto(this.reserved, new Uint8Array(size));
     this.slots = new Int32Array(size * 2);
     for (let entry = 0; entry < this.count; entry++) {
-      if (reserved[entry] === 0) this.slots[this.findFreeSlot(this.hashes[entry])] = entry + 1;
+      if (this.reserved[entry] === 0) this.slots[this.findFreeSlot(this.hashes[entry])] = entry + 1;
     }
   }
 }

@@ -1,3 +1,4 @@
+import { copyInto } from '../../core/arrays.ts';
 import { clipInput, formatCount } from '../../core/text.ts';
 import { MICRO_OP_NAMES, READ, type TransactionColumns, WRITE } from '../columns.ts';
 import { NO_VALUE, type ValueDictionary } from '../value-dictionary.ts';
@@ -108,10 +109,4 @@ export class MicroOperationBuffer {
     }
     return { from, f, key, value };
   }
-}
-
-/** Copies `source` to the start of `target` and returns `target`. */
-export function copyInto<A extends Int32Array | Uint8Array | Float64Array>(source: A, target: A): A {
-  target.set(source);
-  return target;
 }

@@ -1,3 +1,5 @@
+import { copyInto } from '../../core/arrays.ts';
+
 /** Keys below this limit index an array, which is faster than the Map used for larger ones. */
 const MAX_DIRECT_SIZE = 1 << 22;
 
@@ -18,10 +20,8 @@ export class SmallIntMap {
     else if (code < MAX_DIRECT_SIZE) {
       let size = this.direct.length * 2;
       while (size <= code) size *= 2;
-      const grown = new Int32Array(size);
-      grown.set(this.direct);
-      grown[code] = value;
-      this.direct = grown;
+      this.direct = copyInto(this.direct, new Int32Array(size));
+      this.direct[code] = value;
     } else this.overflow.set(code, value);
   }
 }

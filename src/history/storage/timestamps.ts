@@ -1,5 +1,5 @@
+import { copyInto } from '../../core/arrays.ts';
 import { NEVER } from '../columns.ts';
-import { copyInto } from './micro-operations.ts';
 import { type EventRanking, radixArgsort, rankBySorting, tryDenseRanking } from './rank-events-by-time.ts';
 
 /**

@@ -105,21 +105,21 @@ export class Network {
   grow(count: number): number {
     const old = this.size;
     const size = old + count;
-    const copyInto = <T extends Int32Array | Float64Array>(from: T, to: T): T => {
+    const copyMatrix = <T extends Int32Array | Float64Array>(from: T, to: T): T => {
       for (let row = 0; row < old; row++) for (let at = 0; at < old; at++) to[row * size + at] = from[row * old + at] as number;
       return to;
     };
     const links = size * size;
-    this.blocked = copyInto(this.blocked, new Int32Array(links));
-    this.blockedUs = copyInto(this.blockedUs, new Float64Array(links));
-    this.delayUs = copyInto(this.delayUs, new Float64Array(links).fill(-1));
-    this.loss = copyInto(this.loss, new Float64Array(links));
-    this.lastArrivalUs = copyInto(this.lastArrivalUs, new Float64Array(links));
+    this.blocked = copyMatrix(this.blocked, new Int32Array(links));
+    this.blockedUs = copyMatrix(this.blockedUs, new Float64Array(links));
+    this.delayUs = copyMatrix(this.delayUs, new Float64Array(links).fill(-1));
+    this.loss = copyMatrix(this.loss, new Float64Array(links));
+    this.lastArrivalUs = copyMatrix(this.lastArrivalUs, new Float64Array(links));
     this.linkStream = new Int32Array(links);
     this.heartbeatStream = new Int32Array(links);
-    this.linkSamples = copyInto(this.linkSamples, new Int32Array(links));
-    this.heartbeatSamples = copyInto(this.heartbeatSamples, new Int32Array(links));
-    this.lossSamples = copyInto(this.lossSamples, new Int32Array(links));
+    this.linkSamples = copyMatrix(this.linkSamples, new Int32Array(links));
+    this.heartbeatSamples = copyMatrix(this.heartbeatSamples, new Int32Array(links));
+    this.lossSamples = copyMatrix(this.lossSamples, new Int32Array(links));
     this.size = size;
     return old;
   }

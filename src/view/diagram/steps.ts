@@ -1,3 +1,4 @@
+import { partitionPoint } from '../../core/order.ts';
 import type { TextStyle } from '../block.ts';
 
 export type LaneState = 'up' | 'down' | 'paused' | 'cut';
@@ -148,13 +149,7 @@ function findSingleLineMessages(data: DiagramData): ReadonlySet<number> {
 }
 
 function isLaneClear(drawn: readonly number[], from: number, to: number, moved: ReadonlySet<number>): boolean {
-  let lo = 0;
-  let hi = drawn.length;
-  while (lo < hi) {
-    const middle = (lo + hi) >> 1;
-    if ((drawn[middle] ?? 0) <= from) lo = middle + 1;
-    else hi = middle;
-  }
-  for (let i = lo; i < drawn.length && (drawn[i] ?? to) < to; i++) if (!moved.has(drawn[i] ?? -1)) return false;
+  const first = partitionPoint(0, drawn.length, (i) => (drawn[i] ?? 0) <= from);
+  for (let i = first; i < drawn.length && (drawn[i] ?? to) < to; i++) if (!moved.has(drawn[i] ?? -1)) return false;
   return true;
 }

@@ -1,4 +1,5 @@
 import { pushAll } from '../../core/arrays.ts';
+import { joinWithAnd } from '../../core/text.ts';
 import { formatDuration } from '../../core/units.ts';
 import type { Outcome, Value } from '../../sim/process.ts';
 import type { Line, StyledSpan, TextStyle, TreeNode } from '../../view/block.ts';
@@ -58,8 +59,7 @@ export function tree(head: Line, children: readonly TreeNode[] = []): TreeNode {
  */
 export function formatNameList(names: readonly string[]): string {
   if (names.length > 5) return `${names.slice(0, 4).join(', ')} and ${names.length - 4} more`;
-  const last = names.at(-1) ?? '';
-  return names.length < 2 ? last : `${names.slice(0, -1).join(', ')} and ${last}`;
+  return joinWithAnd(names);
 }
 
 /**

@@ -1,4 +1,5 @@
 import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
+import { partitionPoint } from '../../core/order.ts';
 import {
   TRACE_AWAITS,
   TRACE_CALL_CLOSED,
@@ -149,13 +150,6 @@ export class TraceIndex {
   /** The first row at or after a time. */
   rowAt(us: number): number {
     const { atUs } = this.trace;
-    let lo = 1;
-    let hi = this.lastRow + 1;
-    while (lo < hi) {
-      const mid = (lo + hi) >> 1;
-      if ((atUs[mid] as number) < us) lo = mid + 1;
-      else hi = mid;
-    }
-    return lo;
+    return partitionPoint(1, this.lastRow + 1, (row) => (atUs[row] as number) < us);
   }
 }

@@ -1,5 +1,6 @@
 import { lowerBound } from '../../../core/order.ts';
 import { NEVER } from '../../../history/columns.ts';
+import { MinHeap } from '../../shared/min-heap.ts';
 
 /**
  * Builds a linearization of a valid queue history. Empty dequeues split it into blocks, and each
@@ -49,7 +50,7 @@ function orderItems(items: QueueItems, block: readonly number[]): readonly numbe
   const sortBy = (ranks: readonly number[]): number[] => [...block].sort((a, b) => ranks[a] - ranks[b]);
   const [calls, returns, dequeueReturns] = [sortBy(items.enqueueCall), sortBy(items.enqueueReturn), sortBy(items.dequeueReturn)];
   const removed = new Set<number>();
-  const waiting = new MinHeap(items.dequeueCall);
+  const waiting = new MinHeap((a, b) => items.dequeueCall[a] < items.dequeueCall[b]);
   const order: number[] = [];
   let [call, ret, nextDequeue] = [0, 0, 0];
   while (order.length < block.length) {
@@ -59,53 +60,12 @@ function orderItems(items: QueueItems, block: readonly number[]): readonly numbe
     while (call < calls.length && items.enqueueCall[calls[call]] < enqueuedAt) waiting.push(calls[call++]);
     const end = items.dequeueReturn[dequeueReturns[nextDequeue]];
     const n = waiting.pop();
-    if (n === undefined || (items.dequeueCall[n] >= end && end !== NEVER))
+    if (n < 0 || (items.dequeueCall[n] >= end && end !== NEVER))
       throw new Error('a queue passed the violation patterns but has no valid order');
     order.push(n);
     removed.add(n);
   }
   return order;
-}
-
-/** A binary min-heap of indices, ordered by `keys`. */
-class MinHeap {
-  private readonly heap: number[] = [];
-  private readonly keys: readonly number[];
-
-  constructor(keys: readonly number[]) {
-    this.keys = keys;
-  }
-
-  push(n: number): void {
-    const { heap, keys } = this;
-    let at = heap.push(n) - 1;
-    while (at > 0) {
-      const parent = (at - 1) >> 1;
-      if (keys[heap[parent]] <= keys[n]) break;
-      heap[at] = heap[parent];
-      at = parent;
-    }
-    heap[at] = n;
-  }
-
-  pop(): number | undefined {
-    const { heap, keys } = this;
-    const top = heap[0];
-    const last = heap.pop();
-    if (top === undefined || last === undefined || heap.length === 0) return top;
-    const key = keys[last];
-    let at = 0;
-    for (;;) {
-      let child = 2 * at + 1;
-      if (child >= heap.length) break;
-      if (child + 1 < heap.length && keys[heap[child + 1]] < keys[heap[child]]) child++;
-      if (keys[heap[child]] >= key) break;
-      heap[at] = heap[child];
-      at = child;
-    }
-    heap[at] = last;
-    return top;
-  }
 }
 
 /**

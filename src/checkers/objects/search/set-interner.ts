@@ -1,4 +1,4 @@
-import { HashConsedTree } from '../../shared/hash-consed-tree.ts';
+import { createTreeNodes } from '../../shared/pair-interner.ts';
 
 const LEAF_BITS = 5;
 
@@ -7,12 +7,12 @@ const LEAF_BITS = 5;
  * empty set. A set is a hash-consed binary trie of fixed depth with 32-bit leaves, so changing one
  * element copies one path.
  */
-export class SetInterner extends HashConsedTree {
+export class SetInterner {
+  private readonly nodes = createTreeNodes();
   private readonly depth: number;
 
   /** All elements must be less than `limit`. */
   constructor(limit: number) {
-    super();
     let depth = 0;
     while (1 << (LEAF_BITS + depth) < limit) depth++;
     this.depth = depth;
@@ -21,9 +21,9 @@ export class SetInterner extends HashConsedTree {
   has(set: number, element: number): boolean {
     let node = set;
     for (let level = this.depth - 1; level >= 0 && node !== 0; level--) {
-      node = ((element >> (LEAF_BITS + level)) & 1) === 0 ? this.left[node] : this.right[node];
+      node = ((element >> (LEAF_BITS + level)) & 1) === 0 ? this.nodes.left[node] : this.nodes.right[node];
     }
-    return node !== 0 && ((this.left[node] >>> (element & 31)) & 1) === 1;
+    return node !== 0 && ((this.nodes.left[node] >>> (element & 31)) & 1) === 1;
   }
 
   /** Returns the set with `element` added if it was absent, or removed if it was present. */
@@ -33,9 +33,9 @@ export class SetInterner extends HashConsedTree {
 
   /** The recursion depth is that of the trie, at most 26. */
   private toggleAt(node: number, element: number, level: number): number {
-    if (level === 0) return this.leaf((node === 0 ? 0 : this.left[node]) ^ (1 << (element & 31)));
-    const l = node === 0 ? 0 : this.left[node];
-    const r = node === 0 ? 0 : this.right[node];
+    if (level === 0) return this.leaf((node === 0 ? 0 : this.nodes.left[node]) ^ (1 << (element & 31)));
+    const l = node === 0 ? 0 : this.nodes.left[node];
+    const r = node === 0 ? 0 : this.nodes.right[node];
     if (((element >> (LEAF_BITS + level - 1)) & 1) === 0) return this.node(this.toggleAt(l, element, level - 1), r);
     return this.node(l, this.toggleAt(r, element, level - 1));
   }
@@ -69,10 +69,10 @@ export class SetInterner extends HashConsedTree {
 
   /** A right child of -1 marks a leaf. */
   private leaf(word: number): number {
-    return word === 0 ? 0 : this.intern(word, -1);
+    return word === 0 ? 0 : this.nodes.add(word, -1);
   }
 
   private node(l: number, r: number): number {
-    return l === 0 && r === 0 ? 0 : this.intern(l, r);
+    return l === 0 && r === 0 ? 0 : this.nodes.add(l, r);
   }
 }

@@ -37,26 +37,17 @@ export class VisitedSet {
   private grow(): void {
     const { width, table: old } = this;
     this.mask = this.mask * 2 + 1;
-    this.table = new Int32Array(old.length * 2);
-    rehashRows(old, old.length, this.table, this.mask, width, width);
-  }
-}
-
-/**
- * Rehashes the first `length` words of a linear-probing table into a larger, empty one. Each row
- * has `width` words, is hashed on the first `keyWords` of them, and never starts with 0. `mask` is
- * the new slot count minus one.
- */
-function rehashRows(from: Int32Array, length: number, to: Int32Array, mask: number, width: number, keyWords: number): void {
-  const end = (mask + 1) * width;
-  for (let row = 0; row < length; row += width) {
-    if (from[row] === 0) continue;
-    let at = (hashInt32s(from, row, keyWords) & mask) * width;
-    while (to[at] !== 0) {
-      at += width;
-      if (at === end) at = 0;
+    const table = new Int32Array(old.length * 2);
+    for (let row = 0; row < old.length; row += width) {
+      if (old[row] === 0) continue;
+      let at = (hashInt32s(old, row, width) & this.mask) * width;
+      while (table[at] !== 0) {
+        at += width;
+        if (at === table.length) at = 0;
+      }
+      for (let i = 0; i < width; i++) table[at + i] = old[row + i];
     }
-    for (let i = 0; i < width; i++) to[at + i] = from[row + i];
+    this.table = table;
   }
 }
 

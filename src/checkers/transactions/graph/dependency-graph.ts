@@ -1,3 +1,4 @@
+import { copyInto, doubleCapacity } from '../../../core/arrays.ts';
 import type { CheckProgress } from '../../model.ts';
 
 /**
@@ -60,16 +61,9 @@ export class EdgeList {
   }
 
   private grow(): void {
-    const size = this.count * 2;
-    const from = new Int32Array(size);
-    from.set(this.from);
-    this.from = from;
-    const to = new Int32Array(size);
-    to.set(this.to);
-    this.to = to;
-    const kind = new Uint8Array(size);
-    kind.set(this.kind);
-    this.kind = kind;
+    this.from = doubleCapacity(this.from);
+    this.to = doubleCapacity(this.to);
+    this.kind = copyInto(this.kind, new Uint8Array(this.from.length));
   }
 }
 

@@ -1,3 +1,4 @@
+import { partitionPoint } from '../../../core/order.ts';
 import { NEVER } from '../../../history/columns.ts';
 import type { CheckProgress } from '../../model.ts';
 import { AUX_EDGE, type EdgeList, RW_REAL_TIME, WW_REAL_TIME } from '../graph/dependency-graph.ts';
@@ -181,7 +182,7 @@ function* addReadModifyWriteEdges(
       const own = overwrite[r];
       if (own < 0) continue;
       const t = transactionOf(history, r);
-      let at = firstAfter(spans, byLast, spans.firstReturn[v]);
+      let at = partitionPoint(0, byLast.length, (i) => spans.lastCall[byLast[i]] <= spans.firstReturn[v]);
       for (let scanned = 0; at < byLast.length && scanned < MAX_DIRECT_EDGES; at++, scanned++) {
         const w = byLast[at];
         if (spans.lastCall[w] > spans.firstReturn[own]) break;
@@ -191,18 +192,6 @@ function* addReadModifyWriteEdges(
       }
     }
   }
-}
-
-/** The index of the first version whose last call is after `time`. */
-function firstAfter(spans: VersionSpans, byLast: Int32Array, time: number): number {
-  let lo = 0;
-  let hi = byLast.length;
-  while (lo < hi) {
-    const middle = (lo + hi) >> 1;
-    if (spans.lastCall[byLast[middle]] > time) hi = middle;
-    else lo = middle + 1;
-  }
-  return lo;
 }
 
 /**

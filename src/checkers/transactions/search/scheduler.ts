@@ -1,12 +1,12 @@
 import { NEVER } from '../../../history/columns.ts';
 import type { CheckProgress } from '../../model.ts';
+import { MinHeap } from '../../shared/min-heap.ts';
 import type { DependencyGraph } from '../graph/dependency-graph.ts';
 import type { ReversedGraph } from '../graph/reverse.ts';
 import type { RegisterVersions } from '../registers/edges.ts';
 import { INITIAL_VERSION, type RegisterReadsFrom } from '../registers/reads-from.ts';
 import { isUpdate, type TransactionHistory, transactionOf } from '../transaction-history.ts';
 import type { WriterIndex } from '../writer-index.ts';
-import { TransactionHeap } from './heap.ts';
 
 /**
  * A transaction that cannot run next because it would overwrite a version that still has
@@ -54,9 +54,9 @@ export class SerialScheduler {
   private readonly previousVersion: Int32Array;
   private readonly inDegree: Int32Array;
   private readonly deadline: Int32Array;
-  private readonly heap: TransactionHeap;
+  private readonly heap: MinHeap;
   /** For each key, the writers waiting for all reads of its current version. */
-  private readonly parked: (TransactionHeap | undefined)[] = [];
+  private readonly parked: (MinHeap | undefined)[] = [];
   /** The keys on which writers may be blocked until the current version's readers have run. */
   private parkedKeys: number[] = [];
   private readonly queueState: Uint8Array;
@@ -72,6 +72,8 @@ export class SerialScheduler {
   private readonly graph: DependencyGraph;
   private readonly registers: RegisterReadsFrom;
   private readonly writers: WriterIndex;
+  /** Orders transactions by deadline, and then by call order. */
+  private readonly isDueBefore = (t: number, u: number): boolean => (this.deadline[t] - this.deadline[u] || t - u) < 0;
 
   private constructor(
     { history, registers, writers }: RegisterAnalysis,
@@ -87,7 +89,7 @@ export class SerialScheduler {
     this.placed = new Int32Array(graph.nodes);
     this.trail = new Int32Array(graph.nodes);
     this.deadline = deadline;
-    this.heap = new TransactionHeap(this.deadline);
+    this.heap = new MinHeap(this.isDueBefore);
     this.queueState = new Uint8Array(history.count);
     this.parkedAt = new Int32Array(history.count).fill(-1);
     this.current = new Int32Array(registers.includesKey.length).fill(INITIAL_VERSION);
@@ -271,7 +273,7 @@ export class SerialScheduler {
   private park(t: number, key: number): void {
     let heap = this.parked[key];
     if (heap === undefined) {
-      heap = new TransactionHeap(this.deadline);
+      heap = new MinHeap(this.isDueBefore);
       this.parked[key] = heap;
     }
     this.queueState[t] = PARKED;

@@ -1,28 +1,28 @@
-/** A binary min-heap of transactions, ordered by rank and then by call order. */
-export class TransactionHeap {
-  private readonly ranks: Int32Array;
+/** A binary min-heap of non-negative integers, such as row indexes. */
+export class MinHeap {
+  private readonly precedes: (a: number, b: number) => boolean;
   private readonly items: number[] = [];
 
-  constructor(ranks: Int32Array) {
-    this.ranks = ranks;
+  constructor(precedes: (a: number, b: number) => boolean) {
+    this.precedes = precedes;
   }
 
   all(): readonly number[] {
     return this.items;
   }
 
-  push(t: number): void {
+  push(item: number): void {
     const { items } = this;
     let at = items.length;
-    items.push(t);
+    items.push(item);
     while (at > 0) {
       const parent = (at - 1) >> 1;
       const parentItem = items[parent];
-      if (!this.precedes(t, parentItem)) break;
+      if (!this.precedes(item, parentItem)) break;
       items[at] = parentItem;
       at = parent;
     }
-    items[at] = t;
+    items[at] = item;
   }
 
   /** Removes and returns the minimum, or -1 if the heap is empty. */
@@ -44,10 +44,5 @@ export class TransactionHeap {
     }
     items[at] = last;
     return top;
-  }
-
-  private precedes(a: number, b: number): boolean {
-    const difference = this.ranks[a] - this.ranks[b];
-    return difference === 0 ? a < b : difference < 0;
   }
 }
