@@ -8,7 +8,7 @@ import { openSession } from '../commands/index.ts';
 import { pushAll } from '../core/arrays.ts';
 import { isProblem, Problem } from '../core/problem.ts';
 import { sanitizeForTerminal } from '../core/text.ts';
-import { formatDiagnostic, formatErrorMessage } from './diagnostics.ts';
+import { formatDiagnostic, formatErrorMessage, reportProblem } from './diagnostics.ts';
 import { EXIT_CODE, mostSevereExitCode } from './exit-codes.ts';
 import { authorGuidePath } from './io/book-folder.ts';
 import { LESSON_EXTENSION, readLessonText, resolveLessonPath } from './io/lesson-file.ts';
@@ -26,22 +26,17 @@ export function printAuthorGuide(): number {
 /** Implements `cap-tutor author new`: writes a starter file, and never replaces a file. */
 export function createLesson(file: string): number {
   if (!LESSON_EXTENSION.test(file))
-    return reportUsageError(new Problem(`${file}: unknown file type`, 'end the name with .md for Markdown or .cap for a script'));
+    return reportProblem(new Problem(`${file}: unknown file type`, 'end the name with .md for Markdown or .cap for a script'));
   try {
     writeFileSync(file, /\.cap$/i.test(file) ? SCRIPT_STARTER : MARKDOWN_STARTER, { flag: 'wx' });
   } catch (error) {
     const code = errorCodeOf(error);
-    if (code === 'EEXIST') return reportUsageError(new Problem(`${file} already exists`, 'choose another name'));
-    if (code === 'ENOENT') return reportUsageError(new Problem(`${file}: its folder does not exist`, 'create the folder first'));
-    return reportUsageError(new Problem(`${file}: cannot be written: ${describeSystemError(error)}`));
+    if (code === 'EEXIST') return reportProblem(new Problem(`${file} already exists`, 'choose another name'));
+    if (code === 'ENOENT') return reportProblem(new Problem(`${file}: its folder does not exist`, 'create the folder first'));
+    return reportProblem(new Problem(`${file}: cannot be written: ${describeSystemError(error)}`));
   }
   process.stdout.write(`created ${sanitizeForTerminal(file)}; show it with \`cap-tutor present\` and test it with \`cap-tutor verify\`\n`);
   return EXIT_CODE.ok;
-}
-
-function reportUsageError(problem: Problem): number {
-  process.stderr.write(formatErrorMessage(problem));
-  return EXIT_CODE.usage;
 }
 
 interface CheckOptions {
@@ -57,7 +52,7 @@ export function checkChapters(chapters: readonly string[], options: CheckOptions
 
 function checkChapter(file: string, options: CheckOptions): number {
   const text = readLessonText(file);
-  if (isProblem(text)) return reportUsageError(text);
+  if (isProblem(text)) return reportProblem(text);
   const { errors, advice } = findProblems(text, file, options);
   const lines = text.split(/\r?\n/);
   for (const problem of [...errors, ...advice.map(({ what, remedy, at }) => new Problem(`advice: ${what}`, remedy, at))]) {

@@ -8,7 +8,7 @@ import { checkScriptVersion } from '../session/script.ts';
 import { parseLineWithTools } from '../session/tools/parse-line.ts';
 import { render } from '../view/render.ts';
 import { comparisonToJson } from '../view/result-json.ts';
-import { formatDiagnostic, formatErrorMessage } from './diagnostics.ts';
+import { formatDiagnostic, reportProblem } from './diagnostics.ts';
 import { EXIT_CODE } from './exit-codes.ts';
 import { yieldToEventLoop } from './io/job-runner.ts';
 import { readLines } from './io/line-splitter.ts';
@@ -46,25 +46,18 @@ export async function runCompareCommand(args: CompareArgs): Promise<number> {
     .filter((spec) => spec !== '')
     .map((spec): ComparedCluster => ({ useArgs: spec, title: spec }));
   if (configurations.length < 2)
-    return reportUsageError(
-      new Problem('compare: name at least two systems', 'for example --system etcd --system "cassandra level=quorum"'),
-    );
+    return reportProblem(new Problem('compare: name at least two systems', 'for example --system etcd --system "cassandra level=quorum"'));
   const host = openSession({});
   for (const { useArgs: spec } of configurations) {
     const line = buildUseCommand(host, spec, 'etcd');
-    if (isProblem(line)) return reportUsageError(new Problem(`--system ${spec}: ${line.what}`, line.remedy));
+    if (isProblem(line)) return reportProblem(new Problem(`--system ${spec}: ${line.what}`, line.remedy));
   }
   const text = args.script === '-' ? await readStandardInput() : readText(args.script);
-  if (isProblem(text)) return reportUsageError(text);
+  if (isProblem(text)) return reportProblem(text);
   const problem = checkScriptVersion(text, args.script) ?? checkScriptFitsInMemory(text, (line) => host.parse(line));
-  if (problem !== undefined) return reportUsageError(problem);
+  if (problem !== undefined) return reportProblem(problem);
   const script = parseScript(text, args.script);
   return script === undefined ? EXIT_CODE.usage : printComparison(host, configurations, script, args);
-}
-
-function reportUsageError(problem: Problem): number {
-  process.stderr.write(formatErrorMessage(problem));
-  return EXIT_CODE.usage;
 }
 
 async function readStandardInput(): Promise<string | Problem> {
@@ -93,7 +86,7 @@ function parseScript(text: string, file: string): readonly Statement[] | undefin
   let errors = 0;
   for (const [i, source] of text.split(/\r?\n/).entries()) {
     if (errors === MAX_PARSE_ERRORS || memory.isFull()) {
-      reportUsageError(memory.problem ?? TOO_MANY_ERRORS);
+      reportProblem(memory.problem ?? TOO_MANY_ERRORS);
       return undefined;
     }
     const parsed = parseLineWithTools(source, { file, line: i + 1 });
@@ -119,9 +112,9 @@ async function printComparison(
   let step = run.next();
   for (; step.done !== true && signals.exitCode === undefined && !memory.isFull(); step = run.next()) await yieldToEventLoop();
   signals.release();
-  if (memory.problem !== undefined) return reportUsageError(memory.problem);
+  if (memory.problem !== undefined) return reportProblem(memory.problem);
   if (step.done !== true) return signals.exitCode ?? EXIT_CODE.ok;
-  if (isProblem(step.value)) return reportUsageError(step.value);
+  if (isProblem(step.value)) return reportProblem(step.value);
   if (json) for (const row of step.value.rows) process.stdout.write(`${toJsonLine(comparisonToJson(row))}\n`);
   else process.stdout.write(`${render(renderComparison(step.value), renderOptionsFor(process.stdout, ascii)).join('\n')}\n`);
   await waitForDrain(process.stdout);

@@ -1,6 +1,7 @@
 import type { Problem } from '../core/problem.ts';
 import { sanitizeForTerminal } from '../core/text.ts';
 import { errorRangeOf, underlineWithCarets } from '../view/error-display.ts';
+import { EXIT_CODE } from './exit-codes.ts';
 
 /** A line of a script and its location. */
 export interface SourceLine {
@@ -28,6 +29,12 @@ export function formatDiagnostic(problem: Problem, origin: SourceLine): string {
 export function formatErrorMessage(problem: Problem): string {
   const remedy = problem.remedy === undefined ? '' : `\n  ${sanitizeForTerminal(problem.remedy)}`;
   return `cap-tutor: ${sanitizeForTerminal(problem.what)}${remedy}\n`;
+}
+
+/** Prints such a problem to standard error and returns the exit code for it. */
+export function reportProblem(problem: Problem): number {
+  process.stderr.write(formatErrorMessage(problem));
+  return EXIT_CODE.usage;
 }
 
 /** Formats a problem in a chapter as `file:line:column: message`. */

@@ -2,7 +2,7 @@ import { renderGlossaryEntry, renderGlossaryIndex } from '../commands/help/gloss
 import { isProblem } from '../core/problem.ts';
 import { bookGlossary } from '../reader/reference/glossary.ts';
 import { render } from '../view/render.ts';
-import { formatErrorMessage } from './diagnostics.ts';
+import { reportProblem } from './diagnostics.ts';
 import { EXIT_CODE } from './exit-codes.ts';
 import { loadBookFolder } from './io/book-folder.ts';
 import { renderOptionsFor } from './io/output.ts';
@@ -12,10 +12,7 @@ export function printGlossary(term: string, ascii: boolean, folder: string | und
   const book = loadBookFolder(folder);
   const glossary = bookGlossary(isProblem(book) ? [] : book.chapters);
   const entry = isProblem(book) ? book : term === '' ? undefined : glossary.define(term);
-  if (isProblem(entry)) {
-    process.stderr.write(formatErrorMessage(entry));
-    return EXIT_CODE.usage;
-  }
+  if (isProblem(entry)) return reportProblem(entry);
   const blocks = entry === undefined ? renderGlossaryIndex(glossary.entries) : renderGlossaryEntry(entry);
   process.stdout.write(`${render(blocks, renderOptionsFor(process.stdout, ascii)).join('\n')}\n`);
   return EXIT_CODE.ok;

@@ -5,7 +5,7 @@ import { didYouMean } from '../core/suggest.ts';
 import { assertDefined } from '../core/unreachable.ts';
 import { quote } from '../lang/quoted-strings.ts';
 import { runStatement } from '../session/run-statement.ts';
-import { formatErrorMessage } from './diagnostics.ts';
+import { reportProblem } from './diagnostics.ts';
 import { EXIT_CODE } from './exit-codes.ts';
 import { renderOptionsFor } from './io/output.ts';
 import { renderToString } from './run/reporter.ts';
@@ -20,8 +20,7 @@ export function printHelpTopic(topic: string, subcommands: readonly string[], as
   if (problem !== undefined) {
     const subcommand = didYouMean(topic, subcommands);
     const remedy = subcommand === undefined ? problem.remedy : `did you mean help ${subcommand}?`;
-    process.stderr.write(formatErrorMessage(new Problem(`${problem.what} (\`cap-tutor --help\` lists the subcommands)`, remedy)));
-    return EXIT_CODE.usage;
+    return reportProblem(new Problem(`${problem.what} (\`cap-tutor --help\` lists the subcommands)`, remedy));
   }
   process.stdout.write(renderToString(blocks, renderOptionsFor(process.stdout, ascii)));
   return EXIT_CODE.ok;

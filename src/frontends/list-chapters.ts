@@ -1,13 +1,12 @@
 import { progressKeysOf } from '../book/exercises/progress-keys.ts';
-import type { ChapterProgress } from '../book/progress.ts';
-import { chapterProgress } from '../book/progress.ts';
+import { type ChapterProgress, chapterProgress } from '../book/progress.ts';
 import type { Chapter } from '../book/types.ts';
 import { isProblem } from '../core/problem.ts';
 import { sanitizeForTerminal } from '../core/text.ts';
 import { migrateProgress } from '../reader/progress/migrate.ts';
 import { type Block, styled } from '../view/block.ts';
 import { render } from '../view/render.ts';
-import { formatChapterProblem, formatErrorMessage } from './diagnostics.ts';
+import { formatChapterProblem, reportProblem } from './diagnostics.ts';
 import { EXIT_CODE } from './exit-codes.ts';
 import { loadBookFolder } from './io/book-folder.ts';
 import { renderOptionsFor } from './io/output.ts';
@@ -18,10 +17,7 @@ import { loadProgress, progressFileFor } from './io/progress-file.ts';
  */
 export function printChapters({ ascii, book: folder }: { readonly ascii: boolean; readonly book?: string }): number {
   const book = loadBookFolder(folder);
-  if (isProblem(book)) {
-    process.stderr.write(formatErrorMessage(book));
-    return EXIT_CODE.usage;
-  }
+  if (isProblem(book)) return reportProblem(book);
   const { progress: stored, problem } = loadProgress(false, progressFileFor(folder));
   const progress = migrateProgress(stored, book.chapters);
   if (problem !== undefined) process.stderr.write(`cap-tutor: ${sanitizeForTerminal(problem.what)}\n`);

@@ -6,7 +6,7 @@ import { toJsonLine } from '../core/text.ts';
 import { US_PER_MS } from '../core/units.ts';
 import { findSystem, systems } from '../systems/index.ts';
 import { render } from '../view/render.ts';
-import { formatErrorMessage } from './diagnostics.ts';
+import { reportProblem } from './diagnostics.ts';
 import { EXIT_CODE } from './exit-codes.ts';
 import { renderOptionsFor, waitForDrain } from './io/output.ts';
 
@@ -31,8 +31,7 @@ export async function runPacelcCommand({ system = [], systems: nameLists, json, 
     let step = run.next();
     while (step.done !== true) step = run.next();
     if (isProblem(step.value)) {
-      process.stderr.write(formatErrorMessage(new Problem(`pacelc: ${step.value.what}`, step.value.remedy)));
-      return EXIT_CODE.usage;
+      return reportProblem(new Problem(`pacelc: ${step.value.what}`, step.value.remedy));
     }
     measurements.push(step.value);
   }

@@ -10,7 +10,7 @@ import type { HandoffHint, QuorumLogRecord, QuorumState } from '../protocols/quo
 import type { Disk } from '../sim/disk.ts';
 import type { Machine } from '../sim/entities.ts';
 import type { Outcome, Value } from '../sim/process.ts';
-import type { AlternativeCommand, LogTable, NodeState, OperationCall, OperationSpec, Options } from './system.ts';
+import type { AlternativeCommand, LogTable, NodeState, OperationCall, OperationSpec, Options, ToolForm } from './system.ts';
 
 /** Helpers shared by the simulated systems. */
 
@@ -289,3 +289,28 @@ export const followResultWording: ResultMessageFormat = { text: ({ args }) => `$
 
 export const CLUSTER_WIDE_NOTE = 'In the simulator, a setting applies to every node.';
 export const STATE_VIEW_NOTE = "This is the simulator's view, not the tool's output.";
+
+/** The statements on the table `kv` that the MySQL and PostgreSQL clients both accept. */
+export const SQL_STATEMENT_FORMS: readonly ToolForm[] = [
+  { typed: 'SELECT v|* FROM kv WHERE k = <key>', runs: 'read <key> @<host>' },
+  { typed: 'DELETE FROM kv WHERE k = <key>', runs: 'delete <key> @<host>' },
+  { typed: 'INSERT INTO kv [(k, v)] VALUES (<key>, <value>)', runs: 'cas <key> none <value> @<host>' },
+  { typed: 'UPDATE kv SET v = <value> WHERE k = <key> AND v = <old>', runs: 'cas <key> <old> <value> @<host>' },
+  {
+    typed: 'UPDATE kv SET v = <value> WHERE k = <key>',
+    nearest: 'set <key> <value> @<host>',
+    note: 'a simulated write also creates a missing row, which UPDATE does not',
+  },
+  { typed: 'START|BEGIN TRANSACTION', runs: 'begin @<host>' },
+];
+
+/** Refusals for any other SQL or CQL write or schema change. They go after a tool's own forms. */
+export const UNSUPPORTED_STATEMENT_FORMS: readonly ToolForm[] = [
+  { typed: 'INSERT|UPDATE ...', nearest: 'set KEY VALUE', note: 'only fixed statements on the table kv (k, v) are simulated' },
+  { typed: 'DELETE FROM <table> ...', nearest: 'delete KEY' },
+  {
+    typed: 'CREATE|DROP|TRUNCATE TABLE|DATABASE|KEYSPACE|INDEX ...',
+    nearest: 'set KEY VALUE',
+    note: 'the only table is kv (k, v), which always exists',
+  },
+];

@@ -14,7 +14,7 @@ import { type HuntTermination, type HuntTotals, RunResultCollector } from '../..
 import type { HuntConfig, HuntCounterexample } from '../../hunt/run-trials.ts';
 import { type HuntRequest, parseIntegerInRange } from '../../hunt/search.ts';
 import { type ShrinkResult, shrink } from '../../hunt/shrink.ts';
-import { formatErrorMessage } from '../diagnostics.ts';
+import { reportProblem } from '../diagnostics.ts';
 import { EXIT_CODE } from '../exit-codes.ts';
 import { checkWritable, DiskFiles, formatBackupNotice } from '../io/disk-files.ts';
 import { yieldToEventLoop } from '../io/job-runner.ts';
@@ -59,8 +59,7 @@ function clusterOf({ system = 'etcd', nodes }: HuntArgs): string {
 }
 
 function reportUsageError(problem: Problem): number {
-  process.stderr.write(formatErrorMessage(problem.at === undefined ? problem : new Problem(problem.what, problem.remedy)));
-  return EXIT_CODE.usage;
+  return reportProblem(problem.at === undefined ? problem : new Problem(problem.what, problem.remedy));
 }
 
 async function runSearch(hunt: HuntConfig, request: HuntRequest, jobs: number, args: HuntArgs): Promise<number> {

@@ -3,7 +3,7 @@ import { didYouMean } from '../../core/suggest.ts';
 import { toJsonLine } from '../../core/text.ts';
 import { type Block, type Line, styled, textBlock } from '../../view/block.ts';
 import { render } from '../../view/render.ts';
-import { formatErrorMessage } from '../diagnostics.ts';
+import { reportProblem } from '../diagnostics.ts';
 import { EXIT_CODE } from '../exit-codes.ts';
 import { renderOptionsFor, waitForDrain } from '../io/output.ts';
 import { stalenessExperiment } from './bounded-staleness.ts';
@@ -37,10 +37,7 @@ const EXPERIMENTS: readonly Experiment[] = [
  */
 export async function runReproduceCommand({ finding: name, json, ascii }: ReproduceArgs): Promise<number> {
   const chosen = EXPERIMENTS.filter((experiment) => name === undefined || [experiment.name, experiment.alias].includes(name.toLowerCase()));
-  if (name !== undefined && chosen.length === 0) {
-    process.stderr.write(formatErrorMessage(unknownExperimentProblem(name)));
-    return EXIT_CODE.usage;
-  }
+  if (name !== undefined && chosen.length === 0) return reportProblem(unknownExperimentProblem(name));
   let code: number = EXIT_CODE.ok;
   for (const [i, experiment] of chosen.entries()) {
     const cases = [...experiment.cases()];

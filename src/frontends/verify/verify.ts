@@ -7,7 +7,7 @@ import { isProblem, Problem } from '../../core/problem.ts';
 import { sanitizeForTerminal } from '../../core/text.ts';
 import { styled, textBlock } from '../../view/block.ts';
 import { render } from '../../view/render.ts';
-import { formatDiagnostic, formatErrorMessage } from '../diagnostics.ts';
+import { formatDiagnostic, formatErrorMessage, reportProblem } from '../diagnostics.ts';
 import { EXIT_CODE, mostSevereExitCode } from '../exit-codes.ts';
 import { writeFileAtomically } from '../io/atomic-write.ts';
 import { JobProgressMeter, runJob } from '../io/job-runner.ts';
@@ -42,14 +42,14 @@ export async function runVerifyCommand(options: VerifyOptions): Promise<number> 
     const file = resolveLessonPath(argument);
     const source = readTextFile(file);
     if (isProblem(source)) {
-      codes.push(reportUsageError(source));
+      codes.push(reportProblem(source));
       continue;
     }
     signals.busy = true;
     // The session gets no file access, so that a transcript's output cannot depend on local files.
     const result = await replayFile(source.text, file, { open: openSession, run: (job) => runJob(job, observer) });
     signals.busy = false;
-    if (memory.problem !== undefined) return reportUsageError(new Problem(`${file}: ${memory.problem.what}`, memory.problem.remedy));
+    if (memory.problem !== undefined) return reportProblem(new Problem(`${file}: ${memory.problem.what}`, memory.problem.remedy));
     if (result === undefined) return signals.exitCode ?? EXIT_CODE.ok;
     pushAll(codes, reportOrUpdate(file, source, result, options));
     process.exitCode = mostSevereExitCode(codes);
@@ -103,7 +103,7 @@ function reportOrUpdate(file: string, source: TextFile, result: ReplayResult, { 
   if (result.commands === 0)
     return [
       ...codes,
-      reportUsageError(
+      reportProblem(
         new Problem(
           `${file}: there is nothing to run in it`,
           'start commands with `> `, or use `cap` or `cap transcript` code blocks in Markdown',
@@ -130,13 +130,8 @@ function writeTranscript(file: string, bytes: Uint8Array): number[] {
     process.stdout.write(`${sanitizeForTerminal(file)}: recorded\n`);
     return [];
   } catch (error) {
-    return [reportUsageError(new Problem(`${file}: cannot be written: ${describeSystemError(error)}`))];
+    return [reportProblem(new Problem(`${file}: cannot be written: ${describeSystemError(error)}`))];
   }
-}
-
-function reportUsageError(problem: Problem): number {
-  process.stderr.write(formatErrorMessage(problem));
-  return EXIT_CODE.usage;
 }
 
 function colourDiff(lines: readonly string[], ascii: boolean): string {

@@ -1,5 +1,5 @@
 import type { SharedList } from '../../core/copy.ts';
-import type { OpId } from '../../core/ids.ts';
+import type { MachineId, OpId } from '../../core/ids.ts';
 
 /**
  * An entry of a single-writer replicated log (write-ahead log, binary log, oplog or replication
@@ -12,6 +12,21 @@ export interface ReplicationLogEntry<C> {
   /** The operation that wrote the entry, or NO_OP. */
   readonly op: OpId;
   readonly change: C;
+}
+
+/** An upper bound on the ids of the machines that can write to a log. */
+const MAX_WRITERS = 512;
+
+/**
+ * The term of a writer that was promoted by hand. Two replicas can be promoted concurrently and
+ * choose the same number, so the term also encodes the writer.
+ */
+export function encodeTerm(number: number, writer: MachineId): number {
+  return number * MAX_WRITERS + writer;
+}
+
+export function termNumberOf(term: number): number {
+  return Math.floor(term / MAX_WRITERS);
 }
 
 /** The position at which a term starts. A connecting replica summarises its history with these. */

@@ -8,6 +8,10 @@ export type SqlStatement =
   /** If `expected` is null, the row must not exist. */
   | { readonly kind: 'cas'; readonly key: string; readonly expected: string | null; readonly value: string };
 
+/** A statement that reads or writes a single row. */
+export type RowStatement = Extract<SqlStatement, { readonly key: string }>;
+export type WriteStatement = Exclude<RowStatement, { readonly kind: 'select' }>;
+
 /** A short label for diagrams and logs. */
 export function describeSqlStatement(statement: SqlStatement): string {
   switch (statement.kind) {

@@ -4,6 +4,7 @@ import { compareCodeUnits } from '../../core/order.ts';
 import { EMPTY_LWW_ROW, isEmptyRow, type LwwRow, mergeLwwRows, NO_TIMESTAMP, newestTimestamp } from '../../protocols/last-write-wins.ts';
 import type { Disk } from '../../sim/disk.ts';
 import type { Machine } from '../../sim/entities.ts';
+import { formatNodeList } from '../helpers.ts';
 import type { LogTable, NodeState, StoredEntry } from '../system.ts';
 import type { Hint } from './messages.ts';
 import type { CassandraConfig } from './options.ts';
@@ -49,10 +50,6 @@ function inspectUp(state: CassandraState, disk: Disk<CommitLogRecord>, self: Mac
       durable: disk.durable,
     },
   };
-}
-
-function formatNodeList(nodes: readonly MachineId[]): string {
-  return nodes.length > 4 ? `${nodes.length} nodes` : nodes.map((peer) => `{node:${peer}}`).join(' ');
 }
 
 function inspectDown(disk: Disk<CommitLogRecord>): NodeState {

@@ -1,4 +1,4 @@
-import { CLUSTER_WIDE_NOTE, STATE_VIEW_NOTE } from '../helpers.ts';
+import { CLUSTER_WIDE_NOTE, STATE_VIEW_NOTE, UNSUPPORTED_STATEMENT_FORMS } from '../helpers.ts';
 import type { Tool } from '../system.ts';
 
 export const tools: readonly Tool[] = [
@@ -39,13 +39,7 @@ export const tools: readonly Tool[] = [
         nearest: "read KEY, or SELECT v FROM kv WHERE k = 'x'",
         note: 'only fixed queries on the table kv (k, v) are simulated',
       },
-      { typed: 'INSERT|UPDATE ...', nearest: 'set KEY VALUE', note: 'only fixed statements on the table kv (k, v) are simulated' },
-      { typed: 'DELETE FROM <table> ...', nearest: 'delete KEY' },
-      {
-        typed: 'CREATE|DROP|TRUNCATE TABLE|DATABASE|KEYSPACE|INDEX ...',
-        nearest: 'set KEY VALUE',
-        note: 'the only table is kv (k, v), which always exists',
-      },
+      ...UNSUPPORTED_STATEMENT_FORMS,
     ],
   },
   {

@@ -1,7 +1,7 @@
 import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
 import { createLogShippingState, LogShipping, type ReplicationLogEntry } from '../../protocols/log-shipping/index.ts';
-import { createLockTable } from '../../protocols/mvcc/locks.ts';
-import { addRowVersion, createVersionedRows, latestRowVersion, oldestSnapshot } from '../../protocols/mvcc/row-versions.ts';
+import { addRowVersion, latestRowVersion, oldestSnapshot } from '../../protocols/mvcc/row-versions.ts';
+import { createSqlState } from '../../protocols/mvcc/sql-server.ts';
 import type {
   BinlogTransaction,
   ErrantTransaction,
@@ -122,7 +122,8 @@ export function recoverState(
   const gtids = [...log, ...errants].map(({ change }) => change.gtid);
   const state: MysqlState = {
     ...createLogShippingState(log, source, term),
-    ...{ rows: createVersionedRows(), clock: 0, txns: new Map(), locks: createLockTable(), blocked: [], committing: new Map() },
+    ...createSqlState(),
+    committing: new Map(),
     ...{ semiSyncActive: true, ackedCommits: 0, unackedCommits: 0, errants, ioStopped: false, sqlStopped: false, confirmedStream: 0 },
     failedConnects: 0,
     lastGtidNumber: gtids.reduce((max, { server, number }) => (server === self ? Math.max(max, number) : max), 0),

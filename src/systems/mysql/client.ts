@@ -1,14 +1,8 @@
 import { createSqlClient } from '../../protocols/mvcc/sql-client.ts';
+import type { QueryResult } from '../../protocols/mvcc/sql-server.ts';
+import type { SqlStatement } from '../../protocols/mvcc/sql-statement.ts';
 import type { CallTimeouts, CloseReason } from '../../sim/process.ts';
-import {
-  type AdminCommand,
-  type IsolationLevel,
-  type MysqlConfig,
-  type Query,
-  type QueryResult,
-  SERVER_GONE_ERROR,
-  type SqlStatement,
-} from './types.ts';
+import { type AdminCommand, type IsolationLevel, type MysqlConfig, type Query, SERVER_GONE_ERROR } from './types.ts';
 
 /** A statement or admin command passed to the client library. */
 export interface MysqlRequest {

@@ -1,13 +1,14 @@
 import type { Json } from '../../core/json-value-type.ts';
 import type { ReplicationLogEntry } from '../../protocols/log-shipping/index.ts';
+import { termNumberOf } from '../../protocols/log-shipping/log.ts';
 import { inspectRows } from '../../protocols/mvcc/row-versions.ts';
+import { describeSqlMessage } from '../../protocols/mvcc/sql-server.ts';
 import type { Disk } from '../../sim/disk.ts';
 import type { Machine } from '../../sim/entities.ts';
 import type { LeaderProbe, LogTable, NodeState, StoredEntry } from '../system.ts';
 import { binlog, loadErrantTransactions, recoverState } from './binlog.ts';
-import { formatBinlogTransaction } from './message-labels.ts';
 import { replicaStatus, type StatusFields, secondsBehindSource, sourceStatus } from './replication-status.ts';
-import { type BinlogTransaction, type Gtid, type MysqlConfig, type MysqlState, termNumberOf } from './types.ts';
+import type { BinlogTransaction, Gtid, MysqlConfig, MysqlMessage, MysqlState } from './types.ts';
 
 /**
  * Returns a server's state. If the server is down, this is the state a restart would recover from
@@ -112,3 +113,43 @@ export const leaderProbe: LeaderProbe = {
     return state === undefined ? -1 : state.term * 512 + state.source;
   },
 };
+
+/** Returns a short label for a message in diagrams and logs. */
+export function describeMysqlMessage(payload: unknown): string {
+  const message = payload as MysqlMessage;
+  switch (message.kind) {
+    case 'entries':
+      return message.entries.length === 0
+        ? 'dump started'
+        : `binlog ${message.entries.map(({ change }) => formatBinlogTransaction(change)).join('; ')}`;
+    case 'progress':
+      return message.applied < message.received ? `received ${message.received}` : `applied ${message.applied}`;
+    case 'follow':
+      return 'binlog dump';
+    case 'replica':
+      return 'CHANGE REPLICATION SOURCE';
+    case 'threads':
+      return message.run ? 'START REPLICA' : 'STOP REPLICA';
+    case 'cancel':
+      return 'KILL QUERY';
+    case 'status':
+      return 'SHOW REPLICA STATUS';
+    case 'status?':
+      return 'ack request';
+    case 'logged':
+    case 'synced':
+      return 'log flushed';
+    case 'query':
+    case 'result':
+    case 'session':
+    case 'safe':
+    case 'free':
+      return describeSqlMessage(message, (error) => error.replace(/^ERROR (\d+) .*/, 'error $1'));
+    default:
+      return message.kind;
+  }
+}
+
+function formatBinlogTransaction({ events }: BinlogTransaction): string {
+  return events.map(({ key, value }) => (value === null ? `delete ${key}` : `${key}=${value}`)).join(', ');
+}

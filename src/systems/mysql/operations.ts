@@ -1,4 +1,5 @@
 import { isProblem, Problem } from '../../core/problem.ts';
+import type { SqlStatement } from '../../protocols/mvcc/sql-statement.ts';
 import type { Outcome } from '../../sim/process.ts';
 import {
   alternativesOnOtherNodes,
@@ -10,7 +11,7 @@ import {
 } from '../helpers.ts';
 import type { AlternativeCommand, OperationCall, OperationSpec } from '../system.ts';
 import type { MysqlRequest } from './client.ts';
-import { type AdminCommand, type IsolationLevel, READ_ONLY_ERROR, type ReplicationThread, type SqlStatement } from './types.ts';
+import { type AdminCommand, type IsolationLevel, READ_ONLY_ERROR, type ReplicationThread } from './types.ts';
 
 /**
  * Wraps a command parser so that it builds a full request, including the isolation level and

@@ -1,6 +1,8 @@
 import { NO_OP, type OpId } from '../../core/ids.ts';
 import type { LogShippingMessage, ReplicationLogEntry } from '../../protocols/log-shipping/index.ts';
+import { encodeTerm, termNumberOf } from '../../protocols/log-shipping/log.ts';
 import { sqlRules } from '../../protocols/mvcc/rules.ts';
+import { attachSession, findAbandonedTxn, sendResult } from '../../protocols/mvcc/sql-server.ts';
 import type { Process } from '../../sim/process.ts';
 import {
   binlog,
@@ -13,11 +15,10 @@ import {
 import { replicaStatus } from './replication-status.ts';
 import { rules } from './rules.ts';
 import { executeStatement, killStatement, onLockTimeout, resumeStatement } from './statements.ts';
-import { abort, beginTxn, commit, onBinlogFlushed, onCommitWaitOver, onSemiSyncTimeout, sendResult } from './transactions.ts';
+import { abort, beginTxn, commit, onBinlogFlushed, onCommitWaitOver, onSemiSyncTimeout } from './transactions.ts';
 import {
   type AdminCommand,
   type BinlogTransaction,
-  encodeTerm,
   type MysqlConfig,
   type MysqlEffects,
   type MysqlEnv,
@@ -26,7 +27,6 @@ import {
   mysqlTimers,
   type Query,
   SERVER_GONE_ERROR,
-  termNumberOf,
 } from './types.ts';
 
 /** A MySQL server, source or replica. */
@@ -46,12 +46,9 @@ export const mysqlServer: Process<MysqlState, ReplicationLogEntry<BinlogTransact
       case 'query':
         onQuery(env, state, effects, call, message);
         return;
-      case 'session': {
-        const txn = state.txns.get(message.txn);
-        if (txn === undefined) effects.close(call);
-        else txn.session = call;
+      case 'session':
+        attachSession(state, effects, message.txn, call);
         return;
-      }
       case 'cancel':
         onKill(env, state, effects, call);
         return;
@@ -93,8 +90,8 @@ export const mysqlServer: Process<MysqlState, ReplicationLogEntry<BinlogTransact
       if (wasConnecting) onConnectFailed(env, state, effects);
       return;
     }
-    const txn = [...state.txns.values()].find(({ session }) => session === call);
-    if (txn !== undefined && !txn.committing) abort(env, state, effects, txn);
+    const txn = findAbandonedTxn(state, call);
+    if (txn !== undefined) abort(env, state, effects, txn);
   },
 
   onTimer(env, state, effects, kind, tag) {

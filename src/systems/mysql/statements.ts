@@ -2,23 +2,11 @@ import type { OpId } from '../../core/ids.ts';
 import { acquireLock, blockersOf, countRowLocks, findDeadlockCycle } from '../../protocols/mvcc/locks.ts';
 import { latestRowVersion, type RowValue, versionAtSnapshot } from '../../protocols/mvcc/row-versions.ts';
 import { sqlRules } from '../../protocols/mvcc/rules.ts';
+import { type StatementResult, sendResult } from '../../protocols/mvcc/sql-server.ts';
+import type { RowStatement, WriteStatement } from '../../protocols/mvcc/sql-statement.ts';
 import { rules } from './rules.ts';
-import { abandonLockWait, abort, commit, failStatement, releaseRowLocks, sendResult } from './transactions.ts';
-import {
-  type MysqlEffects,
-  type MysqlEnv,
-  type MysqlState,
-  mysqlTimers,
-  type Query,
-  type QueryResult,
-  READ_ONLY_ERROR,
-  type SqlStatement,
-  type Txn,
-} from './types.ts';
-
-/** A statement that reads or writes a single row. */
-type RowStatement = Extract<SqlStatement, { readonly key: string }>;
-type WriteStatement = Exclude<RowStatement, { readonly kind: 'select' }>;
+import { abandonLockWait, abort, commit, failStatement, releaseRowLocks } from './transactions.ts';
+import { type MysqlEffects, type MysqlEnv, type MysqlState, mysqlTimers, type Query, READ_ONLY_ERROR, type Txn } from './types.ts';
 
 const DEADLOCK = 'ERROR 1213 (40001): Deadlock found when trying to get lock; try restarting transaction';
 const LOCK_TIMEOUT = 'ERROR 1205 (HY000): Lock wait timeout exceeded; try restarting transaction';
@@ -52,14 +40,7 @@ function select(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, txn: Tx
   });
 }
 
-function completeStatement(
-  env: MysqlEnv,
-  state: MysqlState,
-  effects: MysqlEffects,
-  txn: Txn,
-  call: OpId,
-  result: Omit<QueryResult, 'kind'>,
-): void {
+function completeStatement(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, txn: Txn, call: OpId, result: StatementResult): void {
   if (txn.explicit) sendResult(effects, call, result);
   else commit(env, state, effects, txn, call, result);
 }
@@ -96,7 +77,7 @@ function executeWithLock(env: MysqlEnv, state: MysqlState, effects: MysqlEffects
 }
 
 /** Returns the row's new value, or the statement's result if it changes nothing. */
-function evaluateWrite(statement: WriteStatement, current: RowValue): RowValue | Omit<QueryResult, 'kind'> {
+function evaluateWrite(statement: WriteStatement, current: RowValue): RowValue | StatementResult {
   switch (statement.kind) {
     case 'upsert':
       return statement.value;

@@ -1,4 +1,4 @@
-import { CLUSTER_WIDE_NOTE, STATE_VIEW_NOTE } from '../helpers.ts';
+import { CLUSTER_WIDE_NOTE, SQL_STATEMENT_FORMS, STATE_VIEW_NOTE, UNSUPPORTED_STATEMENT_FORMS } from '../helpers.ts';
 import type { Tool } from '../system.ts';
 
 export const tools: readonly Tool[] = [
@@ -49,16 +49,7 @@ export const tools: readonly Tool[] = [
       { typed: 'SHOW MASTER STATUS', runs: 'state <node>', note: STATE_VIEW_NOTE },
       { typed: 'REPLACE INTO kv [(k, v)] VALUES (<key>, <value>)', runs: 'set <key> <value> @<host>' },
       { typed: 'INSERT INTO kv [(k, v)] VALUES (<key>, <value>) ON DUPLICATE KEY UPDATE v = <value>', runs: 'set <key> <value> @<host>' },
-      { typed: 'SELECT v|* FROM kv WHERE k = <key>', runs: 'read <key> @<host>' },
-      { typed: 'DELETE FROM kv WHERE k = <key>', runs: 'delete <key> @<host>' },
-      { typed: 'INSERT INTO kv [(k, v)] VALUES (<key>, <value>)', runs: 'cas <key> none <value> @<host>' },
-      { typed: 'UPDATE kv SET v = <value> WHERE k = <key> AND v = <old>', runs: 'cas <key> <old> <value> @<host>' },
-      {
-        typed: 'UPDATE kv SET v = <value> WHERE k = <key>',
-        nearest: 'set <key> <value> @<host>',
-        note: 'a simulated write also creates a missing row, which UPDATE does not',
-      },
-      { typed: 'START|BEGIN TRANSACTION', runs: 'begin @<host>' },
+      ...SQL_STATEMENT_FORMS,
       { typed: 'SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED', runs: 'config session isolation=read-committed' },
       { typed: 'SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ', runs: 'config session isolation=repeatable-read' },
       { typed: 'SET SESSION TRANSACTION ISOLATION LEVEL SERIALIZABLE', runs: 'config session isolation=serializable' },
@@ -76,13 +67,7 @@ export const tools: readonly Tool[] = [
         nearest: "read KEY, or SELECT v FROM kv WHERE k = 'x'; for variables, config; for replication, state <node>",
         note: 'only fixed queries on the table kv (k, v) are simulated',
       },
-      { typed: 'INSERT|UPDATE ...', nearest: 'set KEY VALUE', note: 'only fixed statements on the table kv (k, v) are simulated' },
-      { typed: 'DELETE FROM <table> ...', nearest: 'delete KEY' },
-      {
-        typed: 'CREATE|DROP|TRUNCATE TABLE|DATABASE|KEYSPACE|INDEX ...',
-        nearest: 'set KEY VALUE',
-        note: 'the only table is kv (k, v), which always exists',
-      },
+      ...UNSUPPORTED_STATEMENT_FORMS,
     ],
   },
 ];

@@ -1,7 +1,7 @@
-import { SharedMap } from '../../core/copy.ts';
-import { NO_OP, type OpId } from '../../core/ids.ts';
+import type { OpId } from '../../core/ids.ts';
 import { cancelLockWaits, releaseLocks } from '../../protocols/mvcc/locks.ts';
-import { addRowVersion, latestRowVersion, oldestSnapshot } from '../../protocols/mvcc/row-versions.ts';
+import { latestRowVersion } from '../../protocols/mvcc/row-versions.ts';
+import { createTxn, publishWrites, type StatementResult, sendResult, wakeLockWaiters } from '../../protocols/mvcc/sql-server.ts';
 import { binlog, saveErrantTransactions, WAIT_LOCAL_FLUSH, WAIT_SEMI_SYNC } from './binlog.ts';
 import { rules } from './rules.ts';
 import {
@@ -11,20 +11,14 @@ import {
   type MysqlState,
   mysqlTimers,
   type Query,
-  type QueryResult,
   type RowEvent,
   type Txn,
 } from './types.ts';
 
-export function beginTxn(state: MysqlState, id: OpId, { client, isolation, statement }: Query): Txn {
-  const explicit = statement.kind === 'begin';
-  const txn: Txn = { id, client, isolation, explicit, snapshot: undefined, writes: new SharedMap(), committing: false, session: NO_OP };
+export function beginTxn(state: MysqlState, id: OpId, query: Query): Txn {
+  const txn = createTxn(id, query);
   state.txns.set(id, txn);
   return txn;
-}
-
-export function sendResult(effects: MysqlEffects, call: OpId, result: Omit<QueryResult, 'kind'>): void {
-  effects.reply(call, { kind: 'result', ...result });
 }
 
 function eventsOf({ rows }: MysqlState, { writes }: Txn): readonly RowEvent[] {
@@ -39,14 +33,7 @@ function eventsOf({ rows }: MysqlState, { writes }: Txn): readonly RowEvent[] {
  * Commits in the order of MYSQL_BIN_LOG::ordered_commit: write the binlog, wait for any required
  * replicas, then commit in the storage engine.
  */
-export function commit(
-  env: MysqlEnv,
-  state: MysqlState,
-  effects: MysqlEffects,
-  txn: Txn,
-  call: OpId,
-  result: Omit<QueryResult, 'kind'>,
-): void {
+export function commit(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, txn: Txn, call: OpId, result: StatementResult): void {
   const events = eventsOf(state, txn);
   if (events.length === 0) {
     endTxn(env, state, effects, txn);
@@ -120,10 +107,7 @@ export function onSemiSyncTimeout(env: MysqlEnv, state: MysqlState, effects: Mys
 function commitInEngine(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, id: OpId): void {
   const txn = state.txns.get(id);
   if (txn === undefined) return;
-  state.txns.delete(id);
-  state.clock++;
-  for (const [key, value] of txn.writes.map)
-    addRowVersion(state.rows, key, { value, since: state.clock, by: txn.id }, oldestSnapshot(state));
+  publishWrites(state, txn);
   endTxn(env, state, effects, txn);
 }
 
@@ -149,7 +133,7 @@ function endTxn(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, txn: Tx
 
 /** Releases a transaction's lock on `key`, or all its locks if `key` is omitted. */
 export function releaseRowLocks(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, txn: Txn, key?: string): void {
-  for (const next of releaseLocks(state.locks, txn.id, key)) effects.send(env.self, { kind: 'free', txn: next });
+  wakeLockWaiters(env, effects, releaseLocks(state.locks, txn.id, key));
 }
 
 /**
@@ -161,7 +145,7 @@ export function failStatement(
   effects: MysqlEffects,
   txn: Txn,
   call: OpId,
-  result: Omit<QueryResult, 'kind' | 'status'>,
+  result: Omit<StatementResult, 'status'>,
 ): void {
   if (!txn.explicit) abort(env, state, effects, txn);
   sendResult(effects, call, { status: 'fail', ...result });
@@ -169,6 +153,6 @@ export function failStatement(
 
 /** Withdraws a statement's lock request and fails the statement. */
 export function abandonLockWait(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, txn: Txn, call: OpId, error: string): void {
-  for (const next of cancelLockWaits(state.locks, txn.id)) effects.send(env.self, { kind: 'free', txn: next });
+  wakeLockWaiters(env, effects, cancelLockWaits(state.locks, txn.id));
   failStatement(env, state, effects, txn, call, { error });
 }

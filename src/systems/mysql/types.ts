@@ -1,10 +1,8 @@
-import type { SharedMap } from '../../core/copy.ts';
 import type { MachineId, OpId } from '../../core/ids.ts';
 import type { LogShippingMessage, LogShippingState, ReplicationLogEntry } from '../../protocols/log-shipping/index.ts';
-import type { LockTable } from '../../protocols/mvcc/locks.ts';
-import type { RowValue, VersionedRows } from '../../protocols/mvcc/row-versions.ts';
-import type { SqlStatement } from '../../protocols/mvcc/sql-statement.ts';
-import type { Effects, Env, Outcome } from '../../sim/process.ts';
+import type { RowValue } from '../../protocols/mvcc/row-versions.ts';
+import type { SqlMessage, SqlQuery, SqlState, SqlTxn, StatementResult } from '../../protocols/mvcc/sql-server.ts';
+import type { Effects, Env } from '../../sim/process.ts';
 import { timerKinds } from '../../sim/program.ts';
 
 export type IsolationLevel = 'read-uncommitted' | 'read-committed' | 'repeatable-read' | 'serializable';
@@ -66,16 +64,7 @@ export interface ErrantTransaction {
   readonly change: BinlogTransaction;
 }
 
-export type { SqlStatement };
-
-export interface Query {
-  readonly kind: 'query';
-  readonly statement: SqlStatement;
-  /** The enclosing transaction, or NO_OP for autocommit. */
-  readonly txn: OpId;
-  readonly client: MachineId;
-  readonly isolation: IsolationLevel;
-}
+export type Query = SqlQuery<IsolationLevel>;
 
 export type ReplicationThread = 'io' | 'sql' | 'both';
 
@@ -90,61 +79,23 @@ export type AdminCommand = {
   | { readonly kind: 'threads'; readonly which: ReplicationThread; readonly run: boolean }
 );
 
-/** A server's response. `txn` is set if the statement began a transaction. */
-export interface QueryResult extends Omit<Outcome, 'node'> {
-  readonly kind: 'result';
-  readonly txn?: OpId;
-}
-
 export type MysqlMessage =
-  | Query
+  | SqlMessage<Query>
   | AdminCommand
-  | QueryResult
-  /** Opens the connection that a transaction is tied to; closing it aborts the transaction. */
-  | { readonly kind: 'session'; readonly txn: OpId }
-  | { readonly kind: 'cancel' }
-  // Messages from a server to itself: a commit is flushed (`synced`), a commit may be acknowledged
-  // (`safe`), or a lock was granted (`free`).
-  | { readonly kind: 'synced' | 'safe'; readonly call: OpId }
-  | { readonly kind: 'free'; readonly txn: OpId }
+  /** From a server to itself: a commit is flushed. */
+  | { readonly kind: 'synced'; readonly call: OpId }
   | LogShippingMessage<BinlogTransaction>;
 
-/** An open transaction. */
-export interface Txn {
-  readonly id: OpId;
-  readonly client: MachineId;
-  readonly isolation: IsolationLevel;
-  /** True if the transaction was started by `begin`, false for autocommit. */
-  readonly explicit: boolean;
-  /** The latest commit visible to the transaction's reads; undefined until its first read. */
-  snapshot: number | undefined;
-  readonly writes: SharedMap<string, RowValue>;
-  /** True once the transaction is in the binlog and can no longer be rolled back. */
-  committing: boolean;
-  /** The client's connection, or NO_OP if the transaction has no dedicated one. */
-  session: OpId;
-}
-
-/** A statement that is waiting for a row lock. */
-export interface BlockedStatement {
-  readonly txn: OpId;
-  readonly call: OpId;
-  readonly query: Query;
-}
+export type Txn = SqlTxn<IsolationLevel>;
 
 /** A commit that has not been acknowledged yet, with its binlog position and the result to send. */
 export interface PendingCommit {
   readonly txn: OpId;
   readonly at: number;
-  readonly result: Omit<QueryResult, 'kind'>;
+  readonly result: StatementResult;
 }
 
-export interface MysqlState extends LogShippingState<BinlogTransaction> {
-  rows: VersionedRows;
-  clock: number;
-  readonly txns: Map<OpId, Txn>;
-  readonly locks: LockTable;
-  blocked: readonly BlockedStatement[];
+export interface MysqlState extends LogShippingState<BinlogTransaction>, SqlState<Txn, Query> {
   readonly committing: Map<OpId, PendingCommit>;
   /**
    * True while semi-synchronous replication is in effect (Rpl_semi_sync_source_status). The next
@@ -174,15 +125,3 @@ export type MysqlEnv = Env<ReplicationLogEntry<BinlogTransaction>, MysqlConfig>;
 export type MysqlEffects = Effects<MysqlMessage>;
 
 export const mysqlTimers = timerKinds({ replicaReconnect: 'background', status: 'once', semiSync: 'once', lockWait: 'once' });
-
-// Two replicas can be promoted concurrently, so a log term encodes both a number and the id of its
-// source.
-const MAX_WRITERS = 512;
-
-export function encodeTerm(number: number, writer: MachineId): number {
-  return number * MAX_WRITERS + writer;
-}
-
-export function termNumberOf(term: number): number {
-  return Math.floor(term / MAX_WRITERS);
-}

@@ -1,4 +1,6 @@
 import { createSqlClient } from '../../protocols/mvcc/sql-client.ts';
+import type { QueryResult } from '../../protocols/mvcc/sql-server.ts';
+import type { SqlStatement } from '../../protocols/mvcc/sql-statement.ts';
 import type { CallTimeouts, CloseReason } from '../../sim/process.ts';
 import {
   type AdminCommand,
@@ -6,8 +8,6 @@ import {
   type IsolationLevel,
   type PgConfig,
   type Query,
-  type QueryResult,
-  type SqlStatement,
   type SynchronousCommitLevel,
 } from './server/types.ts';
 import { CONNECT_TIMEOUT_US } from './server/wal.ts';

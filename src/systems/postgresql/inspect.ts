@@ -1,12 +1,13 @@
 import type { Json } from '../../core/json-value-type.ts';
 import type { ConnectedReplica, ReplicationLogEntry } from '../../protocols/log-shipping/index.ts';
+import { termNumberOf } from '../../protocols/log-shipping/log.ts';
 import { inspectRows } from '../../protocols/mvcc/row-versions.ts';
+import { describeSqlMessage } from '../../protocols/mvcc/sql-server.ts';
 import type { Disk } from '../../sim/disk.ts';
 import type { Machine } from '../../sim/entities.ts';
 import type { LeaderProbe, LogTable, NodeState, StoredEntry } from '../system.ts';
-import { formatCommitRecord } from './message-labels.ts';
 import { recoverState } from './server/server.ts';
-import { type CommitRecord, currentTimeline, formatLsn, type PgConfig, type PgState, timelineOf } from './server/types.ts';
+import { type CommitRecord, currentTimeline, formatLsn, type PgConfig, type PgMessage, type PgState } from './server/types.ts';
 import { wal } from './server/wal.ts';
 
 /**
@@ -150,7 +151,7 @@ function logOf(state: PgState): LogTable {
     ],
     rows: state.log.items.map(({ term, change }, i) => [
       formatLsn(i + 1),
-      String(timelineOf(term)),
+      String(termNumberOf(term)),
       formatCommitRecord(change),
       i < state.flushed ? 'yes' : 'not yet',
     ]),
@@ -162,10 +163,50 @@ function logOf(state: PgState): LogTable {
 export const leaderProbe: LeaderProbe = {
   leaderTerm: (machine) => {
     const state = machine.process('postgres').memory as PgState | undefined;
-    return state?.source === machine.self ? timelineOf(state.term) : 0;
+    return state?.source === machine.self ? termNumberOf(state.term) : 0;
   },
   fingerprint: (machine) => {
     const state = machine.process('postgres').memory as PgState | undefined;
     return state === undefined ? -1 : state.term * 512 + state.source;
   },
 };
+
+/** Returns a short label for a message in diagrams and logs. */
+export function describePgMessage(payload: unknown): string {
+  const message = payload as PgMessage;
+  switch (message.kind) {
+    case 'entries':
+      return message.entries.length === 0
+        ? 'streaming'
+        : `WAL ${message.entries.map(({ change }) => formatCommitRecord(change)).join('; ')}`;
+    case 'progress':
+      if (message.flushed < message.received) return `received ${message.received}`;
+      return message.applied < message.flushed ? `flushed ${message.flushed}` : `replayed ${message.applied}`;
+    case 'follow':
+      return 'start replication';
+    case 'standby':
+      return 'follow';
+    case 'replay':
+      return message.paused ? 'pause replay' : 'resume replay';
+    case 'status?':
+      return 'keepalive';
+    case 'forked':
+      return 'timeline diverged';
+    case 'logged':
+      return 'WAL flushed';
+    case 'query':
+    case 'result':
+    case 'session':
+    case 'safe':
+    case 'free':
+      return describeSqlMessage(message, (error) => error.replace(/^ERROR: {2}/, ''));
+    default:
+      return message.kind;
+  }
+}
+
+function formatCommitRecord({ writes }: CommitRecord): string {
+  return writes.length === 0
+    ? 'new timeline'
+    : writes.map(([key, value]) => (value === null ? `delete ${key}` : `${key}=${value}`)).join(', ');
+}

@@ -1,4 +1,5 @@
 import { isProblem, Problem } from '../../core/problem.ts';
+import type { SqlStatement } from '../../protocols/mvcc/sql-statement.ts';
 import type { Outcome } from '../../sim/process.ts';
 import {
   alternativesOnOtherNodes,
@@ -11,7 +12,7 @@ import {
 } from '../helpers.ts';
 import type { AlternativeCommand, OperationCall, OperationSpec } from '../system.ts';
 import type { PgRequest } from './client.ts';
-import type { AdminCommand, IsolationLevel, SqlStatement, SynchronousCommitLevel } from './server/types.ts';
+import type { AdminCommand, IsolationLevel, SynchronousCommitLevel } from './server/types.ts';
 
 /**
  * Wraps a command parser so that it builds a full request, including synchronous_commit, the

@@ -1,4 +1,4 @@
-import { CLUSTER_WIDE_NOTE, STATE_VIEW_NOTE } from '../helpers.ts';
+import { CLUSTER_WIDE_NOTE, SQL_STATEMENT_FORMS, STATE_VIEW_NOTE, UNSUPPORTED_STATEMENT_FORMS } from '../helpers.ts';
 import type { Tool } from '../system.ts';
 
 export const tools: readonly Tool[] = [
@@ -44,16 +44,7 @@ export const tools: readonly Tool[] = [
         typed: 'INSERT INTO kv [(k, v)] VALUES (<key>, <value>) ON CONFLICT (k) DO UPDATE SET v = EXCLUDED.v',
         runs: 'set <key> <value> @<host>',
       },
-      { typed: 'SELECT v|* FROM kv WHERE k = <key>', runs: 'read <key> @<host>' },
-      { typed: 'DELETE FROM kv WHERE k = <key>', runs: 'delete <key> @<host>' },
-      { typed: 'INSERT INTO kv [(k, v)] VALUES (<key>, <value>)', runs: 'cas <key> none <value> @<host>' },
-      { typed: 'UPDATE kv SET v = <value> WHERE k = <key> AND v = <old>', runs: 'cas <key> <old> <value> @<host>' },
-      {
-        typed: 'UPDATE kv SET v = <value> WHERE k = <key>',
-        nearest: 'set <key> <value> @<host>',
-        note: 'a simulated write also creates a missing row, which UPDATE does not',
-      },
-      { typed: 'START|BEGIN TRANSACTION', runs: 'begin @<host>' },
+      ...SQL_STATEMENT_FORMS,
       { typed: 'BEGIN|START [TRANSACTION] ISOLATION LEVEL READ COMMITTED', runs: 'begin @<host> isolation=read-committed' },
       { typed: 'BEGIN|START [TRANSACTION] ISOLATION LEVEL REPEATABLE READ', runs: 'begin @<host> isolation=repeatable-read' },
       { typed: 'BEGIN|START [TRANSACTION] ISOLATION LEVEL SERIALIZABLE', runs: 'begin @<host> isolation=serializable' },
@@ -69,13 +60,7 @@ export const tools: readonly Tool[] = [
         nearest: "read KEY, or SELECT v FROM kv WHERE k = 'x'; for replication, state <node>",
         note: 'only fixed queries on the table kv (k, v) are simulated',
       },
-      { typed: 'INSERT|UPDATE ...', nearest: 'set KEY VALUE', note: 'only fixed statements on the table kv (k, v) are simulated' },
-      { typed: 'DELETE FROM <table> ...', nearest: 'delete KEY' },
-      {
-        typed: 'CREATE|DROP|TRUNCATE TABLE|DATABASE|KEYSPACE|INDEX ...',
-        nearest: 'set KEY VALUE',
-        note: 'the only table is kv (k, v), which always exists',
-      },
+      ...UNSUPPORTED_STATEMENT_FORMS,
     ],
   },
   {

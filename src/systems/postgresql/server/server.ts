@@ -1,19 +1,18 @@
 import { type MachineId, NO_OP, type OpId } from '../../../core/ids.ts';
 import { createLogShippingState, type LogShippingMessage, type ReplicationLogEntry } from '../../../protocols/log-shipping/index.ts';
-import { createLockTable } from '../../../protocols/mvcc/locks.ts';
-import { createVersionedRows } from '../../../protocols/mvcc/row-versions.ts';
+import { encodeTerm } from '../../../protocols/log-shipping/log.ts';
 import { sqlRules } from '../../../protocols/mvcc/rules.ts';
+import { attachSession, createSqlState, findAbandonedTxn, sendResult } from '../../../protocols/mvcc/sql-server.ts';
 import type { Process } from '../../../sim/process.ts';
 import { rules } from './rules.ts';
 import { newSsiState } from './serializable-snapshot.ts';
 import { cancelStatement, executeStatement, onDeadlockTimer, resumeStatement } from './statements.ts';
-import { abort, beginTxn, commit, finishCommit, sendResult } from './transactions.ts';
+import { abort, beginTxn, commit, finishCommit } from './transactions.ts';
 import {
   type AdminCommand,
   CONNECTION_CLOSED_ERROR,
   type CommitRecord,
   currentTimeline,
-  encodeTerm,
   type PgConfig,
   type PgEffects,
   type PgEnv,
@@ -33,16 +32,14 @@ const TXN_ABORTED_ERROR = 'ERROR:  current transaction is aborted, commands igno
  * restart.
  */
 export function recoverState(log: readonly ReplicationLogEntry<CommitRecord>[], source: MachineId, term: number): PgState {
-  const volatile = {
-    rows: createVersionedRows(),
-    clock: 0,
-    txns: new Map(),
-    locks: createLockTable(),
-    blocked: [],
+  return {
+    ...createLogShippingState(log, source, term),
+    ...createSqlState(),
     committing: new Map(),
     ssi: newSsiState(),
+    paused: false,
+    walTimeoutUs: 0,
   };
-  return { ...createLogShippingState(log, source, term), ...volatile, paused: false, walTimeoutUs: 0 };
 }
 
 /** A PostgreSQL server, primary or standby. */
@@ -63,12 +60,9 @@ export const pgServer: Process<PgState, ReplicationLogEntry<CommitRecord>, PgMes
       case 'query':
         onQuery(env, state, effects, call, message);
         return;
-      case 'session': {
-        const txn = state.txns.get(message.txn);
-        if (txn === undefined) effects.close(call);
-        else txn.session = call;
+      case 'session':
+        attachSession(state, effects, message.txn, call);
         return;
-      }
       case 'cancel':
         onCancel(env, state, effects, call);
         return;
@@ -95,8 +89,8 @@ export const pgServer: Process<PgState, ReplicationLogEntry<CommitRecord>, PgMes
     if (wal.onClose(env, state, effects, call, reason)) return;
     // A backend does not check its connection while a statement runs. Only an idle session notices
     // that its client has disconnected.
-    const txn = [...state.txns.values()].find(({ session }) => session === call);
-    if (txn !== undefined && !txn.committing) abort(env, state, effects, txn);
+    const txn = findAbandonedTxn(state, call);
+    if (txn !== undefined) abort(env, state, effects, txn);
   },
 
   onTimer(env, state, effects, kind, tag) {

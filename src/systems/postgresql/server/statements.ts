@@ -2,16 +2,14 @@ import { NO_OP, type OpId } from '../../../core/ids.ts';
 import { acquireLock, blockersOf, findDeadlockCycle, releaseLocks } from '../../../protocols/mvcc/locks.ts';
 import { latestRowVersion, type RowValue, versionAtSnapshot, writersSince } from '../../../protocols/mvcc/row-versions.ts';
 import { sqlRules } from '../../../protocols/mvcc/rules.ts';
+import { type StatementResult, sendResult, wakeLockWaiters } from '../../../protocols/mvcc/sql-server.ts';
+import type { RowStatement, WriteStatement } from '../../../protocols/mvcc/sql-statement.ts';
 import { rules } from './rules.ts';
 import { beginSerializable, checkReadConflicts, checkWriteConflicts } from './serializable-snapshot.ts';
-import { commit, failTransaction, SERIALIZATION_ERROR, sendResult, wakeLockWaiters } from './transactions.ts';
-import { formatLsn, type PgEffects, type PgEnv, type PgState, pgTimers, type Query, type SqlStatement, type Txn } from './types.ts';
+import { commit, failTransaction, SERIALIZATION_ERROR } from './transactions.ts';
+import { formatLsn, type PgEffects, type PgEnv, type PgState, pgTimers, type Query, type Txn } from './types.ts';
 
 const DEADLOCK_TIMEOUT_US = 1_000_000;
-
-/** A statement that reads or writes a single row. */
-type RowStatement = Extract<SqlStatement, { readonly key: string }>;
-type WriteStatement = Exclude<RowStatement, { readonly kind: 'select' }>;
 
 /** Returns the SQL command for a write. Writes that may create the row are INSERT … ON CONFLICT. */
 function commandOf(statement: WriteStatement): 'INSERT' | 'UPDATE' | 'DELETE' {
@@ -59,7 +57,7 @@ function completeStatement(
   txn: Txn,
   call: OpId,
   query: Query,
-  result: Parameters<typeof sendResult>[2],
+  result: StatementResult,
 ): void {
   if (txn.explicit) sendResult(effects, call, result);
   else commit(env, state, effects, txn, call, query.level, result);
@@ -99,8 +97,6 @@ function write(env: PgEnv, state: PgState, effects: PgEffects, txn: Txn, call: O
   effects.awaits?.(call, { need: 1, of: [env.self], have: [], what: '{key}, locked by {holder:node}', facts: { key, holder } });
   effects.timer(pgTimers.deadlock, txn.id, DEADLOCK_TIMEOUT_US, DEADLOCK_TIMEOUT_US);
 }
-
-type StatementResult = Parameters<typeof sendResult>[2];
 
 function resultIfNoMatch(effects: PgEffects, statement: WriteStatement, current: RowValue): StatementResult | undefined {
   if (statement.kind === 'delete') return current === null ? { status: 'ok', note: 'DELETE 0' } : undefined;

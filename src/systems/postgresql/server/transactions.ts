@@ -1,19 +1,9 @@
-import { SharedMap } from '../../../core/copy.ts';
-import { NO_OP, type OpId } from '../../../core/ids.ts';
+import type { OpId } from '../../../core/ids.ts';
 import { releaseLocks } from '../../../protocols/mvcc/locks.ts';
-import { addRowVersion, oldestSnapshot } from '../../../protocols/mvcc/row-versions.ts';
+import { createTxn, publishWrites, type StatementResult, sendResult, wakeLockWaiters } from '../../../protocols/mvcc/sql-server.ts';
 import { rules } from './rules.ts';
 import { abortSerializable, commitSerializable } from './serializable-snapshot.ts';
-import {
-  type PgEffects,
-  type PgEnv,
-  type PgState,
-  pgTimers,
-  type Query,
-  type QueryResult,
-  type SynchronousCommitLevel,
-  type Txn,
-} from './types.ts';
+import { type PgEffects, type PgEnv, type PgState, pgTimers, type Query, type SynchronousCommitLevel, type Txn } from './types.ts';
 import { wal } from './wal.ts';
 
 /** How long the WAL of an asynchronous commit may stay unflushed (wal_writer_delay is 200 ms). */
@@ -21,15 +11,10 @@ const WAL_WRITER_US = [100_000, 200_000] as const;
 
 export const SERIALIZATION_ERROR = 'ERROR:  could not serialize access due to read/write dependencies among transactions';
 
-export function beginTxn(state: PgState, id: OpId, { client, isolation, statement }: Query): Txn {
-  const base = { id, client, isolation, explicit: statement.kind === 'begin', snapshot: undefined, session: NO_OP };
-  const txn: Txn = { ...base, writes: new SharedMap(), failed: false, committing: false };
+export function beginTxn(state: PgState, id: OpId, query: Query): Txn {
+  const txn = { ...createTxn(id, query), failed: false };
   state.txns.set(id, txn);
   return txn;
-}
-
-export function sendResult(effects: PgEffects, call: OpId, result: Omit<QueryResult, 'kind'>): void {
-  effects.reply(call, { kind: 'result', ...result });
 }
 
 /**
@@ -43,7 +28,7 @@ export function commit(
   txn: Txn,
   call: OpId,
   level: SynchronousCommitLevel,
-  result: Omit<QueryResult, 'kind'>,
+  result: StatementResult,
 ): void {
   if (txn.isolation === 'serializable') {
     const reason = commitSerializable(state.ssi, txn.id);
@@ -82,10 +67,7 @@ export function finishCommit(env: PgEnv, state: PgState, effects: PgEffects, cal
   const txn = waiting === undefined ? undefined : state.txns.get(waiting.txn);
   if (waiting === undefined || txn === undefined) return;
   state.committing.delete(call);
-  state.clock++;
-  state.txns.delete(txn.id);
-  for (const [key, value] of txn.writes.map)
-    addRowVersion(state.rows, key, { value, since: state.clock, by: txn.id }, oldestSnapshot(state));
+  publishWrites(state, txn);
   sendResult(effects, call, note === undefined ? waiting.result : { ...waiting.result, note });
   endTxn(env, state, effects, txn);
 }
@@ -102,11 +84,6 @@ export function abort(env: PgEnv, state: PgState, effects: PgEffects, txn: Txn):
 function endTxn(env: PgEnv, state: PgState, effects: PgEffects, txn: Txn): void {
   state.txns.delete(txn.id);
   wakeLockWaiters(env, effects, releaseLocks(state.locks, txn.id));
-}
-
-/** Wakes the transactions that were just granted a lock. */
-export function wakeLockWaiters(env: PgEnv, effects: PgEffects, txns: readonly OpId[]): void {
-  for (const txn of txns) effects.send(env.self, { kind: 'free', txn });
 }
 
 /**

@@ -1,8 +1,9 @@
 import { SharedMap } from '../../../core/copy.ts';
 import { type CommitQuorum, type CommitWaiter, LogShipping } from '../../../protocols/log-shipping/index.ts';
+import { termNumberOf } from '../../../protocols/log-shipping/log.ts';
 import { addRowVersion, oldestSnapshot } from '../../../protocols/mvcc/row-versions.ts';
 import { describeMissingStandbys } from './synchronous-standbys.ts';
-import { type CommitRecord, formatLsn, type PgConfig, type PgEnv, type PgMessage, type PgState, pgTimers, timelineOf } from './types.ts';
+import { type CommitRecord, formatLsn, type PgConfig, type PgEnv, type PgMessage, type PgState, pgTimers } from './types.ts';
 
 /** The defaults of wal_receiver_status_interval and wal_retrieve_retry_interval. */
 const STATUS_INTERVAL_US = 10_000_000;
@@ -37,7 +38,7 @@ export const wal = new LogShipping<CommitRecord, PgState, PgConfig, PgMessage>({
   },
   isReplayPaused: ({ paused }) => paused,
   divergenceError: (common, _length, marks) =>
-    `requested starting point ${formatLsn(common + 1)} on timeline ${timelineOf(marks.at(-1)?.term ?? 0)} is not in this server's history`,
+    `requested starting point ${formatLsn(common + 1)} on timeline ${termNumberOf(marks.at(-1)?.term ?? 0)} is not in this server's history`,
   resetAppliedState(state) {
     (state as { rows: PgState['rows'] }).rows = new SharedMap();
   },
