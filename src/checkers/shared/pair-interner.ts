@@ -1,27 +1,19 @@
 import { doubleCapacity } from '../../core/arrays.ts';
 
+const INITIAL_CAPACITY = 64;
+
 /**
  * Assigns dense ids to integer pairs such as (key, value), in order of first appearance. Uses open
  * addressing in typed arrays to avoid allocating an object per pair.
  */
 export class PairInterner {
   /** The two members of each pair, by id. Adding a pair may replace these arrays. */
-  left: Int32Array;
-  right: Int32Array;
+  left = new Int32Array(INITIAL_CAPACITY);
+  right = new Int32Array(INITIAL_CAPACITY);
   /** Each slot holds an id + 1, or 0 if empty. At most half of the slots are used. */
-  private table: Int32Array;
-  private mask: number;
+  private table = new Int32Array(INITIAL_CAPACITY * 2);
+  private mask = INITIAL_CAPACITY * 2 - 1;
   private count = 0;
-
-  /** The table grows as needed; passing the `expected` number of pairs avoids rehashing. */
-  constructor(expected = 64) {
-    let capacity = 8;
-    while (capacity < expected) capacity *= 2;
-    this.left = new Int32Array(capacity);
-    this.right = new Int32Array(capacity);
-    this.table = new Int32Array(capacity * 2);
-    this.mask = capacity * 2 - 1;
-  }
 
   get size(): number {
     return this.count;
@@ -66,41 +58,18 @@ export class PairInterner {
   }
 }
 
-/** A map from at most `capacity` integer pairs to non-negative integers. */
-export class IntPairMap {
-  private readonly pairs: PairInterner;
-  private readonly values: Int32Array;
-
-  constructor(capacity: number) {
-    this.pairs = new PairInterner(capacity);
-    this.values = new Int32Array(capacity);
-  }
-
-  /** The value stored for a pair, or -1. */
-  get(a: number, b: number): number {
-    const id = this.pairs.find(a, b);
-    return id < 0 ? -1 : this.values[id];
-  }
-
-  set(a: number, b: number, value: number): void {
-    const id = this.pairs.add(a, b);
-    if (id >= this.values.length) throw new Error('the pair map is full');
-    this.values[id] = value;
-  }
-}
-
 /**
  * A store of hash-consed binary trees. A node is the pair of its children, so two trees are equal if
  * and only if their ids are, and updating a leaf copies one path. Id 0 is the null node.
  */
 export function createTreeNodes(): PairInterner {
-  const nodes = new PairInterner(1024);
+  const nodes = new PairInterner();
   nodes.add(0, -1);
   return nodes;
 }
 
 /** Murmur3-style mixing, so that adjacent pairs hash far apart. */
-function hashPair(a: number, b: number): number {
+export function hashPair(a: number, b: number): number {
   let h = Math.imul(a, 0x9e3779b1) ^ Math.imul(b, 0x85ebca6b);
   h = Math.imul(h ^ (h >>> 15), 0x27d4eb2f);
   return (h ^ (h >>> 13)) >>> 0;

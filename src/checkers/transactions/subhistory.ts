@@ -1,6 +1,6 @@
 import { type HistoryColumns, READ } from '../../history/columns.ts';
 import type { CheckProgress, TypedHistory } from '../model.ts';
-import { IntPairMap } from '../shared/pair-interner.ts';
+import { IntPairMap } from './pair-map.ts';
 
 /** A subset of a history's transactions. `rows` maps them back to the original history. */
 export interface TransactionSubhistory {

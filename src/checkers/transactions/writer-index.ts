@@ -1,6 +1,6 @@
 import { NO_VALUE } from '../../history/value-dictionary.ts';
 import type { CheckProgress } from '../model.ts';
-import { IntPairMap } from '../shared/pair-interner.ts';
+import { IntPairMap } from './pair-map.ts';
 import { isAborted, isUpdate, type TransactionHistory } from './transaction-history.ts';
 
 /** Maps written and appended values to the micro-operations that wrote them. */

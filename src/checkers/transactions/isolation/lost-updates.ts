@@ -1,10 +1,10 @@
 import { NO_VALUE } from '../../../history/value-dictionary.ts';
 import type { CheckProgress } from '../../model.ts';
-import { IntPairMap } from '../../shared/pair-interner.ts';
 import type { TransactionAnalysis } from '../analysis.ts';
 import type { AnomalyCollector } from '../anomalies.ts';
 import { formatKey, formatMicroOpValue, formatTxnId } from '../explain/format.ts';
 import { listElementsOf } from '../lists/versions.ts';
+import { IntPairMap } from '../pair-map.ts';
 import { isRead, isUpdate } from '../transaction-history.ts';
 
 /**

@@ -1,8 +1,8 @@
 import type { CheckProgress } from '../../model.ts';
-import { IntPairMap } from '../../shared/pair-interner.ts';
 import type { TransactionAnalysis } from '../analysis.ts';
 import type { AnomalyCollector } from '../anomalies.ts';
 import { formatKey, formatMicroOpValue, formatTxnId, formatValueCode } from '../explain/format.ts';
+import { IntPairMap } from '../pair-map.ts';
 import { isAborted, isRead, isUpdate } from '../transaction-history.ts';
 import { isPrefix, listElementsOf } from './versions.ts';
 

@@ -1,5 +1,5 @@
 import type { CheckProgress } from '../../model.ts';
-import { IntPairMap } from '../../shared/pair-interner.ts';
+import { IntPairMap } from '../pair-map.ts';
 import { isRead, type TransactionHistory, transactionOf } from '../transaction-history.ts';
 import type { WriterIndex } from '../writer-index.ts';
 
