@@ -102,7 +102,7 @@ export function openSession(options: SessionOptions = {}): Session {
 }
 
 /** Validates a front end's `--system` and `--nodes` options by the same rules as `use`. */
-export function validateSessionOptions(options: SessionOptions): Problem | undefined {
+function validateSessionOptions(options: SessionOptions): Problem | undefined {
   if (options.system !== undefined && findSystem(options.system) === undefined) return unknownSystemProblem(options.system);
   if (options.nodes === undefined) return undefined;
   const parsed = openSession({}).parse(`use ${options.system ?? 'etcd'} ${options.nodes.join(' ')}`);

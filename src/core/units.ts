@@ -14,7 +14,7 @@ const UNITS: Readonly<Record<string, number>> = {
 };
 
 /** The longest duration that a command accepts: a hundred years, which is still a safe integer. */
-export const MAX_DURATION_US = 100 * 365 * 86_400 * US_PER_S;
+const MAX_DURATION_US = 100 * 365 * 86_400 * US_PER_S;
 
 /** Every spelling of a unit of time, as a regular expression. */
 export const DURATION_UNIT_PATTERN = '[uµμm]s|msecs?|(?:micro|milli)?seconds?|secs?|min(?:ute)?s?|hours?|hrs?|days?|[smhd]';

@@ -191,8 +191,3 @@ function formatTransaction({ transactions, keys, dictionary }: HistoryColumns, r
 export function formatColumnValue({ dictionary, keys, initial }: HistoryColumns, key: number, code: number): string | null {
   return dictionary.text(code === NO_VALUE ? (initial?.get(keys[key]) ?? NO_VALUE) : code);
 }
-
-/** Converts the given rows, or all rows, to `Operation` objects. */
-export function operationsOf(columns: HistoryColumns, rows: Iterable<number> = columns.call.keys()): Operation[] {
-  return Array.from(rows, (i) => operationAt(columns, i));
-}

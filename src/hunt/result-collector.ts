@@ -12,7 +12,7 @@ export interface HuntTotals {
 }
 
 /** A run that ended with an internal error. */
-export interface RunError {
+interface RunError {
   readonly error: string;
 }
 

@@ -143,11 +143,7 @@ export function* runHunt(hunt: HuntConfig): Generator<HuntProgress, HuntOutcome>
   return { end: results.end, tally, shrunk: yield* shrinkIfFound(hunt, results.end, tally) };
 }
 
-export function* shrinkIfFound(
-  hunt: HuntConfig,
-  end: HuntTermination,
-  tally: HuntTotals,
-): Generator<HuntProgress, ShrinkResult | undefined> {
+function* shrinkIfFound(hunt: HuntConfig, end: HuntTermination, tally: HuntTotals): Generator<HuntProgress, ShrinkResult | undefined> {
   if (end.kind !== 'found') return undefined;
   const steps = shrink(hunt, end.found);
   for (;;) {

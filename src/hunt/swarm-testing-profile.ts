@@ -67,7 +67,7 @@ export const isWriteOperation = ({ kind }: OperationSpec): boolean => kind === '
 const MAX_TIME_SCALE_US = 20_000_000;
 
 /** The system's configured durations (heartbeats, timeouts, leases), plus a few generic ones. */
-export function timeScalesOf({ system, options, net }: ClusterSetup, maxUs: number): readonly number[] {
+function timeScalesOf({ system, options, net }: ClusterSetup, maxUs: number): readonly number[] {
   const configured = system.options.flatMap(({ name, values, default: defaultValue }) => {
     const us = values === 'duration' ? parseDuration(options[name] ?? defaultValue ?? '') : 0;
     return isProblem(us) || us === 0 ? [] : [us];

@@ -33,7 +33,7 @@ export type HuntProperty =
  * A `result` expectation is checked after each completed operation, and a `cluster` expectation
  * once the cluster has healed and settled.
  */
-export type ExpectationSubject = 'result' | 'cluster';
+type ExpectationSubject = 'result' | 'cluster';
 
 /** Evaluates `expect` lines. It is injected because that logic belongs to the `expect` command. */
 export interface ExpectationChecker {

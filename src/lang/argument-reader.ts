@@ -14,7 +14,7 @@ const OPERATORS: ReadonlySet<string> = new Set(['->', '|', '=', '==', '!=', '<='
  * True for an operator, which can never be a name or a value. `<` and `>` are ordinary tokens
  * except in `comparison`.
  */
-export function isOperator(word: WordToken): boolean {
+function isOperator(word: WordToken): boolean {
   return !word.quoted && OPERATORS.has(word.text);
 }
 

@@ -20,7 +20,7 @@ function isStandard(line: string): boolean {
 }
 
 /** Formats a token, with quotes if it was quoted in the source. */
-export function formatWord(word: WordToken): string {
+function formatWord(word: WordToken): string {
   return word.quoted ? quote(word.text) : word.text;
 }
 

@@ -72,7 +72,7 @@ export interface PendingRequest<Q, S> {
 export type ReplyAction = FinalOutcome | RetryAction | undefined;
 type FinalOutcome = Omit<Outcome, 'node'> & { node?: MachineId };
 
-export interface RetryAction {
+interface RetryAction {
   /** Retry on the same server, on the next one, or after a new directory lookup (`ask`). */
   readonly again: 'here' | 'next' | 'ask';
   /**
@@ -85,7 +85,7 @@ export interface RetryAction {
 }
 
 /** A service that tells the client where to send a request, such as Redis Sentinel or ZooKeeper. */
-export interface RoutingDirectory<Q, C, S> {
+interface RoutingDirectory<Q, C, S> {
   /** The process to query, or undefined to skip the lookup and use the client's local server. */
   server(request: Q, pinned: boolean): string | undefined;
   lookupMessage(request: Q): unknown;

@@ -14,7 +14,7 @@ export const NO_TIMESTAMP = Number.NEGATIVE_INFINITY;
  * One cell of a collection or a counter. A `null` value is a tombstone, written at `atUs` by the
  * writer's wall clock.
  */
-export interface LwwCell {
+interface LwwCell {
   readonly path: string;
   readonly value: string | null;
   readonly ts: number;

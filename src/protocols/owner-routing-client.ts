@@ -56,7 +56,7 @@ export type OwnerReply =
   /** A retryable error. `indeterminate` means that the request may still take effect. */
   | { readonly kind: 'retryable-error'; readonly error: string; readonly indeterminate?: true };
 
-export interface AttemptSummary {
+interface AttemptSummary {
   failures: number;
   /** The error of the last failed attempt. */
   error: string | undefined;

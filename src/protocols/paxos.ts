@@ -19,7 +19,7 @@ export interface Ballot {
 
 export const NO_BALLOT: Ballot = { ts: Number.NEGATIVE_INFINITY, by: -1 };
 
-export function compareBallots(a: Ballot, b: Ballot): number {
+function compareBallots(a: Ballot, b: Ballot): number {
   return a.ts === b.ts ? a.by - b.by : a.ts < b.ts ? -1 : 1;
 }
 
@@ -29,7 +29,7 @@ export interface Proposal {
   readonly row: LwwRow;
 }
 
-export const NO_PROPOSAL: Proposal = { ballot: NO_BALLOT, row: EMPTY_LWW_ROW };
+const NO_PROPOSAL: Proposal = { ballot: NO_BALLOT, row: EMPTY_LWW_ROW };
 
 export class Acceptor implements Copyable {
   readonly promised: Ballot;

@@ -6,7 +6,7 @@ import { compareCodeUnits, insertSorted } from '../core/order.ts';
  * An entry of a version vector (Parker et al., 1983): a server, its number of updates, and its
  * clock at the last one. Vectors are immutable and sorted by server.
  */
-export interface VectorEntry {
+interface VectorEntry {
   /** A node, or one of its later epochs (see `actorId`). */
   readonly server: MachineId;
   readonly count: number;
@@ -75,7 +75,7 @@ export function advanceVector(vector: VersionVector, dot: Dot): VersionVector {
 }
 
 /** Drops the oldest entries beyond `maxEntries`. This can later cause false conflicts. */
-export function truncateVector(vector: VersionVector, maxEntries: number): VersionVector {
+function truncateVector(vector: VersionVector, maxEntries: number): VersionVector {
   if (vector.length <= maxEntries) return vector;
   const [oldest] = [...vector].sort((a, b) => a.atUs - b.atUs || a.server - b.server);
   return truncateVector(
@@ -192,7 +192,7 @@ export function createVersion<T>(value: T, context: VersionVector, dot: Dot, by:
 }
 
 /** Whether the writer of `a` has seen `b`. */
-export function supersedes<T>(a: VersionedValue<T>, b: VersionedValue<T>): boolean {
+function supersedes<T>(a: VersionedValue<T>, b: VersionedValue<T>): boolean {
   if (a.dot.server === b.dot.server && a.before < b.dot.count) return false;
   return descendsFrom(a.vector, b.vector) && !descendsFrom(b.vector, a.vector);
 }

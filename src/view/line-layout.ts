@@ -55,7 +55,7 @@ export function mergeSpans(line: Line): Line {
   );
 }
 
-export function cellsWidth(cells: readonly StyledCell[]): number {
+function cellsWidth(cells: readonly StyledCell[]): number {
   return cells.reduce((sum, cell) => sum + cell.columns, 0);
 }
 
@@ -64,7 +64,7 @@ export function lineWidth(line: Line): number {
 }
 
 /** Truncates cells to at most `width` columns, ending in `…` if any are removed. */
-export function clipCells(cells: readonly StyledCell[], width: number): readonly StyledCell[] {
+function clipCells(cells: readonly StyledCell[], width: number): readonly StyledCell[] {
   if (cellsWidth(cells) <= width) return cells;
   if (width < 1) return [];
   const out: StyledCell[] = [];

@@ -126,7 +126,7 @@ interface StatementParts {
 }
 
 /** The data from which a command's short result is worded. */
-export interface CommandFacts extends ResultMessageInput {
+interface CommandFacts extends ResultMessageInput {
   readonly statement: StatementParts;
   readonly tookUs: number;
   /** The cluster after the command. */

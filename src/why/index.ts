@@ -1,14 +1,12 @@
 export { buildSequenceDiagram } from './diagrams/sequence.ts';
-export { buildSpaceTimeDiagram, type DiagramTimeRange } from './diagrams/space-time.ts';
+export { buildSpaceTimeDiagram } from './diagrams/space-time.ts';
 export { explainCommand } from './explain-command.ts';
 export { explainOperation } from './explain-operation.ts';
 export { redirectToNode } from './suggest-remedies.ts';
-export { describeSimulationStep, formatLossReason, type StepContext } from './text/event-descriptions.ts';
-export { fillTemplate, formatExplanationRule, nodesInRuleText } from './text/explanation-templates.ts';
-export { TraceIndex } from './trace/trace-index.ts';
+export { describeSimulationStep } from './text/event-descriptions.ts';
+export { fillTemplate } from './text/explanation-templates.ts';
 export type {
   ActiveFault,
-  CommandToExplain,
   Explanation,
   MissedWrite,
   OperationToExplain,
@@ -18,4 +16,4 @@ export type {
   SourceWrite,
   TraceContext,
 } from './types.ts';
-export { isSlowOperation, SLOW_OPERATION_US } from './types.ts';
+export { SLOW_OPERATION_US } from './types.ts';

@@ -7,7 +7,7 @@ import type { OperationToExplain, Prevention, Remedy } from './types.ts';
  * Limits the suggested fixes, because the caller verifies each one by running it on a copy of the
  * session.
  */
-export const MAX_REMEDY_CANDIDATES = 12;
+const MAX_REMEDY_CANDIDATES = 12;
 
 /**
  * Lists candidate remedies, most informative first: retrying, repairing the blamed faults, the

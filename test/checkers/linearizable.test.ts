@@ -6,9 +6,9 @@ import { describe, expect, it } from 'vitest';
 import { checkOperations } from '../../src/checkers/index.ts';
 import { linearizable } from '../../src/checkers/linearizable.ts';
 import { isProblem } from '../../src/core/problem.ts';
-import { operationsOf } from '../../src/history/columns.ts';
 import type { Operation } from '../../src/history/operation.ts';
 import { readHistory } from '../../src/history/read.ts';
+import { operationsOf } from '../history/helpers.ts';
 import { checkBySearch, checkByZones, dropRemovable } from './helpers/linearizability.ts';
 import { anyRegisterHistory, registerOracle } from './helpers/register-histories.ts';
 

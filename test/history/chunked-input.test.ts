@@ -1,8 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { isProblem } from '../../src/core/problem.ts';
-import { operationsOf } from '../../src/history/columns.ts';
 import { readHistory } from '../../src/history/read.ts';
-import { formatProblem, readInChunks } from './helpers.ts';
+import { formatProblem, operationsOf, readInChunks } from './helpers.ts';
 
 /** A value longer than the largest chunk, with a distinctive last character. */
 const long = `${'a'.repeat((1 << 20) + 7)}b`;

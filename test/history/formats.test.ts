@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { isProblem } from '../../src/core/problem.ts';
-import { type HistoryColumns, operationsOf } from '../../src/history/columns.ts';
+import type { HistoryColumns } from '../../src/history/columns.ts';
 import { readHistory } from '../../src/history/read.ts';
-import { describeHistory, formatProblem, readInChunks } from './helpers.ts';
+import { describeHistory, formatProblem, operationsOf, readInChunks } from './helpers.ts';
 
 describe('EDN', () => {
   const writeThenRead = ['#1 0 write register 3 ok 1-2', '#2 1 read register 3 ok 3-4'];

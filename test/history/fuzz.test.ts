@@ -3,10 +3,10 @@ import { fileURLToPath } from 'node:url';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { isProblem } from '../../src/core/problem.ts';
-import { OTHER, operationsOf } from '../../src/history/columns.ts';
+import { OTHER } from '../../src/history/columns.ts';
 import { HISTORY_FORMATS } from '../../src/history/read.ts';
 import { propertyRuns } from '../harness/run-counts.ts';
-import { readInChunks } from './helpers.ts';
+import { operationsOf, readInChunks } from './helpers.ts';
 
 const folder = new URL('../histories/', import.meta.url);
 const log = readFileSync(new URL('etcd_007.log', folder), 'utf8').split('\n').slice(0, 30).join('\n');

@@ -1,5 +1,5 @@
 import { isProblem, type Problem } from '../../src/core/problem.ts';
-import { operationsOf } from '../../src/history/columns.ts';
+import { type HistoryColumns, operationAt } from '../../src/history/columns.ts';
 import type { Operation } from '../../src/history/operation.ts';
 import { type HistoryFormat, HistoryReader } from '../../src/history/read.ts';
 
@@ -34,4 +34,9 @@ function formatOperation(op: Operation): string {
   const expected = op.effect === 'cas' ? `${op.expected ?? 'nil'}->` : '';
   const end = op.returnRank === Number.POSITIVE_INFINITY ? '' : op.returnRank;
   return `#${op.id} ${op.process} ${op.effect} ${op.key} ${expected}${op.value} ${op.compared === true ? 'unequal' : op.status} ${op.callRank}-${end}`;
+}
+
+/** Converts the given rows, or all rows, to `Operation` objects. */
+export function operationsOf(columns: HistoryColumns, rows: Iterable<number> = columns.call.keys()): Operation[] {
+  return Array.from(rows, (i) => operationAt(columns, i));
 }

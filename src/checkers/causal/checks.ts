@@ -32,7 +32,7 @@ export interface RequiredOrdering {
 }
 
 /** A set of operations that violates the model under the current reads-from assignment. */
-export interface Refutation {
+interface Refutation {
   readonly rows: readonly number[];
   readonly because: CausalViolation;
 }

@@ -69,7 +69,7 @@ export function withSourceWrites(columns: HistoryColumns, rows: readonly number[
 }
 
 /** Removes `rows[at]` and, transitively, every row that could have read from a removed row. */
-export function removeWithReaders(columns: HistoryColumns, rows: readonly number[], at: number): number[] {
+function removeWithReaders(columns: HistoryColumns, rows: readonly number[], at: number): number[] {
   const part = extractSubhistory(columns, rows);
   const relation = computeReadsFrom(part, { realTime: false, sessions: false });
   const removed = new Set([at]);

@@ -44,7 +44,7 @@ export interface ElementIndex {
 }
 
 /** The elements returned by a successful read. Nil counts as empty. */
-export function elementsReadBy({ value, dictionary }: HistoryColumns, row: number): Int32Array {
+function elementsReadBy({ value, dictionary }: HistoryColumns, row: number): Int32Array {
   return dictionary.elements(value[row]) ?? NO_ELEMENTS;
 }
 

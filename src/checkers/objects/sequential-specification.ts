@@ -30,7 +30,7 @@ export interface ObjectModel {
 }
 
 /** Guides the search towards a goal: the state observed by a chosen read. */
-export interface GoalHeuristic {
+interface GoalHeuristic {
   /**
    * Estimates how far a state is from the one that the read `goal` observed. The search tries the
    * nearest read first.

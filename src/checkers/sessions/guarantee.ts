@@ -45,7 +45,7 @@ const SHRINK_STEPS = 2_000;
  * need one pass; repeated values need a search over assignments. Changing a source costs one step,
  * plus one for every 4 rows rechecked.
  */
-export function* checkSessionGuarantee(
+function* checkSessionGuarantee(
   guarantee: SessionGuarantee,
   recorded: TypedHistory,
   steps: number,

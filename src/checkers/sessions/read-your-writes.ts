@@ -11,7 +11,7 @@ export function formatReadValue(columns: HistoryColumns, row: number): string {
   return formatColumnValue(columns, key[row], code) ?? 'no value';
 }
 
-export function formatWrittenValue(columns: HistoryColumns, row: number): string {
+function formatWrittenValue(columns: HistoryColumns, row: number): string {
   return formatColumnValue(columns, columns.key[row], columns.value[row]) ?? 'nothing';
 }
 

@@ -67,15 +67,6 @@ export function isWrite({ effect, status }: HistoryColumns, row: number): boolea
 }
 
 /**
- * True for a successful read, or a `cas` that may have taken effect. A read with unknown outcome
- * observed nothing.
- */
-export function isRead({ effect, status }: HistoryColumns, row: number): boolean {
-  if (effect[row] === READ) return status[row] === OK;
-  return effect[row] === CAS && (status[row] === OK || status[row] === UNKNOWN);
-}
-
-/**
  * Finds the source of every register read and compare-and-set. Apply `withEmptyStringAsNil` first
  * if there are string maps. Takes linear time if each key's values are unique. For a repeated
  * value, the first candidate is the last write of it that began before the read returned, which is

@@ -17,7 +17,7 @@ export function formatMeasurement({ name, value, unit }: Metric): string {
 }
 
 /** The part of a verdict that follows the model name. */
-export function formatVerdictDetails(verdict: SessionVerdict): string {
+function formatVerdictDetails(verdict: SessionVerdict): string {
   const { valid, reason, figures = [], operations } = verdict;
   const measured = figures.map(formatMeasurement).join(', ');
   const suffix = measured === '' ? '' : ` (${measured})`;

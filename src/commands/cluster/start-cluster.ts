@@ -193,7 +193,7 @@ function splitCommas(word: WordToken): WordToken[] {
     .map((part) => ({ ...word, text: part }));
 }
 
-export function renderClusterSummary(state: SessionState): readonly Block[] {
+function renderClusterSummary(state: SessionState): readonly Block[] {
   const { system, setup } = state;
   const { nodes } = setup;
   const auxiliary = system.auxiliaryNodes === undefined ? '' : ` · beside them ${system.auxiliaryNodes.join(' ')}`;

@@ -264,7 +264,7 @@ export const systemsCommand: Command<null> = {
   run: synchronousCommand(() => ({ blocks: [renderSystemTable()] })),
 };
 
-export function renderSystemTable(): Block {
+function renderSystemTable(): Block {
   return {
     kind: 'table',
     columns: [

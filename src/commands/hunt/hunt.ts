@@ -27,7 +27,7 @@ interface HuntArgs {
 const HUNT_EVENT_COST = 8;
 
 /** Option names, shared by the prompt (`runs=`) and the command line (`--runs`). */
-export const HUNT_OPTION_NAMES = ['runs', 'seed', 'ops', 'faults', 'clients', 'time', 'events'] as const;
+const HUNT_OPTION_NAMES = ['runs', 'seed', 'ops', 'faults', 'clients', 'time', 'events'] as const;
 export type HuntOptionName = (typeof HUNT_OPTION_NAMES)[number];
 
 /** Parses the search limits that were given. `prefix` precedes option names in error messages. */

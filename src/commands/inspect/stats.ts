@@ -40,7 +40,7 @@ export const statsCommand: Command<null> = {
  * Groups results by kind, level, node and client. Kinds and levels are sorted by first use, and
  * nodes in cluster order.
  */
-export function computeOperationStats(rows: readonly ResultRecord[], nodes: readonly string[]): readonly OperationStats[] {
+function computeOperationStats(rows: readonly ResultRecord[], nodes: readonly string[]): readonly OperationStats[] {
   const severalClients = new Set(rows.map(({ client }) => client)).size > 1;
   const groups = new Map<string, ResultRecord[]>();
   for (const row of rows) {

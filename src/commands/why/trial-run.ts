@@ -9,7 +9,7 @@ import type { ResultRecord } from '../../view/view-model.ts';
  * Runs statements on a forked session, yielding periodically. Returns the last result, or undefined
  * if a statement was rejected or `maxEvents` was exceeded.
  */
-export function* tryStatements(
+function* tryStatements(
   branch: SessionInternals,
   statements: readonly Statement[],
   maxEvents: number,

@@ -8,7 +8,7 @@ import { type BatchResult, deserializeRunResult, type HuntWorkerData, type RunBa
 const BATCH_SIZE = 16;
 
 /** Workers run the CLI bundle itself with a hidden subcommand. */
-export const DEFAULT_WORKER_ENTRY: WorkerEntryPoint = { file: new URL('./cli.js', import.meta.url), argv: ['hunt-worker'] };
+const DEFAULT_WORKER_ENTRY: WorkerEntryPoint = { file: new URL('./cli.js', import.meta.url), argv: ['hunt-worker'] };
 
 export interface WorkerEntryPoint {
   readonly file: URL;

@@ -90,7 +90,7 @@ function formatSeconds(ms: number): string {
  * escaped, so unprintable characters are replaced. Pass a newline as `keep` to preserve line
  * breaks.
  */
-export function escapeXml(text: string, keep = ''): string {
+function escapeXml(text: string, keep = ''): string {
   const safe = keep === '\n' ? text.split('\n').map(sanitizeForTerminal).join('\n') : sanitizeForTerminal(text);
   return safe.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;').replaceAll('"', '&quot;').replaceAll("'", '&apos;');
 }

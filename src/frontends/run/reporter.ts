@@ -44,7 +44,7 @@ export interface Reporter {
 export type TextWriter = (text: string) => void;
 
 /** Rendering for report files: 80 columns, no colour, Unicode. */
-export const PLAIN_RENDER_OPTIONS: RenderOptions = { width: 80, colour: false, ascii: false };
+const PLAIN_RENDER_OPTIONS: RenderOptions = { width: 80, colour: false, ascii: false };
 
 export function renderToString(blocks: readonly Block[], options: RenderOptions): string {
   return render(blocks, options)

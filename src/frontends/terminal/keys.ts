@@ -15,13 +15,13 @@ export interface KeyEvent {
 /**
  * Typed characters. Never holds a control character; several keystrokes may arrive as one event.
  */
-export interface TextEvent {
+interface TextEvent {
   readonly type: 'text';
   readonly text: string;
 }
 
 /** Pasted text with LF line endings. All control characters except LF and tab are removed. */
-export interface PasteEvent {
+interface PasteEvent {
   readonly type: 'paste';
   readonly text: string;
 }
@@ -29,7 +29,7 @@ export interface PasteEvent {
 export type InputEvent = KeyEvent | TextEvent | PasteEvent;
 
 /** Xterm's modifier bits. Escape sequences carry their sum plus one. */
-export const SHIFT = 1;
+const SHIFT = 1;
 export const META = 2;
 export const CTRL = 4;
 

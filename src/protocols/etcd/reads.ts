@@ -19,7 +19,7 @@ import {
 } from './types.ts';
 
 /** The interval between ReadIndex retries (etcd: readIndexRetryTime). */
-export const READ_INDEX_RETRY_US = 500_000;
+const READ_INDEX_RETRY_US = 500_000;
 
 const LEADER_CHANGED: EtcdReply = { kind: 'error', text: etcdErrors.leaderChanged, definite: false };
 const TIMED_OUT: EtcdReply = { kind: 'error', text: etcdErrors.timeout, definite: false };

@@ -117,7 +117,7 @@ export type EtcdReply =
   | { readonly kind: 'pong' };
 
 /** HTTP/2 keepalive of the client's connection. */
-export type Ping = { readonly kind: 'ping' };
+type Ping = { readonly kind: 'ping' };
 
 export type EtcdMessage = RaftMessage | EtcdRequest | EtcdReply | WatchRequest | Ping | RemovalNotice;
 

@@ -14,7 +14,7 @@ import {
   traceForEachOp,
 } from './types.ts';
 
-export type { ReplicationLogEntry, TermStart } from './log.ts';
+export type { ReplicationLogEntry } from './log.ts';
 export * from './types.ts';
 
 const SOURCE_KEY = 'place';

@@ -190,6 +190,6 @@ function notACartError(key: string, value: StoredValue): string {
  * Lists siblings with their origins: `{dinner parking} (command 4, append cart dinner) and
  * {parking} (command 5, …)`.
  */
-export function describeSiblings(siblings: readonly Sibling[]): string {
+function describeSiblings(siblings: readonly Sibling[]): string {
   return siblings.map(({ value, by }) => `${formatValueOrCart(value)} ({command:${by}})`).join(' and ');
 }

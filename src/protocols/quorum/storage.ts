@@ -6,7 +6,7 @@ import type { HandoffHint, QuorumDataModel, QuorumEffects, QuorumEnv, QuorumLogR
 /** The log length that triggers the first compaction. */
 export const MIN_COMPACTION_RECORDS = 1024;
 
-export function hintKey(home: MachineId, key: string): string {
+function hintKey(home: MachineId, key: string): string {
   return `${home} ${key}`;
 }
 

@@ -159,7 +159,7 @@ export interface QuorumState<K> {
   compactAt: number;
 }
 
-export interface ForwardedRequest {
+interface ForwardedRequest {
   readonly op: OpId;
   readonly at: MachineId;
   readonly message: unknown;

@@ -163,7 +163,7 @@ export function onVoteResponse(env: RaftEnv, raft: RaftState, effects: RaftEffec
 }
 
 /** The nodes that granted (1) or refused (2) their vote in the current election. */
-export function nodesThatVoted(raft: RaftState, response: 1 | 2): MachineId[] {
+function nodesThatVoted(raft: RaftState, response: 1 | 2): MachineId[] {
   return raft.votes.flatMap((vote, machineId) => (vote === response ? [machineId] : []));
 }
 

@@ -85,7 +85,7 @@ export type RaftMessage =
   /** Sent by the leader to itself when its log is durable up to `index`. */
   | { readonly kind: 'flushed'; readonly term: number; readonly index: number };
 
-export type RaftRole = 'follower' | 'pre-candidate' | 'candidate' | 'leader';
+type RaftRole = 'follower' | 'pre-candidate' | 'candidate' | 'leader';
 
 /** Deliberate bugs for exercises and for validating the property tests. See safety-rules.ts. */
 export type InjectedRaftBug = 'none' | 'vote-twice' | 'forget-vote' | 'commit-old-term' | 'local-read' | 'skip-log-check';

@@ -3,7 +3,7 @@ import { NO_OP, type OpId } from '../../core/ids.ts';
 import { zkErrors } from './errors.ts';
 import type { ZkTxn, Zxid } from './transaction.ts';
 
-export interface Znode {
+interface Znode {
   readonly value: string;
   readonly version: number;
   readonly mzxid: Zxid;

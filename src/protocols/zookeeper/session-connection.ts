@@ -38,7 +38,7 @@ export function switchToNextServer(env: Env<never, unknown>, connection: Session
   connection.at = nextZkServer(env, connection.at);
 }
 
-export function nextZkServer(env: Env<never, unknown>, after: MachineId): MachineId {
+function nextZkServer(env: Env<never, unknown>, after: MachineId): MachineId {
   const servers = env.machinesRunning('zookeeper');
   return assertDefined(servers[(servers.indexOf(after) + 1) % servers.length], 'there are servers');
 }

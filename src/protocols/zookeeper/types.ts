@@ -111,7 +111,7 @@ type InternalMessage =
 export type ZkMessage = ZkClientMessage | ZkReply | VoteNotification | MessageToLeader | MessageToFollower | InternalMessage;
 
 /** One server's state in FastLeaderElection. */
-export interface ElectionState {
+interface ElectionState {
   round: number;
   vote: Vote;
   /** Each server's latest vote in this round. */

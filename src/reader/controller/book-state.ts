@@ -47,7 +47,7 @@ export interface BookState {
 /** A page as the reader left it. */
 export type VisitedPage = Pick<BookState, 'chapter' | 'reading' | 'panel' | 'reviewing'>;
 
-export interface NavigationEntry extends VisitedPage {
+interface NavigationEntry extends VisitedPage {
   /** The scene that a search jumped to. While the reader is in it, Esc returns like `back`. */
   readonly searchTarget: Scene | undefined;
   /** The search result that was opened, for the front end to scroll to. */

@@ -2,7 +2,7 @@ import { Problem } from '../../core/problem.ts';
 import type { SessionApi } from '../../session/types.ts';
 
 const PREFIX = '#run=';
-export const MAX_LINK_LENGTH = 16_000;
+const MAX_LINK_LENGTH = 16_000;
 export const MAX_LINK_COMMANDS = 200;
 export const SHARE_A_FILE = 'share a script instead: save tour.cap writes one, and cap-tutor run tour.cap runs it';
 

@@ -1,21 +1,8 @@
-import type { BookState } from '../controller/book-state.ts';
 import type { ClusterSnapshot } from '../playback/record-run.ts';
 import { revealedParts, runStateOf, withRunState } from '../state/reader-state.ts';
 import { type CommandRow, commandRowAt } from '../state/selectors.ts';
 import { headerSnapshot } from '../wording/header.ts';
-import {
-  currentScene,
-  currentStep,
-  isPresenting,
-  type PresentationPosition,
-  type PresentationState,
-  type Presenting,
-  positionOf,
-} from './state.ts';
-
-/** The position to store for resuming, or undefined if the state is not a presentation's. */
-export const presentationPosition = (state: BookState): PresentationPosition | undefined =>
-  isPresenting(state) ? positionOf(state.presentation) : undefined;
+import { currentScene, currentStep, type PresentationPosition, type PresentationState, type Presenting, positionOf } from './state.ts';
 
 /** What the speaker sees and the audience does not. */
 export interface SpeakerView {

@@ -56,7 +56,7 @@ function presentedParts(part: PagePart): readonly PagePart[] {
 }
 
 /** Indexes of the lines that take a key press. Comments and `expect` lines do not. */
-export const commandLineIndexes = ({ lines }: RunPart): readonly number[] =>
+const commandLineIndexes = ({ lines }: RunPart): readonly number[] =>
   lines.flatMap(({ statements }, i) => (statements.some(({ verb }) => verb !== 'expect') ? [i] : []));
 
 /**

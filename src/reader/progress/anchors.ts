@@ -5,9 +5,6 @@ import { isInteractivePart, type PagePart, type Scene } from '../state/page-part
 // Saved progress refers to blocks and choices by content instead of position, so that it survives
 // edits to a chapter.
 
-/** The block name or exercise slug, which is unique in its chapter. */
-export const partName = (part: PagePart): string | undefined => (isInteractivePart(part) ? part.name : undefined);
-
 const UNNAMED_PREFIX = '> ';
 /** Stored in bookmarks, so it must not change. Only runs and timelines can be unnamed. */
 const UNNAMED_TIMELINE_ID = 'clocks';

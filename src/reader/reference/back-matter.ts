@@ -35,7 +35,7 @@ export const extractTakeaways = (chapter: Chapter): readonly string[] =>
   extractBlockQuotes(chapter).flatMap((quote) => (TAKEAWAY_MARKER.test(quote) ? [quote.replace(TAKEAWAY_MARKER, '')] : []));
 
 /** Returns the complete bold sentences outside block quotes. */
-export const extractKeySentences = (chapter: Chapter): readonly string[] =>
+const extractKeySentences = (chapter: Chapter): readonly string[] =>
   [
     ...proseOf(chapter.sections)
       .replace(QUOTE, '')

@@ -23,7 +23,7 @@ const MAX_COUNTED_OUTAGE_US = 800_000;
 const GIVE_UP_US = 924_600_000;
 
 /** Identifies one direction of one connection. */
-export function channelIdOf({ call, end, from, to }: SimEvent): number {
+function channelIdOf({ call, end, from, to }: SimEvent): number {
   return call === undefined ? -((from.machine.networkIndex * 4096 + to.machine.networkIndex) * 64 + to.kind.index + 1) : call.id + end;
 }
 

@@ -46,7 +46,7 @@ export interface MutationMessage {
   readonly purpose: 'write' | 'read repair' | 'counter';
 }
 
-export interface ReplicaReadRequest {
+interface ReplicaReadRequest {
   readonly kind: 'fetch';
   readonly id: number;
   readonly key: string;

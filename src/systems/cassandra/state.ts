@@ -63,7 +63,7 @@ export interface WriteTask {
 }
 
 /** Delivers the result of an internal read or write to the task `id` that started it. */
-export interface TaskCallback<End> {
+interface TaskCallback<End> {
   readonly id: number;
   readonly onResult: (env: CassandraEnv, state: CassandraState, effects: CassandraEffects, id: number, result: End) => void;
 }
@@ -158,7 +158,7 @@ export interface RepairTask {
   rounds: number;
 }
 
-export type CoordinatorTask = WriteTask | ReadTask | CasTask | CounterTask | RepairTask;
+type CoordinatorTask = WriteTask | ReadTask | CasTask | CounterTask | RepairTask;
 
 /** A node's volatile state. */
 export interface CassandraState {

@@ -40,7 +40,7 @@ export interface CopsWrite {
   readonly by: OpId;
 }
 
-export type ClientMessage =
+type ClientMessage =
   | { readonly kind: 'get'; readonly key: string }
   | { readonly kind: 'put'; readonly key: string; readonly value: string | null; readonly dependencies: readonly Dependency[] };
 

@@ -37,7 +37,7 @@ export function replicasOf(key: string, { q, n }: CouchConfig, size: number): re
   return Array.from({ length: Math.min(n, size) }, (_, i) => (shard * Math.min(n, size) + i) % size).sort((a, b) => a - b);
 }
 
-export function isPeerUp(env: CouchEnv, { lastContactUs }: CouchState, peer: MachineId): boolean {
+function isPeerUp(env: CouchEnv, { lastContactUs }: CouchState, peer: MachineId): boolean {
   return peer === env.self || (env.connected(peer) && env.activeUs() - (lastContactUs[peer] ?? Number.NEGATIVE_INFINITY) < NET_TICKTIME_US);
 }
 

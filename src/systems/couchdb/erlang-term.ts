@@ -30,7 +30,7 @@ export function encodeBinary(bytes: Uint8Array): ErlangTerm {
   return concatBytes([109, ...uint32(bytes.length)], bytes);
 }
 
-export function encodeTuple(...items: readonly ErlangTerm[]): ErlangTerm {
+function encodeTuple(...items: readonly ErlangTerm[]): ErlangTerm {
   return concatBytes([104, items.length], ...items);
 }
 

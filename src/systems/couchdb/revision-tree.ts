@@ -76,7 +76,7 @@ function byGeneration(a: RevId, b: RevId): number {
   return a === b ? 0 : generationOf(a) - generationOf(b) || compareCodeUnits(a, b);
 }
 
-export function generationOf(id: RevId): number {
+function generationOf(id: RevId): number {
   return Number(id.slice(0, id.indexOf('-')));
 }
 

@@ -60,7 +60,7 @@ export type ReplicationMessage =
   | { readonly kind: 'taken' };
 
 /** Messages within a cluster: coordinator requests, internal replication and heartbeats. */
-export type ClusterMessage =
+type ClusterMessage =
   | { readonly kind: 'edit'; readonly edit: DocumentEdit }
   | { readonly kind: 'open'; readonly key: string }
   | { readonly kind: 'opened'; readonly tree: RevisionTree }

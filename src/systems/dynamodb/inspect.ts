@@ -85,7 +85,7 @@ function buildLogTable(entries: readonly RaftEntry[], commit: number): LogTable 
   };
 }
 
-export function formatMutation({ kind, key, value, expected }: Omit<ItemMutation, 'region'>): string {
+function formatMutation({ kind, key, value, expected }: Omit<ItemMutation, 'region'>): string {
   const condition = expected === undefined ? '' : `, if it is ${expected ?? 'none'}`;
   return kind === 'delete' ? `delete ${key}` : `${kind} ${key} ${value}${condition}`;
 }

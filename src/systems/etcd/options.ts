@@ -10,7 +10,7 @@ const OPERATIONS = ['set', 'read', 'delete', 'cas'] as const;
 const BUGS: readonly InjectedRaftBug[] = ['vote-twice', 'forget-vote', 'commit-old-term', 'local-read', 'skip-log-check'];
 
 /** The default of etcdctl's --command-timeout. */
-export const ETCDCTL_TIMEOUT_US = 5_000_000;
+const ETCDCTL_TIMEOUT_US = 5_000_000;
 /** The largest election timeout that etcd 3.6 accepts (maxElectionMs in server/embed/config.go). */
 const MAX_ELECTION_US = 50_000_000;
 

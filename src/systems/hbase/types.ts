@@ -76,7 +76,7 @@ export interface Region {
   readonly outcomes: SharedMap<OpId, Outcome>;
 }
 
-export interface PendingMutation {
+interface PendingMutation {
   readonly call: OpId;
   readonly id: OpId;
   readonly mutation: Mutation;

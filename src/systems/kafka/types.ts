@@ -43,7 +43,7 @@ export type KafkaQuery = { readonly verb: 'read'; readonly key: string } | (Kafk
  * Messages between a broker and the active controller. Heartbeats are implied while the connection
  * is open.
  */
-export type ControllerMessage =
+type ControllerMessage =
   | { readonly kind: 'register'; readonly at: MachineId; readonly incarnation: number }
   | { readonly kind: 'metadata'; readonly metadata: ClusterMetadata }
   /**

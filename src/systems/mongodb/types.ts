@@ -16,7 +16,7 @@ export interface MongoConfig {
 }
 
 /** Each key is a document with a single field. Null means that the document does not exist. */
-export type FieldValue = string | number | null;
+type FieldValue = string | number | null;
 
 /**
  * The oplog stores the result of a write, not how it was computed. `id` models a session's `lsid`

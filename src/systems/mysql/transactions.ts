@@ -111,7 +111,7 @@ function commitInEngine(env: MysqlEnv, state: MysqlState, effects: MysqlEffects,
   endTxn(env, state, effects, txn);
 }
 
-export function finishCommit(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, call: OpId): void {
+function finishCommit(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, call: OpId): void {
   const committing = state.committing.get(call);
   if (committing === undefined) return;
   state.committing.delete(call);

@@ -89,7 +89,7 @@ export type MysqlMessage =
 export type Txn = SqlTxn<IsolationLevel>;
 
 /** A commit that has not been acknowledged yet, with its binlog position and the result to send. */
-export interface PendingCommit {
+interface PendingCommit {
   readonly txn: OpId;
   readonly at: number;
   readonly result: StatementResult;

@@ -4,7 +4,7 @@ import type { OptionSpec, Options } from '../system.ts';
 import { parseStandbyNames } from './server/synchronous-standbys.ts';
 import type { IsolationLevel, PgConfig, SynchronousCommitLevel } from './server/types.ts';
 
-export const SYNCHRONOUS_COMMIT_LEVELS: readonly SynchronousCommitLevel[] = ['off', 'local', 'remote_write', 'on', 'remote_apply'];
+const SYNCHRONOUS_COMMIT_LEVELS: readonly SynchronousCommitLevel[] = ['off', 'local', 'remote_write', 'on', 'remote_apply'];
 const ISOLATION_LEVELS: readonly IsolationLevel[] = ['read-committed', 'repeatable-read', 'serializable'];
 const WRITE_VERBS = ['set', 'delete', 'cas', 'add', 'commit'];
 

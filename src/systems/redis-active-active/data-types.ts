@@ -17,8 +17,8 @@ import {
 } from '../../protocols/crdt.ts';
 import type { CommandReply, RedisCommand } from './types.ts';
 
-export const WRONG_TYPE_ERROR = 'WRONGTYPE Operation against a key holding the wrong kind of value';
-export const NOT_AN_INTEGER_ERROR = 'ERR value is not an integer or out of range';
+const WRONG_TYPE_ERROR = 'WRONGTYPE Operation against a key holding the wrong kind of value';
+const NOT_AN_INTEGER_ERROR = 'ERR value is not an integer or out of range';
 
 /** The Redis type of a key. A counter is a string. */
 export function redisTypeOf(stored: DottedCrdt): 'none' | 'string' | 'set' {

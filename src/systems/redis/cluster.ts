@@ -47,7 +47,7 @@ function saveClusterConfig(env: RedisEnv, { owners, epoch, voted }: ClusterState
   effects.flush();
 }
 
-export const shardMaster = ({ owners }: ClusterState, shard: number): MachineId => (owners[shard] as ShardOwner).node;
+const shardMaster = ({ owners }: ClusterState, shard: number): MachineId => (owners[shard] as ShardOwner).node;
 
 /** PFAIL: the oldest unanswered PING is older than cluster-node-timeout. */
 function isSuspected(env: RedisEnv, { peers }: ClusterState, node: MachineId): boolean {

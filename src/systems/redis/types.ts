@@ -45,7 +45,7 @@ export type RedisCommand =
   | { readonly kind: 'cluster-takeover'; readonly issuedBy?: OpId };
 
 /** The arguments of `WAIT numreplicas timeout`. A timeout of 0 waits indefinitely. */
-export interface WaitOptions {
+interface WaitOptions {
   readonly replicas: number;
   readonly timeoutUs: number;
 }

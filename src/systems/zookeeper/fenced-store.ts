@@ -25,7 +25,7 @@ export type FencedStoreReply =
   | { readonly kind: 'fenced'; readonly token: number; readonly highest: number };
 
 /** A stored value and the highest fencing token seen for its key, or 0 if there was none. */
-export interface FencedValue {
+interface FencedValue {
   readonly value: string | null;
   readonly fence: number;
 }

@@ -20,7 +20,7 @@ interface MapRow {
 }
 
 /** The heading of the cluster map, such as `etcd · 3 nodes · t 2.3 s · seed 1`. */
-export function clusterHeader(overview: ClusterOverview): Line {
+function clusterHeader(overview: ClusterOverview): Line {
   const size = overview.nodes.filter((node) => node.auxiliary !== true).length;
   return [
     {
@@ -33,7 +33,7 @@ export function clusterHeader(overview: ClusterOverview): Line {
 /**
  * The label on the divider between the sides of a partition, such as `partition a b (command 2)`.
  */
-export function partitionLabel(overview: ClusterOverview): string {
+function partitionLabel(overview: ClusterOverview): string {
   return overview.partitionCause === undefined
     ? 'partition'
     : `${overview.partitionCause.text} (command ${overview.partitionCause.command})`;

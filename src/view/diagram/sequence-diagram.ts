@@ -22,7 +22,7 @@ export interface MessageArrow {
 }
 
 /** A local event, such as a disk flush or a crash. */
-export interface EventMark {
+interface EventMark {
   readonly kind: 'mark';
   readonly at: readonly number[];
   readonly label: string;

@@ -25,13 +25,15 @@ export const stalenessCheckerBugs = [
   ]),
   ...defineBugs({ model: regular, path: 'staleness/write-index.ts' }, [
     ['failed writes overwrite the value', 'if (status[i] !== 0) continue;', ''],
+  ]),
+  ...defineBugs({ model: regular, path: 'shared/reads-from.ts' }, [
     [
       'a write with an unknown outcome never takes effect',
       '!== READ && status[row] !== FAIL && status[row] !== CAS_MISMATCH;',
       '!== READ && status[row] === 0;',
     ],
   ]),
-  ...defineBugs({ model: regular, type: 'cas-register', path: 'staleness/write-index.ts' }, [
+  ...defineBugs({ model: regular, type: 'cas-register', path: 'shared/reads-from.ts' }, [
     ['a mismatched compare-and-set still writes', 'status[row] !== FAIL && status[row] !== CAS_MISMATCH;', 'status[row] !== FAIL;'],
   ]),
   ...defineBugs({ model: regular, type: 'kv', path: 'staleness/regular-register.ts' }, [

@@ -12,7 +12,7 @@ import type { WriterIndex } from '../writer-index.ts';
  * transaction).
  */
 export const INITIAL_VERSION = -1;
-export const NO_SOURCE = -2;
+const NO_SOURCE = -2;
 
 /**
  * The reads-from relation for registers with distinct values. A key's versions are the final writes

@@ -133,7 +133,7 @@ function storeHintsForDownReplicas(
   }
 }
 
-export function mutationRow(message: MutationMessage | PaxosCommit): LwwRow {
+function mutationRow(message: MutationMessage | PaxosCommit): LwwRow {
   return message.kind === 'commit' ? message.proposal.row : message.row;
 }
 

@@ -11,7 +11,7 @@ import type { KubeConfig, KubeMessage } from '../types.ts';
  * `write` it, create its `service`, list a node's `pods`, `evict` one, `resolve` a DNS name, or
  * send an HTTP request (`visit`).
  */
-export type KubectlStep = 'look' | 'exposed' | 'write' | 'service' | 'pods' | 'evict' | 'resolve' | 'visit';
+type KubectlStep = 'look' | 'exposed' | 'write' | 'service' | 'pods' | 'evict' | 'resolve' | 'visit';
 
 /** A parsed kubectl, curl or nslookup command. */
 export interface KubectlRequest {

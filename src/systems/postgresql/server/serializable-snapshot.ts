@@ -10,7 +10,7 @@ import type { OpId } from '../../../core/ids.ts';
  * See Ports and Grittner, Serializable Snapshot Isolation in PostgreSQL, VLDB 2012; Cahill, Röhm
  * and Fekete, SIGMOD 2008.
  */
-export interface SerializableTxn {
+interface SerializableTxn {
   readonly id: OpId;
   /** The number of serializable commits before this transaction took its snapshot. */
   readonly snapshotSeq: number;
