@@ -12,7 +12,7 @@ import { PROJECT_ROOT } from './harness/terminal.ts';
 
 /**
  * Validates the built-in chapters. The validation rules themselves are tested in test/book, recorded
- * output in transcripts.test.ts, and other seeds in seeds/chapters.test.ts.
+ * output in transcripts.test.ts, and other seeds in seeds/lessons.test.ts.
  */
 
 const folder = join(PROJECT_ROOT, 'chapters');

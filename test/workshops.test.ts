@@ -8,13 +8,15 @@ import { validateChapter } from '../src/book/validate/chapter.ts';
 import { openSession } from '../src/commands/index.ts';
 import { assertDefined } from '../src/core/unreachable.ts';
 import { formatProblem } from './book/chapter-fixtures.ts';
-import { isThoroughMode } from './harness/run-counts.ts';
+import { CONSECUTIVE_SEEDS, isThoroughMode } from './harness/run-counts.ts';
 import { PROJECT_ROOT } from './harness/terminal.ts';
 
-/** Runs the shipped workshops, and the detours that their speaker notes suggest. */
+/**
+ * Runs the shipped workshops, and the detours that their speaker notes suggest.
+ * seeds/lessons.test.ts tries the workshops with other seeds.
+ */
 
 const FOLDER = join(PROJECT_ROOT, 'chapters/workshops');
-const SEEDS = Array.from({ length: isThoroughMode ? 20 : 3 }, (_, index) => index + 1);
 const DETOUR = /Detour: `([^`]+)`\s+\((expect [^)]+)\)/g;
 
 const read = (file: string): string => readFileSync(join(FOLDER, file), 'utf8');
@@ -36,9 +38,9 @@ function commandsSinceLastUse(text: string): string {
 }
 
 describe.each(readdirSync(FOLDER))('%s', (file) => {
-  it.each(SEEDS)('has correct claims and answers with seed %i', (seed) => {
+  it('has correct claims and answers with seed 1', () => {
     expect(read(file)).toMatch(/^expect /m);
-    expect(problemsOf(parse(read(file), file), seed)).toEqual([]);
+    expect(problemsOf(parse(read(file), file), 1)).toEqual([]);
   });
 });
 
@@ -52,7 +54,7 @@ describe('the speaker notes of cap-60', () => {
 
   it.each(detours)('are right about $commands', ({ commands, result, index }) => {
     const lesson = parse([commandsSinceLastUse(text.slice(0, index)), commands, result].join('\n'), 'detour.cap');
-    for (const seed of isThoroughMode ? SEEDS : [1]) expect(problemsOf(lesson, seed), `seed ${seed}`).toEqual([]);
+    for (const seed of isThoroughMode ? CONSECUTIVE_SEEDS : [1]) expect(problemsOf(lesson, seed), `seed ${seed}`).toEqual([]);
   });
 
   it('schedule every scene and fill one hour', () => {

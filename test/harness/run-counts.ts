@@ -4,6 +4,9 @@ import { parseTranscript } from '../../src/book/transcripts/transcript.ts';
 /** True for `npm run test:all`, which tries more seeds and more runs of each property. */
 export const isThoroughMode = process.env['THOROUGH'] === '1';
 
+/** 1 to 3, or 1 to 20 in thorough mode. */
+export const CONSECUTIVE_SEEDS: readonly number[] = Array.from({ length: isThoroughMode ? 20 : 3 }, (_, i) => i + 1);
+
 /**
  * Derives test seeds from the commands of a Markdown transcript or chapter. Editing its prose or
  * re-recording its output keeps the seeds.
@@ -13,7 +16,7 @@ export function seedsFromCommands(text: string): readonly number[] {
     .scenarios.flat()
     .map(({ source }) => source.trim());
   const digest = createHash('sha512').update(commands.join('\n')).digest();
-  return Array.from({ length: isThoroughMode ? 20 : 3 }, (_, i) => digest.readUInt16LE(2 * i));
+  return CONSECUTIVE_SEEDS.map((_, i) => digest.readUInt16LE(2 * i));
 }
 
 /**
