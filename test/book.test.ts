@@ -1,3 +1,4 @@
+import { plainText } from '../src/book/markdown/model.ts';
 import './harness/systems.ts';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -47,7 +48,7 @@ describe('the first chapter', () => {
     const [first] = book.chapters;
     const blocks = first?.sections.flatMap((section) => section.blocks) ?? [];
     const guess = blocks.findIndex((block) => block.kind === 'run' && block.guess !== undefined);
-    const words = blocks.slice(0, guess).flatMap((block) => (block.kind === 'prose' ? block.markdown.match(/[\w’']+/g) : []));
+    const words = blocks.slice(0, guess).flatMap((block) => (block.kind === 'prose' ? plainText(block.nodes).match(/[\w’']+/g) : []));
     expect(guess).toBeGreaterThan(0);
     expect(words.length).toBeLessThanOrEqual(100);
   });

@@ -60,7 +60,7 @@ describe('the bundled book', () => {
 
   it('has sources and takeaways in every chapter', () => {
     const incomplete = chapters.filter(
-      (chapter) => extractSources(chapter) === '' || extractTakeaways(chapter).length + extractMisconceptions(chapter).length === 0,
+      (chapter) => extractSources(chapter).length === 0 || extractTakeaways(chapter).length + extractMisconceptions(chapter).length === 0,
     );
     expect(incomplete.map(({ file }) => file)).toEqual([]);
   });

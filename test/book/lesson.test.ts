@@ -9,6 +9,7 @@ import { openSession } from '../../src/commands/index.ts';
 import { isProblem } from '../../src/core/problem.ts';
 import { runToCompletion } from '../../src/core/run-to-completion.ts';
 import { assertDefined } from '../../src/core/unreachable.ts';
+import { printProse } from '../../src/frontends/export/handout/syntax.ts';
 import { SceneRunner } from '../../src/reader/playback/scene-runner.ts';
 import { proseOf } from '../../src/reader/reference/back-matter.ts';
 import { buildScenes } from '../../src/reader/state/page-parts.ts';
@@ -61,7 +62,7 @@ describe('a script read as a chapter', () => {
 
   it('puts each comment in the scene that it describes', () => {
     const { sections } = parse('# cap-tutor script 1\n# One.\nuse etcd\n# After.\n\n# Two.\nuse etcd', 'a.cap');
-    expect(sections.map((section) => [section.slug, proseOf([section])])).toEqual([
+    expect(sections.map((section) => [section.slug, printProse(proseOf([section]))])).toEqual([
       ['etcd', 'One.\n\nAfter.'],
       ['etcd-2', 'Two.'],
     ]);
@@ -101,7 +102,7 @@ describe('Markdown without metadata', () => {
       { text: 'secret 2', line: 2 },
       { text: 'secret 3\n\n## secret\n```cap', line: 3 },
     ]);
-    expect(proseOf(sections)).toBe('One two.\n\nThree.');
+    expect(printProse(proseOf(sections))).toBe('One two.\n\nThree.');
     expect(JSON.stringify(sections)).not.toContain('secret');
   });
 

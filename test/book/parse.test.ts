@@ -24,7 +24,9 @@ describe('a chapter', () => {
       ['two', 'Second', '7.2', 2, ['run']],
     ]);
     expect(sections[1]?.claims.map(({ id }) => id)).toEqual(['S7', 'S8']);
-    expect(sections[1]?.blocks[2]).toMatchObject({ markdown: 'More.\n\n```text\n## no heading\n```' });
+    expect(sections[1]?.blocks[2]).toMatchObject({
+      nodes: [{ content: [{ text: 'More.' }] }, { kind: 'code-block', language: 'text', text: '## no heading' }],
+    });
     expect(sections[1]?.blocks[1]).toMatchObject({
       recorded: false,
       lines: [
@@ -163,7 +165,7 @@ describe('page blocks', () => {
     expect(chapter?.promises).toEqual([{ key: 'seat', value: 'ana', text: 'Ana paid' }]);
     expect(chapter?.sections[0]).toMatchObject({ terms: ['cut'], claims: [{ id: 'S7' }] });
     expect(chapter?.sections[0]?.blocks).toMatchObject([
-      { kind: 'prose', markdown: 'A **cut** is one.' },
+      { kind: 'prose', nodes: [{ content: [{ text: 'A ' }, { kind: 'strong', term: 'cut' }, { text: ' is one.' }] }] },
       { kind: 'picture', lines: [{ output: ['  a'] }] },
       { kind: 'twins', machine: 'c', scenarios: [{ title: 'One' }, { title: 'Two', lines: [{ source: 'read x; read x' }] }] },
     ]);

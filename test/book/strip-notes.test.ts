@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { stripNotes } from '../../src/book/markdown/document.ts';
 import { parseLesson } from '../../src/book/parse/lesson.ts';
-import { stripNotes } from '../../src/book/parse/strip-notes.ts';
 
 const NOTES = [
   '<!-- note: SECRET -->',

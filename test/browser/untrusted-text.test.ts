@@ -7,6 +7,8 @@ import { exportChapter, exportPage, openPage } from './harness.ts';
 // `openPage` fails a test if the page requests anything or violates its content security policy.
 
 const MARKUP = '</script><img src=x.png onerror=document.title=1>';
+/** What remains of the markup in Markdown. */
+const SHOWN = '[picture: x.png]';
 const CHAPTER = `# ${MARKUP}
 
 ## Scene ${MARKUP}
@@ -33,12 +35,13 @@ it("shows a chapter's markup as text, with and without scripts", async () => {
   const url = await exportChapter(CHAPTER);
   const page = await openPage(url);
   await page.locator('.choice').last().click();
-  await page.getByRole('main').getByText(`Feedback ${MARKUP}`, { exact: true }).waitFor();
-  for (const label of ['Scene', 'Prose', 'Question']) expect(await page.getByRole('main').innerText()).toContain(`${label} ${MARKUP}`);
+  await page.getByRole('main').getByText(`Feedback ${SHOWN}`, { exact: true }).waitFor();
+  for (const label of ['Scene', `Prose ${SHOWN}`, `Question ${SHOWN}`, MARKUP])
+    expect(await page.getByRole('main').innerText()).toContain(label);
   expect(await injectedElements(page)).toBe(0);
 
   const plain = await openPage(url, { javaScriptEnabled: false });
-  expect(await plain.locator('#static').innerText()).toContain(`Prose ${MARKUP}`);
+  expect(await plain.locator('#static').innerText()).toContain(`Prose ${SHOWN}`);
   expect(await injectedElements(plain)).toBe(0);
 });
 

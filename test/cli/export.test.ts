@@ -14,7 +14,7 @@ const pathOf = (name: string): string => join(workspace.path, name);
 const read = (name: string): string => readFileSync(pathOf(name), 'utf8');
 const write = (name: string, text: string): string => pathOf(workspace.writeFile(name, text));
 
-const LESSON = `# A </title><script> talk
+const LESSON = `# A &lt;/title>&lt;script> talk
 ## First
 Opening words. <!-- note: private remark -->
 \`\`\`cap

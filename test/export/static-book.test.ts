@@ -34,12 +34,13 @@ test('every entry of the contents has its own anchor, even if titles repeat', ()
   expect(matches(html, / id="(.*?)"/g)).toEqual(targets);
 });
 
-test('markup in titles, prose, links and values stays text', () => {
+test('markup in titles, prose, links and values never becomes an element', () => {
   const tag = '<img src=x>';
   const prose = `${tag}\n\nA <script> <img/src=x [a](javascript:f()) ![${tag}](x.png) [b](#"onclick="f) \`${tag}\``;
   const { html } = render(`# ${tag}\n\n## ${tag}\n\n${prose}\n${fence('html', tag)}${fence('cap', `set x "${tag}"`, 'read x', 'show')}`);
   expect(html).not.toMatch(/<img|<script|javascript:|x\.png|"onclick/);
-  expect(html).toContain('<p>&lt;img src=x&gt;</p>');
+  expect(html).toContain('<p>[picture: x]</p>');
+  expect(html).toContain('<code>&lt;img src=x&gt;</code>');
 });
 
 test('the result that a prediction asks about appears only with the answer', () => {

@@ -2,9 +2,12 @@ import chalk from 'chalk';
 import fc from 'fast-check';
 import stringWidth from 'string-width';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { parseFragment } from '../../src/book/markdown/fragment.ts';
 import { styledWidth } from '../../src/frontends/tui/markdown/ansi-width.ts';
-import { renderMarkdown } from '../../src/frontends/tui/markdown/render.ts';
+import { layOutProse } from '../../src/frontends/tui/markdown/render.ts';
 
+const renderMarkdown = (source: string, width: number, { ascii = false } = {}): readonly string[] =>
+  layOutProse(parseFragment(source), width, ascii).rows;
 const stripStyles = (text: string): string => text.replace(/\u001b\[[\d;]*m/g, '');
 const renderPlain = (source: string, width = 50): string => renderMarkdown(source, width).map(stripStyles).join('\n');
 /** Renders Markdown with SGR codes made visible, such as `{1}` for bold. */

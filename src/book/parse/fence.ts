@@ -2,11 +2,11 @@ import { pushAll } from '../../core/arrays.ts';
 import { isProblem, Problem, type SourceSpan } from '../../core/problem.ts';
 import { clipInput } from '../../core/text.ts';
 import { parseTimeline } from '../exercises/timeline/parse.ts';
+import { type CodeFence, isCommandFence, isTranscriptFence } from '../markdown/document.ts';
 import { parseTranscriptFence } from '../transcripts/transcript.ts';
 import type { CommandLine, PageBlock, Scenario } from '../types.ts';
 import { parseExercise } from './exercise.ts';
 import { parseCommandLine } from './fields.ts';
-import { type CodeFence, isCommandFence, isTranscriptFence } from './markdown-segments.ts';
 
 type ParsedLines = { readonly lines: readonly CommandLine[] } | { readonly problems: readonly Problem[] };
 

@@ -1,4 +1,5 @@
 import { kindOf } from '../exercises/registry.ts';
+import { plainText } from '../markdown/model.ts';
 import type { Chapter, Exercise } from '../types.ts';
 
 /** Chinese and Japanese have no spaces; two characters count as a word. */
@@ -9,7 +10,7 @@ const MINUTES_PER_PREDICTION = 0.5;
 export function estimateReadingMinutes(chapter: Chapter): number {
   const blocks = chapter.sections.flatMap((section) => section.blocks);
   const exercises = blocks.flatMap((block) => ('exercise' in block ? [block.exercise] : []));
-  const prose = blocks.flatMap((block) => (block.kind === 'prose' ? [block.markdown] : []));
+  const prose = blocks.flatMap((block) => (block.kind === 'prose' ? [plainText(block.nodes)] : []));
   const words = [...prose, ...exercises.map(requiredText)].join(' ').replace(UNSPACED_WORD, ' $& ').split(/\s+/).length;
   const guesses = blocks.filter((block) => block.kind === 'run' && block.guess !== undefined).length;
   const tasks = exercises.reduce((sum, exercise) => sum + kindOf(exercise).minutes, guesses * MINUTES_PER_PREDICTION);

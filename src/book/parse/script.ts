@@ -1,10 +1,13 @@
 import { isProblem, Problem, type SourceSpan } from '../../core/problem.ts';
 import type { Statement } from '../../lang/statement.ts';
 import { parseLineWithTools } from '../../session/tools/parse-line.ts';
-import type { ChapterParseResult, CommandLine, PageBlock, Section } from '../types.ts';
-import { type ChapterDefaults, MAX_PARAGRAPH } from './chapter.ts';
+import { parseFragment } from '../markdown/fragment.ts';
+import { MAX_PARAGRAPH } from '../markdown/lexer.ts';
+import { imagesOf } from '../markdown/model.ts';
+import { wholeLineSpan } from '../markdown/source-runs.ts';
+import type { ChapterParseResult, CommandLine, ImageUse, PageBlock, Section } from '../types.ts';
+import type { ChapterDefaults } from './chapter.ts';
 import { sanitizeText, slugify, unusedName } from './fields.ts';
-import { wholeLineSpan } from './markdown-segments.ts';
 
 const MAX_PROBLEMS = 20;
 /** A shebang, or the version line that `save` writes. */
@@ -34,7 +37,20 @@ export function parseScriptAsChapter(text: string, file: string, defaults: Chapt
     } else if (!HEADER.test(source)) builder.addText(source, at);
   }
   if (problems.length > 0) return { problems };
-  return { chapter: { ...defaults, file, minutes: 0, summary: '', promises: [], terms: [], notes: [], sections: builder.end() }, problems };
+  return {
+    chapter: {
+      ...defaults,
+      sourceTitle: defaults.title,
+      file,
+      minutes: 0,
+      summary: '',
+      promises: [],
+      terms: [],
+      notes: [],
+      sections: builder.end(),
+    },
+    problems,
+  };
 }
 
 function toCommandLine(source: string, all: readonly Statement[], line: number): CommandLine {
@@ -57,6 +73,7 @@ class ScriptSectionBuilder {
   /** The blocks of the current section, and the lines of its last run block. */
   private blocks: PageBlock[] = [];
   private run: CommandLine[] = [];
+  private images: ImageUse[] = [];
   /** The comment lines since the last command, as written. */
   private readonly commentSources: string[] = [];
   /**
@@ -105,6 +122,7 @@ class ScriptSectionBuilder {
     const slug = unusedName(name, (candidate) => this.slugs.has(candidate));
     this.slugs.add(slug);
     this.blocks = [];
+    this.images = [];
     this.run = [];
     this.sections.push({
       slug,
@@ -113,6 +131,8 @@ class ScriptSectionBuilder {
       number: `${this.chapter.number}.${this.sections.length + 1}`,
       blocks: this.blocks,
       claims: [],
+      anchors: [],
+      images: this.images,
       terms: [],
       // A script is one session: command numbers, `undo` and `switch` reach across `use`.
       continues: this.sections.length > 0,
@@ -123,7 +143,11 @@ class ScriptSectionBuilder {
   private flushComment(): void {
     if (this.comment === undefined) return;
     const { lines, at } = this.comment;
-    for (const markdown of lines.join('\n').trim().match(PROSE_CHUNK) ?? []) this.blocks.push({ kind: 'prose', markdown, at });
+    for (const markdown of lines.join('\n').trim().match(PROSE_CHUNK) ?? []) {
+      const nodes = parseFragment(markdown, true);
+      this.blocks.push({ kind: 'prose', nodes, at });
+      for (const { source } of imagesOf(nodes)) this.images.push({ source, inTitle: false, at });
+    }
     this.comment = undefined;
   }
 }

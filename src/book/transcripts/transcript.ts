@@ -1,7 +1,8 @@
 import { pushAll } from '../../core/arrays.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
+import { isCommandFence, isTranscriptFence, MarkdownDocument } from '../markdown/document.ts';
+import { wholeLineSpan } from '../markdown/source-runs.ts';
 import { parseCommandLine, sanitizeText } from '../parse/fields.ts';
-import { isCommandFence, isTranscriptFence, splitMarkdown, wholeLineSpan } from '../parse/markdown-segments.ts';
 import type { CommandLine } from '../types.ts';
 import { type MeasuredResults, updateMeasuredNumbers } from './measured-numbers.ts';
 
@@ -45,9 +46,12 @@ export function parseTranscript(text: string, file: string, continuous: boolean 
     return { lines, scenarios: [plainSteps(bare, 0, countLines(bare))], isScript: true };
   if (!isMarkdown(file, bare)) return { lines, scenarios: [promptedSteps(bare, 0, countLines(bare))] };
   const scenarios: TranscriptStep[][] = [[]];
+  const separatesSessions = !continuous && bare[0]?.trimEnd() !== '---';
   let isNewSection = false;
-  for (const segment of splitMarkdown(bare, 1).segments) {
-    if (segment.kind === 'heading') isNewSection = true;
+  let isNewSession = false;
+  for (const segment of new MarkdownDocument(bare).segments) {
+    isNewSection ||= segment.kind === 'heading';
+    isNewSession ||= segment.kind === 'heading' && separatesSessions && !segment.underlined;
     if (segment.kind !== 'fence') continue;
     const from = segment.line;
     const to = from + segment.body.length;
@@ -62,9 +66,9 @@ export function parseTranscript(text: string, file: string, continuous: boolean 
     if (steps.length === 0) continue;
     // In a chapter (a file with front matter), a section that does not start with `use` continues
     // the previous scenario.
-    if (isNewSection && ((!continuous && bare[0]?.trimEnd() !== '---') || /^\s*use\b/i.test(firstCommand?.source ?? '')))
-      scenarios.push([]);
+    if (isNewSession || (isNewSection && /^\s*use\b/i.test(firstCommand?.source ?? ''))) scenarios.push([]);
     isNewSection = false;
+    isNewSession = false;
     pushAll(scenarios.at(-1) ?? [], steps);
   }
   return { lines, scenarios: scenarios.filter((steps) => steps.length > 0) };

@@ -1,6 +1,7 @@
-import { Problem, type SourceSpan } from '../../core/problem.ts';
+import { isProblem, Problem, type SourceSpan } from '../../core/problem.ts';
 import { splitIntoCells, textWidth } from '../../view/text-width.ts';
-import { isCommandFence, isTranscriptFence, splitMarkdown, wholeLineSpan } from '../parse/markdown-segments.ts';
+import { isCommandFence, isTranscriptFence, MarkdownDocument, type Segment } from '../markdown/document.ts';
+import { descendantsOf } from '../markdown/model.ts';
 import { estimateReadingMinutes } from '../parse/reading-time.ts';
 import { findNumberMarkers } from '../transcripts/measured-numbers.ts';
 import type { Chapter } from '../types.ts';
@@ -19,9 +20,10 @@ const MAX_PROSE_WIDTH = 120;
 export function lintChapter(chapter: Chapter, text: string): readonly Problem[] {
   const lines = text.split('\n').map((line) => line.replace(/\r$/, ''));
   const { file } = chapter;
+  const document = new MarkdownDocument(lines);
   return [
-    ...lintPictures(lines, file),
-    ...lintLineWidths(lines, file),
+    ...lintPictures(document, file),
+    ...lintLineWidths(document.segments, lines, file),
     ...lintMeasuredNumbers(chapter, lines),
     ...lintReadingTime(chapter),
   ];
@@ -31,22 +33,20 @@ export function lintChapter(chapter: Chapter, text: string): readonly Problem[] 
  * Prose, headings and tables are laid out by measured width. A hand-drawn picture is not, and
  * terminals disagree on the width of emoji.
  */
-function lintPictures(lines: readonly string[], file: string): readonly Problem[] {
-  return splitMarkdown(lines, 1).segments.flatMap((segment) => {
+function lintPictures(document: MarkdownDocument, file: string): readonly Problem[] {
+  return document.segments.flatMap((segment) => {
     if (segment.kind !== 'prose') return [];
-    let fenced = false;
-    return segment.lines.flatMap((line, i) => {
-      if (/^\s*(```|~~~)/.test(line)) fenced = !fenced;
-      return fenced ? lintWideEmoji(line, { ...wholeLineSpan(line, segment.line + i), file }) : [];
-    });
+    const nodes = document.convert(segment);
+    const rows = descendantsOf(isProblem(nodes) ? [] : nodes).flatMap((node) => (node.kind === 'code-block' ? node.text.split('\n') : []));
+    return rows.flatMap((row) => lintWideEmoji(row, () => ({ ...document.locate(row, segment.line, segment.lastLine), file })));
   });
 }
 
-function lintWideEmoji(line: string, at: SourceSpan): readonly Problem[] {
+function lintWideEmoji(line: string, locate: () => SourceSpan): readonly Problem[] {
   const wide = splitIntoCells(line).find(({ text, columns }) => columns !== 1 && /\p{Extended_Pictographic}/u.test(text));
   return wide === undefined
     ? []
-    : [new Problem(`"${wide.text}" is not one column wide and may misalign this picture`, 'choose another glyph, or a word', at)];
+    : [new Problem(`"${wide.text}" is not one column wide and may misalign this picture`, 'choose another glyph, or a word', locate())];
 }
 
 /** Checks that each number marker refers to an existing command of a named block. */
@@ -75,10 +75,10 @@ export function lintMeasuredNumbers({ sections, file }: Chapter, lines: readonly
   });
 }
 
-function lintLineWidths(lines: readonly string[], file: string): readonly Problem[] {
-  return splitMarkdown(lines, 1).segments.flatMap((segment) => {
-    if (segment.kind === 'heading' || segment.kind === 'comment') return [];
-    const body = segment.kind === 'fence' ? segment.body : segment.lines;
+function lintLineWidths(segments: readonly Segment[], lines: readonly string[], file: string): readonly Problem[] {
+  return segments.flatMap((segment) => {
+    if (segment.kind === 'heading') return [];
+    const body = segment.kind === 'fence' ? segment.body : lines.slice(segment.line - 1, segment.lastLine);
     const first = segment.kind === 'fence' ? segment.line + 1 : segment.line;
     return body.flatMap((line, i) => {
       const maxWidth = maxWidthFor(segment, line);

@@ -36,11 +36,11 @@ export async function runExportCommand({ file, book, output, scene: sceneName, f
   const unusable = checkOutput(output, inputPaths, force);
   if (unusable !== undefined) return reject(unusable);
 
-  const { text, failures } = render(input, scene);
+  const { text, failures, warnings } = render(input, scene);
   // Check again, because the file may have appeared while the commands ran.
   const unwritten = checkOutput(output, inputPaths, force) ?? writeOutput(output, text);
   if (unwritten !== undefined) return reject(unwritten);
-  for (const failure of failures) process.stderr.write(formatChapterProblem(withInputPath(failure, input)));
+  for (const problem of [...warnings, ...failures]) process.stderr.write(formatChapterProblem(withInputPath(problem, input)));
   const size = `${Math.ceil(Buffer.byteLength(text) / 1000)} kB`;
   process.stdout.write(`Wrote ${sanitizeForTerminal(output)} (${size})${failures.length > 0 ? ', with failures' : ''}.\n`);
   return failures.length > 0 ? EXIT_CODE.checkFailed : EXIT_CODE.ok;

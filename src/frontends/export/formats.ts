@@ -6,6 +6,7 @@ import { contentSectionsOf } from '../../reader/reference/back-matter.ts';
 import { renderAsciicast } from './asciicast.ts';
 import { findFailedExpectations } from './failed-expectations.ts';
 import { renderHtmlDocument } from './html-document.ts';
+import { embedImages, warnOfImages } from './images.ts';
 import type { ExportInput } from './load-input.ts';
 import { renderHandout } from './markdown.ts';
 import { renderSceneSvg } from './scene-svg.ts';
@@ -16,6 +17,8 @@ interface RenderedExport {
   readonly text: string;
   /** Failed expectations and rejected commands. */
   readonly failures: readonly Problem[];
+  /** Pictures that were left out. */
+  readonly warnings: readonly Problem[];
 }
 
 /** `scene` counts from 0, and is given only with a single chapter. */
@@ -25,7 +28,8 @@ const firstChapter = ({ chapters }: ExportInput): Chapter => assertDefined(chapt
 
 /** Ignores the text, so that readers keep their progress in a corrected edition. */
 function storageIdOf(input: ExportInput): string {
-  const identity = JSON.stringify([input.title, firstChapter(input).slug]);
+  const { slug, sourceTitle } = firstChapter(input);
+  const identity = JSON.stringify([input.chapters.length === 1 ? sourceTitle : input.title, slug]);
   return createHash('sha256').update(identity).digest('hex').slice(0, 16);
 }
 
@@ -33,14 +37,16 @@ const renderPage: Renderer = (input, scene) => {
   const { title, builtIn, sources, chapters } = input;
   const start = scene === undefined ? undefined : contentSectionsOf(firstChapter(input))[scene];
   const book = { title, builtIn, sources, storageId: storageIdOf(input), ...(start && { startScene: start.slug }) };
-  const { html, failures } = renderStaticBook(chapters, title);
-  return { text: renderHtmlDocument(book, html, readWebAssets()), failures };
+  const { images, warnings } = embedImages(chapters, input.folder);
+  const { html, failures } = renderStaticBook(chapters, title, images);
+  return { text: renderHtmlDocument(book, html, readWebAssets()), failures, warnings };
 };
 
 function withFailures(renderText: (...args: Parameters<Renderer>) => string): Renderer {
   return (input, scene) => ({
     text: renderText(input, scene),
     failures: input.chapters.flatMap((chapter) => findFailedExpectations(chapter, scene)),
+    warnings: warnOfImages(input.chapters, scene),
   });
 }
 

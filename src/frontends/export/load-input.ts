@@ -1,7 +1,7 @@
-import { basename, join, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { type ChapterSource, parseEmbeddedChapters } from '../../book/embedded-book.ts';
+import { stripNotes } from '../../book/markdown/document.ts';
 import { isMarkdownLesson } from '../../book/parse/lesson.ts';
-import { stripNotes } from '../../book/parse/strip-notes.ts';
 import type { Chapter } from '../../book/types.ts';
 import { isProblem, type Problem } from '../../core/problem.ts';
 import { assertDefined } from '../../core/unreachable.ts';
@@ -16,6 +16,8 @@ export interface ExportInput {
   readonly sources: readonly ChapterSource[];
   /** Parsed from `sources`, so that no format can reveal a speaker note or a local path. */
   readonly chapters: readonly Chapter[];
+  /** The folder that holds the chapters and their pictures. */
+  readonly folder: string;
   /** The path of each chapter by its file name, for error messages. */
   readonly paths: ReadonlyMap<string, string>;
 }
@@ -36,5 +38,5 @@ export function loadExportInput(nameOrPath: string | undefined): ExportInput | r
   const onlyChapter = chapters.length === 1 ? chapters[0] : undefined;
   const title = builtIn ? 'cap-tutor' : (onlyChapter?.title ?? basename(resolve(path)));
   const paths = new Map(sources.map(({ file }) => [file, isFile(path) ? path : join(path, file)]));
-  return { title, builtIn, sources, chapters, paths };
+  return { title, builtIn, sources, chapters, folder: isFile(path) ? dirname(path) : path, paths };
 }

@@ -1,9 +1,10 @@
 import type { Chapter } from '../../book/types.ts';
 import type { Problem } from '../../core/problem.ts';
-import { extractSources } from '../../reader/reference/back-matter.ts';
+import { resolveBookLink, sectionId } from '../../reader/links/headings.ts';
+import { extractSources, SOURCES_SLUG } from '../../reader/reference/back-matter.ts';
 import { buildScenes, type Scene } from '../../reader/state/page-parts.ts';
-import { element, escapeText, list } from './static/markup.ts';
-import { renderInlineProse, renderProse } from './static/prose.ts';
+import { element, escapeText, list, voidElement } from './static/markup.ts';
+import { renderImage, renderInlineProse, renderNodes, withProseContext } from './static/prose.ts';
 import { renderScene } from './static/scene.ts';
 import { ChapterSimulation } from './static/simulation.ts';
 
@@ -27,13 +28,24 @@ const PREFACE =
 const numbered = (number: string | number, title: string): string => `${element('span', escapeText(String(number)))} ${escapeText(title)}`;
 
 /** Runs the chapters and renders them for print and for browsers without scripts. */
-export function renderStaticBook(chapters: readonly Chapter[], title: string = 'cap-tutor'): StaticBook {
+export function renderStaticBook(
+  chapters: readonly Chapter[],
+  title: string = 'cap-tutor',
+  images: ReadonlyMap<string, string> = new Map(),
+): StaticBook {
   const outlines = outlineChapters(chapters);
   const isSingleChapter = chapters.length === 1 && chapters[0]?.title === title;
-  const rendered = outlines.map(renderChapter);
+  const rendered = outlines.map((outline) => renderChapter(outline, chapters, images));
   const front = element('h1', escapeText(title)) + element('p', PREFACE, { class: 's-summary' }) + renderContents(outlines);
+  const text = [front, ...rendered.map(({ html }) => html)].join('');
+  // The interactive page takes its pictures from this text, which has no hints or feedback.
+  const unshown = [...images]
+    .filter(([source]) => !text.includes(voidElement('img', { 'data-source': source }).slice(0, -1)))
+    .map(([source, data]) => renderImage(source, data));
   return {
-    html: element('main', [front, ...rendered.map(({ html }) => html)], isSingleChapter ? { class: 's-single' } : {}),
+    html:
+      element('main', text, isSingleChapter ? { class: 's-single' } : {}) +
+      (unshown.length === 0 ? '' : element('div', unshown, { hidden: '' })),
     failures: rendered.flatMap(({ failures }) => failures),
   };
 }
@@ -45,7 +57,7 @@ function outlineChapters(chapters: readonly Chapter[]): readonly ChapterOutline[
     id: String(chapter.number),
     sections: buildScenes(chapter).map((scene, i) => ({
       scene,
-      id: `${chapter.slug}/${scene.slug}`,
+      id: sectionId(chapter, scene),
       label: i === 0 && chapter.sections[0]?.level === 1 ? undefined : numbered(scene.number, scene.title),
     })),
   }));
@@ -60,18 +72,30 @@ function renderContents(outlines: readonly ChapterOutline[]): string {
   return element('nav', list('ol', entries), { 'aria-label': 'Contents' });
 }
 
-function renderChapter({ chapter, id, sections }: ChapterOutline): StaticBook {
+function renderChapter(
+  { chapter, id, sections }: ChapterOutline,
+  chapters: readonly Chapter[],
+  images: ReadonlyMap<string, string>,
+): StaticBook {
   const simulation = new ChapterSimulation(chapter);
-  const sources = renderProse(extractSources(chapter));
+  const resolveLink = (href: string): string | undefined => resolveBookLink(chapters, chapter, href);
+  const inSection = (section: string, render: () => string): string =>
+    withProseContext({ sectionId: section, resolveLink, images }, render);
+  const sourcesId = sectionId(chapter, { slug: SOURCES_SLUG });
+  const sources = inSection(sourcesId, () => renderNodes(extractSources(chapter)));
   const html = element('article', [
     element('h2', numbered(chapter.number, chapter.title), { id }),
-    chapter.summary && element('p', renderInlineProse(chapter.summary), { class: 's-summary' }),
-    ...sections.map((section) =>
-      element('section', [section.label === undefined ? '' : element('h3', section.label), renderScene(section.scene, simulation)], {
-        id: section.id,
-      }),
-    ),
-    sources && element('section', [element('h3', 'Sources'), sources], { class: 's-sources' }),
+    chapter.summary &&
+      element(
+        'p',
+        inSection(id, () => renderInlineProse(chapter.summary)),
+        { class: 's-summary' },
+      ),
+    ...sections.map((section) => {
+      const text = inSection(section.id, () => renderScene(section.scene, simulation));
+      return element('section', [section.label === undefined ? '' : element('h3', section.label), text], { id: section.id });
+    }),
+    sources && element('section', [element('h3', 'Sources'), sources], { class: 's-sources', id: sourcesId }),
   ]);
   return { html, failures: simulation.failures };
 }

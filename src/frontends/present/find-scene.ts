@@ -1,3 +1,4 @@
+import { parseTitle } from '../../book/markdown/fragment.ts';
 import type { Chapter } from '../../book/types.ts';
 import { Problem } from '../../core/problem.ts';
 import { didYouMean } from '../../core/suggest.ts';
@@ -11,7 +12,9 @@ export function findScene(chapter: Chapter, query: string): PresentationPosition
   const wanted = query.trim().toLowerCase();
   const scene = /^\d+$/.test(wanted)
     ? Number(wanted) - 1
-    : sections.findIndex(({ slug, title, number }) => [slug, title.toLowerCase(), number].includes(wanted));
+    : sections.findIndex(({ slug, title, number }) =>
+        [slug, title.toLowerCase(), number].some((name) => name === wanted || name === parseTitle(wanted)),
+      );
   if (sections[scene] !== undefined) return { scene, step: 0 };
   const slugs = sections.map(({ slug }) => slug);
   const suggestion = didYouMean(wanted, slugs);

@@ -1,3 +1,4 @@
+import { textWithLineEnds } from '../../book/markdown/model.ts';
 import type { Chapter } from '../../book/types.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
 import { type Block, styled, textBlock } from '../../view/block.ts';
@@ -78,5 +79,5 @@ function printWorkshops(ascii: boolean): void {
 /** A script has no summary, so its first comment line is used. */
 function summarize({ summary, title, sections }: Chapter): string {
   const first = sections[0]?.blocks[0];
-  return summary || (first?.kind === 'prose' ? first.markdown.replace(/\n.*/s, '') : title);
+  return summary || (first?.kind === 'prose' ? first.nodes.map(textWithLineEnds).join('').replace(/\n.*/s, '') : title);
 }

@@ -24,7 +24,7 @@ function prepare(state: TuiState, jobs: JobRunner): void {
   const draw = createRowRenderer(computeLayout(state).width, state.look);
   for (const [i, scene] of scenes.slice(at, at + 2).entries()) {
     const parts = scene.parts.slice(revealedCounts[at + i]);
-    for (const part of parts) if (part.kind === 'text') draw.prose(part.markdown);
+    for (const part of parts) if (part.kind === 'text') draw.prose(part.nodes);
     const next = parts.find(isInteractivePart);
     if (next?.kind === 'run') jobs.enqueue({ type: 'prefetch-run', scene, run: next }, currentChapter(state));
     if (next !== undefined) return;

@@ -1,5 +1,5 @@
+import { isTranscriptCollection } from '../../book/markdown/document.ts';
 import { isMarkdownLesson, parseLesson } from '../../book/parse/lesson.ts';
-import { isTranscriptCollection } from '../../book/parse/markdown-segments.ts';
 import { type ReplayOptions, type ReplayResult, replayTranscript } from '../../book/transcripts/replay.ts';
 import { openSession } from '../../commands/index.ts';
 import { maxOf, pushAll } from '../../core/arrays.ts';

@@ -1,8 +1,21 @@
 // biome-ignore-all lint/suspicious/noArrayIndexKey: these lists are never reordered
-import { Lexer, type MarkedToken, type Token, type Tokens } from 'marked';
 import { createElement, Fragment, type ReactNode, useMemo } from 'react';
-import { sanitizeForTerminal } from '../../core/text.ts';
-import { decodeCharacterReferences } from '../../reader/format/character-references.ts';
+import { parseFragment, parseInlineFragment } from '../../book/markdown/fragment.ts';
+import {
+  type Image,
+  type Inline,
+  imagePlaceholder,
+  isWebAddress,
+  type Link,
+  type List,
+  type ProseNode,
+  type Table,
+  type TableRow,
+} from '../../book/markdown/model.ts';
+import { currentChapter } from '../../reader/controller/book-state.ts';
+import { resolveBookLink } from '../../reader/links/headings.ts';
+import { useBook } from './book-context.ts';
+import { embeddedImage } from './page-data.ts';
 import './styles/markdown.css';
 
 interface MarkdownProps {
@@ -11,116 +24,117 @@ interface MarkdownProps {
   readonly inline?: boolean;
 }
 
-/** Renders untrusted Markdown. Raw HTML stays text, and images load nothing. */
+/** Renders a fragment of Markdown, such as a question or a hint. */
 export function Markdown({ source, inline = false }: MarkdownProps): ReactNode {
-  const content = useMemo(() => renderSource(source, inline), [source, inline]);
+  const content = useMemo(
+    () => (inline ? renderInline(parseInlineFragment(source)) : renderNodes(parseFragment(source))),
+    [source, inline],
+  );
   if (source === '') return null;
   return inline ? <span className="markdown">{content}</span> : <div className="markdown">{content}</div>;
 }
 
-function renderSource(source: string, inline: boolean): ReactNode {
-  try {
-    return renderTokens(inline ? Lexer.lexInline(source) : Lexer.lex(source), 0);
-  } catch (error) {
-    // Thousands of nested quotes overflow marked's stack.
-    if (error instanceof RangeError) return literal(source);
-    throw error;
-  }
+export function Prose({ nodes }: { readonly nodes: readonly ProseNode[] }): ReactNode {
+  return useMemo(() => <div className="markdown">{renderNodes(nodes)}</div>, [nodes]);
 }
 
-/** Deeper content is shown as source, because a very deep tree can crash the browser's layout. */
-const MAX_DEPTH = 24;
-
-/** Replaces control characters, which could disguise a command. */
-const literal = (text: string): string => text.replace(/[^\n\t]+/g, sanitizeForTerminal);
-const prose = (text: string): string => literal(decodeCharacterReferences(text));
-
-const renderTokens = (tokens: readonly Token[], depth: number): ReactNode =>
-  tokens.map((token, i) => (
-    <Fragment key={i}>{depth > MAX_DEPTH ? literal(token.raw) : renderToken(token as MarkedToken, depth + 1)}</Fragment>
+/** In a tight list, an item's first paragraph has no element of its own. */
+const renderNodes = (nodes: readonly ProseNode[], tight: boolean = false): ReactNode =>
+  nodes.map((node, i) => (
+    <Fragment key={i}>{tight && i === 0 && node.kind === 'paragraph' ? renderInline(node.content) : renderNode(node)}</Fragment>
   ));
 
-function renderToken(token: MarkedToken, depth: number): ReactNode {
-  switch (token.type) {
-    case 'space':
-    case 'def':
-      return null;
-    case 'text':
-      return token.tokens === undefined ? prose(token.text) : renderTokens(token.tokens, depth);
-    case 'escape':
-      return token.text;
+function renderNode(node: ProseNode): ReactNode {
+  switch (node.kind) {
     case 'paragraph':
-      return <p>{renderTokens(token.tokens, depth)}</p>;
+      return <p>{renderInline(node.content)}</p>;
     case 'heading':
       // A section's `##` title is the page's h1, so its subheadings move up a level.
-      return createElement(`h${Math.max(2, token.depth - 1)}`, null, renderTokens(token.tokens, depth));
-    case 'blockquote':
-    case 'strong':
-    case 'em':
-    case 'del':
-      return createElement(token.type, null, renderTokens(token.tokens, depth));
-    case 'br':
-    case 'hr':
-      return createElement(token.type);
-    case 'codespan':
-      return <code>{literal(token.text)}</code>;
-    case 'code':
+      return createElement(`h${Math.max(2, node.level - 1)}`, null, renderInline(node.content));
+    case 'quote':
+      return <blockquote>{renderNodes(node.nodes)}</blockquote>;
+    case 'code-block':
+    case 'formula-block':
       // biome-ignore lint/a11y/noNoninteractiveTabindex: long lines must scroll with the keyboard
-      return <pre tabIndex={0}>{literal(token.text)}</pre>;
+      return <pre tabIndex={0}>{node.text}</pre>;
     case 'list':
-      return token.ordered ? (
-        <ol start={Number(token.start)}>{renderTokens(token.items, depth)}</ol>
-      ) : (
-        <ul>{renderTokens(token.items, depth)}</ul>
-      );
-    case 'list_item':
-      return <li>{renderTokens(token.tokens, depth)}</li>;
-    case 'checkbox':
-      return token.checked ? '☑ ' : '☐ ';
+      return renderList(node);
     case 'table':
-      return renderTable(token, depth);
-    case 'link':
-      return renderLink(token.href, renderTokens(token.tokens, depth));
-    case 'image':
-      return `[picture: ${prose(token.text || token.href)}]`;
-    case 'html':
-      return renderHtmlAsText(token);
+      return renderTable(node);
+    case 'rule':
+      return <hr />;
   }
 }
 
-function renderLink(href: string, text: ReactNode): ReactNode {
-  if (href.startsWith('#')) return <a href={href}>{text}</a>;
-  if (!/^https?:\/\//i.test(href)) return text;
-  return (
-    <a href={decodeCharacterReferences(href)} target="_blank" rel="noreferrer">
-      {text}
-    </a>
-  );
+function renderList({ start, loose, items }: List): ReactNode {
+  const children = items.map(({ nodes, checked }, i) => (
+    <li key={i}>
+      {checked === undefined ? '' : checked ? '☑ ' : '☐ '}
+      {renderNodes(nodes, !loose || checked !== undefined)}
+    </li>
+  ));
+  return start === undefined ? <ul>{children}</ul> : <ol start={start}>{children}</ol>;
 }
 
-function renderHtmlAsText({ text, block }: Tokens.HTML | Tokens.Tag): ReactNode {
-  const visible = text.replace(/<!--[\s\S]*?(?:-->|$)/g, '').trim();
-  if (visible === '') return null;
-  if (/^<br\s*\/?>$/i.test(visible)) return <br />;
-  return block ? <p>{prose(visible)}</p> : prose(visible);
-}
-
-function renderTable({ header, rows }: Tokens.Table, depth: number): ReactNode {
-  const renderCell = (cell: Tokens.TableCell, key: number): ReactNode =>
-    createElement(cell.header && cell.text !== '' ? 'th' : 'td', { key, 'data-align': cell.align }, renderTokens(cell.tokens, depth));
+function renderTable({ align, head, rows }: Table): ReactNode {
+  const renderCells = (cells: TableRow): ReactNode =>
+    cells.map((cell, key) =>
+      createElement(cells === head && cell.length > 0 ? 'th' : 'td', { key, 'data-align': align[key] }, renderInline(cell)),
+    );
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: a wide table must scroll with the keyboard
     <div className="prose-table" tabIndex={0}>
       <table>
         <thead>
-          <tr>{header.map(renderCell)}</tr>
+          <tr>{renderCells(head)}</tr>
         </thead>
         <tbody>
           {rows.map((row, i) => (
-            <tr key={i}>{row.map(renderCell)}</tr>
+            <tr key={i}>{renderCells(row)}</tr>
           ))}
         </tbody>
       </table>
     </div>
   );
+}
+
+const renderInline = (content: readonly Inline[]): ReactNode =>
+  content.map((inline, i) => <Fragment key={i}>{renderElement(inline)}</Fragment>);
+
+function renderElement(inline: Inline): ReactNode {
+  switch (inline.kind) {
+    case 'text':
+    case 'formula':
+      return inline.text;
+    case 'code':
+      return <code>{inline.text}</code>;
+    case 'strong':
+    case 'em':
+    case 'del':
+      return createElement(inline.kind, null, renderInline(inline.content));
+    case 'link':
+      return <ProseLink {...inline} />;
+    case 'image':
+      return renderImage(inline);
+    case 'break':
+      return <br />;
+  }
+}
+
+function ProseLink({ href, content }: Link): ReactNode {
+  const { state } = useBook();
+  const text = renderInline(content);
+  if (isWebAddress(href))
+    return (
+      <a href={href} target="_blank" rel="noreferrer">
+        {text}
+      </a>
+    );
+  const target = /^mailto:/i.test(href) ? href : resolveBookLink(state.chapters, currentChapter(state), href);
+  return target === undefined ? text : <a href={target}>{text}</a>;
+}
+
+function renderImage(image: Image): ReactNode {
+  const data = embeddedImage(image.source);
+  return data === undefined ? imagePlaceholder(image) : <img src={data} alt={image.alt} />;
 }

@@ -13,3 +13,8 @@ export async function readPageData(): Promise<PageData> {
 
 /** The page's own code, from which a classic worker can be started through a blob URL. */
 export const pageScriptText = (): string => elementText('page-script');
+
+/** The `data:` URL of a picture. The static text holds each one, so it is not stored again. */
+export function embeddedImage(source: string): string | undefined {
+  return [...document.querySelectorAll<HTMLImageElement>('#static img')].find(({ dataset }) => dataset['source'] === source)?.src;
+}

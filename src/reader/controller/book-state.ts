@@ -1,4 +1,5 @@
 import type { ExerciseUpdate, Simulation, SimulationResult } from '../../book/exercises/interaction.ts';
+import type { ProseNode } from '../../book/markdown/model.ts';
 import type { Bookmark, ExerciseProgress, ReaderProgress } from '../../book/progress.ts';
 import type { Chapter } from '../../book/types.ts';
 import type { Problem } from '../../core/problem.ts';
@@ -51,7 +52,7 @@ interface NavigationEntry extends VisitedPage {
   /** The scene that a search jumped to. While the reader is in it, Esc returns like `back`. */
   readonly searchTarget: Scene | undefined;
   /** The search result that was opened, for the front end to scroll to. */
-  readonly searchHit: SearchHit | undefined;
+  readonly searchHit: Pick<SearchHit, 'part' | 'paragraph'> | undefined;
 }
 
 /** A place in a presentation, as plain JSON. Indexes start at 0 and are clamped to the chapter. */
@@ -83,7 +84,7 @@ type PresentationAction =
 
 export type Overlay =
   /** A reference page. Closing it returns to `parent`. The front end sets `scrollOffset`. */
-  | { readonly kind: 'page'; readonly content: string | readonly Block[]; readonly scrollOffset: number; readonly parent?: Overlay }
+  | { readonly kind: 'page'; readonly content: ProsePage | readonly Block[]; readonly scrollOffset: number; readonly parent?: Overlay }
   /** Search results or glossary terms, with the index of the selected one. */
   | { readonly kind: 'search'; readonly query: string; readonly hits: readonly SearchHit[]; readonly selected: number }
   | { readonly kind: 'glossary'; readonly selected: number }
@@ -275,4 +276,10 @@ export function currentChapter(state: BookState): Chapter {
   const chapter = state.chapters[state.chapter];
   if (chapter === undefined) throw new Error('invariant violated: one chapter of the book is open');
   return chapter;
+}
+
+/** A reference page that is made of the chapters' text. */
+export interface ProsePage {
+  readonly title: string;
+  readonly nodes: readonly ProseNode[];
 }

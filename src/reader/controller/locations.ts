@@ -3,6 +3,7 @@ import type { Chapter } from '../../book/types.ts';
 import { Problem } from '../../core/problem.ts';
 import { didYouMean } from '../../core/suggest.ts';
 import { clipInput } from '../../core/text.ts';
+import { headingTargets } from '../links/headings.ts';
 import { relocateBookmark } from '../progress/anchors.ts';
 import { migrateProgress } from '../progress/migrate.ts';
 import { FORMER_CHAPTER_FILES, resolveFormerName } from '../progress/released-names.ts';
@@ -14,8 +15,10 @@ import { createReaderState, type ReaderState, resumeReading } from '../state/rea
 export interface BookLocation {
   readonly chapter: number;
   readonly scene: number;
-  /** Index of an exercise among the scene's blocks. */
+  /** Index of an exercise or heading among the scene's blocks. */
   readonly part?: number;
+  /** The text of a heading in that block, which is scrolled into view. */
+  readonly paragraph?: string;
 }
 
 const MAX_REPEATED_QUESTIONS = 3;
@@ -74,6 +77,7 @@ function listNamedLocations(chapters: readonly Chapter[]): readonly NamedLocatio
 
 /**
  * Resolves the argument of `learn` to a chapter, section or exercise, by slug, number or file name.
+ * Any other heading is found by its anchor.
  */
 export function findLocation(chapters: readonly Chapter[], query: string): BookLocation | Problem {
   const wanted = query
@@ -85,6 +89,8 @@ export function findLocation(chapters: readonly Chapter[], query: string): BookL
   const all = listNamedLocations(chapters);
   for (const candidate of [wanted, resolveFormerName(wanted)])
     for (const { names, ...place } of all) if (names.some((name) => name.toLowerCase() === candidate)) return place;
+  const heading = findHeading(chapters, wanted);
+  if (heading !== undefined) return heading;
   const suggestion = didYouMean(
     wanted,
     all.flatMap(({ names }) => names),
@@ -92,6 +98,15 @@ export function findLocation(chapters: readonly Chapter[], query: string): BookL
   const remedy =
     suggestion === undefined ? 'give a number such as 1 or 1.3; `cap-tutor chapters` lists the chapters' : `did you mean ${suggestion}?`;
   return new Problem(`there is no chapter, section or exercise "${clipInput(query)}"`, remedy);
+}
+
+function findHeading(chapters: readonly Chapter[], name: string): BookLocation | undefined {
+  for (const [index, chapter] of chapters.entries()) {
+    const target = headingTargets(chapter).get(name);
+    const scene = target === undefined ? -1 : contentSectionsOf(chapter).indexOf(target.section);
+    if (scene >= 0) return { chapter: index, scene, ...target?.passage };
+  }
+  return undefined;
 }
 
 /** Stored progress, migrated and with its bookmark located in the current text. */

@@ -23,7 +23,7 @@ function show(state: BookState, chapter: number, reading: ReaderState): BookStat
 }
 
 /** Shows another page and records the current position for `back`. */
-function jump(state: BookState, to: number, target: ReaderState, searchHit?: SearchHit): BookState {
+function jump(state: BookState, to: number, target: ReaderState, searchHit?: Pick<SearchHit, 'part' | 'paragraph'>): BookState {
   const { chapter, reading, panel, reviewing } = state;
   const searchTarget = searchHit !== undefined ? target.scenes[target.scene] : undefined;
   const backStack = [...state.backStack, { chapter, reading: skipAnimation(reading), panel, reviewing, searchTarget, searchHit }].slice(
@@ -36,16 +36,19 @@ function jump(state: BookState, to: number, target: ReaderState, searchHit?: Sea
   };
 }
 
-export const goToLocation = (state: BookState, place: BookLocation): BookState =>
-  jump(state, place.chapter, openChapterAt(state.chapters, place, state.progress));
+export function goToLocation(state: BookState, place: BookLocation): BookState {
+  const { part = 0, paragraph } = place;
+  return jump(
+    state,
+    place.chapter,
+    openChapterAt(state.chapters, place, state.progress),
+    paragraph === undefined ? undefined : { part, paragraph },
+  );
+}
 
 /** Shows no notice about `back`, because a front end with links has its own Back button. */
 export function followLink(state: BookState, place: BookLocation, visited: VisitedPage | undefined): BookState {
   return { ...goToLocation(state, place), ...visited, notice: undefined };
-}
-
-export function goToSearchHit(state: BookState, hit: SearchHit): BookState {
-  return jump(state, hit.chapter, openChapterAt(state.chapters, hit, state.progress), hit);
 }
 
 export function goBack(state: BookState): BookState {

@@ -1,7 +1,7 @@
 import { bookGlossary } from '../reference/glossary.ts';
 import type { BookState, Overlay } from './book-state.ts';
 import { listContentsEntries } from './contents.ts';
-import { goToLocation, goToSearchHit } from './navigation.ts';
+import { goToLocation } from './navigation.ts';
 import { showGlossaryEntry } from './reference-pages.ts';
 
 type ListOverlay = Exclude<Overlay, { readonly kind: 'page' }>;
@@ -31,7 +31,7 @@ export function openOverlayItem(state: BookState, index: number): BookState {
     case 'chapters':
       return open(listContentsEntries(state)[index], goToLocation);
     case 'search':
-      return open(state.overlay.hits[index], goToSearchHit);
+      return open(state.overlay.hits[index], goToLocation);
     case 'glossary':
       return open(bookGlossary(state.chapters).entries[index], showGlossaryEntry);
     default:

@@ -1,3 +1,4 @@
+import { paragraphOf, textOf } from '../../book/markdown/model.ts';
 import { chapterProgress } from '../../book/progress.ts';
 import { renderGlossaryEntry } from '../../commands/help/glossary.ts';
 import { isProblem } from '../../core/problem.ts';
@@ -5,15 +6,15 @@ import { clipInput } from '../../core/text.ts';
 import type { GlossaryEntry } from '../../glossary/entry.ts';
 import { builtInEntries } from '../../glossary/glossary.ts';
 import { type Block, styled, textBlock } from '../../view/block.ts';
-import { buildCheatSheet, extractSources } from '../reference/back-matter.ts';
+import { buildCheatSheet, listSources } from '../reference/back-matter.ts';
 import { bookGlossary, isBuiltInChapter } from '../reference/glossary.ts';
 import { searchBook } from '../reference/search.ts';
-import type { BookState } from './book-state.ts';
+import type { BookState, ProsePage } from './book-state.ts';
 import { currentChapter } from './book-state.ts';
 
 // Opens the reference pages: glossary, search results, takeaways and sources.
 
-const showPage = (state: BookState, content: string | readonly Block[]): BookState => ({
+const showPage = (state: BookState, content: ProsePage | readonly Block[]): BookState => ({
   ...state,
   overlay: { kind: 'page', content, scrollOffset: 0, ...(state.overlay === undefined ? {} : { parent: state.overlay }) },
 });
@@ -42,12 +43,10 @@ export function showSearch(state: BookState, query: string): BookState {
 /** Unread chapters are left out, because their takeaways would answer their questions. */
 export function showTakeaways(state: BookState): BookState {
   const read = state.chapters.filter(({ slug }, i) => i <= state.chapter || chapterProgress(state.progress, slug).exercises.size > 0);
-  return showPage(state, buildCheatSheet(read));
+  return showPage(state, { title: 'Takeaways', nodes: buildCheatSheet(read) });
 }
 
-/** Sources are written either as a Markdown list or as one paragraph with `·` between them. */
 export function showSources(state: BookState): BookState {
-  const sources = extractSources(currentChapter(state));
-  const list = /^[-*] /m.test(sources) ? sources : `- ${sources.replace(/\s+·\s+/g, '\n- ')}`;
-  return showPage(state, sources === '' ? 'This chapter lists no sources.' : `**Sources**\n\n${list}`);
+  const nodes = listSources(currentChapter(state));
+  return showPage(state, { title: 'Sources', nodes: nodes.length > 0 ? nodes : [paragraphOf(textOf('This chapter lists no sources.'))] });
 }

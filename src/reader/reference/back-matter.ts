@@ -1,72 +1,97 @@
+import {
+  boldText,
+  bulletListOf,
+  descendantsOf,
+  type Inline,
+  inlineContentOf,
+  type ProseNode,
+  paragraphOf,
+  plainText,
+  textOf,
+  trimContent,
+} from '../../book/markdown/model.ts';
 import type { Chapter, Section } from '../../book/types.ts';
 
-/**
- * The source lists and the cheat sheet are extracted from the chapters as Markdown, so they cannot
- * go out of date.
- */
+// The source lists and the cheat sheet are extracted from the chapters, so they cannot go out of
+// date.
 
-const SOURCES_SLUG = 'sources';
+export const SOURCES_SLUG = 'sources';
+
+type Content = readonly Inline[];
 
 /** Returns the text of the `## Sources` section. */
-export function extractSources(chapter: Chapter): string {
+export function extractSources(chapter: Chapter): readonly ProseNode[] {
   return proseOf(chapter.sections.filter(({ slug }) => slug === SOURCES_SLUG));
+}
+
+/** Sources are written either as a list or as one paragraph with `·` between them. */
+export function listSources(chapter: Chapter): readonly ProseNode[] {
+  const [first, ...rest] = extractSources(chapter);
+  if (first?.kind !== 'paragraph' || rest.some(({ kind }) => kind === 'list')) return extractSources(chapter);
+  const items: Inline[][] = [[]];
+  for (const inline of first.content) {
+    const [start = inline, ...others] = inline.kind === 'text' ? inline.text.split(/\s+·\s+/).map(textOf) : [];
+    items.at(-1)?.push(start);
+    items.push(...others.map((text) => [text]));
+  }
+  return [bulletListOf(items), ...rest];
 }
 
 /** Returns all sections except `## Sources`, which is shown as a reference page. */
 export const contentSectionsOf = ({ sections }: Chapter): readonly Section[] => sections.filter(({ slug }) => slug !== SOURCES_SLUG);
 
-export function proseOf(sections: readonly Section[]): string {
-  return sections
-    .flatMap(({ blocks }) => blocks)
-    .flatMap((block) => (block.kind === 'prose' ? [block.markdown] : []))
-    .join('\n\n');
+export function proseOf(sections: readonly Section[]): readonly ProseNode[] {
+  return sections.flatMap(({ blocks }) => blocks).flatMap((block) => (block.kind === 'prose' ? block.nodes : []));
 }
 
-const QUOTE = /(?:^>[^\n]*\n?)+/gm;
-const TAKEAWAY_MARKER = /^\*\*Keep\.\*\*\s*/;
-const MISCONCEPTION = /^\*\*The usual telling\.\*\*\s*(.*?)\s*\*\*Precisely\.\*\*\s*(.*)$/;
+const quotesOf = (chapter: Chapter): readonly (readonly ProseNode[])[] =>
+  proseOf(chapter.sections).flatMap((node) => (node.kind === 'quote' ? [node.nodes] : []));
 
-/** Returns the block quotes without their `>` prefixes. */
-const extractBlockQuotes = (chapter: Chapter): readonly string[] =>
-  (proseOf(chapter.sections).match(QUOTE) ?? []).map((quote) => quote.replace(/^> ?/gm, '').trim());
+const isLabel = (inline: Inline | undefined, label: string): boolean => inline?.kind === 'strong' && plainText([inline]) === label;
 
-/** Returns the block quotes that start with `**Keep.**`, without that marker. */
-export const extractTakeaways = (chapter: Chapter): readonly string[] =>
-  extractBlockQuotes(chapter).flatMap((quote) => (TAKEAWAY_MARKER.test(quote) ? [quote.replace(TAKEAWAY_MARKER, '')] : []));
+/** Returns the content of the block quotes that start with `**Keep.**`, without that label. */
+export const extractTakeaways = (chapter: Chapter): readonly ProseNode[] =>
+  quotesOf(chapter).flatMap(([first, ...rest]) => {
+    if (first?.kind !== 'paragraph' || !isLabel(first.content[0], 'Keep.')) return [];
+    return first.content.length === 1 ? rest : [paragraphOf(...trimContent(first.content.slice(1))), ...rest];
+  });
 
 /** Returns the complete bold sentences outside block quotes. */
-const extractKeySentences = (chapter: Chapter): readonly string[] =>
-  [
-    ...proseOf(chapter.sections)
-      .replace(QUOTE, '')
-      .matchAll(/\*\*(.+?)\*\*(?!\*)/gs),
-  ]
-    .map(([, bold = '']) => bold.replace(/\s+/g, ' '))
-    .filter((bold) => / .* .*\."?$/.test(bold));
+const extractKeySentences = (chapter: Chapter): readonly Content[] =>
+  descendantsOf(proseOf(chapter.sections).filter(({ kind }) => kind !== 'quote')).flatMap((element) =>
+    element.kind === 'strong' && isSentence(plainText([element])) ? [element.content] : [],
+  );
+
+const isSentence = (text: string): boolean => /\."?$/.test(text) && text.split(' ').length > 2;
 
 /**
  * Returns pairs of a common claim and its precise version, from block quotes and two-column tables.
  */
-export function extractMisconceptions(chapter: Chapter): readonly { readonly usual: string; readonly precise: string }[] {
-  const quoted = extractBlockQuotes(chapter).flatMap((quote) => {
-    const [, usual, precise] = MISCONCEPTION.exec(quote.replace(/\s+/g, ' ')) ?? [];
-    return usual === undefined || precise === undefined ? [] : [{ usual, precise }];
+export function extractMisconceptions(chapter: Chapter): readonly { readonly usual: Content; readonly precise: Content }[] {
+  const quoted = quotesOf(chapter).flatMap((nodes) => {
+    const content = inlineContentOf(nodes);
+    const split = content.findIndex((inline) => isLabel(inline, 'Precisely.'));
+    if (split < 0 || !isLabel(content[0], 'The usual telling.')) return [];
+    return [{ usual: trimContent(content.slice(1, split)), precise: trimContent(content.slice(split + 1)) }];
   });
-  const tables = proseOf(chapter.sections).match(/^\| (?:they say|the usual telling) \| precisely \|\n\|[-| ]*\|\n(?:\|.*\n?)+/gm) ?? [];
-  const rows = tables.flatMap((table) => table.trim().split('\n').slice(2));
-  const cells = rows.map((row) => row.split('|').map((cell) => cell.trim()));
-  return [...quoted, ...cells.map(([, usual = '', precise = '']) => ({ usual, precise }))];
+  const rows = proseOf(chapter.sections).flatMap((node) =>
+    node.kind === 'table' && /^(they say|the usual telling)\|precisely$/.test(node.head.map(plainText).join('|')) ? node.rows : [],
+  );
+  return [...quoted, ...rows.map(([usual = [], precise = []]) => ({ usual, precise }))];
+}
+
+function asQuestion(claim: Content): Inline {
+  const last = claim.at(-1);
+  const content = last?.kind === 'text' ? [...claim.slice(0, -1), textOf(last.text.replace(/\.$/, ''))] : claim;
+  return { kind: 'em', content: [...content, textOf('?')] };
 }
 
 /** Collects each chapter's takeaways, key sentences and misconceptions. */
-export function buildCheatSheet(chapters: readonly Chapter[]): string {
-  const parts = chapters.flatMap((chapter) => {
-    const takeaways = extractTakeaways(chapter);
-    const keySentences = extractKeySentences(chapter).map((sentence) => `- ${sentence}`);
-    const misconceptions = extractMisconceptions(chapter).map(({ usual, precise }) => `- *${usual.replace(/\.$/, '')}?* ${precise}`);
-    return takeaways.length + keySentences.length + misconceptions.length === 0
-      ? []
-      : [`**${chapter.number} ${chapter.title}**`, ...takeaways, [...keySentences, ...misconceptions].join('\n')];
+export function buildCheatSheet(chapters: readonly Chapter[]): readonly ProseNode[] {
+  return chapters.flatMap((chapter) => {
+    const misconceptions = extractMisconceptions(chapter).map(({ usual, precise }) => [asQuestion(usual), textOf(' '), ...precise]);
+    const items = [...extractKeySentences(chapter), ...misconceptions];
+    const nodes = [...extractTakeaways(chapter), ...(items.length === 0 ? [] : [bulletListOf(items)])];
+    return nodes.length === 0 ? [] : [paragraphOf(boldText(`${chapter.number} ${chapter.title}`)), ...nodes];
   });
-  return ['**Takeaways**', ...parts].join('\n\n');
 }

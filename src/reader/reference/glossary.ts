@@ -1,3 +1,4 @@
+import { descendantsOf, type Inline, type ProseNode, plainText, textOf } from '../../book/markdown/model.ts';
 import type { Chapter, Section } from '../../book/types.ts';
 import type { GlossaryEntry } from '../../glossary/entry.ts';
 import { builtInEntries, Glossary, standardGlossary } from '../../glossary/glossary.ts';
@@ -21,24 +22,27 @@ export function bookGlossary(chapters: readonly Chapter[]): Glossary {
   return glossary;
 }
 
+const splitSentences = (text: string): readonly string[] => text.split(/(?<=[.!?][)"]*) (?=\S)/);
+
 /**
  * Uses the sentence that marks the word as its definition, with the previous sentence if it starts
  * with a pronoun.
  */
 function extractEntry(section: Section, word: string): GlossaryEntry {
-  const sentences = proseOf([section])
-    .split(/\n\s*\n/)
-    .flatMap((paragraph) => paragraph.replace(/\s+/g, ' ').split(/(?<=[.!?][)*"]*) (?=\S)/));
-  const at = sentences.findIndex((sentence) => sentence.toLowerCase().includes(`**${word}**`));
+  const paragraphs = descendantsOf(proseOf([section])).filter(({ kind }) => kind === 'paragraph' || kind === 'heading');
+  const defines = (element: Inline | ProseNode): boolean => element.kind === 'strong' && element.term === word;
+  const index = paragraphs.findIndex((paragraph) => descendantsOf([paragraph]).some(defines));
+  const elements = descendantsOf(paragraphs.slice(index, index + 1));
+  const before = elements.slice(0, elements.findIndex(defines)).filter((element) => 'text' in element);
+  const earlier = paragraphs.slice(Math.max(0, index - 1), index).flatMap((paragraph) => splitSentences(plainText([paragraph])));
+  const sentences = [...earlier, ...splitSentences(plainText(elements.slice(0, 1)))];
+  const at = earlier.length + splitSentences(plainText([...before, textOf(word)])).length - 1;
   const sentence = sentences[at] ?? '';
   const from = /^\W*(That|This|Such|It|They|These|Both)\b[^:]*$/.test(sentence) ? Math.max(0, at - 1) : at;
-  const name = sentence.includes(`**${word.toUpperCase()}**`) ? word.toUpperCase() : word;
+  const name = plainText(elements.filter(defines).slice(0, 1)) === word.toUpperCase() ? word.toUpperCase() : word;
   return {
     term: name,
     section: section.number,
-    definition: sentences
-      .slice(from, at + 1)
-      .join(' ')
-      .replace(/[*`]/g, ''),
+    definition: sentences.slice(from, at + 1).join(' '),
   };
 }

@@ -1,3 +1,5 @@
+import { parseFragment } from '../../book/markdown/fragment.ts';
+import { descendantsOf, type Inline, inlineContentOf, type ProseNode, paragraphOf, plainText, textOf } from '../../book/markdown/model.ts';
 import type { Chapter, PageBlock } from '../../book/types.ts';
 import { termAndAliases } from '../../glossary/glossary.ts';
 import { splitWords, stemWord, stemWords, WORD_PATTERN } from '../../glossary/stemming.ts';
@@ -42,20 +44,16 @@ export function indexChapter(chapter: Chapter): readonly (readonly Passage[])[] 
     stemCache.set(word, stem);
     return stem;
   };
-  const passage = (markdown: string, part: number): Passage => {
-    const text = markdown
-      .replace(/^>|^```.*|-{3,}|[*`|]/gm, '')
-      .replace(/\s+/g, ' ')
-      .trim();
-    const bold = markdown
-      .split('**')
-      .filter((_, i) => i % 2 === 1)
-      .map((phrase) => toPhrase(splitWords(phrase).map(stemOnce)));
+  const passage = (node: ProseNode, part: number): Passage => {
+    const text = plainText([node]);
+    const bold = descendantsOf([node])
+      .filter(({ kind }) => kind === 'strong')
+      .map((phrase) => toPhrase(splitWords(plainText([phrase])).map(stemOnce)));
     return { part, text, bold, stems: toPhrase(splitWords(text).map(stemOnce)) };
   };
   const index = contentSectionsOf(chapter).map(({ title, blocks }) => [
-    passage(title, 0),
-    ...blocks.flatMap((block, part) => searchableText(block).map((text) => passage(text, part))),
+    passage(paragraphOf(textOf(title)), 0),
+    ...blocks.flatMap((block, part) => searchableText(block).map((node) => passage(node, part))),
   ]);
   indexes.set(chapter, index);
   return index;
@@ -65,13 +63,15 @@ export function indexChapter(chapter: Chapter): readonly (readonly Passage[])[] 
  * Commands are searchable too. Expectations, feedback and solutions are not, because they give
  * answers away.
  */
-function searchableText(block: PageBlock): readonly string[] {
-  if (block.kind === 'prose') return block.markdown.split(/\n\s*\n/);
-  if (block.kind === 'exercise') return [`${block.exercise.title}: ${block.exercise.question}`];
+function searchableText(block: PageBlock): readonly ProseNode[] {
+  if (block.kind === 'prose') return block.nodes;
+  if (block.kind === 'exercise') return [paragraphOf(textOf(`${block.exercise.title}: `), ...fieldContent(block.exercise.question))];
   if (block.kind !== 'run') return [];
   const commands = block.lines.flatMap(({ statements }) => statements).filter(({ verb }) => verb !== 'expect');
-  return [block.guess?.ask ?? '', commands.map(({ text }) => text).join('; ')];
+  return [paragraphOf(...fieldContent(block.guess?.ask ?? '')), paragraphOf(textOf(commands.map(({ text }) => text).join('; ')))];
 }
+
+const fieldContent = (markdown: string): readonly Inline[] => inlineContentOf(parseFragment(markdown));
 
 const SCORE = { defines: 10_000, title: 100, phrase: 5, alias: 1 } as const;
 /** Shorter words must match whole, so that `AP` does not find `append`. */

@@ -1,6 +1,7 @@
 import type { Interaction } from '../../book/exercises/interaction.ts';
 import type { Scoring } from '../../book/exercises/kind.ts';
 import { kindOf } from '../../book/exercises/registry.ts';
+import { boldText, type ProseNode, paragraphOf } from '../../book/markdown/model.ts';
 import { inheritedCommands } from '../../book/run/section-setup.ts';
 import type { Chapter, CommandLine, ComparisonBlock, Exercise, PageBlock, Prediction, Section } from '../../book/types.ts';
 import type { Problem } from '../../core/problem.ts';
@@ -17,7 +18,7 @@ export type InteractivePart = RunPart | ExercisePart;
 
 export interface TextPart {
   readonly kind: 'text';
-  readonly markdown: string;
+  readonly nodes: readonly ProseNode[];
 }
 
 /** The reader's results, shown at the end of a chapter and of a review. */
@@ -157,7 +158,7 @@ export function buildScenes(
 function partOf(block: PageBlock): PagePart {
   switch (block.kind) {
     case 'prose':
-      return { kind: 'text', markdown: block.markdown };
+      return { kind: 'text', nodes: block.nodes };
     case 'picture':
       return { kind: 'picture', rows: block.lines.flatMap(({ output }) => output ?? []) };
     case 'broken':
@@ -210,13 +211,13 @@ function repeatQuestion(repeats: MissedQuestion): readonly PagePart[] {
   // A standalone exercise needs no lead-in, unless it opens its section.
   const lead =
     run?.kind === 'run' && run.standalone && index > 1 ? undefined : parts.slice(0, index).findLast((part) => part.kind === 'text');
-  const paragraphs = lead?.kind === 'text' ? lead.markdown.split(/\n\s*\n/).slice(-2) : [];
+  const paragraphs = lead?.kind === 'text' ? lead.nodes.slice(-2) : [];
   // Drop a leading takeaway paragraph, which concludes the previous question instead of introducing
   // this one.
-  if (paragraphs.length > 1 && paragraphs[0]?.endsWith('**')) paragraphs.shift();
+  if (paragraphs.length > 1 && paragraphs[0]?.kind === 'paragraph' && paragraphs[0].content.at(-1)?.kind === 'strong') paragraphs.shift();
   const text: PagePart = {
     kind: 'text',
-    markdown: [`**A question that you missed in ${section.number} (${section.title}):**`, ...paragraphs].join('\n\n'),
+    nodes: [paragraphOf(boldText(`A question that you missed in ${section.number} (${section.title}):`)), ...paragraphs],
   };
   if (!isInteractivePart(run)) return [];
   // Without its name, the repeated question does not replace the first result.

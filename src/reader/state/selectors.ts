@@ -1,3 +1,4 @@
+import { definedTerms } from '../../book/markdown/model.ts';
 import { deepEqual } from '../../core/copy.ts';
 import type { Block, Line } from '../../view/block.ts';
 import { errorLines, summarizeResult } from '../../view/operation-result.ts';
@@ -272,6 +273,6 @@ export function shouldHideVerdict(reading: ReaderState): boolean {
  */
 export function introducedTerms(reading: ReaderState): ReadonlySet<string> {
   const { knownTerms = [], newTerms = [] } = reading.scenes[reading.scene] ?? {};
-  const read = revealedParts(reading).flatMap((part) => (part.kind === 'text' ? [part.markdown.toLowerCase().replace(/\s+/g, ' ')] : []));
-  return new Set([...knownTerms].filter((word) => !newTerms.includes(word) || read.some((text) => text.includes(`**${word}**`))));
+  const read = revealedParts(reading).flatMap((part) => (part.kind === 'text' ? definedTerms(part.nodes) : []));
+  return new Set([...knownTerms].filter((word) => !newTerms.includes(word) || read.includes(word)));
 }

@@ -62,7 +62,7 @@ const ALLOWED_PACKAGES: Readonly<Record<string, readonly string[]>> = {
   core: ['fastest-levenshtein'],
   glossary: ['stemmer'],
   library: ['#data/glossary'],
-  book: ['js-yaml'],
+  book: ['entities/decode', 'marked', 'js-yaml'],
 };
 
 /**
@@ -71,7 +71,7 @@ const ALLOWED_PACKAGES: Readonly<Record<string, readonly string[]>> = {
 const TUI_PACKAGES = ['react', 'ink', 'ink-text-input', 'marked-terminal', 'chalk'];
 
 /** The only packages that the browser front end may load. */
-const WEB_PACKAGES = ['react', 'react-dom', 'marked', 'highlight.js'];
+const WEB_PACKAGES = ['react', 'react-dom', 'highlight.js'];
 
 interface Import {
   readonly to: string;

@@ -1,5 +1,6 @@
 import { Box, Text, useApp } from 'ink';
 import { type ReactElement, useReducer } from 'react';
+import { parseFragment } from '../../../src/book/markdown/fragment.ts';
 import { type InputEvent, keyId } from '../../../src/frontends/terminal/keys.ts';
 import { createEditor, handleEditorInput, type LineEditor } from '../../../src/frontends/terminal/line-editor.ts';
 import { showFullScreen } from '../../../src/frontends/tui/ink/full-screen.tsx';
@@ -7,7 +8,7 @@ import { Prompt } from '../../../src/frontends/tui/ink/prompt.tsx';
 import { useKeys } from '../../../src/frontends/tui/ink/use-keys.ts';
 import { useTerminalSize } from '../../../src/frontends/tui/ink/use-terminal-size.ts';
 import { fitToWidth } from '../../../src/frontends/tui/markdown/ansi-width.ts';
-import { renderMarkdown } from '../../../src/frontends/tui/markdown/render.ts';
+import { layOutProse } from '../../../src/frontends/tui/markdown/render.ts';
 import { computeLayout } from '../../../src/frontends/tui/views/layout.ts';
 
 /**
@@ -41,7 +42,7 @@ function Demo(): ReactElement {
   if (status === 'said throw') throw new Error('thrown while drawing');
   if (status === 'said quit') process.exit(7);
   const { wide } = computeLayout({ size: { columns, rows } });
-  const text = renderMarkdown(page, columns);
+  const text = layOutProse(parseFragment(page), columns, false).rows;
   const lines = Array.from({ length: Math.max(0, rows - 3) }, (_, i) => text[i] ?? '');
   return (
     <Box flexDirection="column">

@@ -6,14 +6,14 @@ import { recordRun } from '../../../reader/playback/record-run.ts';
 import { LABELS } from '../../../reader/wording/labels.ts';
 import type { SessionApi } from '../../../session/types.ts';
 import { type PrintedExercise, printAnswer, printExercise } from './exercises.ts';
-import { bulletList, escapeText, fence, numberedList, prose } from './syntax.ts';
+import { bulletList, escapeText, fence, numberedList, printProse, prose } from './syntax.ts';
 import { verifiedTranscript } from './transcripts.ts';
 
 /** Converts a block to Markdown. Examples run in `session`, and exercises in new sessions. */
 export function printBlock(block: PageBlock, session: SessionApi, open: SessionFactory): readonly string[] | PrintedExercise {
   switch (block.kind) {
     case 'prose':
-      return [prose(block.markdown)];
+      return [printProse(block.nodes)];
     case 'run':
       return printRun(block, session);
     case 'picture':

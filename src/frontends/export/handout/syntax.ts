@@ -1,5 +1,18 @@
-import { Marked, type Token } from 'marked';
-import { splitMarkdown } from '../../../book/parse/markdown-segments.ts';
+import { Lexer, type Token, walkTokens } from 'marked';
+import { MarkdownDocument } from '../../../book/markdown/document.ts';
+import { parseFragment } from '../../../book/markdown/fragment.ts';
+import {
+  type Inline,
+  imagePlaceholder,
+  isWebAddress,
+  type List,
+  type ProseNode,
+  plainText,
+  type Table,
+  type TableRow,
+  textWithLineEnds,
+} from '../../../book/markdown/model.ts';
+import { isBookFence } from '../../../book/markdown/source-runs.ts';
 import { maxOf } from '../../../core/arrays.ts';
 
 /** A code fence that none of its lines can close. */
@@ -22,43 +35,142 @@ export const escapeText = (text: string): string =>
 export const bulletList = (items: readonly string[]): string => items.map((item) => `- ${escapeText(item)}`).join('\n');
 export const numberedList = (items: readonly string[]): string => items.map((item, i) => `${i + 1}. ${escapeText(item)}`).join('\n');
 
-/** Matches a code span, which is kept, or the start of a tag, image or section heading. */
-const ACTIVE_SYNTAX = /(`+)[^`]+\1|<(?!https?:|br>)|!\[|^#{1,2}(?= )/gm;
-const ESCAPES: Readonly<Record<string, string>> = { '<': '&lt;', '![': '[', '#': '###', '##': '###' };
+/** Prints a fragment of Markdown, such as a question or a hint. */
+export const prose = (markdown: string): string => printProse(parseFragment(markdown));
 
-/**
- * Returns an author's Markdown in a form that loads nothing in a viewer and means nothing to
- * `verify`. If escaping does not achieve that, it is shown as code.
- */
-export function prose(markdown: string): string {
-  if (isInert(markdown)) return markdown;
-  const escaped = markdown.replace(ACTIVE_SYNTAX, (match) => ESCAPES[match] ?? match);
-  return isInert(escaped) ? escaped : fence('text', markdown.split('\n'));
+/** Prints prose as Markdown that loads nothing in a viewer and means nothing to `verify`. */
+export function printProse(nodes: readonly ProseNode[]): string {
+  return printNodes(nodes, '\n\n', (node, printed) =>
+    isInert(printed) ? printed : fence('text', textWithLineEnds(node).trimEnd().split('\n')),
+  );
 }
 
-const marked = new Marked();
-
+/**
+ * Formulas are printed as written, and a viewer that does not know them reads them as Markdown. So
+ * the printed text is read back, and is inert if it has no HTML, picture, heading or book fence.
+ */
 function isInert(markdown: string): boolean {
-  const { segments, problems, notes } = splitMarkdown(markdown.split('\n'), 1);
-  if (problems.length > 0 || notes.length > 0 || segments.some(({ kind }) => kind !== 'prose')) return false;
-  try {
-    // The heading is swallowed if the text leaves a block open.
-    const tokens = marked.lexer(`${markdown}\n\n# end`);
-    let inert = tokens.at(-1)?.type === 'heading';
-    marked.walkTokens(tokens, (token) => {
-      if (isActive(token)) inert = false;
-    });
-    return inert;
-  } catch (error) {
-    // Thousands of nested quotes overflow marked's stack.
-    if (error instanceof RangeError) return false;
-    throw error;
-  }
+  if (!/[<$]|\\[([]/.test(markdown)) return true;
+  const { segments, problems } = new MarkdownDocument(markdown.split('\n'), 0);
+  let inert = problems.length === 0 && segments.every(({ kind }) => kind === 'prose');
+  walkTokens(Lexer.lex(markdown), (token) => {
+    inert &&= !isActive(token);
+  });
+  return inert;
 }
 
 function isActive(token: Token): boolean {
-  if (token.type === 'link' || token.type === 'def') return !/^(?:https?:|mailto:|[^:&]*$)/i.test(token.href);
-  if (token.type === 'html') return !/^<br\s*\/?>$/i.test(token.raw);
-  // An image may refer to a definition in another block, and is then lexed as text.
-  return token.type === 'image' || (token.type === 'text' && token.tokens === undefined && token.raw.includes('!['));
+  if (token.type === 'link') return !/^(?:https?:|mailto:|[^:&]*$|[\w./-]*[/#?])/i.test(token.href);
+  return token.type === 'image' || token.type === 'def' || (token.type === 'html' && token.raw !== '<br>');
+}
+
+function printNodes(nodes: readonly ProseNode[], gap: string, check = (_: ProseNode, printed: string): string => printed): string {
+  let printed = '';
+  let isOtherList = false;
+  for (const [i, node] of nodes.entries()) {
+    const previous = nodes[i - 1]?.kind;
+    // Adjacent lists stay apart only if their markers differ.
+    isOtherList = previous === 'list' && !isOtherList;
+    const separator = i === 0 ? '' : node.kind === 'list' || node.kind === 'code-block' ? gap : '\n\n';
+    printed += separator + check(node, printNode(node, isOtherList));
+  }
+  return printed;
+}
+
+function printNode(node: ProseNode, isOtherList: boolean): string {
+  switch (node.kind) {
+    case 'paragraph':
+      return printInline(node.content, '\\\n', true);
+    case 'heading':
+      // A higher level would start a section.
+      return `${'#'.repeat(Math.max(3, node.level))} ${printLine(node.content).replace(/ (#+)$/, ' \\$1')}`;
+    case 'quote':
+      return prefixLines(printNodes(node.nodes, '\n\n'), '> ', '> ');
+    case 'code-block':
+      return fence(isBookFence(node.language) ? 'text' : node.language, node.text.split('\n'));
+    case 'formula-block':
+      return node.text;
+    case 'list':
+      return printList(node, isOtherList);
+    case 'table':
+      return printTable(node);
+    case 'rule':
+      return '---';
+  }
+}
+
+const prefixLines = (text: string, first: string, rest: string): string =>
+  text
+    .split('\n')
+    .map((line, i) => (line === '' ? (i === 0 ? first : rest).trimEnd() : (i === 0 ? first : rest) + line))
+    .join('\n');
+
+function printList({ start, loose, items }: List, isOtherList: boolean): string {
+  const gap = loose ? '\n\n' : '\n';
+  const printed = items.map(({ nodes, checked }, i) => {
+    const marker = start === undefined ? (isOtherList ? '+ ' : '- ') : `${start + i}${isOtherList ? ')' : '.'} `;
+    const checkbox = checked === undefined ? '' : checked ? '[x] ' : '[ ] ';
+    return prefixLines(checkbox + printNodes(nodes, gap), marker, ' '.repeat(marker.length));
+  });
+  return printed.join(gap);
+}
+
+const ALIGNMENTS = { left: ':--', center: ':-:', right: '--:' } as const;
+
+function printTable({ align, head, rows }: Table): string {
+  const printRow = (cells: TableRow): string =>
+    `|${cells.map((cell) => `${` ${printLine(cell).replaceAll('|', '\\|')}`.trimEnd()} |`).join('')}`;
+  const rule = `| ${align.map((side) => (side === null ? '---' : ALIGNMENTS[side])).join(' | ')} |`;
+  return [printRow(head), rule, ...rows.map(printRow)].join('\n');
+}
+
+const printLine = (content: readonly Inline[]): string => printInline(content, '<br>', false).replaceAll('\n', ' ');
+
+const DELIMITERS = { strong: '**', em: '*', del: '~~' } as const;
+
+function printInline(content: readonly Inline[], lineBreak: string, startsLine: boolean, inLink: boolean = false): string {
+  const printed = content.map((inline, i) => {
+    switch (inline.kind) {
+      case 'text': {
+        const text = escapeProse(inline.text, i === 0 ? startsLine : content[i - 1]?.kind === 'break', inLink);
+        return content[i + 1]?.kind === 'link' || content[i + 1]?.kind === 'image' ? text.replace(/!$/, '\\!') : text;
+      }
+      case 'formula':
+        return inline.text;
+      case 'code':
+        return printCode(inline.text);
+      case 'break':
+        return lineBreak;
+      case 'image':
+        return escapeProse(imagePlaceholder(inline), false, inLink || content[i + 1]?.kind === 'text');
+      case 'link': {
+        if (isWebAddress(inline.href) && plainText([inline]) === inline.href && !/[\s<>]/.test(inline.href)) return `<${inline.href}>`;
+        const address = inline.href.replace(/[\s<>\\]/g, encodeURIComponent).replace(/[()]|&(?=#?\w+;)/g, '\\$&');
+        return `[${printInline(inline.content, lineBreak, false, true)}](${address})`;
+      }
+      default: {
+        // A delimiter must touch the text that it encloses.
+        const text = printInline(inline.content, '<br>', false, inLink);
+        return text.replace(text.trim(), (trimmed) => DELIMITERS[inline.kind] + trimmed + DELIMITERS[inline.kind]);
+      }
+    }
+  });
+  return printed.join('');
+}
+
+function printCode(text: string): string {
+  const ticks = '`'.repeat(maxOf(text.match(/`+/g)?.map(({ length }) => length) ?? [], 0) + 1);
+  const padding = /^`|`$|^ .*\S.* $/.test(text) ? ' ' : '';
+  return ticks + padding + text + padding + ticks;
+}
+
+/** Escapes only what Markdown would misread, so that the handout's source stays readable. */
+function escapeProse(text: string, startsLine: boolean, escapesBrackets: boolean): string {
+  return text
+    .replace(/[\\`~]|(?<! )\*|\*(?! )|\b_|_\b|&(?=#?\w+;)|\](?=[([:])|(?<=!)\[/g, '\\$&')
+    .replace(/(?<!\\)[[\]]/g, escapesBrackets ? '\\$&' : '$&')
+    .replace(/<(?![\s=\d])/g, '&lt;')
+    .replace(/^ *(?:[#>|]|[-+*](?= |$)|[-=]+ *$|\d+[.)](?= |$))/gm, (mark, at: number) =>
+      at === 0 && !startsLine ? mark : mark.trimStart().replace(/\D/, '\\$&'),
+    );
 }

@@ -3,10 +3,15 @@ import type { Line, TextStyle } from '../../../view/block.ts';
 /** Escapes text for an element's content. */
 export const escapeText = (text: string): string => text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
 
-/** Wraps `content`, which must already be HTML, in an element. Attribute values are escaped. */
-export function element(name: string, content: string | readonly string[], attributes: Readonly<Record<string, string>> = {}): string {
+/** An element without content, such as `img`. Attribute values are escaped. */
+export function voidElement(name: string, attributes: Readonly<Record<string, string>>): string {
   const pairs = Object.entries(attributes).map(([key, value]) => ` ${key}="${escapeText(value).replaceAll('"', '&quot;')}"`);
-  return `<${name}${pairs.join('')}>${typeof content === 'string' ? content : content.join('')}</${name}>`;
+  return `<${name}${pairs.join('')}>`;
+}
+
+/** Wraps `content`, which must already be HTML, in an element. */
+export function element(name: string, content: string | readonly string[], attributes: Readonly<Record<string, string>> = {}): string {
+  return `${voidElement(name, attributes)}${typeof content === 'string' ? content : content.join('')}</${name}>`;
 }
 
 /** Attributes for an element that may scroll sideways, so that a keyboard can scroll it too. */

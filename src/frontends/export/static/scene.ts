@@ -4,7 +4,7 @@ import { SceneRunner } from '../../../reader/playback/scene-runner.ts';
 import type { ComparisonPart, PagePart, Scene } from '../../../reader/state/page-parts.ts';
 import { renderExercise } from './exercises.ts';
 import { element, escapeText, SCROLLABLE, table } from './markup.ts';
-import { renderProse } from './prose.ts';
+import { renderNodes } from './prose.ts';
 import type { ChapterSimulation } from './simulation.ts';
 
 export function renderScene(scene: Scene, simulation: ChapterSimulation): string {
@@ -15,7 +15,7 @@ export function renderScene(scene: Scene, simulation: ChapterSimulation): string
 function renderPart(part: PagePart, runner: SceneRunner, simulation: ChapterSimulation): string {
   switch (part.kind) {
     case 'text':
-      return renderProse(part.markdown);
+      return renderNodes(part.nodes);
     case 'picture':
       return element('pre', escapeText(part.rows.join('\n')), SCROLLABLE);
     case 'run':

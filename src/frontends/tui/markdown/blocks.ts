@@ -1,7 +1,7 @@
 import chalk from 'chalk';
-import type { MarkedExtension, Parser, RendererObject, Token, Tokens } from 'marked';
+import type { List, ProseNode } from '../../../book/markdown/model.ts';
 import { styledWidth } from './ansi-width.ts';
-import { sanitizeForTerminal } from './inline.ts';
+import { renderInline, terminalRenderer } from './inline.ts';
 import { renderMarkdownTable } from './table.ts';
 import { splitStyledLines, wrapHard, wrapWords } from './wrap.ts';
 
@@ -37,7 +37,8 @@ export const ASCII_GLYPHS: MarkdownGlyphs = {
 
 /** Deeply nested blocks stop narrowing at this width; any overflow is clipped later. */
 const MIN_WIDTH = 8;
-const TAB = '    ';
+/** Longer code is not highlighted, because the highlighter can take quadratic time. */
+const MAX_HIGHLIGHTED = 10_000;
 
 /**
  * Maps fence languages to highlighter names. The highlighter warns on stderr about unknown
@@ -57,92 +58,64 @@ const LANGUAGES: ReadonlyMap<string, string> = new Map([
 ]);
 
 /**
- * Renders block elements `width` cells wide. Replaces marked-terminal's renderers, which wrap by
- * string length and do not wrap lists, quotes or tables. Each wrapped line closes its own styles,
- * so bullets and quote bars stay unstyled.
+ * Renders a block `width` cells wide. Replaces marked-terminal's renderers, which wrap by string
+ * length and do not wrap lists, quotes or tables. Each wrapped line closes its own styles, so
+ * bullets and quote bars stay unstyled.
  */
-export function createBlockRenderer(width: number, glyphs: MarkdownGlyphs, base: MarkedExtension): RendererObject {
-  let available = width;
-  /** Temporarily reduces the available width for nested content. */
-  const withIndent = <T>(indent: number, render: () => T): T => {
-    const outer = available;
-    available = Math.max(Math.min(MIN_WIDTH, outer), outer - indent);
-    try {
-      return render();
-    } finally {
-      available = outer;
+export function renderBlock(node: ProseNode, width: number, glyphs: MarkdownGlyphs): readonly string[] {
+  switch (node.kind) {
+    case 'paragraph':
+      return wrapWords(renderInline(node.content), width);
+    case 'heading': {
+      const text = renderInline(node.content);
+      if (chalk.level === 0) return wrapWords(`${'#'.repeat(node.level)} ${text}`, width);
+      return wrapWords(node.level === 1 ? chalk.bold.underline(text) : chalk.bold(text), width);
     }
-  };
-  const draw = (parser: Parser, tokens: readonly Token[], gap: string): string =>
-    joinBlocks(tokens, gap, (token) =>
-      // Items of a tight list are bare text rather than paragraphs, so they must be wrapped here.
-      token.type === 'text' ? wrapWords(parser.parse([token]), available).join('\n') : parser.parse([token]),
-    );
-
-  return {
-    space: () => '',
-    paragraph(token) {
-      return wrapWords(this.parser.parseInline(token.tokens), available).join('\n');
-    },
-    heading({ tokens, depth }) {
-      const text = this.parser.parseInline(tokens);
-      if (chalk.level === 0) return wrapWords(`${'#'.repeat(depth)} ${text}`, available).join('\n');
-      return wrapWords(depth === 1 ? chalk.bold.underline(text) : chalk.bold(text), available).join('\n');
-    },
-    hr: () => chalk.dim(glyphs.rule.repeat(available)),
-    blockquote({ tokens }) {
+    case 'rule':
+      return [chalk.dim(glyphs.rule.repeat(width))];
+    case 'quote': {
       const bar = `${chalk.dim(glyphs.bar)} `;
-      return prefixLines(
-        withIndent(2, () => draw(this.parser, tokens, '\n\n')),
-        bar,
-        bar,
-      );
-    },
-    code(token) {
-      const text = highlightCode(token, (code) => base.renderer?.code?.call(this, code) ?? false);
-      const lines = withIndent(2, () => splitStyledLines(text).flatMap((line) => wrapCodeLine(line, available, glyphs.continuation)));
-      return lines.map((line) => line && `  ${line}`).join('\n');
-    },
-    list(token) {
-      const first = token.start === '' ? 1 : token.start;
-      const last = `${first + token.items.length - 1}. `;
-      const items = token.items.map((item, i) => {
-        const mark = item.task
-          ? item.checked
-            ? glyphs.checked
-            : glyphs.unchecked
-          : token.ordered
-            ? `${first + i}.`.padStart(last.length - 1)
-            : glyphs.bullet;
-        const indent = styledWidth(mark) + 1;
-        const body = withIndent(indent, () => draw(this.parser, item.tokens, item.loose ? '\n\n' : '\n'));
-        return prefixLines(body, `${mark} `, ' '.repeat(indent));
-      });
-      return items.join(token.loose ? '\n\n' : '\n');
-    },
-    table({ header, rows, align }) {
-      const cell = (c: Tokens.TableCell): string => this.parser.parseInline(c.tokens);
-      const strokes = { horizontal: glyphs.rule, vertical: glyphs.bar, crossing: glyphs.crossing };
-      return renderMarkdownTable({ head: header.map(cell), rows: rows.map((row) => row.map(cell)), align }, available, strokes).join('\n');
-    },
-  };
+      return prefixLines(renderNested(node.nodes, narrow(width, 2), glyphs, true), bar, bar);
+    }
+    case 'code-block':
+    case 'formula-block':
+      return splitStyledLines(node.kind === 'code-block' ? highlightCode(node.text, node.language) : node.text)
+        .flatMap((line) => wrapCodeLine(line, narrow(width, 2), glyphs.continuation))
+        .map((line) => line && `  ${line}`);
+    case 'list':
+      return renderList(node, width, glyphs);
+    case 'table': {
+      const table = { head: node.head.map(renderInline), rows: node.rows.map((row) => row.map(renderInline)), align: node.align };
+      return renderMarkdownTable(table, width, { horizontal: glyphs.rule, vertical: glyphs.bar, crossing: glyphs.crossing });
+    }
+  }
 }
 
-/** Renders blocks and joins the non-empty ones with `gap`. */
-export function joinBlocks(tokens: readonly Token[], gap: string, render: (token: Token) => string): string {
-  return tokens
-    .map(render)
-    .filter((block) => block !== '')
-    .join(gap);
+const narrow = (width: number, indent: number): number => Math.max(Math.min(MIN_WIDTH, width), width - indent);
+
+const joinBlocks = (blocks: readonly (readonly string[])[], spaced: boolean): readonly string[] =>
+  blocks.flatMap((rows, i) => (spaced && i > 0 ? ['', ...rows] : rows));
+
+function renderNested(nodes: readonly ProseNode[], width: number, glyphs: MarkdownGlyphs, spaced: boolean): readonly string[] {
+  const blocks = nodes.map((node) => renderBlock(node, width, glyphs));
+  return blocks.length === 0 ? [''] : joinBlocks(blocks, spaced);
+}
+
+function renderList({ start, loose, items }: List, width: number, glyphs: MarkdownGlyphs): readonly string[] {
+  const markerOf = (i: number): string =>
+    start === undefined ? glyphs.bullet : `${start + i}.`.padStart(`${start + items.length - 1}.`.length);
+  const rendered = items.map(({ nodes, checked }, i) => {
+    const mark = checked === undefined ? markerOf(i) : checked ? glyphs.checked : glyphs.unchecked;
+    const indent = styledWidth(mark) + 1;
+    return prefixLines(renderNested(nodes, narrow(width, indent), glyphs, loose), `${mark} `, ' '.repeat(indent));
+  });
+  return joinBlocks(rendered, loose);
 }
 
 /** Applies syntax highlighting if the language is supported. */
-function highlightCode(token: Tokens.Code, highlight: (code: Tokens.Code) => string | false): string {
-  const text = sanitizeForTerminal(token.text, '\n\t').replaceAll('\t', TAB).replace(/\n+$/, '');
-  const lang = LANGUAGES.get(/^\w*/.exec(token.lang ?? '')?.[0].toLowerCase() ?? '');
-  const coloured = lang === undefined ? false : highlight({ ...token, text, lang });
-  // marked-terminal appends two newlines to each block.
-  return coloured === false ? text : coloured.replace(/\n\n$/, '');
+function highlightCode(text: string, language: string): string {
+  const name = LANGUAGES.get(/^\w*/.exec(language)?.[0].toLowerCase() ?? '');
+  return name === undefined || text.length > MAX_HIGHLIGHTED ? text : terminalRenderer.code(text, name).replace(/\n\n$/, '');
 }
 
 /** Wraps a long code line, marking continuations so that they are not mistaken for new lines. */
@@ -152,9 +125,5 @@ function wrapCodeLine(line: string, width: number, mark: string): string[] {
   return [first, ...rest.map((piece) => `${chalk.dim(mark)} ${piece}`)];
 }
 
-function prefixLines(body: string, first: string, rest: string): string {
-  return body
-    .split('\n')
-    .map((line, i) => ((i === 0 ? first : rest) + line).trimEnd())
-    .join('\n');
-}
+const prefixLines = (rows: readonly string[], first: string, rest: string): readonly string[] =>
+  rows.map((row, i) => ((i === 0 ? first : rest) + row).trimEnd());

@@ -1,22 +1,13 @@
 // Declared locally because the published types target marked-terminal 6 and depend on an older copy
 // of marked.
 declare module 'marked-terminal' {
-  import type { MarkedExtension } from 'marked';
-
-  type Style = (text: string) => string;
-
-  export interface TerminalRendererOptions {
-    code?: Style;
-    codespan?: Style;
-    strong?: Style;
-    em?: Style;
-    del?: Style;
-    emoji?: boolean;
-    reflowText?: boolean;
-    showSectionPrefix?: boolean;
-    tab?: number;
-    width?: number;
+  /** Each method takes text that is already rendered, and styles it. */
+  export default class TerminalRenderer {
+    constructor(options?: { emoji?: boolean; reflowText?: boolean; tab?: number });
+    strong(text: string): string;
+    em(text: string): string;
+    del(text: string): string;
+    /** Highlights the code and appends two newlines. */
+    code(code: string, language: string): string;
   }
-
-  export function markedTerminal(options?: TerminalRendererOptions): MarkedExtension;
 }

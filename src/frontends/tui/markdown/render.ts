@@ -1,25 +1,7 @@
-import { Marked, Parser, type Token } from 'marked';
-import { markedTerminal } from 'marked-terminal';
+import { type ProseNode, plainText } from '../../../book/markdown/model.ts';
+import { pushAll } from '../../../core/arrays.ts';
 import { clipStyled } from './ansi-width.ts';
-import { ASCII_GLYPHS, createBlockRenderer, joinBlocks, UNICODE_GLYPHS } from './blocks.ts';
-import { inlineRenderer, sanitizeForTerminal } from './inline.ts';
-import { splitStyledLines, wrapHard } from './wrap.ts';
-
-export interface MarkdownOptions {
-  /** Use only ASCII characters for bullets and borders. */
-  readonly ascii?: boolean;
-}
-
-/**
- * Renders Markdown as lines of at most `width` cells. Each line opens and closes its own styles, so
- * any range can be shown, and contains no other control characters.
- *
- * Importing this module loads marked and marked-terminal and detects colour support, so import it
- * only when a page is needed.
- */
-export function renderMarkdown(source: string, width: number, options: MarkdownOptions = {}): readonly string[] {
-  return layOutMarkdown(source, width, options).rows;
-}
+import { ASCII_GLYPHS, renderBlock, UNICODE_GLYPHS } from './blocks.ts';
 
 export interface RenderedMarkdown {
   readonly rows: readonly string[];
@@ -27,45 +9,32 @@ export interface RenderedMarkdown {
   readonly blocks: readonly { readonly row: number; readonly kind: BlockKind }[];
 }
 
-/** A `lead-in` introduces the next block. A `figure` is a table or a fenced block. */
+/** A `lead-in` introduces the next block. A `figure` is a table, a formula or a fenced block. */
 export type BlockKind = 'paragraph' | 'lead-in' | 'figure';
 
-function kindOf({ type, raw }: Token): BlockKind {
-  if (type === 'code' || type === 'table') return 'figure';
-  return type === 'heading' || /:\**$/.test(raw.trimEnd()) ? 'lead-in' : 'paragraph';
+function kindOf(node: ProseNode): BlockKind {
+  if (node.kind === 'code-block' || node.kind === 'formula-block' || node.kind === 'table') return 'figure';
+  return node.kind === 'heading' || plainText([node]).endsWith(':') ? 'lead-in' : 'paragraph';
 }
 
-/** Like `renderMarkdown`, with the block boundaries that pagination needs. */
-export function layOutMarkdown(source: string, width: number, options: MarkdownOptions): RenderedMarkdown {
+/**
+ * Renders prose as rows of at most `width` cells. Each row opens and closes its own styles, so any
+ * range can be shown, and contains no other control characters. With `ascii`, bullets and borders
+ * use only ASCII characters.
+ *
+ * Importing this module loads marked-terminal and detects colour support, so import it only when a
+ * page is needed.
+ */
+export function layOutProse(nodes: readonly ProseNode[], width: number, ascii: boolean): RenderedMarkdown {
   const columns = Math.max(1, Math.floor(width));
-  const { rows, blocks } = renderBlocks(sanitizeForTerminal(source.replace(/\r\n?/g, '\n'), '\n\t'), columns, options);
-  return { rows: rows.map((line) => clipStyled(line, columns)), blocks };
-}
-
-function renderBlocks(text: string, columns: number, options: MarkdownOptions): RenderedMarkdown {
-  const marked = new Marked();
-  const base = markedTerminal({ emoji: false, reflowText: false, showSectionPrefix: false, tab: 0 });
-  marked.use(
-    base,
-    { renderer: inlineRenderer },
-    { renderer: createBlockRenderer(columns, options.ascii ? ASCII_GLYPHS : UNICODE_GLYPHS, base) },
-  );
-  try {
-    const parser = new Parser(marked.defaults);
-    const blocks: RenderedMarkdown['blocks'][number][] = [];
-    let row = 0;
-    const rendered = joinBlocks(marked.lexer(text), '\n\n', (token) => {
-      const block = parser.parse([token]);
-      if (block === '') return block;
-      blocks.push({ row, kind: kindOf(token) });
-      row += block.split('\n').length + 1;
-      return block;
-    });
-    return { rows: rendered === '' ? [] : splitStyledLines(rendered), blocks };
-  } catch (error) {
-    // Thousands of nested quotes overflow marked's stack. Fall back to the raw text.
-    if (error instanceof RangeError)
-      return { rows: wrapHard(text.replaceAll('\t', ' '), columns), blocks: [{ row: 0, kind: 'paragraph' }] };
-    throw error;
+  const rows: string[] = [];
+  const blocks: RenderedMarkdown['blocks'][number][] = [];
+  for (const node of nodes) {
+    const block = renderBlock(node, columns, ascii ? ASCII_GLYPHS : UNICODE_GLYPHS);
+    if (block.every((row) => row === '')) continue;
+    if (rows.length > 0) rows.push('');
+    blocks.push({ row: rows.length, kind: kindOf(node) });
+    pushAll(rows, block);
   }
+  return { rows: rows.map((row) => clipStyled(row, columns)), blocks };
 }

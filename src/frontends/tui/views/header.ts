@@ -1,3 +1,4 @@
+import { parseTitle } from '../../../book/markdown/fragment.ts';
 import { currentChapter } from '../../../reader/controller/book-state.ts';
 import { fitClusterLines, renderClusterBoxes } from '../../../reader/format/cluster-diagram.ts';
 import { clusterLabel, diagramOptions, formatChapterProgress, headerSnapshot } from '../../../reader/wording/header.ts';
@@ -46,9 +47,7 @@ export function renderSidebarCluster(state: TuiState, width: number): readonly s
 }
 
 const renderChapterSummary = (state: TuiState, width: number): readonly string[] =>
-  createRowRenderer(width, state.look).indent(1, (draw) =>
-    draw.wrap([{ text: currentChapter(state).summary.replaceAll('`', ''), style: 'dim' }]),
-  );
+  createRowRenderer(width, state.look).indent(1, (draw) => draw.wrap([{ text: parseTitle(currentChapter(state).summary), style: 'dim' }]));
 
 /** Puts `left` and `right` at opposite ends of a row, truncating `left` if necessary. */
 export function justifyRow(left: Line, right: Line, width: number, look: TuiState['look']): string {

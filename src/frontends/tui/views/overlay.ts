@@ -1,3 +1,4 @@
+import { boldText, paragraphOf } from '../../../book/markdown/model.ts';
 import { clipInput } from '../../../core/text.ts';
 import type { Overlay } from '../../../reader/controller/book-state.ts';
 import { bookGlossary } from '../../../reader/reference/glossary.ts';
@@ -47,7 +48,9 @@ const listItem = (label: string, selected: boolean): Line =>
   selected ? [styled(`▸ ${label}`, 'accent')] : ['  ', styled(label, 'strong')];
 
 const renderReferencePage = ({ content }: ReferencePage, draw: RowRenderer): readonly string[] =>
-  typeof content === 'string' ? draw.markdown(content) : render(content, { ...draw.look, width: draw.width });
+  'nodes' in content
+    ? [...draw.prose([paragraphOf(boldText(content.title))]).rows, '', ...draw.prose(content.nodes).rows]
+    : render(content, { ...draw.look, width: draw.width });
 
 /** The largest scroll offset of a reference page. */
 export function maxOverlayScroll(state: TuiState, page: ReferencePage): number {

@@ -52,7 +52,7 @@ export function renderPage(state: TuiState): RenderedPage {
     partStarts.push(rows.length);
     const partRows = renderPart(state, part, draw);
     const kind: BlockKind = part.kind === 'picture' || part.kind === 'comparison' ? 'figure' : 'paragraph';
-    for (const block of part.kind === 'text' ? draw.prose(part.markdown).blocks : [{ row: 0, kind }])
+    for (const block of part.kind === 'text' ? draw.prose(part.nodes).blocks : [{ row: 0, kind }])
       blocks.push({ ...block, row: rows.length + block.row });
     // Dim the parts already read, unless an earlier example is selected.
     pushAll(rows, i < firstNewPart && reading.selectedRun === undefined ? partRows.map(draw.dim) : partRows);
@@ -70,7 +70,7 @@ export function renderPart(state: TuiState, part: PagePart, draw: RowRenderer): 
     case 'score':
       return draw.markdown(formatChapterScore(currentChapter(state), state.progress));
     case 'text':
-      return draw.markdown(part.markdown);
+      return draw.prose(part.nodes).rows;
     case 'picture':
       return part.rows.map((row) => draw.line(['  ', row]));
     case 'broken':

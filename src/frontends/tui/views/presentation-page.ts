@@ -103,7 +103,7 @@ function renderPiece(state: State, at: PageLocation, draw: RowRenderer): Rendere
   const part = currentScene(state.presentation).parts[at.part];
   if (part === undefined) return EMPTY_PIECE;
   if (part.kind === 'run') return renderRunPiece(state, part, at, draw);
-  const { rows, blocks } = part.kind === 'text' ? draw.prose(part.markdown) : asPiece(renderPart(state, part, draw));
+  const { rows, blocks } = part.kind === 'text' ? draw.prose(part.nodes) : asPiece(renderPart(state, part, draw));
   return { rows: [...rows, ''], blocks };
 }
 

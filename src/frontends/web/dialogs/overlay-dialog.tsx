@@ -1,14 +1,11 @@
 import type { ReactElement } from 'react';
 import type { Overlay } from '../../../reader/controller/book-state.ts';
 import { Contents } from '../layout/contents.tsx';
-import { Markdown } from '../markdown.tsx';
+import { Prose } from '../markdown.tsx';
 import { Blocks } from '../output/blocks.tsx';
 import { Dialog } from './dialog.tsx';
 import { GlossaryDialog } from './glossary-dialog.tsx';
 import { SearchDialog } from './search-dialog.tsx';
-
-/** A reference page in Markdown may start with its title in bold. */
-const PAGE_TITLE = /^\*\*(.+)\*\*\n\n/;
 
 export function OverlayDialog({ overlay }: { readonly overlay: Overlay }): ReactElement {
   switch (overlay.kind) {
@@ -24,9 +21,9 @@ export function OverlayDialog({ overlay }: { readonly overlay: Overlay }): React
       return <GlossaryDialog />;
     case 'page': {
       const { content } = overlay;
-      return typeof content === 'string' ? (
-        <Dialog key="page" title={PAGE_TITLE.exec(content)?.[1] ?? 'Reference'}>
-          <Markdown source={content.replace(PAGE_TITLE, '')} />
+      return 'nodes' in content ? (
+        <Dialog key="page" title={content.title}>
+          <Prose nodes={content.nodes} />
         </Dialog>
       ) : (
         <Dialog key="definition" title="Glossary">

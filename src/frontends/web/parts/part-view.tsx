@@ -3,7 +3,7 @@ import type { PagePart } from '../../../reader/state/page-parts.ts';
 import { currentInteractivePart, isPartFinished } from '../../../reader/state/reader-state.ts';
 import { LABELS } from '../../../reader/wording/labels.ts';
 import { useBook } from '../book-context.ts';
-import { Markdown } from '../markdown.tsx';
+import { Prose } from '../markdown.tsx';
 import { Blocks } from '../output/blocks.tsx';
 import { ChapterScore } from './chapter-score.tsx';
 import { Comparison } from './comparison.tsx';
@@ -17,7 +17,7 @@ export function PartView({ part }: { readonly part: PagePart }): ReactNode {
   const isOpen = current === part && !isPartFinished(reading, current);
   switch (part.kind) {
     case 'text':
-      return <Markdown source={part.markdown} />;
+      return <Prose nodes={part.nodes} />;
     case 'picture':
       return (
         <div className="card">

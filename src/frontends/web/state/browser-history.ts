@@ -1,5 +1,7 @@
 import { isProblem } from '../../../core/problem.ts';
-import type { VisitedPage } from '../../../reader/controller/book-state.ts';
+import { currentChapter, type VisitedPage } from '../../../reader/controller/book-state.ts';
+import { sectionId } from '../../../reader/links/headings.ts';
+import { SOURCES_SLUG } from '../../../reader/reference/back-matter.ts';
 import { currentHash, isOpenAt, linkedName, resolveLink, sceneHash } from './scene-links.ts';
 import type { WebStore } from './store.ts';
 
@@ -18,8 +20,10 @@ export function syncBrowserHistory(store: WebStore): void {
   history.scrollRestoration = 'manual';
   // A link to an exercise starts it over, so the URL names its scene and a reload resumes instead.
   const linked = linkedName(location.hash);
-  if (location.hash === '' || (linked !== undefined && !isProblem(resolveLink(store.state.chapters, linked))))
-    history.replaceState(null, '', shownHash);
+  const start = linked === undefined ? undefined : resolveLink(store.state.chapters, linked);
+  if (location.hash === '' || (start !== undefined && !isProblem(start))) history.replaceState(null, '', shownHash);
+  // The scene is already open. Following the link also scrolls to its heading.
+  if (!isProblem(start) && start?.paragraph !== undefined) store.dispatch({ type: 'follow-link', location: start, visited: undefined });
 
   store.subscribe(() => {
     const hash = currentHash(store.state);
@@ -33,7 +37,10 @@ export function syncBrowserHistory(store: WebStore): void {
     const name = linkedName(location.hash);
     if (name === undefined) return;
     const place = resolveLink(state.chapters, name);
-    if (isProblem(place)) store.dispatch({ type: 'notice', text: place.what });
+    if (name === sectionId(currentChapter(state), { slug: SOURCES_SLUG })) {
+      history.replaceState(null, '', shownHash);
+      store.dispatch({ type: 'run-command', line: 'sources' });
+    } else if (isProblem(place)) store.dispatch({ type: 'notice', text: place.what });
     else if (!state.reviewing && isOpenAt(state, place)) store.dispatch({ type: 'close-overlay' });
     else {
       // A running command would hold up the new scene and then print its output there.

@@ -3,6 +3,7 @@ import { isProblem, Problem } from '../../../core/problem.ts';
 import { clipInput } from '../../../core/text.ts';
 import type { BookState } from '../../../reader/controller/book-state.ts';
 import { type BookLocation, findLocation } from '../../../reader/controller/locations.ts';
+import { decodeEscapes } from '../../../reader/links/headings.ts';
 import { contentSectionsOf } from '../../../reader/reference/back-matter.ts';
 
 /** Returns `#chapter/scene`, because a scene's slug is unique only within its chapter. */
@@ -21,12 +22,7 @@ export function currentHash(state: BookState): string {
 /** Returns the name in a URL fragment, or undefined if the fragment is empty or holds commands. */
 export function linkedName(hash: string): string | undefined {
   const name = hash.slice(1);
-  if (name === '' || name.startsWith('run=')) return undefined;
-  try {
-    return decodeURIComponent(name);
-  } catch {
-    return name;
-  }
+  return name === '' || name.startsWith('run=') ? undefined : decodeEscapes(name);
 }
 
 /** Accepts every name that `learn` does. A qualified name causes only its chapter to be parsed. */

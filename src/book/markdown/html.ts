@@ -1,0 +1,130 @@
+import { pushAll } from '../../core/arrays.ts';
+import { decodeEntities, InlineBuilder, imageOf } from './inline-builder.ts';
+import { bulletListOf, type Heading, type Inline, type ProseNode, textOf, textWithLineEnds, trimContent } from './model.ts';
+
+// Reduces HTML to its text. Only the tags that have a Markdown equivalent have an effect.
+
+/** Matches a comment, a declaration or a tag. The first two may be unclosed. */
+const MARKUP = /(<!--[\s\S]*?(?:-->|$)|<[!?][^>]*>?|<\/?[a-z][\w:.-]*(?=[\s/>])(?:"[^"]*"|'[^']*'|[^<>"'])*>)/i;
+const ATTRIBUTE = /([^\s=]+)(?:\s*=\s*(?:"([^"]*)"|'([^']*)'|([^\s>]*)))?/g;
+const HIDDEN_ELEMENTS = new Set(['script', 'style', 'template']);
+const BLOCK_ELEMENTS =
+  /^(?:article|aside|blockquote|caption|center|d[dlt]|details|div|figcaption|figure|footer|h[1-6r]|header|li|main|nav|[ou]l|p|pre|section|summary|table|t[dhr])$/;
+const STYLES: ReadonlyMap<string, 'strong' | 'em' | 'del' | 'code' | 'link'> = new Map([
+  ['a', 'link'],
+  ['b', 'strong'],
+  ['strong', 'strong'],
+  ['i', 'em'],
+  ['em', 'em'],
+  ['s', 'del'],
+  ['del', 'del'],
+  ['code', 'code'],
+  ['kbd', 'code'],
+]);
+
+export interface Tag {
+  /** In lower case. Empty for a comment or declaration. */
+  readonly name: string;
+  readonly closes: boolean;
+  readonly source: string;
+}
+
+export function parseTag(source: string): Tag {
+  return { name: /^<\/?([\w:.-]*)/.exec(source)?.[1]?.toLowerCase() ?? '', closes: source.startsWith('</'), source };
+}
+
+/** True for the start of an element whose content is not shown. */
+export const startsHiddenContent = ({ name, closes }: Tag): boolean => !closes && HIDDEN_ELEMENTS.has(name);
+
+/** True for text such as `<node>` or `List<String>`, which has the syntax of a tag but is none. */
+export function isPlaceholder({ name, source }: Tag, context: string): boolean {
+  const isElement = STYLES.has(name) || BLOCK_ELEMENTS.test(name) || /^(?:br|wbr|img|span|font|small|su[bp]|u)$/.test(name);
+  return /^<\w+>$/.test(source) && !isElement && !context.toLowerCase().includes(`</${name}`);
+}
+
+function attributeOf({ source }: Tag, name: string): string {
+  const match = [...source.slice(0, -1).matchAll(ATTRIBUTE)].find(([, key]) => key?.toLowerCase() === name);
+  return match?.[2] ?? match?.[3] ?? match?.[4] ?? '';
+}
+
+export function applyInlineTag(tag: Tag, builder: InlineBuilder): void {
+  const style = STYLES.get(tag.name);
+  if (style !== undefined && tag.closes) builder.close(style);
+  else if (style !== undefined) builder.open(style, attributeOf(tag, 'href'));
+  else if (tag.name === 'img' && !tag.closes)
+    builder.add(imageOf(attributeOf(tag, 'src'), decodeEntities(attributeOf(tag, 'alt')).replace(/\s+/g, ' ').trim()));
+  else if (tag.name === 'br' || (!tag.closes && /^(?:p|li|div|tr)$/.test(tag.name))) builder.add({ kind: 'break' });
+  else if (BLOCK_ELEMENTS.test(tag.name)) builder.add(textOf(' '));
+}
+
+/** The content between two block tags. */
+interface Piece {
+  readonly content: readonly Inline[];
+  /** The enclosing heading, list item, table cell or `pre`, or else empty. */
+  readonly element: string;
+  /** The number of the enclosing table row, counted across the block. */
+  readonly row: number;
+}
+
+function splitAtBlockTags(html: string): readonly Piece[] {
+  const pieces: Piece[] = [];
+  const builder = new InlineBuilder();
+  let element = '';
+  let row = 0;
+  let hidden: string | undefined;
+  for (const [i, part] of html.split(MARKUP).entries()) {
+    const tag = i % 2 === 0 ? undefined : parseTag(part);
+    if (hidden !== undefined) hidden = tag?.closes && tag.name === hidden ? undefined : hidden;
+    else if (tag === undefined) builder.add(textOf(decodeEntities(element === 'pre' ? part : part.replace(/\s+/g, collapseSpace))));
+    else if (startsHiddenContent(tag)) hidden = tag.name;
+    else if (!BLOCK_ELEMENTS.test(tag.name) || (/^t[dh]$/.test(element) && !/^t[adhr]/.test(tag.name))) applyInlineTag(tag, builder);
+    else {
+      pieces.push({ content: builder.take(), element, row });
+      if (tag.name === 'tr') row++;
+      if (/^(?:h\d|li|pre|t[dh])$/.test(tag.name)) element = tag.closes ? '' : tag.name;
+      else if (/^(?:table|tr|[ou]l)$/.test(tag.name)) element = '';
+    }
+  }
+  return [...pieces, { content: builder.take(), element, row }];
+}
+
+const collapseSpace = (space: string): string => (space.includes('\n') ? '\n' : ' ');
+
+/** Converts an HTML block. Layout tags alone give no nodes. */
+export function convertHtmlBlock(
+  html: string,
+  createHeading: (level: number, content: readonly Inline[]) => Heading,
+): readonly ProseNode[] {
+  const nodes: ProseNode[] = [];
+  const items: (readonly Inline[])[] = [];
+  const rows = new Map<number, (readonly Inline[])[]>();
+  const endListAndTable = (): void => {
+    if (items.length > 0) nodes.push(bulletListOf(items.splice(0)));
+    pushAll(nodes, tableOf([...rows.values()]));
+    rows.clear();
+  };
+  for (const piece of splitAtBlockTags(html)) {
+    const { element, row } = piece;
+    const content = trimContent(piece.content);
+    if (element === 'td' || element === 'th') {
+      if (!rows.has(row)) rows.set(row, []);
+      rows.get(row)?.push(content);
+    } else if (content.length > 0 && element === 'li') items.push(content);
+    else if (content.length > 0) {
+      endListAndTable();
+      const text = piece.content.map(textWithLineEnds).join('').replace(/^\n+/, '').trimEnd();
+      if (element === 'pre') nodes.push({ kind: 'code-block', language: '', text });
+      else nodes.push(element === '' ? { kind: 'paragraph', content } : createHeading(Number(element[1]), content));
+    }
+  }
+  endListAndTable();
+  return nodes;
+}
+
+/** A single row is only layout, and rows of different lengths have merged cells. */
+function tableOf(all: readonly (readonly (readonly Inline[])[])[]): readonly ProseNode[] {
+  const [head = [], ...rows] = all;
+  if (rows.length > 0 && rows.every((cells) => cells.length === head.length))
+    return [{ kind: 'table', align: head.map(() => null), head, rows }];
+  return all.flat().flatMap((content) => (content.length === 0 ? [] : [{ kind: 'paragraph', content }]));
+}

@@ -1,0 +1,120 @@
+import { getDefaults, Hooks, Lexer, type Token, Tokenizer, type Tokens, type TokensList } from 'marked';
+
+/** marked takes quadratic time on some paragraphs, such as those with unclosed emphasis. */
+export const MAX_PARAGRAPH = 4000;
+/** Applies to blocks and to inline markup separately. marked and the renderers are recursive. */
+export const MAX_NESTING = 24;
+/** For a whole document. Short rows are padded, so a small file could make millions of cells. */
+export const MAX_TABLE_CELLS = 100_000;
+
+/** Stands in for source that is past a limit, and so was not lexed. */
+export interface RefusedToken {
+  readonly type: 'refused';
+  readonly raw: string;
+  readonly limit: 'paragraph' | 'nesting' | 'table';
+}
+
+export interface FormulaToken {
+  readonly type: 'formula';
+  readonly raw: string;
+}
+
+/**
+ * As in Pandoc, `$…$` has no space just inside the dollar signs and no digit after them, so
+ * `$5 and $10` is text. Nor may a letter follow, as in `$HOME/$USER`.
+ */
+const DOLLAR_FORMULA = /\$\$(?:[^$`\\]|\\.)+\$\$|\$(?![\s$])(?:[^$`\\]|\\.)+(?<!\s)\$(?![a-zA-Z\d])/gs;
+/** `\(…\)` and `\[…\]` are also escaped brackets, so they need a TeX command or script inside. */
+const BRACKET_FORMULA = /^\\\\\(.+?\\\\\)|^\\\\\[.+?\\\\\]|^\\[([](?=(?:[^\\]|\\[^\])])*?(?:\\[a-zA-Z]|(?<!\\)[_^{])).+?\\[\])]/s;
+const INLINE_FORMULA = new RegExp(`^(?:${DOLLAR_FORMULA.source})|${BRACKET_FORMULA.source}`, 's');
+/** A formula with `$$` on lines of its own may have lines that look like list items or rules. */
+const FORMULA_BLOCK = /^ {0,3}\$\$ *\n(?:(?! *\$\$)[^\n]+\n){1,100} *\$\$ *(?=\n|$)/;
+
+function lexFormula(pattern: RegExp): (src: string) => FormulaToken | undefined {
+  return (src) => {
+    const raw = pattern.exec(src)?.[0];
+    return raw === undefined ? undefined : { type: 'formula', raw };
+  };
+}
+
+function findFormulaBlock(src: string): number | undefined {
+  const paragraph = src.slice(0, MAX_PARAGRAPH).split('\n\n', 1)[0] ?? '';
+  const at = paragraph.search(/\n {0,3}\$\$ *\n/) + 1;
+  return at > 0 && FORMULA_BLOCK.test(paragraph.slice(at)) ? at : undefined;
+}
+
+/** Keeps an asterisk in a formula from closing emphasis that began outside it. */
+const hooks = Object.assign(new Hooks(), {
+  emStrongMask: (src: string): string => src.replace(DOLLAR_FORMULA, (formula) => `[${'a'.repeat(formula.length - 2)}]`),
+});
+
+class LessonTokenizer extends Tokenizer {
+  /** Set to read tags as text. */
+  keepsTags = false;
+  private tableCells = 0;
+
+  /** marked looks for an underline from each line of a list item to the end of its paragraph. */
+  override lheading(src: string): Tokens.Heading | undefined {
+    const start = src.slice(0, MAX_PARAGRAPH);
+    return this.lexer.state.lastToken?.type === 'text' && this.lexer.state.lastToken.raw.length > MAX_PARAGRAPH
+      ? undefined
+      : super.lheading(start.slice(0, findFormulaBlock(start)));
+  }
+
+  override table(src: string): Tokens.Table | undefined {
+    const [raw, head = '', , body = ''] = this.rules.block.table.exec(src) ?? [];
+    if (raw === undefined) return undefined;
+    this.tableCells += head.split('|').length * body.split('\n').length;
+    // marked adds whatever token a tokenizer returns.
+    return this.tableCells > MAX_TABLE_CELLS ? ({ type: 'refused', raw, limit: 'table' } as unknown as Tokens.Table) : super.table(src);
+  }
+
+  override html(src: string): Tokens.HTML | undefined {
+    return this.keepsTags ? undefined : super.html(src);
+  }
+
+  override tag(src: string): Tokens.Tag | undefined {
+    return this.keepsTags && !/^<(?:!--|br\b)/i.test(src) ? undefined : super.tag(src);
+  }
+}
+
+/**
+ * marked's lexer with formulas and limits. Call `blockTokens` for the whole document, which
+ * collects its link definitions, and then `inlineTokens` for each text that is needed.
+ */
+export class LessonLexer extends Lexer {
+  private depth = 0;
+
+  constructor(keepsTags: boolean = false) {
+    super({
+      ...getDefaults(),
+      hooks,
+      tokenizer: Object.assign(new LessonTokenizer(), { keepsTags }),
+      extensions: {
+        renderers: {},
+        childTokens: {},
+        block: [lexFormula(FORMULA_BLOCK)],
+        startBlock: [findFormulaBlock],
+        inline: [lexFormula(INLINE_FORMULA)],
+        startInline: [(src) => src.indexOf('$')],
+      },
+    });
+  }
+
+  override blockTokens(src: string, tokens?: Token[], lastParagraphClipped?: boolean): Token[];
+  override blockTokens(src: string, tokens?: TokensList, lastParagraphClipped?: boolean): TokensList;
+  override blockTokens(src: string, tokens: Token[] = [], lastParagraphClipped: boolean = false): Token[] {
+    return this.nest(src, tokens, () => super.blockTokens(src, tokens, lastParagraphClipped));
+  }
+
+  override inlineTokens(src: string, tokens: Token[] = []): Token[] {
+    return this.nest(src, tokens, () => super.inlineTokens(src, tokens));
+  }
+
+  private nest(raw: string, tokens: Token[], lex: () => void): Token[] {
+    if (this.depth++ > MAX_NESTING) tokens.push({ type: 'refused', raw, limit: 'nesting' } satisfies RefusedToken);
+    else lex();
+    this.depth--;
+    return tokens;
+  }
+}

@@ -1,0 +1,225 @@
+import { pushAll } from '../../core/arrays.ts';
+import { isProblem, Problem, type SourceSpan } from '../../core/problem.ts';
+import { clipInput } from '../../core/text.ts';
+import type { SpeakerNote } from '../types.ts';
+import { extractNotes } from './speaker-notes.ts';
+
+// Prepares a lesson's lines for marked. Lessons differ from CommonMark in two ways that marked's
+// extensions cannot express. A comment may begin in mid-line and span blank lines. And a heading,
+// book fence or comment at the left margin (up to three spaces) ends any open list or HTML block.
+
+/** Lines without their comments. No Markdown block continues from one run into the next. */
+export interface SourceRun {
+  readonly lines: string[];
+  /** The 1-based file line of each of `lines`. */
+  readonly lineNumbers: number[];
+  /** True if the first line is a `#` or `##` heading or a book fence. */
+  readonly startsWithMark: boolean;
+}
+
+export interface SourceComment {
+  readonly text: string;
+  readonly line: number;
+  readonly lastLine: number;
+}
+
+export interface PreparedSource {
+  readonly runs: readonly SourceRun[];
+  readonly comments: readonly SourceComment[];
+  readonly notes: readonly SpeakerNote[];
+  /** All lines of the file. One that held only a note has an empty comment instead. */
+  readonly linesWithoutNotes: readonly string[];
+  readonly problems: readonly Problem[];
+}
+
+/** The only comment that stays in the text, because it refers to the words before it. */
+export const TERM_MARK = '<!-- word -->';
+
+/** Captures the indentation with any quote and list markers, the fence and the info string. */
+const FENCE = /^([\s>]*(?:(?:[-+*]|\d+[.)])\s+)?)(`{3,}(?!`)|~{3,}(?!~))([^`]*)$/;
+const MARGIN = /^ {0,3}$/;
+const SCENE_HEADING = /^ {0,3}#{1,2}\s/;
+const HTML_LINE = /^ {0,3}<\/?[a-z][\w-]*(?:[\s>/]|$)/i;
+const RAW_ELEMENT = /^ {0,3}<(script|style|pre|textarea)(?:[\s>]|$)/i;
+/** Matches the start of a comment, or else an escape or code span, which may hide one. */
+const COMMENT_START = /\\.|(?<!`)(`{1,3})(?!`).*?(?<!`)\1(?!`)|<!--/g;
+
+export const isBookFence = (info: string): boolean => /^(cap|guess|exercise)(?:\s|$)/i.test(info.trim());
+
+export function wholeLineSpan(source: string, line: number): SourceSpan {
+  return { from: source.length - source.trimStart().length, to: Math.max(1, source.trimEnd().length), line };
+}
+
+/** `start` is the index of the first line after the front matter. */
+export function prepareSource(input: readonly string[], start: number): PreparedSource {
+  const lines = [...input];
+  const notes: SpeakerNote[] = [];
+  const problems: Problem[] = [];
+  // Notes are removed first, so that one inside a commented-out passage does not end the comment.
+  let inComment = false;
+  for (let i = start; i < lines.length; i++) {
+    const fence = inComment ? undefined : findFence(lines, i);
+    const found = lines[i]?.includes('<!--') ? extractNotes(lines, i, i + 1) : [];
+    if (isProblem(found)) problems.push(found);
+    else pushAll(notes, found);
+    const line = lines[i] ?? '';
+    inComment = (inComment || line.trimStart().startsWith('<!--')) && !line.includes('-->');
+    i = fence?.last ?? i;
+  }
+  const builder = new RunBuilder(lines, input, problems);
+  for (let i = start; i < lines.length; i++) i = builder.addFence(i) ?? builder.addRawElement(i) ?? builder.addLine(i);
+  return { runs: builder.runs, comments: builder.comments, notes, linesWithoutNotes: lines, problems };
+}
+
+interface FenceExtent {
+  readonly ticks: string;
+  readonly info: string;
+  readonly atMargin: boolean;
+  readonly isClosed: boolean;
+  /** The index of the last line. */
+  readonly last: number;
+}
+
+function findFence(lines: readonly string[], index: number): FenceExtent | undefined {
+  const [, prefix = '', ticks, info = ''] = FENCE.exec(lines[index] ?? '') ?? [];
+  if (ticks === undefined) return undefined;
+  const atMargin = MARGIN.test(prefix);
+  const closing = new RegExp(`^${atMargin ? ' {0,3}' : '[\\s>]*'}${ticks[0]}{${ticks.length},}\\s*$`);
+  // A nested fence also ends with the quote or list item that holds it.
+  const inside = prefix.includes('>') ? /^\s*>/ : prefix.trim() === '' ? /^( {4}| *\t|\s*$)/ : /^(\s|$)/;
+  let last = index;
+  while (last + 1 < lines.length && (atMargin || inside.test(lines[last + 1] ?? '')))
+    if (closing.test(lines[++last] ?? '')) return { ticks, info, atMargin, isClosed: true, last };
+  return { ticks, info, atMargin, isClosed: false, last };
+}
+
+const isMarginFence = (line: string): boolean => MARGIN.test(FENCE.exec(line)?.[1] ?? 'none');
+const opensBookFence = (line: string): boolean => isMarginFence(line) && isBookFence(FENCE.exec(line)?.[3] ?? '');
+
+/** Each `add` method takes the index of a line, and returns that of the last line it consumed. */
+class RunBuilder {
+  readonly runs: SourceRun[] = [];
+  readonly comments: SourceComment[] = [];
+  private readonly lines: string[];
+  private readonly linesWithNotes: readonly string[];
+  private readonly problems: Problem[];
+  private readonly lastCommentEnd: number;
+  private run: SourceRun;
+  /** True from a line that starts with a tag until the next blank line. */
+  private inHtml = false;
+
+  constructor(lines: string[], linesWithNotes: readonly string[], problems: Problem[]) {
+    this.lines = lines;
+    this.linesWithNotes = linesWithNotes;
+    this.problems = problems;
+    this.lastCommentEnd = lines.findLastIndex((line) => line.includes('-->'));
+    this.run = this.startRun(false);
+  }
+
+  addFence(index: number): number | undefined {
+    const fence = findFence(this.lines, index);
+    if (fence === undefined) return undefined;
+    if (fence.atMargin && !fence.isClosed) {
+      const at = wholeLineSpan(this.lines[index] ?? '', index + 1);
+      this.problems.push(new Problem('this fence is never closed', `end it with a line ${clipInput(fence.ticks)}`, at));
+    }
+    const isMark = fence.atMargin && isBookFence(fence.info);
+    if (isMark) this.startRun(true);
+    else if (this.inHtml && fence.atMargin) this.push('', index);
+    for (let i = index; i <= fence.last; i++) this.push(this.lines[i] ?? '', i);
+    if (isMark) this.startRun(false);
+    this.inHtml = false;
+    return fence.last;
+  }
+
+  /** A line that starts with `#` is no heading inside `<pre>`, `<style>` or `<script>`. */
+  addRawElement(index: number): number | undefined {
+    const name = RAW_ELEMENT.exec(this.lines[index] ?? '')?.[1]?.toLowerCase();
+    if (name === undefined) return undefined;
+    const last = this.findLine(
+      index,
+      (line) => line.toLowerCase().includes(`</${name}>`),
+      (line) => RAW_ELEMENT.test(line) || opensBookFence(line),
+    );
+    for (let i = index; i <= (last ?? -1); i++) this.push(this.lines[i] ?? '', i);
+    return last;
+  }
+
+  addLine(index: number): number {
+    // The empty comment keeps the effect of the note, which ends the prose before it.
+    if (this.lines[index] === '' && this.linesWithNotes[index] !== '') this.lines[index] = '<!-- -->';
+    const source = this.lines[index] ?? '';
+    const { text, last } = source.includes('<!--') ? this.removeComments(index) : { text: source, last: index };
+    const isBlank = text.trim() === '';
+    if (isBlank && source.trim() !== '') {
+      if (this.inHtml || !/^ {0,3}</.test(source)) return last;
+      if (last === index) this.startRun(false);
+    } else if (SCENE_HEADING.test(source)) this.startRun(true);
+    this.inHtml = !isBlank && (this.inHtml || HTML_LINE.test(text));
+    this.push(text, index);
+    return last;
+  }
+
+  /** Joins the text before a comment with the text after it, which may be on a later line. */
+  private removeComments(index: number): { readonly text: string; readonly last: number } {
+    const kept: string[] = [];
+    let last = index;
+    let from = 0;
+    COMMENT_START.lastIndex = 0;
+    for (let match = COMMENT_START.exec(this.lines[last] ?? ''); match !== null; match = COMMENT_START.exec(this.lines[last] ?? '')) {
+      if (match[0] !== '<!--') continue;
+      const before = match.input.slice(from, match.index).trimEnd();
+      const end = this.findCommentEnd(last, match.index, kept.length === 0 && before === '');
+      if (end === undefined) break;
+      const body = [...this.lines.slice(last, end.line), this.lines[end.line]?.slice(0, end.column)].join('\n');
+      const text = body.slice(match.index + '<!--'.length).trim();
+      if (before !== '') kept.push(before);
+      if (text !== 'word') this.comments.push({ text, line: last + 1, lastLine: end.line + 1 });
+      else if (kept.length > 0) kept.push(TERM_MARK);
+      else if (this.run.lines.at(-1)?.endsWith('**')) this.run.lines.push(`${this.run.lines.pop()}${TERM_MARK}`);
+      last = end.line;
+      from = end.column + '-->'.length;
+      COMMENT_START.lastIndex = from;
+    }
+    return { text: kept.join('') + (this.lines[last] ?? '').slice(from), last };
+  }
+
+  /** Only a comment that starts its line can hide headings and fences. */
+  private findCommentEnd(
+    index: number,
+    start: number,
+    startsLine: boolean,
+  ): { readonly line: number; readonly column: number } | undefined {
+    const column = this.lines[index]?.indexOf('-->', start + '<!'.length) ?? -1;
+    if (column >= 0) return { line: index, column };
+    if (index >= this.lastCommentEnd) return undefined;
+    const line = this.findLine(
+      index,
+      (text, i) => i > index && text.includes('-->'),
+      (text) => !startsLine && (text.includes('<!--') || SCENE_HEADING.test(text) || isMarginFence(text)),
+    );
+    return line === undefined ? undefined : { line, column: this.lines[line]?.indexOf('-->') ?? 0 };
+  }
+
+  /** Finds the first wanted line from `index` on, unless a later line stops the search first. */
+  private findLine(index: number, isWanted: (line: string, i: number) => boolean, stops: (line: string) => boolean): number | undefined {
+    for (let i = index; i < this.lines.length; i++) {
+      const line = this.lines[i] ?? '';
+      if (i > index && stops(line)) break;
+      if (isWanted(line, i)) return i;
+    }
+    return undefined;
+  }
+
+  private startRun(startsWithMark: boolean): SourceRun {
+    this.run = { lines: [], lineNumbers: [], startsWithMark };
+    this.runs.push(this.run);
+    this.inHtml = false;
+    return this.run;
+  }
+
+  private push(text: string, index: number): void {
+    this.run.lines.push(text);
+    this.run.lineNumbers.push(index + 1);
+  }
+}

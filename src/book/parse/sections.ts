@@ -1,0 +1,275 @@
+import { pushAll } from '../../core/arrays.ts';
+import { isProblem, Problem, type SourceSpan } from '../../core/problem.ts';
+import type { CodeFence, MarkdownDocument, ProseSegment, SceneHeading, Segment } from '../markdown/document.ts';
+import { parseTitle, titleOf } from '../markdown/fragment.ts';
+import { MAX_NESTING, MAX_PARAGRAPH } from '../markdown/lexer.ts';
+import { definedTerms, imagesOf, inlineContentOf, type ProseNode } from '../markdown/model.ts';
+import { type SourceComment, wholeLineSpan } from '../markdown/source-runs.ts';
+import type { ClaimMarker, ImageUse, PageBlock, Prediction, Section } from '../types.ts';
+import { parsePrediction } from './choices.ts';
+import { parseFence } from './fence.ts';
+import { isSlug, slugify, unusedName } from './fields.ts';
+
+/** `claim: stale-read`, `claim: one, two` or `claim: name cited`. */
+const CLAIM = /^claim:\s*([\w-]+(?:\s*,\s*[\w-]+)*)(\s+cited)?$/;
+/** The older form of a claim's name, anywhere in a comment. */
+const NUMBERED_CLAIM = /\b(?:S\d{1,3}|source \d{1,2})\b/g;
+/** The properties of predictions and exercises that hold Markdown, at any depth. */
+const MARKDOWN_FIELDS: ReadonlySet<string> = new Set(['ask', 'question', 'hints', 'feedback', 'lesson', 'model', 'points', 'comment']);
+/** Properties that lead only to commands and positions. */
+const OPAQUE_FIELDS: ReadonlySet<string> = new Set(['at', 'statements', 'scenarios', 'lines']);
+
+interface SectionOptions {
+  readonly lines: readonly string[];
+  readonly number: number;
+  /** The title from the front matter. */
+  readonly title: string | undefined;
+  /** See `Chapter.sourceTitle`. */
+  readonly sourceTitle: string;
+  /** Whether missing and duplicate names are generated instead of reported. */
+  readonly lenient: boolean;
+  /** Whether each `#` or `##` heading starts a new session, even without `use`. */
+  readonly separatesSessions: boolean;
+}
+
+interface ChapterBody {
+  /** From the front matter, or else the opening heading, or else `sourceTitle`. */
+  readonly title: string;
+  readonly sections: readonly Section[];
+  readonly terms: readonly string[];
+  readonly problems: readonly Problem[];
+}
+
+interface SectionDraft extends Omit<Section, 'continues'> {
+  readonly blocks: PageBlock[];
+  readonly claims: ClaimMarker[];
+  readonly terms: string[];
+  readonly anchors: string[];
+  readonly images: ImageUse[];
+}
+
+const emptyContent = (): Pick<SectionDraft, 'blocks' | 'claims' | 'terms' | 'anchors' | 'images'> => ({
+  blocks: [],
+  claims: [],
+  terms: [],
+  anchors: [],
+  images: [],
+});
+
+/** Groups a document's segments into sections and checks that slugs are unique. */
+export function buildSections(document: MarkdownDocument, options: SectionOptions): ChapterBody {
+  const builder = new SectionBuilder(document, options);
+  // A claim refers to the block after the prose that holds it, so the prose is added first.
+  const parts = [...document.segments, ...document.comments].sort((a, b) => a.line - b.line);
+  for (const part of parts) builder.add(part);
+  return builder.end();
+}
+
+/** True for an opening `# Title` that only repeats the title, for people who view the source. */
+const repeatsTitle = (segment: Segment | undefined, { title, sourceTitle }: SectionOptions): boolean =>
+  segment?.kind === 'heading' &&
+  segment.level === 1 &&
+  (segment.source === sourceTitle || sourceTitle === '' || (segment.underlined && title === undefined));
+
+/**
+ * Underlined headings are named last. They started no section in earlier releases, and must not
+ * take a slug to which links and saved progress refer.
+ */
+function assignSlugs(headings: readonly SceneHeading[], lenient: boolean): ReadonlyMap<SceneHeading, string> {
+  const slugs = new Map<SceneHeading, string>();
+  const taken = new Set(['start']);
+  for (const heading of headings.toSorted((a, b) => Number(a.underlined) - Number(b.underlined))) {
+    const name = slugify(heading.source);
+    const slug = heading.slug ?? (lenient || heading.underlined ? unusedName(name || 'scene', (other) => taken.has(other)) : name);
+    slugs.set(heading, slug);
+    taken.add(slug);
+  }
+  return slugs;
+}
+
+class SectionBuilder {
+  private readonly problems: Problem[] = [];
+  private readonly document: MarkdownDocument;
+  private readonly options: SectionOptions;
+  private readonly sections: Section[] = [];
+  private readonly terms: string[] = [];
+  private readonly exercises = new Set<string>();
+  /** Has no entry for a heading that repeats the title. */
+  private readonly slugs: ReadonlyMap<SceneHeading, string>;
+  private readonly usedSlugs = new Set(['start']);
+  private title: string | undefined;
+  private section: SectionDraft;
+  private hasOwnSession = false;
+  /** A prediction waiting to be attached to the next run block. */
+  private pendingPrediction: Prediction | undefined;
+  /** Its question as written, which names an unnamed block. */
+  private pendingQuestion = '';
+
+  constructor(document: MarkdownDocument, options: SectionOptions) {
+    this.document = document;
+    this.options = options;
+    this.title = options.title;
+    const body = document.segments.slice(repeatsTitle(document.segments[0], options) ? 1 : 0);
+    this.slugs = assignSlugs(
+      body.filter((segment) => segment.kind === 'heading'),
+      options.lenient,
+    );
+    this.section = {
+      slug: 'start',
+      title: '',
+      level: 1,
+      number: String(options.number),
+      at: { from: 0, to: 1, line: 1 },
+      ...emptyContent(),
+    };
+  }
+
+  add(part: Segment | SourceComment): void {
+    const at = wholeLineSpan(this.options.lines[part.line - 1] ?? '', part.line);
+    if (!('kind' in part)) this.addClaims(part.text, at);
+    else if (part.kind === 'prose') this.addProse(part, at);
+    else if (part.kind === 'heading') this.addHeading(part, at);
+    else this.addFence(part, at);
+  }
+
+  end(): ChapterBody {
+    this.closeSection();
+    const title = this.title ?? this.options.sourceTitle;
+    const sections = this.sections.map((section) => (section.level === 1 ? { ...section, title } : section));
+    return { title, sections, terms: this.terms, problems: this.problems };
+  }
+
+  private addProse(segment: ProseSegment, at: SourceSpan): void {
+    const nodes = this.document.convert(segment);
+    if (isProblem(nodes)) this.addBrokenBlock([nodes], at);
+    else if (nodes.length > 0) {
+      this.section.blocks.push({ kind: 'prose', nodes, at });
+      pushAll(this.section.terms, definedTerms(nodes));
+      this.collect(nodes, segment.line, segment.lastLine);
+    }
+  }
+
+  /** Records the terms and pictures of some lines of the file. */
+  private collect(nodes: readonly ProseNode[], line: number, lastLine: number, inTitle: boolean = false): void {
+    pushAll(this.terms, definedTerms(nodes));
+    let from = line;
+    for (const { source } of imagesOf(nodes)) {
+      // The search is bounded, because the address may be in a link definition elsewhere.
+      const at = this.document.locate(source, from, Math.min(lastLine, from + 200));
+      this.section.images.push({ source, at, inTitle });
+      from = at.line ?? from;
+    }
+  }
+
+  private addClaims(comment: string, at: SourceSpan): void {
+    const named = CLAIM.exec(comment);
+    const ids = named?.[1]?.split(/\s*,\s*/) ?? comment.match(NUMBERED_CLAIM) ?? [];
+    const cited = named === null ? /\bcited\b/.test(comment) : named[2] !== undefined;
+    for (const id of ids) this.section.claims.push({ id, cited, at, block: this.section.blocks.length });
+  }
+
+  private addHeading(heading: SceneHeading, at: SourceSpan): void {
+    const converted = this.document.convert(heading);
+    if (isProblem(converted)) this.problems.push(converted);
+    const nodes = isProblem(converted) ? [] : converted;
+    const title = titleOf(inlineContentOf(nodes));
+    if (heading.level === 1 && this.section.level === 1 && this.section.blocks.length === 0) this.title ??= title;
+    const slug = this.slugs.get(heading);
+    if (slug !== undefined && heading.level === 1 && !this.options.lenient && !heading.underlined)
+      this.problems.push(new Problem('a # heading is allowed only for the chapter title', 'sections begin with ##', at));
+    else if (slug !== undefined) {
+      this.openSection(title, slug, at);
+      this.hasOwnSession = this.options.separatesSessions && !heading.underlined;
+    }
+    for (const node of nodes) if (node.kind === 'heading') this.section.anchors.push(node.anchor);
+    this.collect(nodes, heading.line, heading.lastLine, true);
+  }
+
+  private openSection(title: string, slug: string, at: SourceSpan): void {
+    const previous = this.section;
+    this.closeSection();
+    const number = `${this.options.number}.${this.sections.length + (this.sections[0]?.level === 1 ? 0 : 1)}`;
+    if (!isSlug(slug)) {
+      this.problems.push(new Problem('this section needs an explicit slug', 'give it one: ## Title <!-- #my-slug -->', at));
+    } else if (this.usedSlugs.has(slug)) {
+      this.problems.push(
+        new Problem(`the slug ${slug} is taken by an earlier section`, 'give this one another: ## Title <!-- #my-slug -->', at),
+      );
+    }
+    this.usedSlugs.add(slug);
+    // If there is no opening text, links to the chapter's title lead to its first section.
+    const inherited = this.sections.length === 0 ? { anchors: previous.anchors, images: previous.images } : {};
+    this.section = { slug, title, level: 2, number, at, ...emptyContent(), ...inherited };
+  }
+
+  private closeSection(): void {
+    if (this.pendingPrediction !== undefined) {
+      this.problems.push(new Problem('this guess has nothing to run', 'put a cap block after it', this.pendingPrediction.at));
+      this.pendingPrediction = undefined;
+    }
+    const { level, blocks } = this.section;
+    const [first] = blocks.flatMap((block) => (block.kind === 'run' ? block.lines.flatMap(({ statements }) => statements) : []));
+    // In a lesson, a section without commands passes the cluster on to the next one.
+    const continues =
+      this.sections.length > 0 && !this.hasOwnSession && (first === undefined ? this.options.lenient : first.verb !== 'use');
+    if (level === 2 || blocks.length > 0) this.sections.push({ ...this.section, continues });
+  }
+
+  private addFence(fence: CodeFence, at: SourceSpan): void {
+    if (fence.info === 'guess') {
+      const guess = parsePrediction(fence.body, fence.line);
+      if ('ask' in guess) this.pendingPrediction = this.resolveFields(guess, fence);
+      else this.addBrokenBlock(guess, at);
+      this.pendingQuestion = 'ask' in guess ? guess.ask : this.pendingQuestion;
+      return;
+    }
+    const parsed = parseFence(fence, at, this.exercises);
+    if (!('kind' in parsed)) this.addBrokenBlock(parsed, at);
+    else if (parsed.kind === 'run' && this.pendingPrediction !== undefined) {
+      const named = this.options.lenient && parsed.name === undefined ? { name: this.generateName(this.pendingQuestion) } : {};
+      this.section.blocks.push({ ...parsed, ...named, guess: this.pendingPrediction });
+      this.pendingPrediction = undefined;
+    } else this.section.blocks.push(this.resolveFields(parsed, fence));
+  }
+
+  /**
+   * Markdown in YAML stays a string, which is parsed when it is shown. This makes those strings
+   * independent of the document's link definitions, and checks their limits.
+   */
+  private resolveFields<T>(value: T, fence: CodeFence, key: string = ''): T {
+    if (typeof value === 'string')
+      return (key === 'title' ? parseTitle(value) : MARKDOWN_FIELDS.has(key) ? this.resolveField(value, fence) : value) as T;
+    if (typeof value !== 'object' || value === null || OPAQUE_FIELDS.has(key)) return value;
+    if (Array.isArray(value)) return value.map((item) => this.resolveFields(item, fence, key)) as T;
+    if (Object.getPrototypeOf(value) !== Object.prototype) return value;
+    return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, this.resolveFields(item, fence, name)])) as T;
+  }
+
+  private resolveField(source: string, fence: CodeFence): string {
+    if (isPlainField(source)) return source;
+    const resolved = this.document.resolveReferences(source);
+    const nodes = this.document.convertField(resolved, fence);
+    if (isProblem(nodes)) this.problems.push(nodes);
+    else this.collect(nodes, fence.line, fence.line + fence.body.length);
+    return resolved;
+  }
+
+  /**
+   * Derives a prediction's name from its question text, so that saved answers survive edits
+   * elsewhere in the file.
+   */
+  private generateName(ask: string): string {
+    const name = unusedName(slugify(`guess ${ask}`), (candidate) => this.exercises.has(candidate));
+    this.exercises.add(name);
+    return name;
+  }
+
+  private addBrokenBlock(problems: readonly Problem[], at: SourceSpan): void {
+    pushAll(this.problems, problems);
+    this.section.blocks.push({ kind: 'broken', problem: problems[0] ?? new Problem('this block cannot be read', undefined, at), at });
+  }
+}
+
+/** True for text with no link, picture or mark, and too little markup to reach a limit. */
+const isPlainField = (source: string): boolean =>
+  source.length <= MAX_PARAGRAPH && !/[[<]/.test(source) && source.split(/[>*_~+-]|\d[.)]/).length <= MAX_NESTING;
