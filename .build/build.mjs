@@ -2,7 +2,7 @@
 import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { buildData } from './data.mjs';
+import { buildData, importData } from './data.mjs';
 import { buildDeclarations } from './declarations.mjs';
 import { writeToDist } from './dist.mjs';
 import { importNodeBuiltins } from './node-builtins.mjs';
@@ -18,7 +18,7 @@ const data = await buildData();
 const result = await bundle({
   ...options,
   banner: {},
-  plugins: [replaceImports(REPLACEMENTS, { required: true }), importNodeBuiltins, mergeStartupChunks],
+  plugins: [replaceImports(REPLACEMENTS, { required: true }), importNodeBuiltins, importData, mergeStartupChunks],
   entryPoints: { cli: 'src/cli.ts', library: 'src/library/index.ts' },
   outdir: 'dist',
   sourcemap: process.argv.includes('--sourcemap'),

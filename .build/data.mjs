@@ -1,4 +1,4 @@
-// Compiles the data files in chapters/ to dist/NAME.json, so that the program needs no YAML parser
+// Compiles the data files in chapters/ to dist/NAME.js, so that the program needs no YAML parser
 // for them. To ship another data set, add it here and to DATA_NAMES in src/core/shipped-data.ts.
 import { readdirSync, readFileSync } from 'node:fs';
 import { writeToDist } from './dist.mjs';
@@ -14,10 +14,26 @@ const DATA_SETS = {
 
 /** Writes the files and returns their contents by name. Must run before a bundle embeds them. */
 export async function buildData() {
-  const files = new Map(Object.entries(DATA_SETS).map(([name, read]) => [`${name}.json`, Buffer.from(JSON.stringify(read()))]));
+  const files = new Map(Object.entries(DATA_SETS).map(([name, read]) => [`${name}.js`, toModule(read())]));
   for (const [name, contents] of files) await writeToDist(name, contents);
   return files;
 }
+
+/**
+ * A module whose second line is JSON. The library imports it, and the CLI, which cannot import
+ * synchronously, parses that line. The package thus needs only one copy.
+ */
+function toModule(value) {
+  return Buffer.from(`export default\n${JSON.stringify(value)}\n`);
+}
+
+/** An esbuild plugin for bundles in dist/, which import the data instead of embedding it. */
+export const importData = {
+  name: 'import-data',
+  setup(build) {
+    build.onResolve({ filter: /^#data\// }, ({ path }) => ({ path: `${path.replace('#data', '.')}.js`, external: true }));
+  },
+};
 
 function listFiles(folder, extension) {
   const names = readdirSync(folder).filter((name) => name.endsWith(extension) && !name.startsWith('.'));

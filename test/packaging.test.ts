@@ -5,6 +5,7 @@ import { basename, join } from 'node:path';
 import { buildSync } from 'esbuild';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parseLesson } from '../src/book/parse/lesson.ts';
+import { DATA_NAMES } from '../src/core/shipped-data.ts';
 import { assertDefined } from '../src/core/unreachable.ts';
 import { HeadlessPresentation } from '../src/frontends/tui/headless-presentation.ts';
 import { loadSystems } from '../src/systems/index.ts';
@@ -51,7 +52,7 @@ afterAll(() => rmSync(temporary, { recursive: true, force: true }));
 describe('the tarball', () => {
   it('contains only the program, the chapters and their documentation', () => {
     const expected =
-      /^(bin\/cap-tutor\.js|dist\/[\w-]+\.js|dist\/THIRD-PARTY-NOTICES\.txt|dist\/library\.d\.ts|dist\/web\.json\.br|dist\/(?:glossary|released-layout)\.json|chapters\/(?:\d\d-[\w-]+|README|reference\/[\w-]+)\.md|chapters\/workshops\/[\w-]+\.(?:md|cap)|README\.md|LICENSE|package\.json)$/;
+      /^(bin\/cap-tutor\.js|dist\/[\w-]+\.js|dist\/THIRD-PARTY-NOTICES\.txt|dist\/library\.d\.ts|dist\/web\.json\.br|chapters\/(?:\d\d-[\w-]+|README|reference\/[\w-]+)\.md|chapters\/workshops\/[\w-]+\.(?:md|cap)|README\.md|LICENSE|package\.json)$/;
     const paths = packed.files.map(({ path }) => path);
     expect(paths.filter((path) => !expected.test(path))).toEqual([]);
     for (const path of ['bin/cap-tutor.js', 'dist/cli.js', 'dist/THIRD-PARTY-NOTICES.txt', 'README.md', 'LICENSE', 'package.json']) {
@@ -280,7 +281,9 @@ describe('the bundle', () => {
     const chunks = [...staticImportClosure(metafile.outputs, 'dist/cli.js')].filter((path) => path.startsWith('dist/'));
     expect(chunks.length, 'list new lazy imports in .build/startup-chunks.mjs').toBeLessThanOrEqual(8);
     const files = chunks.flatMap((chunk) => Object.keys(metafile.outputs[chunk]?.inputs ?? {}));
-    expect(files.filter((file) => /^(dist|src\/(book|reader|frontends\/(export|web)))\//.test(file))).toEqual([]);
+    expect(files.filter((file) => /^src\/(book|reader|frontends\/(export|web))\//.test(file))).toEqual([]);
+    const imports = chunks.flatMap((chunk) => metafile.outputs[chunk]?.imports ?? []).map(({ path }) => path);
+    expect(imports.filter((path) => DATA_NAMES.some((name) => path === `./${name}.js`))).toEqual([]);
   });
 
   it('loads only the checkers when the library is imported', () => {

@@ -1,7 +1,7 @@
 /**
- * Content that is kept as files in chapters/ and compiled to dist/NAME.json by .build/data.mjs.
+ * Content that is kept as files in chapters/ and compiled to dist/NAME.js by .build/data.mjs.
  * Each entry point says where it comes from: the CLI reads the file on first use, while the web
- * page and the library embed it by importing `#data/NAME`.
+ * page and the library import it as `#data/NAME`.
  */
 
 export const DATA_NAMES = ['glossary', 'released-layout'] as const;

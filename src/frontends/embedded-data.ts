@@ -1,5 +1,5 @@
-import glossary from '#data/glossary' with { type: 'json' };
-import releasedLayout from '#data/released-layout' with { type: 'json' };
+import glossary from '#data/glossary';
+import releasedLayout from '#data/released-layout';
 import { DATA_NAMES, type DataName, provideData } from '../core/shipped-data.ts';
 
 const EMBEDDED: Readonly<Record<DataName, unknown>> = { glossary, 'released-layout': releasedLayout };

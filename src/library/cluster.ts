@@ -1,4 +1,4 @@
-import glossary from '#data/glossary' with { type: 'json' };
+import glossary from '#data/glossary';
 import { withInitialCounterValues } from '../commands/check/session-history.ts';
 import { openSession } from '../commands/index.ts';
 import { isProblem, Problem } from '../core/problem.ts';

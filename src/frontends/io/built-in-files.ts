@@ -1,11 +1,17 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { DATA_NAMES, provideData } from '../../core/shipped-data.ts';
+import { DATA_NAMES, type DataName, provideData } from '../../core/shipped-data.ts';
 
 /** Provides the shipped data from the files beside the bundle. Each is read on first use. */
 export function provideDataFiles(): void {
-  for (const name of DATA_NAMES) provideData(name, () => JSON.parse(readFileSync(new URL(`./${name}.json`, import.meta.url), 'utf8')));
+  for (const name of DATA_NAMES) provideData(name, () => readDataFile(name));
+}
+
+/** Importing the module would be asynchronous, but all of it after the first line is JSON. */
+function readDataFile(name: DataName): unknown {
+  const text = readFileSync(new URL(`./${name}.js`, import.meta.url), 'utf8');
+  return JSON.parse(text.slice(text.indexOf('\n')));
 }
 
 /** The built-in `chapters/` folder, which is next to the bundle's `dist/` folder. */
