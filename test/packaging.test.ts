@@ -286,6 +286,15 @@ describe('the bundle', () => {
     expect(imports.filter((path) => DATA_NAMES.some((name) => path === `./${name}.js`))).toEqual([]);
   });
 
+  it('runs a script without reading the shipped data', () => {
+    const copy = join(temporary, 'without-data');
+    const filter = (path: string): boolean => !DATA_NAMES.some((name) => basename(path) === `${name}.js`);
+    for (const path of ['bin', 'dist', 'package.json']) cpSync(join(PROJECT_ROOT, path), join(copy, path), { recursive: true, filter });
+    const run = (script: string) => runProcess(process.execPath, ['bin/cap-tutor.js', 'run', '-'], copy, script);
+    expect(run('set x 1; read x; expect 1')).toMatchObject({ status: 0, stderr: '' });
+    expect(run('glossary LWW').stderr).toContain('glossary.js is missing or damaged');
+  });
+
   it('loads only the checkers when the library is imported', () => {
     const files = [...staticImportClosure(metafile.outputs, 'dist/library.js')].flatMap((chunk) =>
       Object.keys(metafile.outputs[chunk]?.inputs ?? {}),

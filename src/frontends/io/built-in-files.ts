@@ -10,8 +10,14 @@ export function provideDataFiles(): void {
 
 /** Importing the module would be asynchronous, but all of it after the first line is JSON. */
 function readDataFile(name: DataName): unknown {
-  const text = readFileSync(new URL(`./${name}.js`, import.meta.url), 'utf8');
-  return JSON.parse(text.slice(text.indexOf('\n')));
+  const path = fileURLToPath(new URL(`./${name}.js`, import.meta.url));
+  try {
+    const text = readFileSync(path, 'utf8');
+    return JSON.parse(text.slice(text.indexOf('\n')));
+  } catch (cause) {
+    // Callers would take a system error to be about the user's input.
+    throw new Error(`${path} is missing or damaged; install cap-tutor again`, { cause });
+  }
 }
 
 /** The built-in `chapters/` folder, which is next to the bundle's `dist/` folder. */
