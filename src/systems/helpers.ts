@@ -73,6 +73,20 @@ export function alternativesOnOtherNodes(
 /** Without `timeout=`, the client waits indefinitely. */
 export const hasNoTimeout = ({ options }: OperationCall): boolean => options['timeout'] === undefined;
 
+/**
+ * The usual syntax of the common operations. A system spreads one into its `OperationSpec`, and
+ * adds the help text, the request builder and any better example.
+ */
+export const standardOperations = {
+  set: { verb: 'set', kind: 'write', params: ['key', 'value'], example: 'set x apple' },
+  read: { verb: 'read', kind: 'read', params: ['key'], example: 'read x' },
+  delete: { verb: 'delete', kind: 'delete', params: ['key'], example: 'delete x' },
+  cas: { verb: 'cas', kind: 'cas', params: ['key', 'expected|none', 'value'], example: 'cas x apple banana' },
+  add: { verb: 'add', kind: 'add', params: ['key', 'value'], example: 'add x 3' },
+  append: { verb: 'append', kind: 'insert', params: ['key', 'value'], example: 'append x milk' },
+  remove: { verb: 'remove', kind: 'remove', params: ['key', 'value'], example: 'remove x milk' },
+} as const satisfies Record<string, Partial<OperationSpec>>;
+
 /** The row operations of an SQL server, using that server's request builder and help texts. */
 export function sqlRowOperations(
   requestFor: (toStatement: (call: OperationCall) => SqlStatement | Problem) => OperationSpec['buildRequest'],
@@ -80,47 +94,33 @@ export function sqlRowOperations(
 ): readonly OperationSpec[] {
   return [
     {
-      verb: 'set',
-      kind: 'write',
-      params: ['key', 'value'],
+      ...standardOperations.set,
       help: texts.set,
-      example: 'set x apple',
       buildRequest: requestFor(({ key = '', value = '' }) => ({ kind: 'upsert', key, value })),
       mayBlock: hasNoTimeout,
     },
     {
-      verb: 'read',
-      kind: 'read',
-      params: ['key'],
+      ...standardOperations.read,
       help: texts.read,
       example: 'read x@b',
       buildRequest: requestFor(({ key = '' }) => ({ kind: 'select', key })),
       mayBlock: hasNoTimeout,
     },
     {
-      verb: 'delete',
-      kind: 'delete',
-      params: ['key'],
+      ...standardOperations.delete,
       help: 'delete a row (DELETE)',
-      example: 'delete x',
       buildRequest: requestFor(({ key = '' }) => ({ kind: 'delete', key })),
       mayBlock: hasNoTimeout,
     },
     {
-      verb: 'cas',
-      kind: 'cas',
-      params: ['key', 'expected|none', 'value'],
+      ...standardOperations.cas,
       help: texts.cas,
-      example: 'cas x apple banana',
       buildRequest: requestFor(({ key = '', value = '', expected = null }) => ({ kind: 'cas', key, expected, value })),
       mayBlock: hasNoTimeout,
     },
     {
-      verb: 'add',
-      kind: 'add',
-      params: ['key', 'value'],
+      ...standardOperations.add,
       help: texts.add,
-      example: 'add x 3',
       buildRequest: requestFor(({ key = '', value = '' }) =>
         /^[+-]?\d{1,15}$/.test(value)
           ? { kind: 'add', key, value: Number(value) }

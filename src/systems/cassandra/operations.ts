@@ -1,6 +1,7 @@
 import type { MachineId } from '../../core/ids.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
 import { parseDuration } from '../../core/units.ts';
+import { standardOperations } from '../helpers.ts';
 import type { OperationCall, OperationSpec } from '../system.ts';
 import { type ConsistencyLevel, isSerial, quorumLevelOf } from './consistency-levels.ts';
 import type { CassandraConfig } from './options.ts';
@@ -40,55 +41,17 @@ export type CassandraRequest = { readonly timeoutUs: number } & (
 );
 
 export const operations: readonly OperationSpec[] = [
+  { ...standardOperations.set, help: 'UPDATE kv SET v = value WHERE k = key', example: 'set x apple level=quorum', buildRequest },
+  { ...standardOperations.read, help: 'SELECT v FROM kv WHERE k = key', example: 'read x level=quorum', buildRequest },
+  { ...standardOperations.delete, help: 'DELETE FROM kv WHERE k = key: writes a tombstone', buildRequest },
   {
-    verb: 'set',
-    kind: 'write',
-    params: ['key', 'value'],
-    help: 'UPDATE kv SET v = value WHERE k = key',
-    example: 'set x apple level=quorum',
-    buildRequest,
-  },
-  { verb: 'read', kind: 'read', params: ['key'], help: 'SELECT v FROM kv WHERE k = key', example: 'read x level=quorum', buildRequest },
-  {
-    verb: 'delete',
-    kind: 'delete',
-    params: ['key'],
-    help: 'DELETE FROM kv WHERE k = key: writes a tombstone',
-    example: 'delete x',
-    buildRequest,
-  },
-  {
-    verb: 'cas',
-    kind: 'cas',
-    params: ['key', 'expected|none', 'value'],
+    ...standardOperations.cas,
     help: 'a lightweight transaction: UPDATE kv SET v = value WHERE k = key IF v = expected; `none` is IF NOT EXISTS',
-    example: 'cas x apple banana',
     buildRequest,
   },
-  {
-    verb: 'add',
-    kind: 'add',
-    params: ['key', 'value'],
-    help: 'UPDATE counters SET n = n + value WHERE k = key',
-    example: 'add x 3',
-    buildRequest,
-  },
-  {
-    verb: 'append',
-    kind: 'insert',
-    params: ['key', 'value'],
-    help: 'UPDATE sets SET s = s + {value} WHERE k = key: each element is a separate cell',
-    example: 'append x milk',
-    buildRequest,
-  },
-  {
-    verb: 'remove',
-    kind: 'remove',
-    params: ['key', 'value'],
-    help: 'UPDATE sets SET s = s - {value} WHERE k = key',
-    example: 'remove x milk',
-    buildRequest,
-  },
+  { ...standardOperations.add, help: 'UPDATE counters SET n = n + value WHERE k = key', buildRequest },
+  { ...standardOperations.append, help: 'UPDATE sets SET s = s + {value} WHERE k = key: each element is a separate cell', buildRequest },
+  { ...standardOperations.remove, help: 'UPDATE sets SET s = s - {value} WHERE k = key', buildRequest },
   {
     verb: 'repair',
     wording: { text: 'repair finished', style: 'dim' },

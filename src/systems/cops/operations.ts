@@ -1,5 +1,5 @@
 import { isProblem, type Problem } from '../../core/problem.ts';
-import { parseTimeoutOption } from '../helpers.ts';
+import { parseTimeoutOption, standardOperations } from '../helpers.ts';
 import type { OperationCall, OperationSpec, OptionSpec } from '../system.ts';
 
 export interface CopsRequest {
@@ -21,14 +21,7 @@ function buildRequest({ kind, key = '', value, options: settings }: OperationCal
 }
 
 export const operations: readonly OperationSpec[] = [
-  {
-    verb: 'set',
-    kind: 'write',
-    params: ['key', 'value'],
-    help: 'write locally and replicate asynchronously (put_after)',
-    example: 'set x apple',
-    buildRequest,
-  },
-  { verb: 'read', kind: 'read', params: ['key'], help: 'read from your local data centre (get)', example: 'read x@c', buildRequest },
-  { verb: 'delete', kind: 'delete', params: ['key'], help: 'write a deletion marker', example: 'delete x', buildRequest },
+  { ...standardOperations.set, help: 'write locally and replicate asynchronously (put_after)', buildRequest },
+  { ...standardOperations.read, help: 'read from your local data centre (get)', example: 'read x@c', buildRequest },
+  { ...standardOperations.delete, help: 'write a deletion marker', buildRequest },
 ];

@@ -2,7 +2,7 @@ import type { MachineId } from '../../core/ids.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
 import { replicasRequired } from '../../protocols/quorum/consistency-levels.ts';
 import type { Outcome } from '../../sim/process.ts';
-import { alternativesOnOtherNodes, formatCommand, parseTimeoutOption } from '../helpers.ts';
+import { alternativesOnOtherNodes, formatCommand, parseTimeoutOption, standardOperations } from '../helpers.ts';
 import type { AlternativeCommand, OperationCall, OperationSpec } from '../system.ts';
 import type { CouchConfig } from './types.ts';
 
@@ -66,23 +66,9 @@ function buildReplicateRequest(common: RequestBase, [from, to, ...more]: readonl
 }
 
 export const operations: readonly OperationSpec[] = [
-  {
-    verb: 'set',
-    kind: 'write',
-    params: ['key', 'value'],
-    help: 'write a document, based on the revision you last saw (PUT)',
-    example: 'set x apple',
-    buildRequest,
-  },
-  { verb: 'read', kind: 'read', params: ['key'], help: 'read the winning revision of a document (GET)', example: 'read x@b', buildRequest },
-  {
-    verb: 'delete',
-    kind: 'delete',
-    params: ['key'],
-    help: 'delete the revision that you saw last (DELETE)',
-    example: 'delete x',
-    buildRequest,
-  },
+  { ...standardOperations.set, help: 'write a document, based on the revision you last saw (PUT)', buildRequest },
+  { ...standardOperations.read, help: 'read the winning revision of a document (GET)', example: 'read x@b', buildRequest },
+  { ...standardOperations.delete, help: 'delete the revision that you saw last (DELETE)', buildRequest },
   {
     verb: 'conflicts',
     readOnly: true,

@@ -1,5 +1,6 @@
 import { isProblem, type Problem } from '../../core/problem.ts';
 import { parseDuration } from '../../core/units.ts';
+import { standardOperations } from '../helpers.ts';
 import type { OperationCall, OperationSpec } from '../system.ts';
 import type { DynamoRequest } from './client.ts';
 import { type DynamoConfig, parseQuorumSize } from './options.ts';
@@ -20,36 +21,17 @@ function requestFor(kind: DynamoRequest['kind']): OperationSpec['buildRequest'] 
 
 export const operations: readonly OperationSpec[] = [
   {
-    verb: 'set',
-    kind: 'write',
-    params: ['key', 'value'],
+    ...standardOperations.set,
     help: 'put with the context of your last read; reads first if you have not read since your last write',
-    example: 'set x apple',
     buildRequest: requestFor('put'),
   },
+  { ...standardOperations.read, help: 'get: returns all concurrent versions', buildRequest: requestFor('get') },
+  { ...standardOperations.delete, help: 'put a tombstone', buildRequest: requestFor('put') },
   {
-    verb: 'read',
-    kind: 'read',
-    params: ['key'],
-    help: 'get: returns all concurrent versions',
-    example: 'read x',
-    buildRequest: requestFor('get'),
-  },
-  { verb: 'delete', kind: 'delete', params: ['key'], help: 'put a tombstone', example: 'delete x', buildRequest: requestFor('put') },
-  {
-    verb: 'append',
-    kind: 'insert',
-    params: ['key', 'value'],
+    ...standardOperations.append,
     help: 'get the cart, merge its siblings, add an item and put it back',
     example: 'append cart milk',
     buildRequest: requestFor('add'),
   },
-  {
-    verb: 'remove',
-    kind: 'remove',
-    params: ['key', 'value'],
-    help: 'like append, but removes an item',
-    example: 'remove cart milk',
-    buildRequest: requestFor('take'),
-  },
+  { ...standardOperations.remove, help: 'like append, but removes an item', example: 'remove cart milk', buildRequest: requestFor('take') },
 ];

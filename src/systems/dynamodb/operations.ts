@@ -1,6 +1,6 @@
 import { isProblem, Problem } from '../../core/problem.ts';
 import type { Outcome } from '../../sim/process.ts';
-import { alternativesOnOtherNodes, formatCommand, parseTimeoutOption } from '../helpers.ts';
+import { alternativesOnOtherNodes, formatCommand, parseTimeoutOption, standardOperations } from '../helpers.ts';
 import type { AlternativeCommand, OperationCall, OperationSpec } from '../system.ts';
 import type { ClientMessage, ItemMutation } from './types.ts';
 
@@ -40,25 +40,16 @@ function buildMessage({ kind, key = '', value, expected, options }: OperationCal
 }
 
 export const operations: readonly OperationSpec[] = [
-  { verb: 'set', kind: 'write', params: ['key', 'value'], help: 'write an item (PutItem)', example: 'set x apple', buildRequest },
+  { ...standardOperations.set, help: 'write an item (PutItem)', buildRequest },
   {
-    verb: 'read',
-    kind: 'read',
-    params: ['key'],
+    ...standardOperations.read,
     help: 'read an item (GetItem); may be stale unless ConsistentRead=true',
     example: 'read x ConsistentRead=true',
     buildRequest,
   },
-  { verb: 'delete', kind: 'delete', params: ['key'], help: 'delete an item (DeleteItem)', example: 'delete x', buildRequest },
-  {
-    verb: 'cas',
-    kind: 'cas',
-    params: ['key', 'expected|none', 'value'],
-    help: 'write an item if it has the expected value (PutItem with a ConditionExpression)',
-    example: 'cas x apple banana',
-    buildRequest,
-  },
-  { verb: 'add', kind: 'add', params: ['key', 'value'], help: 'add to a number (UpdateItem with ADD)', example: 'add x 3', buildRequest },
+  { ...standardOperations.delete, help: 'delete an item (DeleteItem)', buildRequest },
+  { ...standardOperations.cas, help: 'write an item if it has the expected value (PutItem with a ConditionExpression)', buildRequest },
+  { ...standardOperations.add, help: 'add to a number (UpdateItem with ADD)', buildRequest },
 ];
 
 /** Suggests other nodes and, for a read, the other consistency mode. */

@@ -2,7 +2,7 @@ import type { MachineId } from '../../core/ids.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
 import type { EtcdRequest } from '../../protocols/etcd/types.ts';
 import type { Outcome } from '../../sim/process.ts';
-import { alternativesOnOtherNodes, formatCommand } from '../helpers.ts';
+import { alternativesOnOtherNodes, formatCommand, standardOperations } from '../helpers.ts';
 import type { AlternativeCommand, OperationCall, OperationSpec } from '../system.ts';
 import { clientTimeoutOf, parseTtl } from './options.ts';
 
@@ -37,23 +37,18 @@ function buildRequest(call: OperationCall): EtcdRequest | Problem {
 }
 
 export const operations: readonly OperationSpec[] = [
-  { verb: 'set', kind: 'write', params: ['key', 'value'], help: 'put a value (etcdctl put)', example: 'set x apple', buildRequest },
+  { ...standardOperations.set, help: 'put a value (etcdctl put)', buildRequest },
   {
-    verb: 'read',
-    kind: 'read',
-    params: ['key'],
+    ...standardOperations.read,
     help: 'get a value (etcdctl get)',
     example: 'read x@c level=serializable',
     buildRequest,
     mayBlock: ({ options }) => options['driver'] === 'go' && options['timeout'] === undefined,
   },
-  { verb: 'delete', kind: 'delete', params: ['key'], help: 'remove a key (etcdctl del)', example: 'delete x', buildRequest },
+  { ...standardOperations.delete, help: 'remove a key (etcdctl del)', buildRequest },
   {
-    verb: 'cas',
-    kind: 'cas',
-    params: ['key', 'expected|none', 'value'],
+    ...standardOperations.cas,
     help: 'compare-and-set: put a value if the current one matches; none matches a missing key (etcdctl txn)',
-    example: 'cas x apple banana',
     buildRequest,
   },
 ];

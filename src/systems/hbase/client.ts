@@ -1,7 +1,7 @@
 import { isProblem, Problem } from '../../core/problem.ts';
 import { type OwnerClientRequest, OwnerRoutingClient } from '../../protocols/owner-routing-client.ts';
 import type { CloseReason, Outcome } from '../../sim/process.ts';
-import { formatCommand, parseTimeoutOption } from '../helpers.ts';
+import { formatCommand, parseTimeoutOption, standardOperations } from '../helpers.ts';
 import type { AlternativeCommand, OperationCall, OperationSpec } from '../system.ts';
 import { type HBaseQuery, NOT_SERVING_ERROR, RPC_TIMEOUTS } from './types.ts';
 
@@ -59,25 +59,16 @@ function buildRequest(call: OperationCall): OwnerClientRequest<HBaseQuery> | Pro
 }
 
 export const operations: readonly OperationSpec[] = [
-  { verb: 'set', kind: 'write', params: ['key', 'value'], help: 'write a row (Put)', example: 'set x apple', buildRequest },
+  { ...standardOperations.set, help: 'write a row (Put)', buildRequest },
   {
-    verb: 'read',
-    kind: 'read',
-    params: ['key'],
+    ...standardOperations.read,
     help: 'read a row from its region server (Get); with consistency=timeline, a secondary replica may answer after 10 ms',
     example: 'read x consistency=timeline',
     buildRequest,
   },
-  { verb: 'delete', kind: 'delete', params: ['key'], help: 'delete a row (Delete)', example: 'delete x', buildRequest },
-  {
-    verb: 'cas',
-    kind: 'cas',
-    params: ['key', 'expected|none', 'value'],
-    help: 'write a row if it has the expected value (checkAndMutate)',
-    example: 'cas x apple banana',
-    buildRequest,
-  },
-  { verb: 'add', kind: 'add', params: ['key', 'value'], help: 'add to a counter (Increment)', example: 'add x 3', buildRequest },
+  { ...standardOperations.delete, help: 'delete a row (Delete)', buildRequest },
+  { ...standardOperations.cas, help: 'write a row if it has the expected value (checkAndMutate)', buildRequest },
+  { ...standardOperations.add, help: 'add to a counter (Increment)', buildRequest },
 ];
 
 /** Suggests sending the request from another node and, for a failed read, timeline consistency. */

@@ -1,6 +1,6 @@
 import { isProblem, Problem } from '../../core/problem.ts';
 import type { Outcome } from '../../sim/process.ts';
-import { alternativesOnOtherNodes, formatCommand, parseTimeoutOption } from '../helpers.ts';
+import { alternativesOnOtherNodes, formatCommand, parseTimeoutOption, standardOperations } from '../helpers.ts';
 import type { AlternativeCommand, OperationCall, OperationSpec } from '../system.ts';
 import { parseTimeOption, parseWriteConcern, type READ_PREFERENCES } from './options.ts';
 import type { FindCommand, MongoCommand, MongoConfig } from './types.ts';
@@ -65,35 +65,16 @@ function mayBlock({ kind, options }: OperationCall): boolean {
 }
 
 export const operations: readonly OperationSpec[] = [
+  { ...standardOperations.set, help: 'write a document (updateOne with upsert)', example: 'set x apple w=1', buildRequest, mayBlock },
+  { ...standardOperations.read, help: 'read a document (findOne)', example: 'read x readConcern=majority', buildRequest, mayBlock },
+  { ...standardOperations.delete, help: 'delete a document (deleteOne)', buildRequest, mayBlock },
   {
-    verb: 'set',
-    kind: 'write',
-    params: ['key', 'value'],
-    help: 'write a document (updateOne with upsert)',
-    example: 'set x apple w=1',
-    buildRequest,
-    mayBlock,
-  },
-  {
-    verb: 'read',
-    kind: 'read',
-    params: ['key'],
-    help: 'read a document (findOne)',
-    example: 'read x readConcern=majority',
-    buildRequest,
-    mayBlock,
-  },
-  { verb: 'delete', kind: 'delete', params: ['key'], help: 'delete a document (deleteOne)', example: 'delete x', buildRequest, mayBlock },
-  {
-    verb: 'cas',
-    kind: 'cas',
-    params: ['key', 'expected|none', 'value'],
+    ...standardOperations.cas,
     help: 'update a document if it has the expected value (updateOne with that value in the filter)',
-    example: 'cas x apple banana',
     buildRequest,
     mayBlock,
   },
-  { verb: 'add', kind: 'add', params: ['key', 'value'], help: 'add to a number ($inc)', example: 'add x 3', buildRequest, mayBlock },
+  { ...standardOperations.add, help: 'add to a number ($inc)', buildRequest, mayBlock },
   {
     verb: 'stepdown',
     kind: 'admin',

@@ -1,5 +1,6 @@
 import { isProblem, type Problem } from '../../core/problem.ts';
 import { parseDuration } from '../../core/units.ts';
+import { standardOperations } from '../helpers.ts';
 import type { OperationCall, OperationSpec } from '../system.ts';
 import type { RedisCommand } from './types.ts';
 
@@ -19,31 +20,10 @@ function requestFor(name: RedisCommand['name']): OperationSpec['buildRequest'] {
 }
 
 export const operations: readonly OperationSpec[] = [
-  { verb: 'set', kind: 'write', params: ['key', 'value'], help: 'SET key value', example: 'set x apple', buildRequest: requestFor('SET') },
-  {
-    verb: 'read',
-    kind: 'read',
-    params: ['key'],
-    help: 'GET key, or SMEMBERS key for a set',
-    example: 'read x@b',
-    buildRequest: requestFor('GET'),
-  },
-  { verb: 'delete', kind: 'delete', params: ['key'], help: 'DEL key', example: 'delete x', buildRequest: requestFor('DEL') },
-  { verb: 'add', kind: 'add', params: ['key', 'value'], help: 'INCRBY key value', example: 'add x 3', buildRequest: requestFor('INCRBY') },
-  {
-    verb: 'append',
-    kind: 'insert',
-    params: ['key', 'value'],
-    help: 'SADD key value',
-    example: 'append x milk',
-    buildRequest: requestFor('SADD'),
-  },
-  {
-    verb: 'remove',
-    kind: 'remove',
-    params: ['key', 'value'],
-    help: 'SREM key value',
-    example: 'remove x milk',
-    buildRequest: requestFor('SREM'),
-  },
+  { ...standardOperations.set, help: 'SET key value', buildRequest: requestFor('SET') },
+  { ...standardOperations.read, help: 'GET key, or SMEMBERS key for a set', example: 'read x@b', buildRequest: requestFor('GET') },
+  { ...standardOperations.delete, help: 'DEL key', buildRequest: requestFor('DEL') },
+  { ...standardOperations.add, help: 'INCRBY key value', buildRequest: requestFor('INCRBY') },
+  { ...standardOperations.append, help: 'SADD key value', buildRequest: requestFor('SADD') },
+  { ...standardOperations.remove, help: 'SREM key value', buildRequest: requestFor('SREM') },
 ];

@@ -2,7 +2,7 @@ import { type MachineId, NO_MACHINE } from '../../core/ids.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
 import { clipInput } from '../../core/text.ts';
 import type { Outcome } from '../../sim/process.ts';
-import { alternativesOnOtherNodes, followResultWording, hasNoTimeout, parseTimeoutOption } from '../helpers.ts';
+import { alternativesOnOtherNodes, followResultWording, hasNoTimeout, parseTimeoutOption, standardOperations } from '../helpers.ts';
 import type { AlternativeCommand, OperationCall, OperationSpec } from '../system.ts';
 import type { RedisCommand, RedisConfig } from './types.ts';
 
@@ -62,35 +62,26 @@ const mayBlockOnWait = (call: OperationCall): boolean => call.options['wait'] !=
 
 export const operations: readonly OperationSpec[] = [
   {
-    verb: 'set',
-    kind: 'write',
-    params: ['key', 'value'],
+    ...standardOperations.set,
     help: 'set a key (SET); with wait=N, then wait for N replicas to acknowledge it (WAIT)',
     example: 'set x apple wait=1 timeout=1s',
     buildRequest: requestFor((call) => ({ kind: 'set', key: call.key ?? '', value: call.value ?? '', wait: waitOptions(call) })),
     mayBlock: mayBlockOnWait,
   },
   {
-    verb: 'read',
-    kind: 'read',
-    params: ['key'],
+    ...standardOperations.read,
     help: 'read a key (GET); a replica may return stale data',
     example: 'read x@c',
     buildRequest: requestFor(({ key = '' }) => ({ kind: 'get', key })),
   },
   {
-    verb: 'delete',
-    kind: 'delete',
-    params: ['key'],
+    ...standardOperations.delete,
     help: 'delete a key (DEL)',
-    example: 'delete x',
     buildRequest: requestFor((call) => ({ kind: 'set', key: call.key ?? '', value: null, wait: waitOptions(call) })),
     mayBlock: mayBlockOnWait,
   },
   {
-    verb: 'add',
-    kind: 'add',
-    params: ['key', 'value'],
+    ...standardOperations.add,
     help: 'add to a number (INCRBY)',
     example: 'add stock -1',
     buildRequest: requestFor((call) => {

@@ -1,6 +1,7 @@
 import { isProblem, Problem } from '../../core/problem.ts';
 import { parseDuration } from '../../core/units.ts';
 import type { QuorumRequirement } from '../../protocols/quorum/types.ts';
+import { standardOperations } from '../helpers.ts';
 import type { OperationCall, OperationSpec, Options } from '../system.ts';
 import type { RiakRequest } from './client.ts';
 import { validateFieldUpdate, validateIncrement } from './map-crdt.ts';
@@ -100,51 +101,28 @@ function validateBucketType(
 
 export const operations: readonly OperationSpec[] = [
   {
-    verb: 'set',
-    kind: 'write',
-    params: ['key', 'value'],
+    ...standardOperations.set,
     help: 'store an object with the context of your last fetch; overwriting without a fetch creates a sibling',
     example: 'set x apple pw=quorum',
     buildRequest: requestFor('put'),
   },
   {
-    verb: 'read',
-    kind: 'read',
-    params: ['key'],
+    ...standardOperations.read,
     help: 'fetch an object and its siblings',
     example: 'read x pr=quorum',
     resolveArguments: excludeMapsFromHistory,
     buildRequest: requestFor('get'),
   },
+  { ...standardOperations.delete, help: 'store a tombstone', resolveArguments: excludeMapsFromHistory, buildRequest: requestFor('delete') },
+  { ...standardOperations.add, help: 'increment a counter; increments from all nodes are summed', buildRequest: requestFor('count') },
   {
-    verb: 'delete',
-    kind: 'delete',
-    params: ['key'],
-    help: 'store a tombstone',
-    example: 'delete x',
-    resolveArguments: excludeMapsFromHistory,
-    buildRequest: requestFor('delete'),
-  },
-  {
-    verb: 'add',
-    kind: 'add',
-    params: ['key', 'value'],
-    help: 'increment a counter; increments from all nodes are summed',
-    example: 'add x 3',
-    buildRequest: requestFor('count'),
-  },
-  {
-    verb: 'append',
-    kind: 'insert',
-    params: ['key', 'value'],
+    ...standardOperations.append,
     help: 'fetch the cart, merge its siblings, add to it and store it; with datatype=set: add to the set',
     example: 'append cart milk',
     buildRequest: requestFor('add'),
   },
   {
-    verb: 'remove',
-    kind: 'remove',
-    params: ['key', 'value'],
+    ...standardOperations.remove,
     help: 'like append, but removes an item; in a set or map, only what you fetched is removed',
     example: 'remove cart milk',
     resolveArguments: excludeMapsFromHistory,

@@ -1,7 +1,7 @@
 import { isProblem, Problem } from '../../core/problem.ts';
 import { clientReadTimeoutUs, type ZkConfig } from '../../protocols/zookeeper/types.ts';
 import type { Outcome } from '../../sim/process.ts';
-import { alternativesOnOtherNodes, hasNoTimeout, parseTimeoutOption } from '../helpers.ts';
+import { alternativesOnOtherNodes, hasNoTimeout, parseTimeoutOption, standardOperations } from '../helpers.ts';
 import type { AlternativeCommand, OperationCall, OperationSpec } from '../system.ts';
 
 export interface ZkRequest {
@@ -35,29 +35,17 @@ function requestBuilder(kind: ZkRequest['kind']): OperationSpec['buildRequest'] 
 }
 
 export const operations: readonly OperationSpec[] = [
+  { ...standardOperations.set, help: 'write a znode, creating it if necessary (setData, create)', buildRequest: requestBuilder('set') },
   {
-    verb: 'set',
-    kind: 'write',
-    params: ['key', 'value'],
-    help: 'write a znode, creating it if necessary (setData, create)',
-    example: 'set x apple',
-    buildRequest: requestBuilder('set'),
-  },
-  {
-    verb: 'read',
-    kind: 'read',
-    params: ['key'],
+    ...standardOperations.read,
     help: 'read a znode from the connected server; may be stale (getData)',
     example: 'read x@c',
     buildRequest: requestBuilder('get'),
   },
-  { verb: 'delete', kind: 'delete', params: ['key'], help: 'delete a znode', example: 'delete x', buildRequest: requestBuilder('delete') },
+  { ...standardOperations.delete, help: 'delete a znode', buildRequest: requestBuilder('delete') },
   {
-    verb: 'cas',
-    kind: 'cas',
-    params: ['key', 'expected|none', 'value'],
+    ...standardOperations.cas,
     help: 'write a znode if it has the expected value (getData, then setData with that version)',
-    example: 'cas x apple banana',
     buildRequest: requestBuilder('cas'),
   },
   {
