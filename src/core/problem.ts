@@ -26,6 +26,7 @@ export class Problem {
   readonly what: string;
   readonly remedy: string | undefined;
   readonly at: SourceSpan | undefined;
+  /** A `#` field, so that comparing or serialising a problem sees only the fields above. */
   readonly #remedy: string | ExampleRemedy | undefined;
 
   constructor(what: string, remedy?: string | ExampleRemedy, at?: SourceSpan) {

@@ -1,41 +1,41 @@
 import type { OpId } from '../core/ids.ts';
 import type { Json } from '../core/json-value-type.ts';
 import type { ResultTable, Value } from '../sim/process.ts';
+import type { ResultRow } from './json-types.ts';
 
 // The data that views display: command results, cluster state and checker verdicts. It contains no
 // layout.
+
+/** The fields of a JSON row that a record lacks or holds in another form. */
+type ConvertedField =
+  | 'at'
+  | 'took'
+  | 'value'
+  | 'latest'
+  | 'nodes'
+  | 'file'
+  | 'f'
+  | 'stats'
+  | 'comparison'
+  | 'note'
+  | 'cluster'
+  | 'explanation';
 
 /**
  * The result of one command, and the source of one JSON Lines row (see chapters/reference/cli.md).
  * Fields that do not apply are absent. Times are virtual microseconds, which the JSON output
  * converts to milliseconds. An operation's record is created when it completes.
  */
-export interface ResultRecord {
-  readonly n: number;
-  /** The line number in the script or standard input, starting at 1. Set by the front end. */
-  readonly line?: number;
-  readonly command: string;
-  readonly kind: string;
+export interface ResultRecord extends Omit<ResultRow, ConvertedField> {
   readonly atUs: number;
   readonly tookUs: number;
-  readonly outcome: 'ok' | 'fail' | 'unknown' | 'done' | 'invalid';
-  readonly client?: string;
-  readonly node?: string;
-  readonly key?: string;
   readonly value?: Value;
   /** Replaces `value` if the response is tabular. */
   readonly table?: ResultTable;
   /** True if `value` is from the response, not the request. Used only in text output. */
   readonly answered?: true;
-  readonly stale?: boolean;
   /** The latest acknowledged value, or `null` if no write had been acknowledged. */
   readonly latest?: Value;
-  readonly error?: string;
-  readonly call?: number;
-  readonly return?: number;
-  readonly pending?: true;
-  readonly sides?: readonly (readonly string[])[];
-  readonly models?: Readonly<Record<string, { readonly valid: boolean | 'unknown'; readonly witness?: readonly OpId[] }>>;
   /** The staleness measured by a `t-staleness` check. Used only in text output. */
   readonly stalenessUs?: number;
   /**
@@ -43,38 +43,21 @@ export interface ResultRecord {
    * arguments. Text output shows only `models`.
    */
   readonly allModels?: ResultRecord['models'];
-  readonly held?: boolean;
-  /** The expected result of an `expect`, or the value that a `cas` compares with. */
-  readonly expected?: string;
-  readonly actual?: string;
   readonly nodes?: Readonly<Record<string, Json>>;
-  /** True if a `cas` failed because the current value did not match. */
-  readonly compared?: true;
   /** True if the request reached the node and the error came from there. Not printed. */
   readonly served?: true;
-  /** The process name in the history, if it differs from the client name. */
-  readonly process?: string;
   /**
    * The operation's name in the history, if it differs from the verb: `append` to a set is `add`.
    */
   readonly f?: 'add';
-  /** For `hunt`, the number of runs tried. `script` holds the counterexample, if one was found. */
-  readonly runs?: number;
-  readonly script?: readonly string[];
-  /** The operation's consistency level, if the system has levels. */
-  readonly level?: string;
   /** Outcomes and latencies by operation, level, node and client. */
   readonly stats?: readonly OperationStats[];
   /** For `compare`, the results of the same commands on several systems. */
   readonly comparison?: readonly CommandComparison[];
-  /** The enclosing transaction, identified by the command number of its `begin`. */
-  readonly txn?: OpId;
   /** The fencing token that the operation obtained. */
   readonly fencingToken?: number;
   /** Annotations shown after the outcome, such as `rev 3`, `fence 1` or `via b`. */
   readonly notes?: readonly string[];
-  /** For `save`, the path of the backup of the file's previous content. */
-  readonly backup?: string;
   /**
    * For a stale read, the time from the latest write's acknowledgement to the read's return. Used
    * only in text output.
