@@ -1,6 +1,6 @@
 // Bundles the browser front end, which `cap-tutor export` embeds in a page.
 import { readFile } from 'node:fs/promises';
-import { brotliCompressSync, constants } from 'node:zlib';
+import { brotliCompressSync, brotliDecompressSync, constants } from 'node:zlib';
 import { bundledPackages, notices } from './notices.mjs';
 import { bundle, options } from './options.mjs';
 
@@ -23,6 +23,16 @@ export async function buildWebAssets() {
   const packages = bundledPackages(metafile);
   const licences = `${await readFile('LICENSE', 'utf8')}\n${await notices(packages)}`;
   const assets = JSON.stringify({ loader: output('loader.js'), script: output('main.js'), style: output('main.css'), licences });
-  // The package's gzip alone would exceed its size budget. Qualities above 9 take seconds.
-  return { packages, contents: brotliCompressSync(assets, { params: { [constants.BROTLI_PARAM_QUALITY]: 9 } }) };
+  return { packages, contents: await compress(assets) };
+}
+
+/**
+ * The package's gzip alone would exceed its size budget. This quality takes a few seconds, so the
+ * last build's file is reused if it has the same text.
+ */
+async function compress(text) {
+  const previous = await readFile('dist/web.json.br')
+    .then((contents) => (brotliDecompressSync(contents).toString() === text ? contents : undefined))
+    .catch(() => undefined);
+  return previous ?? brotliCompressSync(text, { params: { [constants.BROTLI_PARAM_QUALITY]: 10 } });
 }

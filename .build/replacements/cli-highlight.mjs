@@ -9,8 +9,11 @@ import javascript from 'highlight.js/lib/languages/javascript';
 import json from 'highlight.js/lib/languages/json';
 import yaml from 'highlight.js/lib/languages/yaml';
 
-for (const [name, language] of Object.entries({ bash, clojure, javascript, json, yaml })) {
-  hljs.registerLanguage(name, language);
+/** Builds the grammars on first use, to keep that out of start-up. */
+function hasGrammar(language) {
+  if (hljs.listLanguages().length === 0)
+    for (const [name, grammar] of Object.entries({ bash, clojure, javascript, json, yaml })) hljs.registerLanguage(name, grammar);
+  return hljs.getLanguage(language) !== undefined;
 }
 
 const paint = {
@@ -29,7 +32,7 @@ const entities = { '&amp;': '&', '&lt;': '<', '&gt;': '>', '&quot;': '"', '&#x27
 const decode = (html) => html.replace(/&(?:amp|lt|gt|quot|#x27);/g, (entity) => entities[entity]);
 
 export function highlight(code, { language } = {}) {
-  if (!language || !hljs.getLanguage(language)) return code;
+  if (!language || !hasGrammar(language)) return code;
   const html = hljs.highlight(code, { language, ignoreIllegals: true }).value;
   const open = [];
   let out = '';

@@ -56,6 +56,8 @@ class LessonTokenizer extends Tokenizer {
   /** marked looks for an underline from each line of a list item to the end of its paragraph. */
   override lheading(src: string): Tokens.Heading | undefined {
     const start = src.slice(0, MAX_PARAGRAPH);
+    // marked's pattern is slow to compile, and most documents never need it.
+    if (!/\n *[=-]+[ \t]*$/m.test(start)) return undefined;
     return this.lexer.state.lastToken?.type === 'text' && this.lexer.state.lastToken.raw.length > MAX_PARAGRAPH
       ? undefined
       : super.lheading(start.slice(0, findFormulaBlock(start)));

@@ -9,7 +9,13 @@ export interface InputLine {
   readonly pos: number;
 }
 
-const segmenter = new Intl.Segmenter('en', { granularity: 'grapheme' });
+let segmenter: Intl.Segmenter | undefined;
+
+/** Creates the segmenter on first use, because loading its rules would delay the first frame. */
+function segment(text: string): Intl.Segments {
+  segmenter ??= new Intl.Segmenter('en', { granularity: 'grapheme' });
+  return segmenter.segment(text);
+}
 
 /**
  * Intl.Segmenter takes quadratic time on Node 20, so text is segmented in chunks of this length.
@@ -25,7 +31,7 @@ export function splitGraphemes(text: string): string[] {
     // Do not end a chunk inside a surrogate pair: the half would become the last segment and hide
     // an incomplete grapheme before it.
     if (isHighSurrogate(text.charCodeAt(to - 1)) && to < text.length) to++;
-    const parts = Array.from(segmenter.segment(text.slice(from, to)), (s) => s.segment);
+    const parts = Array.from(segment(text.slice(from, to)), (s) => s.segment);
     // The last grapheme may continue past the chunk, so segment it again with the next chunk.
     if (to < text.length) parts.pop();
     for (const part of parts) from += part.length;
@@ -53,7 +59,7 @@ export function joinAtCursor(before: string, after: string): InputLine {
 
 function snapToGrapheme(text: string, pos: number): number {
   if (pos <= 0 || pos >= text.length) return Math.max(0, Math.min(text.length, pos));
-  const grapheme = segmenter.segment(text).containing(pos);
+  const grapheme = segment(text).containing(pos);
   return grapheme === undefined || grapheme.index === pos ? pos : grapheme.index + grapheme.segment.length;
 }
 
@@ -63,11 +69,11 @@ export function moveCursor(line: InputLine, pos: number): InputLine {
 }
 
 export function previousGraphemeBoundary(text: string, pos: number): number {
-  return pos <= 0 ? 0 : (segmenter.segment(text).containing(pos - 1)?.index ?? pos - 1);
+  return pos <= 0 ? 0 : (segment(text).containing(pos - 1)?.index ?? pos - 1);
 }
 
 export function nextGraphemeBoundary(text: string, pos: number): number {
-  const grapheme = segmenter.segment(text).containing(pos);
+  const grapheme = segment(text).containing(pos);
   return grapheme === undefined ? text.length : grapheme.index + grapheme.segment.length;
 }
 
