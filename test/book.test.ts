@@ -47,7 +47,7 @@ describe('the first chapter', () => {
   it('asks the reader for a prediction within 100 words', () => {
     const [first] = book.chapters;
     const blocks = first?.sections.flatMap((section) => section.blocks) ?? [];
-    const guess = blocks.findIndex((block) => block.kind === 'run' && block.guess !== undefined);
+    const guess = blocks.findIndex((block) => block.kind === 'run' && block.prediction !== undefined);
     const words = blocks.slice(0, guess).flatMap((block) => (block.kind === 'prose' ? plainText(block.nodes).match(/[\w’']+/g) : []));
     expect(guess).toBeGreaterThan(0);
     expect(words.length).toBeLessThanOrEqual(100);

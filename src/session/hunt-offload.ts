@@ -8,7 +8,7 @@ export interface HuntTask {
   readonly property: string;
   /** The options as typed, such as `{ runs: '500' }`. */
   readonly options: Readonly<Record<string, string>>;
-  readonly promised: readonly TrackedWrite[] | undefined;
+  readonly trackedWrites: readonly TrackedWrite[] | undefined;
 }
 
 export interface HuntReport {

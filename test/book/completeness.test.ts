@@ -34,7 +34,7 @@ const exercises = chapters.flatMap(({ number, sections }, i) => {
     .flatMap((block) => {
       if (block.kind === 'exercise') return [`${number} ${kindAt(block.at.line)} ${block.exercise.slug}`];
       if (block.kind === 'timeline') return [`${number} order ${block.exercise.slug}`];
-      return block.kind === 'run' && block.guess !== undefined ? [`${number} predict ${block.name}`] : [];
+      return block.kind === 'run' && block.prediction !== undefined ? [`${number} predict ${block.name}`] : [];
     });
 });
 

@@ -138,7 +138,7 @@ describe('prose', () => {
     expect(html(text)).toBe('<p><a href="https://raft.example">Paper</a></p>');
     expect(parse(text).sections[0]?.blocks[1]).toMatchObject({
       name: 'guess-see-the-paper-raft-not-raft',
-      guess: { ask: 'See [the paper](<https://raft.example>), not `[raft]`.' },
+      prediction: { ask: 'See [the paper](<https://raft.example>), not `[raft]`.' },
     });
   });
 

@@ -148,7 +148,7 @@ describe('page blocks', () => {
 
   it('attaches a prediction to the next run block and parses block names', () => {
     const { sections } = buildChapter(`${guess}\nText.\n\n${codeFence('cap name=silent', 'read x')}\n${codeFence('cap', 'read x')}`);
-    expect(sections[0]?.blocks.map((block) => [block.kind, block.kind === 'run' ? [block.name, block.guess?.ask] : ''])).toEqual([
+    expect(sections[0]?.blocks.map((block) => [block.kind, block.kind === 'run' ? [block.name, block.prediction?.ask] : ''])).toEqual([
       ['prose', ''],
       ['run', ['silent', 'Who?']],
       ['run', [undefined, undefined]],
@@ -162,12 +162,12 @@ describe('page blocks', () => {
       `A **cut** <!-- word --> is one. <!-- S7 -->\n\n${codeFence('cap picture', '> show\n  a')}\n${twins}`,
       front,
     );
-    expect(chapter?.promises).toEqual([{ key: 'seat', value: 'ana', text: 'Ana paid' }]);
+    expect(chapter?.trackedWrites).toEqual([{ key: 'seat', value: 'ana', text: 'Ana paid' }]);
     expect(chapter?.sections[0]).toMatchObject({ terms: ['cut'], claims: [{ id: 'S7' }] });
     expect(chapter?.sections[0]?.blocks).toMatchObject([
       { kind: 'prose', nodes: [{ content: [{ text: 'A ' }, { kind: 'strong', term: 'cut' }, { text: ' is one.' }] }] },
       { kind: 'picture', lines: [{ output: ['  a'] }] },
-      { kind: 'twins', machine: 'c', scenarios: [{ title: 'One' }, { title: 'Two', lines: [{ source: 'read x; read x' }] }] },
+      { kind: 'comparison', nodeName: 'c', scenarios: [{ title: 'One' }, { title: 'Two', lines: [{ source: 'read x; read x' }] }] },
     ]);
   });
 

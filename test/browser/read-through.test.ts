@@ -58,7 +58,7 @@ async function answerInBoth(page: Page, reader: HeadlessReader, part: Interactiv
   switch (part.kind === 'run' ? 'run' : part.exercise.kind) {
     case 'run':
       await main.locator('.choice:enabled').last().click();
-      return reader.press(String(part.guess?.choices.length));
+      return reader.press(String(part.prediction?.choices.length));
     case 'timeline':
       await main.locator('.choice:enabled').first().click();
       return reader.press('1');

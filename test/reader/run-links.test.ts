@@ -17,7 +17,7 @@ function follow(fragment: string, maxSlices?: number) {
 
 function sessionAfter(lines: readonly string[]) {
   const session = openSession();
-  for (const line of lines) Array.from(runReaderLine(session, line, { promises: [] }));
+  for (const line of lines) Array.from(runReaderLine(session, line, { trackedWrites: [] }));
   return session;
 }
 

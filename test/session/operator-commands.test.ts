@@ -94,7 +94,7 @@ describe("chapter 12 with an operator's commands", () => {
   ])('solves %s', (slug, commands) => {
     const exercise = exercises?.find((candidate) => candidate.slug === slug);
     if (exercise === undefined || !('again' in exercise)) throw new Error(`${slug} is not a command exercise`);
-    const run = new ExerciseRun(exercise, (options) => openSession({ promised: chapter?.promises ?? [], ...options }));
+    const run = new ExerciseRun(exercise, (options) => openSession({ trackedWrites: chapter?.trackedWrites ?? [], ...options }));
     runToCompletion(run.start());
     type(run.session, commands);
     expect(runToCompletion(run.grade()).solved).toBe(true);

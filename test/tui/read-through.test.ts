@@ -34,7 +34,7 @@ async function readThrough(reader: HeadlessReader, answer: (reader: HeadlessRead
     if (reader.state.size.columns === 80 && !reader.state.look.colour && !hasMoreBelow(reader.state)) expectNoSkippedText(reader, seen);
     const action = hasMoreBelow(reader.state) ? 'more' : nextEnterAction(reader.state.reading).action;
     if (reader.state.chapter !== chapter || action === 'chapter') return keys;
-    if (action === 'guess' || action === 'exercise') await answer(reader);
+    if (action === 'prediction' || action === 'exercise') await answer(reader);
     else await reader.press('return');
     await reader.finishPlayback();
     expectFitsScreen(reader);
@@ -74,7 +74,7 @@ function expectCleanPageBreak({ state, screen }: HeadlessReader): void {
 async function solve(reader: HeadlessReader): Promise<void> {
   const part = assertDefined(currentInteractivePart(reader.state.reading), 'an interactive part is open');
   if (part.kind === 'run') {
-    await reader.answer(String(part.guess?.choices.length));
+    await reader.answer(String(part.prediction?.choices.length));
     expect.soft(reader.screen).toMatch(/✓ Correct: |✗ Your answer: /);
     return;
   }
@@ -154,14 +154,14 @@ describe.each(book.map(({ file }, i) => [file, i] as const))('reading %s', (_, c
 /**
  * Returns variants of a recording with different outcomes and correct choices after the question.
  */
-function alternativeRecordings({ guess }: RunPart, recording: RunRecording): readonly RunRecording[] {
+function alternativeRecordings({ prediction }: RunPart, recording: RunRecording): readonly RunRecording[] {
   const outcomes = [
     ['ok', 'old'],
     ['unknown', null],
     ['fail', null],
     ['ok', null],
   ] as const;
-  const choices = guess?.choices.length ?? 0;
+  const choices = prediction?.choices.length ?? 0;
   return Array.from({ length: Math.max(choices, outcomes.length) }, (_, i): RunRecording => {
     const [outcome, value] = assertDefined(outcomes[i % outcomes.length], 'the index is in range');
     const changed = ({ row, after, ...step }: RecordedStep): RecordedStep => {
@@ -236,7 +236,7 @@ describe('reopening the book', () => {
   it('restores the position, answers and typed commands', async () => {
     const reader = new HeadlessReader(book, { place: { chapter: 0, scene: 0 } });
     while (!takesCommands(currentInteractivePart(reader.state.reading))) {
-      if (nextEnterAction(reader.state.reading).action === 'guess') await reader.press('1');
+      if (nextEnterAction(reader.state.reading).action === 'prediction') await reader.press('1');
       else await reader.press('return');
       await reader.finishPlayback();
     }
@@ -311,7 +311,7 @@ describe('spaced repetition', () => {
   it('repeats only missed questions at the end of the next chapter', async () => {
     const again = async (scene: number): Promise<readonly string[]> =>
       (buildScenesForReader(book, 1, (await readerAfterPrediction(scene)).state.progress).at(-1)?.parts ?? []).flatMap((part) =>
-        part.kind === 'run' && part.promised !== undefined ? (part.guess?.ask ?? []) : [],
+        part.kind === 'run' && part.trackedWrites !== undefined ? (part.prediction?.ask ?? []) : [],
       );
     expect([await again(2), await again(3)]).toEqual([['What does Ben get from c?'], []]);
   });

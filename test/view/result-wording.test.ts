@@ -12,12 +12,12 @@ test.each([
   ['set seat free', 'raed', /For example: read seat/],
 ])('after `%s`, the book words `%s` as %s', (setup, line, expected) => {
   const session = openSession();
-  runToCompletion(runReaderLine(session, setup, { promises: [] }));
-  expect(JSON.stringify(runToCompletion(runReaderLine(session, line, { promises: [] })).blocks)).toMatch(expected);
+  runToCompletion(runReaderLine(session, setup, { trackedWrites: [] }));
+  expect(JSON.stringify(runToCompletion(runReaderLine(session, line, { trackedWrites: [] })).blocks)).toMatch(expected);
 });
 
 test.each(['cut b a', 'cut b -> a', 'disconnect b a'])('the overview names the link of `%s`', (line) => {
   const session = openSession();
-  runToCompletion(runReaderLine(session, line, { promises: [] }));
+  runToCompletion(runReaderLine(session, line, { trackedWrites: [] }));
   expect(session.overview().faults.map(({ cutLink }) => cutLink)).toEqual([['b', 'a']]);
 });

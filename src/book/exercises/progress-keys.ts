@@ -4,6 +4,6 @@ import type { Section } from '../types.ts';
 export function progressKeysOf({ blocks }: Section): readonly string[] {
   return blocks.flatMap((block) => {
     if ('exercise' in block) return block.exercise.slug === '' ? [] : [block.exercise.slug];
-    return block.kind === 'run' && block.guess !== undefined && block.name !== undefined ? [block.name] : [];
+    return block.kind === 'run' && block.prediction !== undefined && block.name !== undefined ? [block.name] : [];
   });
 }

@@ -50,11 +50,23 @@ export function parseChapter(text: string, file: string, defaults?: ChapterDefau
     lenient,
     separatesSessions: lenient && isTranscriptCollection(lines, document),
   });
-  const { slug = defaults?.slug, minutes = lenient ? 0 : undefined, summary = lenient ? '' : undefined, promises = [] } = front;
+  const { slug = defaults?.slug, minutes = lenient ? 0 : undefined, summary = lenient ? '' : undefined, trackedWrites = [] } = front;
   const all = [...front.problems, ...document.problems, ...problems].map(inFile);
   if (sourceTitle === undefined || slug === undefined || minutes === undefined || summary === undefined) return { problems: all };
   return {
-    chapter: { title, sourceTitle, slug, minutes, summary, promises, terms, number: Number(number), file, sections, notes: document.notes },
+    chapter: {
+      title,
+      sourceTitle,
+      slug,
+      minutes,
+      summary,
+      trackedWrites,
+      terms,
+      number: Number(number),
+      file,
+      sections,
+      notes: document.notes,
+    },
     problems: all,
   };
 }
@@ -113,7 +125,7 @@ interface FrontMatter {
   readonly slug?: string | undefined;
   readonly minutes?: number | undefined;
   readonly summary?: string | undefined;
-  readonly promises?: readonly TrackedWrite[];
+  readonly trackedWrites?: readonly TrackedWrite[];
   readonly problems: readonly Problem[];
   /** Length of the front matter in lines, including both `---` delimiters. */
   readonly lineCount: number;
@@ -148,7 +160,7 @@ function parseFrontMatter(lines: readonly string[], optional: boolean): FrontMat
     slug: isOmitted('slug') ? undefined : fields.slug('slug', 'cap'),
     minutes: isOmitted('minutes') ? undefined : fields.integer('minutes', 1, 600, '25'),
     summary: isOmitted('summary') ? undefined : fields.text('summary', 'What the theorem says, and what it does not.'),
-    promises: parsePromises(fields),
+    trackedWrites: parseTrackedWrites(fields),
     problems: fields.problems,
     lineCount: end + 1,
   };
@@ -158,7 +170,7 @@ function parseFrontMatter(lines: readonly string[], optional: boolean): FrontMat
  * Parses `promises: { seat: { ana: Ana paid } }`, which labels by key and value the writes that
  * clients rely on once acknowledged.
  */
-function parsePromises(fields: YamlFieldReader): readonly TrackedWrite[] {
+function parseTrackedWrites(fields: YamlFieldReader): readonly TrackedWrite[] {
   const keys = fields.get('promises');
   if (keys === undefined) return [];
   const example = 'for example promises: { seat: { ana: Ana paid } }';

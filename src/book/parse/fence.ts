@@ -65,10 +65,10 @@ function parseScenarios({ body, line }: CodeFence): { readonly scenarios: readon
   return { scenarios, problems };
 }
 
-function parseComparison(fence: CodeFence, machine: string, at: SourceSpan): PageBlock | readonly Problem[] {
+function parseComparison(fence: CodeFence, nodeName: string, at: SourceSpan): PageBlock | readonly Problem[] {
   const { scenarios, problems } = parseScenarios(fence);
   if (scenarios.length !== 2) return [new Problem('a twins block needs exactly two scenarios', 'start each with a line: # title', at)];
-  return problems.length > 0 ? problems : { kind: 'twins', machine, scenarios, at };
+  return problems.length > 0 ? problems : { kind: 'comparison', nodeName, scenarios, at };
 }
 
 function parseTimelineFence(fence: CodeFence, name: string | undefined, at: SourceSpan): PageBlock | readonly Problem[] {

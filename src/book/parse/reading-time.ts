@@ -12,8 +12,8 @@ export function estimateReadingMinutes(chapter: Chapter): number {
   const exercises = blocks.flatMap((block) => ('exercise' in block ? [block.exercise] : []));
   const prose = blocks.flatMap((block) => (block.kind === 'prose' ? [plainText(block.nodes)] : []));
   const words = [...prose, ...exercises.map(requiredText)].join(' ').replace(UNSPACED_WORD, ' $& ').split(/\s+/).length;
-  const guesses = blocks.filter((block) => block.kind === 'run' && block.guess !== undefined).length;
-  const tasks = exercises.reduce((sum, exercise) => sum + kindOf(exercise).minutes, guesses * MINUTES_PER_PREDICTION);
+  const predictions = blocks.filter((block) => block.kind === 'run' && block.prediction !== undefined).length;
+  const tasks = exercises.reduce((sum, exercise) => sum + kindOf(exercise).minutes, predictions * MINUTES_PER_PREDICTION);
   return words / WORDS_PER_MINUTE + tasks;
 }
 

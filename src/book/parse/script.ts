@@ -44,7 +44,7 @@ export function parseScriptAsChapter(text: string, file: string, defaults: Chapt
       file,
       minutes: 0,
       summary: '',
-      promises: [],
+      trackedWrites: [],
       terms: [],
       notes: [],
       sections: builder.end(),

@@ -217,17 +217,17 @@ class SectionBuilder {
 
   private addFence(fence: CodeFence, at: SourceSpan): void {
     if (fence.info === 'guess') {
-      const guess = parsePrediction(fence.body, fence.line);
-      if ('ask' in guess) this.pendingPrediction = this.resolveFields(guess, fence);
-      else this.addBrokenBlock(guess, at);
-      this.pendingQuestion = 'ask' in guess ? guess.ask : this.pendingQuestion;
+      const prediction = parsePrediction(fence.body, fence.line);
+      if ('ask' in prediction) this.pendingPrediction = this.resolveFields(prediction, fence);
+      else this.addBrokenBlock(prediction, at);
+      this.pendingQuestion = 'ask' in prediction ? prediction.ask : this.pendingQuestion;
       return;
     }
     const parsed = parseFence(fence, at, this.exercises);
     if (!('kind' in parsed)) this.addBrokenBlock(parsed, at);
     else if (parsed.kind === 'run' && this.pendingPrediction !== undefined) {
       const named = this.options.lenient && parsed.name === undefined ? { name: this.generateName(this.pendingQuestion) } : {};
-      this.section.blocks.push({ ...parsed, ...named, guess: this.pendingPrediction });
+      this.section.blocks.push({ ...parsed, ...named, prediction: this.pendingPrediction });
       this.pendingPrediction = undefined;
     } else this.section.blocks.push(this.resolveFields(parsed, fence));
   }

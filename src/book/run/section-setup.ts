@@ -17,7 +17,7 @@ const factories = new RunCache<Chapter, SessionFactory>();
 /** Wraps a factory so that its sessions get the chapter's labels for acknowledged writes. */
 export function chapterSessionFactory(chapter: Chapter, open: SessionFactory): SessionFactory {
   const cached = factories.forFactory(open);
-  const factory = cached.get(chapter) ?? ((options) => open({ promised: chapter.promises, ...options }));
+  const factory = cached.get(chapter) ?? ((options) => open({ trackedWrites: chapter.trackedWrites, ...options }));
   cached.set(chapter, factory);
   return factory;
 }

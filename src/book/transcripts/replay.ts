@@ -45,14 +45,14 @@ export interface ReplayOptions {
 /** Reruns every scenario of a transcript or chapter. Returns undefined if aborted. */
 export async function replayTranscript(text: string, file: string, options: ReplayOptions): Promise<ReplayResult | undefined> {
   const transcript = parseTranscript(text, file, options.lesson !== undefined);
-  const promised = (options.lesson ?? parseChapterLazily(text, file).chapter)?.promises ?? [];
+  const trackedWrites = (options.lesson ?? parseChapterLazily(text, file).chapter)?.trackedWrites ?? [];
   const outputs = new Map<TranscriptStep, readonly string[]>();
   const collector = new MeasurementCollector();
   const failed: { step: TranscriptStep; text: string }[] = [];
   const refused: { step: TranscriptStep; problem: Problem }[] = [];
   let commands = 0;
   for (const steps of transcript.scenarios) {
-    const session = options.open({ promised });
+    const session = options.open({ trackedWrites });
     for (const step of steps) {
       const result = await runStep(session, step, options, transcript.isScript === true);
       if (result === undefined) return undefined;

@@ -24,7 +24,7 @@ export function validateChapter(chapter: Chapter, baseFactory: SessionFactory, s
 
 /** Validates a block that runs in its own sessions rather than the section's. */
 function validateStandaloneBlock(block: PageBlock, open: SessionFactory, strict: boolean): readonly Problem[] {
-  if (block.kind === 'twins') return block.scenarios.flatMap(({ lines }) => findRunProblems(open({}), lines));
+  if (block.kind === 'comparison') return block.scenarios.flatMap(({ lines }) => findRunProblems(open({}), lines));
   if (!('exercise' in block)) return [];
   const { exercise } = block;
   return kindOf(exercise)
@@ -45,12 +45,12 @@ function validateRunBlocks(section: Section, open: SessionFactory, before: reado
  * Checks the prediction of a block that has just run: exactly one choice is correct and the others
  * have feedback.
  */
-function validatePrediction({ guess, name }: RunBlock, session: SessionApi, strict: boolean): readonly Problem[] {
-  if (guess === undefined) return [];
-  const results = guess.choices.map(({ expects }) => runToCompletion(checkExpectations(session.fork(), expects)));
-  const errors = validateChoices(guess.choices, results, strict);
+function validatePrediction({ prediction, name }: RunBlock, session: SessionApi, strict: boolean): readonly Problem[] {
+  if (prediction === undefined) return [];
+  const results = prediction.choices.map(({ expects }) => runToCompletion(checkExpectations(session.fork(), expects)));
+  const errors = validateChoices(prediction.choices, results, strict);
   const unnamed = name === undefined ? ['its block has no name, so the answer cannot be saved: write cap name=…'] : [];
-  return [...unnamed, ...errors].map((what) => new Problem(`the guess "${guess.ask}": ${what}`, undefined, guess.at));
+  return [...unnamed, ...errors].map((what) => new Problem(`the guess "${prediction.ask}": ${what}`, undefined, prediction.at));
 }
 
 /**
@@ -69,7 +69,7 @@ export function hasAssertion(block: PageBlock | undefined): boolean {
   switch (block?.kind) {
     case 'run':
       return block.lines.some(hasExpect);
-    case 'twins':
+    case 'comparison':
       return block.scenarios.some(({ lines }) => lines.some(hasExpect));
     case 'timeline':
     case 'exercise':

@@ -457,14 +457,14 @@ const errorContains = (error: string, part: string): boolean =>
  * one survives on a running replica.
  */
 function evaluateTrackedWrites({ session, state, statement }: CommandContext): AssertionResult | Problem {
-  const { promised } = session.capabilities;
-  if (promised === undefined || promised.length === 0)
+  const { trackedWrites } = session.capabilities;
+  if (trackedWrites === undefined || trackedWrites.length === 0)
     return new Problem(
       'no promises are defined here',
       'a chapter lists the writes that must survive in its front matter: promises: { seat: { ana: Ana paid } }',
       statement.place,
     );
-  const acknowledged = checkTrackedWrites(session.overview(), state.results.map.values(), promised);
+  const acknowledged = checkTrackedWrites(session.overview(), state.results.map.values(), trackedWrites);
   const lost = acknowledged.find(({ retainedBy }) => retainedBy.length === 0);
   if (lost !== undefined) return { holds: false, actual: `${lost.text}, and ${lost.instead}` };
   return {

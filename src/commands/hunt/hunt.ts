@@ -129,8 +129,8 @@ export const huntCommand: Command<HuntArgs> = {
     const cluster = formatUseCommand({ ...state.setup, options: state.options })
       .replace(/^use /, '')
       .replace(/ seed=\d+$/, '');
-    const { promised, offloadHunt } = context.session.capabilities;
-    const task: HuntTask = { system: state.system.name, cluster, property, options, promised };
+    const { trackedWrites, offloadHunt } = context.session.capabilities;
+    const task: HuntTask = { system: state.system.name, cluster, property, options, trackedWrites };
     const hunt = prepareHuntTask(task, context.session);
     if (isProblem(hunt)) return hunt.withSpan(context.statement.place);
     const offloaded = offloadHunt === undefined ? undefined : yield* awaitReport(context, offloadHunt(task));

@@ -6,8 +6,8 @@ import { runAndReport } from './report-steps.ts';
 
 /** Runs a task that a session has offloaded. The last status that it yields is `done`. */
 export function* runHuntTask(task: HuntTask): Generator<HuntStatus, void> {
-  const { promised } = task;
-  const hunt = prepareHuntTask(task, openSession(promised === undefined ? {} : { promised }));
+  const { trackedWrites } = task;
+  const hunt = prepareHuntTask(task, openSession(trackedWrites === undefined ? {} : { trackedWrites }));
   if (isProblem(hunt)) throw new Error(`a validated hunt was rejected: ${hunt}`);
   const steps = runAndReport(hunt);
   let step = steps.next();

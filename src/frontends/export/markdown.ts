@@ -17,20 +17,22 @@ interface HandoutOptions {
    * follows. Without it, it starts one at every such heading.
    */
   readonly hasFrontMatter: boolean;
-  readonly promised: readonly TrackedWrite[];
+  readonly trackedWrites: readonly TrackedWrite[];
 }
 
 /** Writes a handout whose transcripts pass `verify`. Answers to exercises end each chapter. */
 export function renderHandout(title: string, chapters: readonly Chapter[], scene?: number): string {
   const hasFrontMatter = scene !== undefined || sessionOpeningVerbs(chapters).every((verb, i) => i === 0 || verb === 'use');
-  const promised = hasFrontMatter ? mergePromises(chapters) : [];
-  const blocks = chapters.flatMap((chapter) => printChapter(chapter, { scene, numbered: chapters.length > 1, hasFrontMatter, promised }));
+  const trackedWrites = hasFrontMatter ? mergeTrackedWrites(chapters) : [];
+  const blocks = chapters.flatMap((chapter) =>
+    printChapter(chapter, { scene, numbered: chapters.length > 1, hasFrontMatter, trackedWrites }),
+  );
   // `verify` rejects a file with nothing to run.
   if (!blocks.some((block) => /^`{3,}cap\b/m.test(block))) {
     const example = verifiedTranscript(openSession({}), [parseGeneratedCommand('use etcd')]);
     blocks.push('## Try it', 'Run `cap-tutor repl` and start a cluster:', example);
   }
-  if (hasFrontMatter) blocks.unshift(printFrontMatter(title, promised));
+  if (hasFrontMatter) blocks.unshift(printFrontMatter(title, trackedWrites));
   return `${blocks
     .map((block) => block.trimEnd())
     .filter((block) => block !== '')
@@ -49,36 +51,36 @@ function sessionOpeningVerbs(chapters: readonly Chapter[]): readonly string[] {
 }
 
 /** A file has one list of tracked writes. Only `expect promises` needs it. */
-function mergePromises(chapters: readonly Chapter[]): readonly TrackedWrite[] {
+function mergeTrackedWrites(chapters: readonly Chapter[]): readonly TrackedWrite[] {
   const checksPromises = ({ sections }: Chapter): boolean =>
     sections.flatMap(runBlocksOf).some(({ lines }) => lines.some(({ source }) => /\bexpect\b.*\bpromise/i.test(source)));
-  const writes = chapters.filter(checksPromises).flatMap(({ promises }) => promises);
+  const writes = chapters.filter(checksPromises).flatMap(({ trackedWrites }) => trackedWrites);
   const unique = writes.filter((write) => write === writes.find(({ key, value }) => key === write.key && value === write.value));
   // Group by key, as the front matter does.
   return [...new Set(unique.map(({ key }) => key))].flatMap((key) => unique.filter((write) => write.key === key));
 }
 
-function printFrontMatter(title: string, promised: readonly TrackedWrite[]): string {
+function printFrontMatter(title: string, trackedWrites: readonly TrackedWrite[]): string {
   // Some viewers render front matter as Markdown.
   const quote = (text: string): string => JSON.stringify(text).replaceAll('<', '\\u003c').replaceAll('[', '\\u005b');
-  const promises = promised.flatMap(({ key, value, text }, i) => [
+  const entries = trackedWrites.flatMap(({ key, value, text }, i) => [
     ...(i === 0 ? ['promises:'] : []),
-    ...(key === promised[i - 1]?.key ? [] : [`  ${quote(key)}:`]),
+    ...(key === trackedWrites[i - 1]?.key ? [] : [`  ${quote(key)}:`]),
     `    ${quote(value)}: ${quote(text)}`,
   ]);
-  return ['---', `title: ${quote(title)}`, ...promises, '---'].join('\n');
+  return ['---', `title: ${quote(title)}`, ...entries, '---'].join('\n');
 }
 
 function printChapter(chapter: Chapter, options: HandoutOptions): readonly string[] {
-  const { scene, numbered, promised } = options;
+  const { scene, numbered, trackedWrites } = options;
   const sections = scene === undefined ? chapter.sections : contentSectionsOf(chapter).slice(scene, scene + 1);
   const open = chapterSessionFactory(chapter, openSession);
   const blocks = [`# ${numbered ? `${chapter.number}. ` : ''}${escapeText(chapter.title)}`];
   const answers: (readonly string[])[] = [];
   const printHeading = headingPrinter(chapter, options);
-  let session = openSession({ promised });
+  let session = openSession({ trackedWrites });
   for (const section of sections) {
-    if (!section.continues) session = openSession({ promised });
+    if (!section.continues) session = openSession({ trackedWrites });
     blocks.push(printHeading(section));
     const inherited = scene === undefined ? [] : inheritedCommands(chapter, section);
     if (inherited.length > 0) blocks.push('This scene follows these commands from earlier scenes:', verifiedTranscript(session, inherited));

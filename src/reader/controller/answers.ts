@@ -12,7 +12,7 @@ export function choose(state: BookState, index: number): ReducerResult {
   const run = runAwaitingAnswer(reading);
   if (run === undefined)
     return sendToExercise(state, { type: 'choose', index }) ?? withoutEffects({ ...state, notice: 'No question is open.' });
-  const choices = run.guess?.choices ?? [];
+  const choices = run.prediction?.choices ?? [];
   return withoutEffects(
     choices[index] === undefined
       ? { ...state, notice: `Press a number from 1 to ${choices.length}.` }

@@ -38,7 +38,7 @@ export class JobRunner {
   private readonly baseFactory: SessionFactory;
   /** The session factory for the current job's chapter. */
   private open: SessionFactory;
-  private chapter: Pick<Chapter, 'promises' | 'technical'> = { promises: [] };
+  private chapter: Pick<Chapter, 'trackedWrites' | 'technical'> = { trackedWrites: [] };
   private readonly dispatch: (action: BookAction) => void;
   private readonly scenes: Map<Scene, SceneRunner>;
   private readonly exercises = new Map<ExercisePart, ExerciseCluster<unknown>>();

@@ -143,7 +143,7 @@ function recordProgress(state: BookState, before: ReaderState): BookState {
     const correct = isPredictionCorrect(reading, part);
     const { chosen } = runStateOf(reading, part);
     if (correct === undefined || chosen === undefined || exerciseProgress(progress, slug, part.name).choice !== undefined) continue;
-    const answer = choiceId(assertDefined(part.guess?.choices[chosen], 'the chosen answer exists'));
+    const answer = choiceId(assertDefined(part.prediction?.choices[chosen], 'the chosen answer exists'));
     progress = recordExerciseProgress(progress, slug, part.name, {
       ...EMPTY_EXERCISE_PROGRESS,
       state: correct ? 'solved' : 'missed',

@@ -39,6 +39,7 @@ function startAt(chapters: readonly Chapter[], stored: ReaderProgress, requested
 export function describePosition(reading: ReaderState): string {
   const scene = reading.scenes[reading.furthestScene];
   return (
-    runAwaitingAnswer(reading)?.guess?.ask.replace(/[*_`]/g, '').replaceAll('\n', ' ') ?? `${scene?.number ?? ''} ${scene?.title ?? ''}`
+    runAwaitingAnswer(reading)?.prediction?.ask.replace(/[*_`]/g, '').replaceAll('\n', ' ') ??
+    `${scene?.number ?? ''} ${scene?.title ?? ''}`
   );
 }

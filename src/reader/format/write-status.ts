@@ -11,10 +11,10 @@ import type { ClusterSnapshot } from '../playback/record-run.ts';
  */
 export function renderWriteStatus(
   { overview, rows }: ClusterSnapshot,
-  promised: readonly TrackedWrite[],
+  trackedWrites: readonly TrackedWrite[],
   hideOutcome: boolean,
 ): readonly Line[] {
-  const writes = checkTrackedWrites(overview, rows, promised).map(({ text, write, retainedBy, instead }): Line => {
+  const writes = checkTrackedWrites(overview, rows, trackedWrites).map(({ text, write, retainedBy, instead }): Line => {
     if (hideOutcome) return [text];
     if (retainedBy.length === 0) return [text, ' ', { text: `✗ ${instead}`, style: 'lost' }];
     const leader = findLeaderMissingWrite(overview, write.key, retainedBy);

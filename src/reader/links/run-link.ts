@@ -8,7 +8,7 @@ import { runReaderLine } from '../playback/sandbox-command.ts';
 import { decodeRunLink, MAX_LINK_COMMANDS, SHARE_A_FILE } from './fragment.ts';
 
 /** A link gives the same output whichever chapter is open. */
-export const LINK_SETTINGS: Pick<Chapter, 'promises' | 'technical'> = { promises: [], technical: true };
+export const LINK_SETTINGS: Pick<Chapter, 'trackedWrites' | 'technical'> = { trackedWrites: [], technical: true };
 
 /**
  * The work that a whole link may do, in time slices: about five million simulation events. For a

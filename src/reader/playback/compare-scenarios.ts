@@ -18,7 +18,7 @@ const WIDTH = 200;
  * displayed.
  */
 export function* compareScenarios({ block }: ComparisonPart, open: SessionFactory): Task<NodeComparison> {
-  const { machine, scenarios } = block;
+  const { nodeName, scenarios } = block;
   const cards = [];
   const states: string[] = [];
   for (const { title, lines } of scenarios) {
@@ -31,7 +31,7 @@ export function* compareScenarios({ block }: ComparisonPart, open: SessionFactor
         .map(toPlainText)
         .join('\n'),
     );
-    const node = session.overview().nodes.find(({ name }) => name === machine);
+    const node = session.overview().nodes.find(({ name }) => name === nodeName);
     cards.push({ title, holds: (node?.values ?? []).map(({ key, value }) => `${key}  ${displayValue(value)}`) });
   }
   return { cards, same: states.every((state) => state === states[0]) };

@@ -92,13 +92,15 @@ export function* recordRun(session: SessionApi, run: RunPart, continues: boolean
     }
   }
   const correctChoices: number[] = [];
-  for (const [i, { expects }] of (run.guess?.choices ?? []).entries())
+  for (const [i, { expects }] of (run.prediction?.choices ?? []).entries())
     if (allExpectationsHold(yield* checkExpectations(session.fork(), expects))) correctChoices.push(i);
   return {
     ...start,
     steps,
     firstHiddenStep:
-      run.guess === undefined || run.showsHistory === true ? steps.length : Math.min(findQuestionStep(steps), findDisputedStep(steps, run)),
+      run.prediction === undefined || run.showsHistory === true
+        ? steps.length
+        : Math.min(findQuestionStep(steps), findDisputedStep(steps, run)),
     correctChoices,
   };
 }

@@ -18,7 +18,7 @@ import { renderSystemComparison } from '../format/system-comparison.ts';
 export function* runReaderLine(
   session: SessionApi,
   source: string,
-  { promises, technical = false }: Pick<Chapter, 'promises' | 'technical'>,
+  { trackedWrites, technical = false }: Pick<Chapter, 'trackedWrites' | 'technical'>,
   files?: FileAccess | 'replayed',
 ): Task<{ readonly blocks: readonly Block[]; readonly quit: boolean }> {
   const statements = session.parse(source);
@@ -26,7 +26,7 @@ export function* runReaderLine(
   session.recordComment(source);
   const blocks: Block[] = [];
   for (const statement of statements) {
-    const writes = checkTrackedWrites(session.overview(), session.runHistory().rows, promises);
+    const writes = checkTrackedWrites(session.overview(), session.runHistory().rows, trackedWrites);
     const lost = writes.find(({ retainedBy }) => retainedBy.length === 0);
     if (statement.text === 'why' && lost !== undefined) pushAll(blocks, yield* explainLostWrite(session, lost));
     const reply = yield* runStatement(session, statement, undefined, undefined, files === 'replayed' ? undefined : files);

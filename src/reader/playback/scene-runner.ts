@@ -25,7 +25,7 @@ export class SceneRunner {
     const cached = this.recordings.get(run);
     if (cached !== undefined) return cached;
     if (run.standalone) {
-      const recording = yield* recordRun(yield* this.sessionAfter(run.setup, run.promised), run);
+      const recording = yield* recordRun(yield* this.sessionAfter(run.setup, run.trackedWrites), run);
       this.recordings.set(run, recording);
       return recording;
     }
@@ -41,8 +41,8 @@ export class SceneRunner {
   }
 
   /** Creates a session and runs the given setup lines in it. */
-  private *sessionAfter(lines: readonly CommandLine[], promised?: RunPart['promised']): Task<SessionApi> {
-    const session = this.open(promised === undefined ? {} : { promised });
+  private *sessionAfter(lines: readonly CommandLine[], trackedWrites?: RunPart['trackedWrites']): Task<SessionApi> {
+    const session = this.open(trackedWrites === undefined ? {} : { trackedWrites });
     yield* runLines(session, lines);
     return session;
   }

@@ -47,7 +47,7 @@ function applyAction(state: Presenting, action: BookAction): Result | undefined 
     case 'toggle-panel':
       return withoutEffects(toggleDetour(state));
     case 'choose':
-      return guess(state, action.index);
+      return answerQuestion(state, action.index);
     case 'run-command':
       return applyCommand(state, action.line);
     case 'submit-line':
@@ -122,9 +122,9 @@ function toggleDetour(state: Presenting): Presenting {
   return { ...state, panel: { ...(isUnused ? (panel.previous ?? panel) : panel), open: !panel.open } };
 }
 
-function guess(state: Presenting, chosen: number): Result | undefined {
+function answerQuestion(state: Presenting, chosen: number): Result | undefined {
   const run = runAwaitingAnswer(state.reading);
-  if (run?.guess?.choices[chosen] === undefined) return undefined;
+  if (run?.prediction?.choices[chosen] === undefined) return undefined;
   return withoutEffects(stepForward({ ...state, reading: withRunState(state.reading, run, { chosen }) }));
 }
 

@@ -34,7 +34,7 @@ export function speakerView({ presentation, reading }: Presenting): SpeakerView 
   return {
     ...view,
     next: commandRowAt(withRunState(reading, run, { state: 'new', shownSteps }), run, pending.line, true),
-    correctChoice: run.guess?.choices[recording?.correctChoices[0] ?? -1]?.text,
+    correctChoice: run.prediction?.choices[recording?.correctChoices[0] ?? -1]?.text,
   };
 }
 

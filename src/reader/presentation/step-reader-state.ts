@@ -8,7 +8,7 @@ import { currentScene, currentStep, type PresentationState } from './state.ts';
 const MIN_ANIMATION_MS = 500;
 
 /**
- * Computes the reader state for the current step, keeping the recordings and guesses of `previous`.
+ * Computes the reader state for the current step, keeping the recordings and answers of `previous`.
  * Recordings hold a snapshot per command, so moving in either direction replays nothing.
  */
 export function readerStateAtStep(presentation: PresentationState, previous: ReaderState): ReaderState {
@@ -44,8 +44,8 @@ const finished = (run: RunState): RunState =>
   run.state === 'done' ? run : { ...run, state: 'done', shownSteps: run.recording?.steps.length ?? 0, elapsedMs: 0 };
 
 /** The line before which a run's question is asked. Undefined if there is no question yet. */
-export const questionLineOf = ({ guess, lines }: RunPart, recording: RunRecording | undefined): number | undefined =>
-  guess === undefined || recording === undefined ? undefined : (recording.steps[recording.firstHiddenStep]?.line ?? lines.length);
+export const questionLineOf = ({ prediction, lines }: RunPart, recording: RunRecording | undefined): number | undefined =>
+  prediction === undefined || recording === undefined ? undefined : (recording.steps[recording.firstHiddenStep]?.line ?? lines.length);
 
 function pausedAt(part: RunPart, run: RunState, line: number): RunState {
   const { recording } = run;

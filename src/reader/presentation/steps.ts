@@ -77,7 +77,7 @@ function listSteps(parts: readonly SourcePart[]): readonly PresentationStep[] {
   for (const [index, { part }] of parts.entries()) {
     const stops = stopsOf(part);
     // A question or exercise gets its own step, because it may hide or replace the cluster.
-    const isPlainRun = part.kind === 'run' && part.guess === undefined && !part.standalone;
+    const isPlainRun = part.kind === 'run' && part.prediction === undefined && !part.standalone;
     const isSolution = takesCommands(parts[index - 1]?.part);
     if (stops.length > 0 && !isPlainRun && (steps.length > 0 || (index > 0 && part.kind !== 'run'))) {
       if (!isSolution) addStep(index);

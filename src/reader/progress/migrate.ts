@@ -10,8 +10,8 @@ export function chapterLayout(chapter: Chapter): ChapterLayout {
   const questions = scenes
     .flatMap(({ parts }) => parts)
     .flatMap((part) =>
-      part.kind === 'run' && part.name !== undefined && part.guess !== undefined
-        ? [[part.name, part.guess.choices.map((choice) => choiceId(choice).expect)] as const]
+      part.kind === 'run' && part.name !== undefined && part.prediction !== undefined
+        ? [[part.name, part.prediction.choices.map((choice) => choiceId(choice).expect)] as const]
         : [],
     );
   return {

@@ -68,7 +68,7 @@ function searchableText(block: PageBlock): readonly ProseNode[] {
   if (block.kind === 'exercise') return [paragraphOf(textOf(`${block.exercise.title}: `), ...fieldContent(block.exercise.question))];
   if (block.kind !== 'run') return [];
   const commands = block.lines.flatMap(({ statements }) => statements).filter(({ verb }) => verb !== 'expect');
-  return [paragraphOf(...fieldContent(block.guess?.ask ?? '')), paragraphOf(textOf(commands.map(({ text }) => text).join('; ')))];
+  return [paragraphOf(...fieldContent(block.prediction?.ask ?? '')), paragraphOf(textOf(commands.map(({ text }) => text).join('; ')))];
 }
 
 const fieldContent = (markdown: string): readonly Inline[] => inlineContentOf(parseFragment(markdown));

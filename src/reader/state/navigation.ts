@@ -18,11 +18,11 @@ import {
 } from './reader-state.ts';
 
 /**
- * What advancing does next. `scene` and `chapter` move to the next one. `guess` and `exercise` name
- * a part that needs an answer.
+ * What advancing does next. `scene` and `chapter` move to the next one. `prediction` and `exercise`
+ * name a part that needs an answer.
  */
 export type EnterAction =
-  | { readonly action: 'skip-animation' | 'run' | 'replay' | 'guess' | 'reveal-text' | 'reveal-exercise' | 'chapter' }
+  | { readonly action: 'skip-animation' | 'run' | 'replay' | 'prediction' | 'reveal-text' | 'reveal-exercise' | 'chapter' }
   | { readonly action: 'exercise'; readonly part: ExercisePart }
   | { readonly action: 'scene'; readonly number: string; readonly title: string };
 
@@ -32,7 +32,7 @@ export function nextEnterAction(reading: ReaderState): EnterAction {
   const part = currentInteractivePart(reading);
   if (part !== undefined && !isPartFinished(reading, part)) {
     if (part.kind === 'exercise') return { action: 'exercise', part };
-    return { action: runStateOf(reading, part).state === 'asked' ? 'guess' : 'run' };
+    return { action: runStateOf(reading, part).state === 'asked' ? 'prediction' : 'run' };
   }
   const { scenes, scene, revealedCounts } = reading;
   const rest = scenes[scene]?.parts.slice(revealedCounts[scene]) ?? [];
@@ -59,7 +59,7 @@ export function applyEnter(reading: ReaderState): {
       return { reading: reading.selectedRun === undefined ? reading : startPlayback(reading, reading.selectedRun) };
     case 'run':
       return { reading: part?.kind === 'run' ? startPlayback(reading, part) : reading };
-    case 'guess':
+    case 'prediction':
     case 'exercise':
       return part === undefined || reading.remindedPart === part
         ? { reading: continueWithoutAnswer(reading) }

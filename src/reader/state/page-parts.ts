@@ -54,7 +54,7 @@ export interface RunPart {
   /** Hidden commands that recreate the context of a repeated question. */
   readonly setup: readonly CommandLine[];
   readonly lines: readonly CommandLine[];
-  readonly guess?: Prediction;
+  readonly prediction?: Prediction;
   /** Set if the whole history is shown before the question is asked. */
   readonly showsHistory?: true;
   /** True if it runs in its own session instead of the scene's. */
@@ -64,7 +64,7 @@ export interface RunPart {
    * For a review question, the labels of tracked writes (such as `Ana paid`) from its original
    * chapter.
    */
-  readonly promised?: Chapter['promises'];
+  readonly trackedWrites?: Chapter['trackedWrites'];
   /** Set if this repeats a missed question. */
   readonly repeats?: MissedQuestion;
 }
@@ -101,8 +101,8 @@ export interface Scene {
 }
 
 /** Returns the `expect` statements of all choices in the run's prediction. */
-export const choiceExpectationsOf = ({ guess }: RunPart): readonly Statement[] =>
-  guess?.choices.flatMap((choice) => choice.expects.flatMap(({ statements }) => statements)) ?? [];
+export const choiceExpectationsOf = ({ prediction }: RunPart): readonly Statement[] =>
+  prediction?.choices.flatMap((choice) => choice.expects.flatMap(({ statements }) => statements)) ?? [];
 
 export const isInteractivePart = (part: PagePart | undefined): part is InteractivePart => part?.kind === 'run' || part?.kind === 'exercise';
 
@@ -163,17 +163,17 @@ function partOf(block: PageBlock): PagePart {
       return { kind: 'picture', rows: block.lines.flatMap(({ output }) => output ?? []) };
     case 'broken':
       return { kind: 'broken', problem: block.problem };
-    case 'twins':
+    case 'comparison':
       return { kind: 'comparison', block };
     case 'run': {
-      const { name, guess, lines } = block;
+      const { name, prediction, lines } = block;
       return {
         kind: 'run',
         setup: [],
         lines,
         standalone: false,
         ...(name === undefined ? {} : { name }),
-        ...(guess === undefined ? {} : { guess }),
+        ...(prediction === undefined ? {} : { prediction }),
       };
     }
     case 'timeline':
@@ -186,14 +186,13 @@ function exercisePart(exercise: Exercise): PagePart {
   const { player, scoring } = kindOf(exercise);
   const { slug, title, lesson } = exercise;
   if (!('toRun' in player)) return { kind: 'exercise', exercise, interaction: player, scoring, ...(slug === '' ? {} : { name: slug }) };
-  const { prediction, ...run } = player.toRun(exercise);
+  const run = player.toRun(exercise);
   return {
     kind: 'run',
     name: slug,
     title,
     setup: [],
     ...run,
-    guess: prediction,
     standalone: true,
     ...(lesson === undefined ? {} : { lesson }),
   };
@@ -231,7 +230,7 @@ function repeatQuestion(repeats: MissedQuestion): readonly PagePart[] {
       repeats,
       setup: unnamed.standalone ? [] : [...inheritedCommands(chapter, section), ...earlier],
       standalone: true,
-      promised: chapter.promises,
+      trackedWrites: chapter.trackedWrites,
     },
   ];
 }

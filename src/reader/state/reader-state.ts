@@ -136,7 +136,7 @@ export function revealNextParts(reading: ReaderState): ReaderState {
     firstNewParts: replaceAt(reading.firstNewParts, scene, from),
   };
   const part = parts[interactiveIndex];
-  return part?.kind === 'run' && part.guess !== undefined ? withRunState(next, part, { state: 'asked' }) : next;
+  return part?.kind === 'run' && part.prediction !== undefined ? withRunState(next, part, { state: 'asked' }) : next;
 }
 
 /** Reveals the text after a finished run, and the next run too unless it asks a question. */
@@ -148,7 +148,7 @@ function revealAfterRun(reading: ReaderState, run: RunPart): ReaderState {
   let to = from;
   while (to < parts.length && !isInteractivePart(parts[to])) to++;
   const next = parts[to];
-  if (next?.kind === 'run' && next.guess === undefined) to++;
+  if (next?.kind === 'run' && next.prediction === undefined) to++;
   return { ...reading, revealedCounts: replaceAt(revealedCounts, scene, to) };
 }
 
@@ -172,7 +172,7 @@ export const answerPrediction = (reading: ReaderState, run: RunPart, chosen: num
 export function withRunRecording(reading: ReaderState, run: RunPart, recording: RunRecording): ReaderState {
   const { state, shownSteps } = runStateOf(reading, run);
   const seen =
-    state === 'done' ? recording.steps.length : run.guess === undefined ? shownSteps : Math.max(shownSteps, recording.firstHiddenStep);
+    state === 'done' ? recording.steps.length : run.prediction === undefined ? shownSteps : Math.max(shownSteps, recording.firstHiddenStep);
   return withRunState(reading, run, { recording, shownSteps: seen });
 }
 
@@ -222,9 +222,9 @@ export function resumeReading(reading: ReaderState, place: ScenePosition, record
       }
       if (part.kind !== 'run') continue;
       const record = records.get(part.name ?? '');
-      const choice = record && recordedChoice(part.guess?.choices ?? [], record);
+      const choice = record && recordedChoice(part.prediction?.choices ?? [], record);
       const finished = part !== last || part !== seen.at(-1) || choice !== undefined || place.seen === true;
-      const state = finished ? 'done' : part.guess === undefined ? 'new' : 'asked';
+      const state = finished ? 'done' : part.prediction === undefined ? 'new' : 'asked';
       next = withRunState(next, part, { state, ...(choice === undefined ? {} : { chosen: choice }) });
     }
   }

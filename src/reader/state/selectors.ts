@@ -86,7 +86,7 @@ export function hiddenNodes(reading: ReaderState): ReadonlySet<string> {
   const run = runAwaitingAnswer(reading) ?? playingRun(reading);
   const snapshot = visibleSnapshot(reading);
   if (
-    run?.guess === undefined ||
+    run?.prediction === undefined ||
     snapshot === undefined ||
     run.showsHistory === true ||
     asksOnlyLatency(run) ||
@@ -231,16 +231,16 @@ export type QuestionView =
     };
 
 export function questionViewOf(reading: ReaderState, run: RunPart): QuestionView | undefined {
-  const { guess } = run;
-  if (guess === undefined) return undefined;
+  const { prediction } = run;
+  if (prediction === undefined) return undefined;
   const { state, chosen, recording } = runStateOf(reading, run);
-  const choices = guess.choices.map(({ text }) => text);
-  if (state === 'new' || state === 'asked') return { kind: 'open', ask: guess.ask, choices };
-  const { ask } = guess;
+  const choices = prediction.choices.map(({ text }) => text);
+  if (state === 'new' || state === 'asked') return { kind: 'open', ask: prediction.ask, choices };
+  const { ask } = prediction;
   const text = choices[chosen ?? -1] ?? '';
   if (state === 'playing' || recording === undefined) return { kind: 'pending', ask, text };
   const [correct = -1] = recording.correctChoices;
-  const feedback = guess.choices[chosen ?? correct]?.feedback ?? '';
+  const feedback = prediction.choices[chosen ?? correct]?.feedback ?? '';
   return {
     kind: 'graded',
     ask,
@@ -257,10 +257,15 @@ export function questionViewOf(reading: ReaderState, run: RunPart): QuestionView
  */
 export function shouldHideVerdict(reading: ReaderState): boolean {
   const part = currentInteractivePart(reading);
-  if (part !== undefined && !takesCommands(part) && !isPartFinished(reading, part) && (part.kind !== 'run' || part.guess !== undefined))
+  if (
+    part !== undefined &&
+    !takesCommands(part) &&
+    !isPartFinished(reading, part) &&
+    (part.kind !== 'run' || part.prediction !== undefined)
+  )
     return true;
   const next = reading.scenes[reading.scene]?.parts.find(
-    (candidate) => candidate.kind === 'run' && candidate.guess !== undefined && !isPartFinished(reading, candidate),
+    (candidate) => candidate.kind === 'run' && candidate.prediction !== undefined && !isPartFinished(reading, candidate),
   );
   return (
     next?.kind === 'run' && !next.standalone && choiceExpectationsOf(next).some(({ words }) => words.some(({ text }) => text === 'check'))

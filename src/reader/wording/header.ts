@@ -47,7 +47,7 @@ export const diagramOptions = (state: BookState, snapshot: ClusterSnapshot): Dia
   hidden: headerSnapshot(state).isReaderCluster ? new Set() : hiddenNodes(state.reading),
   knownTerms: introducedTerms(state.reading),
   roles: state.link !== undefined || currentChapter(state).technical === true,
-  keys: state.link !== undefined ? [] : currentChapter(state).promises.map(({ key }) => key),
+  keys: state.link !== undefined ? [] : currentChapter(state).trackedWrites.map(({ key }) => key),
 });
 
 /** Consistency checks are slow, and the header is rendered on every key press. */
@@ -68,7 +68,7 @@ export function headerVerdictLine(state: BookState): Line {
 export function headerWriteStatusLines(state: BookState): readonly Line[] {
   const { snapshot, isReaderCluster } = headerSnapshot(state);
   if (snapshot === undefined || state.link !== undefined) return [];
-  return renderWriteStatus(snapshot, currentChapter(state).promises, !isReaderCluster && hiddenNodes(state.reading).size > 0);
+  return renderWriteStatus(snapshot, currentChapter(state).trackedWrites, !isReaderCluster && hiddenNodes(state.reading).size > 0);
 }
 
 export function formatChapterProgress(state: BookState): string {

@@ -17,8 +17,8 @@ export function nextStepHint(state: BookState): Line {
   const { reading } = state;
   const next = nextEnterAction(reading);
   switch (next.action) {
-    case 'guess':
-      return [key(`1-${runAwaitingAnswer(reading)?.guess?.choices.length ?? 1}`), ' your guess', ...HELP_HINT];
+    case 'prediction':
+      return [key(`1-${runAwaitingAnswer(reading)?.prediction?.choices.length ?? 1}`), ' your guess', ...HELP_HINT];
     case 'replay':
       return [key('Enter'), ' replays it   ', key('Esc'), ' back to reading'];
     case 'exercise':
@@ -46,7 +46,7 @@ function chapterEndHint({ chapters, chapter, reviewing }: BookState): Line {
 
 export const reminderFor = (part: InteractivePart): string =>
   part.kind === 'run'
-    ? `Press 1 to ${part.guess?.choices.length} to answer, or Enter again to see the answer.`
+    ? `Press 1 to ${part.prediction?.choices.length} to answer, or Enter again to see the answer.`
     : part.interaction.instructions.reminder;
 
 /** A button that moves on. `passes` is true if it leaves a question unanswered. */
@@ -59,7 +59,7 @@ export interface NextStepButton {
 export function nextStepButton({ reading, chapters, chapter, reviewing }: BookState): NextStepButton | undefined {
   const next = nextEnterAction(reading);
   switch (next.action) {
-    case 'guess':
+    case 'prediction':
       return { label: 'Show the answer', passes: true };
     case 'exercise':
       return { label: next.part.scoring === 'exercise' ? 'Do this later' : 'Show the answer', passes: true };

@@ -22,8 +22,8 @@ export function presentationHint(state: Presenting, hasMore: boolean): Line {
 }
 
 function forwardHint({ presentation, reading }: Presenting): Line {
-  const guess = runAwaitingAnswer(reading)?.guess;
-  if (guess !== undefined) return [...hint(`1-${guess.choices.length}`, 'guess'), ...hint('→', 'reveals')];
+  const prediction = runAwaitingAnswer(reading)?.prediction;
+  if (prediction !== undefined) return [...hint(`1-${prediction.choices.length}`, 'guess'), ...hint('→', 'reveals')];
   const next = adjacentPosition(presentation, 1);
   if (next === undefined) return ['The end.   ', ...hint('quit', 'exits')];
   const pending = currentScene(presentation).parts[currentStep(presentation).pending?.part ?? -1];

@@ -23,7 +23,7 @@ export function printBlock(block: PageBlock, session: SessionApi, open: SessionF
           block.lines.flatMap(({ output }) => output ?? []),
         ),
       ];
-    case 'twins':
+    case 'comparison':
       return printComparison(block, open);
     case 'timeline':
     case 'exercise':
@@ -34,18 +34,18 @@ export function printBlock(block: PageBlock, session: SessionApi, open: SessionF
 }
 
 /** A question interrupts the transcript where it does on screen. */
-function printRun({ lines, guess }: RunBlock, session: SessionApi): readonly string[] {
-  if (guess === undefined) return [verifiedTranscript(session, lines)];
+function printRun({ lines, prediction }: RunBlock, session: SessionApi): readonly string[] {
+  if (prediction === undefined) return [verifiedTranscript(session, lines)];
   const { steps, firstHiddenStep } = runToCompletion(
-    recordRun(session.fork(), { kind: 'run', setup: [], lines, guess, standalone: false }),
+    recordRun(session.fork(), { kind: 'run', setup: [], lines, prediction, standalone: false }),
   );
   const questionLine = steps[firstHiddenStep]?.line ?? 0;
   return [
     verifiedTranscript(session, lines.slice(0, questionLine)),
-    prose(`**Question:** ${guess.ask}`),
-    numberedList(guess.choices.map(({ text }) => text)),
+    prose(`**Question:** ${prediction.ask}`),
+    numberedList(prediction.choices.map(({ text }) => text)),
     verifiedTranscript(session, lines.slice(questionLine)),
-    correctAnswer(session, guess.choices),
+    correctAnswer(session, prediction.choices),
   ];
 }
 
@@ -58,7 +58,7 @@ function correctAnswer(session: SessionApi, choices: readonly AnswerChoice[]): s
 function printComparison(block: ComparisonBlock, open: SessionFactory): readonly string[] {
   const { cards, same } = runToCompletion(compareScenarios({ kind: 'comparison', block }, open));
   return [
-    `The state of ${escapeText(block.machine)} ${same ? 'is the same in both' : 'differs between the'} scenarios:`,
+    `The state of ${escapeText(block.nodeName)} ${same ? 'is the same in both' : 'differs between the'} scenarios:`,
     bulletList(cards.map(({ title, holds }) => `${title}: ${holds.join(', ') || 'no values'}`)),
   ];
 }

@@ -16,17 +16,17 @@ export function renderRun(run: RunPart, recording: RunRecording, technical: bool
   const rowsAfter = (shownSteps: number): readonly string[] =>
     run.lines.map((_, line) => renderRow(commandRowOf({ state: 'done', recording, shownSteps, elapsedMs: 0 }, run, line, technical)));
   const rows = rowsAfter(recording.steps.length);
-  const { guess, title, lesson } = run;
-  if (guess === undefined) return commandList(rows);
+  const { prediction, title, lesson } = run;
+  if (prediction === undefined) return commandList(rows);
   const asked = rowsAfter(recording.firstHiddenStep);
   const choices = list(
     'ol',
-    guess.choices.map(({ text }) => escapeText(text)),
+    prediction.choices.map(({ text }) => escapeText(text)),
   );
   const revealed = commandList(rows.filter((row, i) => row !== asked[i]));
   return (
-    box('ask', title === undefined ? 'Predict' : `Predict: ${title}`, [commandList(asked), renderProse(guess.ask), choices]) +
-    box('key', 'Answer', [renderCorrectChoices(guess, recording), revealed, renderProse(lesson)])
+    box('ask', title === undefined ? 'Predict' : `Predict: ${title}`, [commandList(asked), renderProse(prediction.ask), choices]) +
+    box('key', 'Answer', [renderCorrectChoices(prediction, recording), revealed, renderProse(lesson)])
   );
 }
 

@@ -47,8 +47,8 @@ export class ChapterSimulation {
       if (problem !== undefined) this.fail(`this command was rejected: ${problem.what}`, at);
       else if (failedExpectation !== undefined) this.fail(`an expectation failed at ${statement.text}: ${failedExpectation}`, at);
     }
-    if (run.guess !== undefined && recording.correctChoices.length === 0)
-      this.fail('no choice of this prediction is correct', run.guess.at);
+    if (run.prediction !== undefined && recording.correctChoices.length === 0)
+      this.fail('no choice of this prediction is correct', run.prediction.at);
     return renderRun(run, recording, this.chapter.technical === true);
   }
 }

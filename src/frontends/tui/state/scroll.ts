@@ -106,7 +106,7 @@ function followGrowth(state: TuiState, before: TuiState, isLoading: boolean): nu
   // at its end.
   const isAnswer =
     part.kind === 'run'
-      ? part.guess !== undefined && isPartFinished(state.reading, part)
+      ? part.prediction !== undefined && isPartFinished(state.reading, part)
       : exerciseViewOf(state.reading, part, 'keyboard').parts.some((shown) => shown.kind === 'feedback' && shown.correct !== undefined);
   // A part also grows when it has loaded, just after it opens. The reader has not read the text
   // above it yet.

@@ -19,7 +19,7 @@ export function renderNodeComparison(
   const height = Math.max(1, ...(comparison?.cards ?? []).map(({ holds }) => holds.length));
   const [left = [], right = []] = block.scenarios.map(({ title }, i) => {
     const holds = comparison?.cards[i]?.holds ?? [];
-    const inside = [block.machine, ...Array.from({ length: height }, (_, k) => holds[k] ?? '')];
+    const inside = [block.nodeName, ...Array.from({ length: height }, (_, k) => holds[k] ?? '')];
     return [
       fitToWidth(title, width + 2),
       `┌${'─'.repeat(width)}┐`,

@@ -110,7 +110,7 @@ export function rowsReservedForAnswer(state: TuiState): number {
   const next = parts[until];
   const following = [
     ...parts.slice(from, until < 0 ? undefined : until),
-    ...(next?.kind === 'run' && next.guess === undefined ? [next] : []),
+    ...(next?.kind === 'run' && next.prediction === undefined ? [next] : []),
   ];
   return following.reduce((sum, part) => sum + renderPart(state, part, draw).length + 1, feedbackHeight(state, current, draw));
 }
@@ -118,8 +118,8 @@ export function rowsReservedForAnswer(state: TuiState): number {
 function feedbackHeight({ reading }: TuiState, run: RunPart, draw: RowRenderer): number {
   const lesson = run.lesson === undefined ? 0 : draw.markdown(run.lesson).length + 1;
   const question = questionViewOf(reading, run);
-  if (run.guess === undefined || question === undefined) return lesson;
-  const { ask, choices } = run.guess;
+  if (run.prediction === undefined || question === undefined) return lesson;
+  const { ask, choices } = run.prediction;
   const heights = choices.map(
     ({ text, feedback = '' }) => renderQuestion({ kind: 'graded', ask, isCorrect: false, text, answer: text, feedback }, draw).length,
   );

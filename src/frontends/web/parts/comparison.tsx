@@ -8,11 +8,11 @@ import { StyledLine } from '../output/styled-line.tsx';
 /** One node's state in two scenarios, and whether the node could tell them apart. */
 export function Comparison({ part }: { readonly part: ComparisonPart }): ReactNode {
   const comparison = useBook().state.reading.comparisons.get(part);
-  const { scenarios, machine } = part.block;
+  const { scenarios, nodeName } = part.block;
   const [left, right] = scenarios.map(({ title }, i) => (
     <figure className="card" key={i}>
       <figcaption className="part-label">{title}</figcaption>
-      <strong>Node {machine}</strong>
+      <strong>Node {nodeName}</strong>
       {comparison?.cards[i]?.holds.map((value) => (
         <code key={value}>
           <StyledLine line={[value]} />
