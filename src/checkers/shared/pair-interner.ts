@@ -59,8 +59,8 @@ export class PairInterner {
 }
 
 /**
- * A store of hash-consed binary trees. A node is the pair of its children, so two trees are equal if
- * and only if their ids are, and updating a leaf copies one path. Id 0 is the null node.
+ * A store of hash-consed binary trees. A node is the pair of its children, so two trees are equal
+ * if and only if their ids are, and updating a leaf copies one path. Id 0 is the null node.
  */
 export function createTreeNodes(): PairInterner {
   const nodes = new PairInterner();
@@ -69,7 +69,7 @@ export function createTreeNodes(): PairInterner {
 }
 
 /** Murmur3-style mixing, so that adjacent pairs hash far apart. */
-export function hashPair(a: number, b: number): number {
+function hashPair(a: number, b: number): number {
   let h = Math.imul(a, 0x9e3779b1) ^ Math.imul(b, 0x85ebca6b);
   h = Math.imul(h ^ (h >>> 15), 0x27d4eb2f);
   return (h ^ (h >>> 13)) >>> 0;

@@ -1,5 +1,3 @@
-import { hashPair } from '../shared/pair-interner.ts';
-
 /**
  * A fixed-capacity map from integer pairs (a key and a value code) to integers. Uses open
  * addressing in typed arrays to avoid allocating an object per entry. Unlike `PairInterner`, it
@@ -43,7 +41,10 @@ export class IntPairMap {
   }
 
   private slotOf(first: number, second: number): number {
-    let slot = hashPair(first, second) & this.mask;
+    let hash = Math.imul(first, 0x9e3779b1) ^ Math.imul(second, 0x85ebca6b);
+    hash ^= hash >>> 15;
+    hash = Math.imul(hash, 0x2c1b3c6d);
+    let slot = (hash ^ (hash >>> 13)) & this.mask;
     while (this.values[slot] !== 0 && (this.firsts[slot] !== first || this.seconds[slot] !== second)) slot = (slot + 1) & this.mask;
     return slot;
   }
