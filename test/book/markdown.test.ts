@@ -73,6 +73,7 @@ describe('the structure of a lesson', () => {
   });
 
   it.each([
+    ['## <!-- new -->.NET <!-- c -->nodes', '.NET nodes', 'new-net-c-nodes'],
     ['## Closed ##', 'Closed', 'closed'],
     ['## The `R + W` _rule_', 'The R + W rule', 'the-r-w-rule'],
     ['## [Raft](https://x.org) &amp; <b>Paxos</b>', 'Raft & Paxos', 'raft-https-x-org-amp-b-paxos-b'],
@@ -95,6 +96,11 @@ describe('the structure of a lesson', () => {
     expect(parse(text)).toMatchObject({ title: 'Talk', sourceTitle: 'talk', sections: [{ slug: 'talk' }] });
   });
 
+  it('finds a term after a line of HTML or a line end, but not in code', () => {
+    const text = '<details>\nA **quorum** <!-- word --> and a **read\nindex**\n<!-- word -->, not `**code** <!-- word -->`.';
+    expect(parse(text).sections[0]?.terms).toEqual(['quorum', 'read index']);
+  });
+
   it('reads claim marks in the named and numbered forms', () => {
     const text = `A. <!-- claim: stale-read, S7 -->\n${RUN}\n<!-- claim: often-cited -->\n<!-- claim: dated cited -->\n<!-- source 14 cited -->`;
     expect(parse(text).sections[0]?.claims.map(({ id, cited, block }) => [id, cited, block])).toEqual([
@@ -114,6 +120,7 @@ describe('prose', () => {
     ['*a $x*y$ b* \\(a_{1} * b_{2}\\) \\[plain\\]', '<em>a $x*y$ b</em> \\(a_{1} * b_{2}\\) [plain]'],
     ['$5 *and* $10, $5-*or*-$10, $A/*b*/$C', '$5 <em>and</em> $10, $5-<em>or</em>-$10, $A/<em>b</em>/$C'],
     ['A <span class="x">b</span> <kbd>c</kbd><script>d</script> <node>', 'A b <code>c</code> &lt;node&gt;'],
+    ['A <span @click="next">b</span><icon:arrow class="c"/> c', 'A b c'],
     ['`<!-- code -->` a <!-- one\n\ntwo --> b', '<code>&lt;!-- code --&gt;</code> a b'],
     ['[a](javascript:f()) <a href="java&#9;script:f()">b</a>', 'a b'],
     ['![](ring.png) <img src="a.png" alt="A ring">', '[picture: ring.png] [picture: A ring]'],
@@ -186,7 +193,10 @@ describe('limits', () => {
 
   it.each([
     [`- a\n- ${'b '.repeat(2001)}`, /^talk\.md:4:3: this paragraph has more than 4000 characters; split it/],
-    [`${'>'.repeat(20_000)} a`, /^talk\.md:3:\d+: this is nested more than 24 levels deep; use fewer/],
+    [`${'>'.repeat(2000)} a`, /^talk\.md:3:\d+: this is nested more than 24 levels deep; use fewer/],
+    [`- a\n${'  b\n'.repeat(100_000)}`, /^talk\.md:3:3: this paragraph has more than/],
+    ['> a\nb\n'.repeat(20_000), /^talk\.md:3:1: this is nested too deeply for its length; use at most 24/],
+    [`${'>'.repeat(23)} a\n> b\nc\n\n`.repeat(1000), /^talk\.md:\d+:\d+: this is nested too deeply/],
     [`${'- '.repeat(25)}deep`, /^talk\.md:3:51: this is nested more than 24/],
     [`${'*a '.repeat(25)}b${' c*'.repeat(25)}`, /^talk\.md:3:\d+: this is nested more than 24/],
     [`${'|a'.repeat(500)}\n${'|-'.repeat(500)}\n${'b\n'.repeat(500)}`, /^talk\.md:3:1: the tables up to here have more than 100000 cells/],

@@ -7,8 +7,8 @@ import { exportChapter, exportPage, openPage } from './harness.ts';
 // `openPage` fails a test if the page requests anything or violates its content security policy.
 
 const MARKUP = '</script><img src=x.png onerror=document.title=1>';
-/** What remains of the markup in Markdown. */
-const SHOWN = '[picture: x.png]';
+/** Markdown drops the closing tag. The rest is not a valid tag, so it is text. */
+const SHOWN = MARKUP.replace('</script>', '');
 const CHAPTER = `# ${MARKUP}
 
 ## Scene ${MARKUP}
@@ -36,7 +36,7 @@ it("shows a chapter's markup as text, with and without scripts", async () => {
   const page = await openPage(url);
   await page.locator('.choice').last().click();
   await page.getByRole('main').getByText(`Feedback ${SHOWN}`, { exact: true }).waitFor();
-  for (const label of ['Scene', `Prose ${SHOWN}`, `Question ${SHOWN}`, MARKUP])
+  for (const label of [`Scene ${SHOWN}`, `Prose ${SHOWN}`, `Question ${SHOWN}`, MARKUP])
     expect(await page.getByRole('main').innerText()).toContain(label);
   expect(await injectedElements(page)).toBe(0);
 

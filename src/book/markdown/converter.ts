@@ -35,6 +35,8 @@ export class TokenConverter {
 
   inline(source: string): readonly Inline[] {
     if (source.length > MAX_PARAGRAPH) throw new LimitExceeded('paragraph', source);
+    // Most headings and table cells have no markup.
+    if (/^[a-z\d][a-z\d ,'?()-]*$/i.test(source)) return [textOf(source.trimEnd())];
     const builder = new InlineBuilder();
     Object.assign(this.lexer.state, { inLink: false, inRawBlock: false });
     this.addTokens(this.lexer.inlineTokens(source), builder, source);
@@ -44,9 +46,10 @@ export class TokenConverter {
   /** Names the heading as GitHub does. */
   heading(level: number, content: readonly Inline[]): Heading {
     const text = content.flatMap((inline) => (inline.kind === 'image' ? [] : textWithLineEnds(inline))).join('');
+    // Unicode classes are slow to compile, so ASCII punctuation is removed without them.
     const name = text
       .toLowerCase()
-      .replace(/[^\p{L}\p{M}\p{N}\s_-]/gu, '')
+      .replace(/[^\w\s-]/gu, (character) => (character > '~' && /[\p{L}\p{M}\p{N}]/u.test(character) ? character : ''))
       .replace(/\s/g, '-');
     const uses = this.anchors.get(name) ?? 0;
     this.anchors.set(name, uses + 1);

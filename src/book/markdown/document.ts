@@ -46,6 +46,7 @@ export interface ProseSegment extends TokenRange {
 const LIMIT_MESSAGES: Readonly<Record<RefusedToken['limit'], readonly [what: string, remedy: string]>> = {
   paragraph: [`this paragraph has more than ${MAX_PARAGRAPH} characters`, 'split it with a blank line'],
   nesting: [`this is nested more than ${MAX_NESTING} levels deep`, 'use fewer levels of lists, quotes or emphasis'],
+  work: ['this is nested too deeply for its length', `use at most ${MAX_NESTING} levels, and start every line of a quote with >`],
   table: [`the tables up to here have more than ${MAX_TABLE_CELLS} cells`, 'shorten them, or split the file'],
 };
 
@@ -65,14 +66,22 @@ export class MarkdownDocument {
   private readonly lexer = new LessonLexer();
   private readonly converter = new TokenConverter(this.lexer);
 
-  /** `start` is the index of the first line after the front matter. */
-  constructor(lines: readonly string[], start: number = frontMatterLength(lines)) {
+  /**
+   * `start` is the index of the first line after the front matter. With `lazy`, prose is lexed on
+   * first use, so it must have no underlined headings or link definitions.
+   */
+  constructor(lines: readonly string[], start: number = frontMatterLength(lines), lazy: boolean = false) {
     const { runs, comments, notes, linesWithoutNotes, problems } = prepareSource(lines, start);
     this.lines = linesWithoutNotes;
     this.comments = comments;
     this.notes = notes;
     this.problems = problems;
-    for (const [i, run] of runs.entries()) this.addRun(run, runs[i + 1]);
+    for (const [i, run] of runs.entries()) {
+      if (run.kind === 'fence') this.addFence(run);
+      else if (run.kind === 'heading') this.addHeading(this.lex(run)[0] as Tokens.Heading, run.lineNumbers[0] ?? 1);
+      else if (lazy) this.addLazyText(run);
+      else this.addText(run, runs[i + 1]?.kind === 'heading');
+    }
   }
 
   convert(segment: ProseSegment | SceneHeading): readonly ProseNode[] | Problem {
@@ -130,23 +139,27 @@ export class MarkdownDocument {
     }
   }
 
-  private addRun({ lines, lineNumbers, startsWithMark }: SourceRun, next: SourceRun | undefined): void {
-    const tokens = this.lexer.blockTokens(sanitizeText(lines.join('\n')));
+  private lex({ lines }: SourceRun): readonly Token[] {
+    return this.lexer.blockTokens(sanitizeText(lines.join('\n')));
+  }
+
+  private addText(run: SourceRun, precedesHeading: boolean): void {
+    const { lines, lineNumbers } = run;
+    const tokens = this.lex(run);
     // In a slide deck, `---` between text and the next title is a separator, and starts no scene.
-    const separator = next?.startsWithMark && next.lines[0]?.trimStart().startsWith('#') ? tokens.findLast(isVisible) : undefined;
+    const separator = precedesHeading ? tokens.findLast(isVisible) : undefined;
     let prose: { kind: 'prose'; tokens: Token[]; line: number; lastLine: number } | undefined;
     let index = 0;
-    for (const [i, token] of tokens.entries()) {
+    for (const token of tokens) {
       const first = index;
       const line = lineNumbers[first] ?? lineNumbers.at(-1) ?? 1;
-      const lastLine = lineNumbers[first + countNewlines(token.raw.trimEnd())] ?? line;
+      const last = first + countNewlines(token.raw.trimEnd());
+      const lastLine = lineNumbers[last] ?? line;
       index += countNewlines(token.raw);
-      const isMark = startsWithMark && i === 0;
-      const underline = token.type === 'heading' && token.raw.trim().includes('\n') ? this.lines[lastLine - 1]?.trim() : undefined;
+      const underline = token.type === 'heading' && last > first ? lines[last]?.trim() : undefined;
       if (!isVisible(token) || (underline === '---' && lines[first - 1]?.trim() === '---' && SLIDE_SETTINGS.test(token.raw))) continue;
-      if (isMark && token.type === 'code') this.segments.push(this.fenceOf(token as Tokens.Code, line, lines.length));
-      else if (token.type === 'heading' && (isMark || (underline !== undefined && (underline !== '---' || token !== separator)))) {
-        this.segments.push(this.headingOf(token as Tokens.Heading, line, lastLine, !isMark));
+      if (underline !== undefined && (underline !== '---' || token !== separator)) {
+        this.addHeading(token as Tokens.Heading, line, lastLine);
         prose = undefined;
       } else if (prose === undefined) {
         prose = { kind: 'prose', tokens: [token], line, lastLine };
@@ -158,17 +171,37 @@ export class MarkdownDocument {
     }
   }
 
-  private fenceOf({ lang = '' }: Tokens.Code, line: number, length: number): CodeFence {
-    const isClosed = !this.problems.some(({ at }) => at?.line === line);
-    const body = this.lines.slice(line, line + length - (isClosed ? 2 : 1));
-    return { kind: 'fence', info: lang.replace(/\s+/g, ' ').toLowerCase(), body, line };
+  private addLazyText(run: SourceRun): void {
+    const line = run.lineNumbers[run.lines.findIndex((text) => text.trim() !== '')];
+    if (line === undefined) return;
+    const lex = (): readonly Token[] => this.lex(run);
+    this.segments.push({
+      kind: 'prose',
+      line,
+      lastLine: run.lineNumbers.at(-1) ?? line,
+      get tokens(): readonly Token[] {
+        return lex();
+      },
+    });
   }
 
-  private headingOf(token: Tokens.Heading, line: number, lastLine: number, underlined: boolean): SceneHeading {
+  private addFence({ lines, lineNumbers: [line = 1] }: SourceRun): void {
+    const isClosed = !this.problems.some(({ at }) => at?.line === line);
+    const info = (lines[0] ?? '').replace(/^ *(`+|~+)/, '').trim();
+    this.segments.push({
+      kind: 'fence',
+      info: info.replace(/\s+/g, ' ').toLowerCase(),
+      body: lines.slice(1, isClosed ? -1 : undefined),
+      line,
+    });
+  }
+
+  private addHeading(token: Tokens.Heading, line: number, lastLine: number = line): void {
+    const underlined = lastLine > line;
     const written = underlined ? this.lines.slice(line - 1, lastLine - 1).join(' ') : (this.lines[line - 1] ?? '').replace(/^ *#+/, '');
     const named = /<!--\s*#([\w-]+)\s*-->\s*$/.exec(written);
     const source = written.slice(0, named?.index).trim();
-    return { kind: 'heading', level: token.depth, source, slug: named?.[1], underlined, tokens: [token], line, lastLine };
+    this.segments.push({ kind: 'heading', level: token.depth, source, slug: named?.[1], underlined, tokens: [token], line, lastLine });
   }
 }
 

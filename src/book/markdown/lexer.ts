@@ -7,11 +7,21 @@ export const MAX_NESTING = 24;
 /** For a whole document. Short rows are padded, so a small file could make millions of cells. */
 export const MAX_TABLE_CELLS = 100_000;
 
+/**
+ * marked lexes nested text again at each level, and takes exponential time on nested quotes whose
+ * lines lack their `>`. So a document may lex this many characters, plus a multiple of its length.
+ */
+const BASE_WORK = 200_000;
+const WORK_PER_CHARACTER = 8;
+const WORK_PER_CALL = 10;
+/** Each line without its `>` costs time in proportion to the length of the quote. */
+const MAX_LAZY_LINES = 100;
+
 /** Stands in for source that is past a limit, and so was not lexed. */
 export interface RefusedToken {
   readonly type: 'refused';
   readonly raw: string;
-  readonly limit: 'paragraph' | 'nesting' | 'table';
+  readonly limit: 'paragraph' | 'nesting' | 'table' | 'work';
 }
 
 export interface FormulaToken {
@@ -29,6 +39,9 @@ const BRACKET_FORMULA = /^\\\\\(.+?\\\\\)|^\\\\\[.+?\\\\\]|^\\[([](?=(?:[^\\]|\\
 const INLINE_FORMULA = new RegExp(`^(?:${DOLLAR_FORMULA.source})|${BRACKET_FORMULA.source}`, 's');
 /** A formula with `$$` on lines of its own may have lines that look like list items or rules. */
 const FORMULA_BLOCK = /^ {0,3}\$\$ *\n(?:(?! *\$\$)[^\n]+\n){1,100} *\$\$ *(?=\n|$)/;
+
+/** Slide tools use tags that CommonMark rejects: `<a @click="f">` and `<icon:name />`. */
+const COMPONENT_TAG = /^<[a-z][\w-]*(?::[\w-]+(?=[^<>]*\/>)|(?=[^<>]*\s@[\w.]+=))(?:\s+[\w@:.-]+(?:="[^"]*")?)*\s*\/?>/i;
 
 function lexFormula(pattern: RegExp): (src: string) => FormulaToken | undefined {
   return (src) => {
@@ -48,6 +61,9 @@ const hooks = Object.assign(new Hooks(), {
   emStrongMask: (src: string): string => src.replace(DOLLAR_FORMULA, (formula) => `[${'a'.repeat(formula.length - 2)}]`),
 });
 
+/** marked adds whatever token a tokenizer returns. */
+const refuse = <T extends Token>(raw: string, limit: RefusedToken['limit']): T => ({ type: 'refused', raw, limit }) as unknown as T;
+
 class LessonTokenizer extends Tokenizer {
   /** Set to read tags as text. */
   keepsTags = false;
@@ -58,17 +74,29 @@ class LessonTokenizer extends Tokenizer {
     const start = src.slice(0, MAX_PARAGRAPH);
     // marked's pattern is slow to compile, and most documents never need it.
     if (!/\n *[=-]+[ \t]*$/m.test(start)) return undefined;
-    return this.lexer.state.lastToken?.type === 'text' && this.lexer.state.lastToken.raw.length > MAX_PARAGRAPH
-      ? undefined
-      : super.lheading(start.slice(0, findFormulaBlock(start)));
+    return super.lheading(start.slice(0, findFormulaBlock(start)));
+  }
+
+  /** In a list item, marked builds a paragraph line by line. One past the limit takes the rest. */
+  override text(src: string): Tokens.Text | undefined {
+    const last = this.lexer.state.lastToken;
+    const isTooLong = last?.type === 'text' && last.text.length > MAX_PARAGRAPH;
+    return isTooLong ? { type: 'text', raw: src, text: src, tokens: this.lexer.inline(src) } : super.text(src);
+  }
+
+  override blockquote(src: string): Tokens.Blockquote | undefined {
+    const raw = this.rules.block.blockquote.exec(src)?.[0];
+    if (raw === undefined) return undefined;
+    const lazyLines = raw.length > MAX_PARAGRAPH ? raw.split('\n').filter((line) => !/^ {0,3}>/.test(line)).length : 0;
+    return lazyLines > MAX_LAZY_LINES ? refuse(raw, 'work') : super.blockquote(src);
   }
 
   override table(src: string): Tokens.Table | undefined {
-    const [raw, head = '', , body = ''] = this.rules.block.table.exec(src) ?? [];
+    // An underlined heading also matches marked's pattern, but has no `|` or `:` in its second line.
+    const [raw, head = '', , body = ''] = (/^.*\n.*[|:]/.test(src) && this.rules.block.table.exec(src)) || [];
     if (raw === undefined) return undefined;
     this.tableCells += head.split('|').length * body.split('\n').length;
-    // marked adds whatever token a tokenizer returns.
-    return this.tableCells > MAX_TABLE_CELLS ? ({ type: 'refused', raw, limit: 'table' } as unknown as Tokens.Table) : super.table(src);
+    return this.tableCells > MAX_TABLE_CELLS ? refuse(raw, 'table') : super.table(src);
   }
 
   override html(src: string): Tokens.HTML | undefined {
@@ -76,7 +104,9 @@ class LessonTokenizer extends Tokenizer {
   }
 
   override tag(src: string): Tokens.Tag | undefined {
-    return this.keepsTags && !/^<(?:!--|br\b)/i.test(src) ? undefined : super.tag(src);
+    if (!src.startsWith('<') || (this.keepsTags && !/^<(?:!--|br\b)/i.test(src))) return undefined;
+    const raw = COMPONENT_TAG.exec(src)?.[0];
+    return raw === undefined ? super.tag(src) : { type: 'html', raw, text: raw, inLink: false, inRawBlock: false, block: false };
   }
 }
 
@@ -86,6 +116,7 @@ class LessonTokenizer extends Tokenizer {
  */
 export class LessonLexer extends Lexer {
   private depth = 0;
+  private workLeft = BASE_WORK;
 
   constructor(keepsTags: boolean = false) {
     super({
@@ -114,7 +145,10 @@ export class LessonLexer extends Lexer {
   }
 
   private nest(raw: string, tokens: Token[], lex: () => void): Token[] {
-    if (this.depth++ > MAX_NESTING) tokens.push({ type: 'refused', raw, limit: 'nesting' } satisfies RefusedToken);
+    if (this.depth === 0) this.workLeft = Math.max(0, this.workLeft) + raw.length * WORK_PER_CHARACTER;
+    else this.workLeft -= raw.length + WORK_PER_CALL;
+    if (this.depth++ > MAX_NESTING) tokens.push(refuse(raw, 'nesting'));
+    else if (this.workLeft < 0) tokens.push(refuse(raw, 'work'));
     else lex();
     this.depth--;
     return tokens;

@@ -13,8 +13,8 @@ export interface SourceRun {
   readonly lines: string[];
   /** The 1-based file line of each of `lines`. */
   readonly lineNumbers: number[];
-  /** True if the first line is a `#` or `##` heading or a book fence. */
-  readonly startsWithMark: boolean;
+  /** A `#` or `##` heading and a book fence each have a run of their own. */
+  readonly kind: 'heading' | 'fence' | 'text';
 }
 
 export interface SourceComment {
@@ -113,7 +113,7 @@ class RunBuilder {
     this.linesWithNotes = linesWithNotes;
     this.problems = problems;
     this.lastCommentEnd = lines.findLastIndex((line) => line.includes('-->'));
-    this.run = this.startRun(false);
+    this.run = this.startRun('text');
   }
 
   addFence(index: number): number | undefined {
@@ -123,11 +123,11 @@ class RunBuilder {
       const at = wholeLineSpan(this.lines[index] ?? '', index + 1);
       this.problems.push(new Problem('this fence is never closed', `end it with a line ${clipInput(fence.ticks)}`, at));
     }
-    const isMark = fence.atMargin && isBookFence(fence.info);
-    if (isMark) this.startRun(true);
+    const isBook = fence.atMargin && isBookFence(fence.info);
+    if (isBook) this.startRun('fence');
     else if (this.inHtml && fence.atMargin) this.push('', index);
     for (let i = index; i <= fence.last; i++) this.push(this.lines[i] ?? '', i);
-    if (isMark) this.startRun(false);
+    if (isBook) this.startRun('text');
     this.inHtml = false;
     return fence.last;
   }
@@ -153,10 +153,13 @@ class RunBuilder {
     const isBlank = text.trim() === '';
     if (isBlank && source.trim() !== '') {
       if (this.inHtml || !/^ {0,3}</.test(source)) return last;
-      if (last === index) this.startRun(false);
-    } else if (SCENE_HEADING.test(source)) this.startRun(true);
+      if (last === index) this.startRun('text');
+    } else if (SCENE_HEADING.test(source)) this.startRun('heading');
+    // A line that defines a term is Markdown, so a blank line ends the HTML block before it.
+    if (this.inHtml && text.includes(TERM_MARK)) this.push('', index);
     this.inHtml = !isBlank && (this.inHtml || HTML_LINE.test(text));
     this.push(text, index);
+    if (this.run.kind === 'heading') this.startRun('text');
     return last;
   }
 
@@ -168,17 +171,21 @@ class RunBuilder {
     COMMENT_START.lastIndex = 0;
     for (let match = COMMENT_START.exec(this.lines[last] ?? ''); match !== null; match = COMMENT_START.exec(this.lines[last] ?? '')) {
       if (match[0] !== '<!--') continue;
-      const before = match.input.slice(from, match.index).trimEnd();
-      const end = this.findCommentEnd(last, match.index, kept.length === 0 && before === '');
+      const before = match.input.slice(from, match.index);
+      const end = this.findCommentEnd(last, match.index, kept.length === 0 && before.trim() === '');
       if (end === undefined) break;
+      const line = last + 1;
       const body = [...this.lines.slice(last, end.line), this.lines[end.line]?.slice(0, end.column)].join('\n');
       const text = body.slice(match.index + '<!--'.length).trim();
-      if (before !== '') kept.push(before);
-      if (text !== 'word') this.comments.push({ text, line: last + 1, lastLine: end.line + 1 });
-      else if (kept.length > 0) kept.push(TERM_MARK);
-      else if (this.run.lines.at(-1)?.endsWith('**')) this.run.lines.push(`${this.run.lines.pop()}${TERM_MARK}`);
       last = end.line;
       from = end.column + '-->'.length;
+      // The space before a comment goes with it, unless it is all that separates two words.
+      const next = this.lines[last]?.charAt(from) ?? '';
+      const keepsSpace = text !== 'word' && next.trim() !== '' && (/#\s+$/.test(before.slice(-9)) || !'.,;:!?)*_'.includes(next));
+      if (before.trim() !== '') kept.push(keepsSpace ? before : before.trimEnd());
+      if (text !== 'word') this.comments.push({ text, line, lastLine: end.line + 1 });
+      else if (kept.length > 0) kept.push(TERM_MARK);
+      else if (this.run.lines.at(-1)?.endsWith('**')) this.run.lines.push(`${this.run.lines.pop()}${TERM_MARK}`);
       COMMENT_START.lastIndex = from;
     }
     return { text: kept.join('') + (this.lines[last] ?? '').slice(from), last };
@@ -211,8 +218,8 @@ class RunBuilder {
     return undefined;
   }
 
-  private startRun(startsWithMark: boolean): SourceRun {
-    this.run = { lines: [], lineNumbers: [], startsWithMark };
+  private startRun(kind: SourceRun['kind']): SourceRun {
+    this.run = { lines: [], lineNumbers: [], kind };
     this.runs.push(this.run);
     this.inHtml = false;
     return this.run;

@@ -6,7 +6,7 @@ import { parseTitle } from '../markdown/fragment.ts';
 import { wholeLineSpan } from '../markdown/source-runs.ts';
 import type { ChapterParseResult, Section } from '../types.ts';
 import { sanitizeText, YamlFieldReader } from './fields.ts';
-import { buildSections } from './sections.ts';
+import { buildSections, scanForTerms } from './sections.ts';
 import { parseYaml } from './yaml.ts';
 
 const FRONT_MATTER_KEYS = ['title', 'slug', 'minutes', 'summary', 'promises'];
@@ -27,6 +27,10 @@ export interface ChapterDefaults {
  * matter, section slugs and guess names are optional, and a missing `minutes:` is 0.
  */
 export function parseChapter(text: string, file: string, defaults?: ChapterDefaults): ChapterParseResult {
+  return parse(text, file, defaults, false);
+}
+
+function parse(text: string, file: string, defaults: ChapterDefaults | undefined, lazy: boolean): ChapterParseResult {
   const inFile = ({ what, remedy, at }: Problem): Problem => new Problem(what, remedy, { ...(at ?? { from: 0, to: 1, line: 1 }), file });
   const number = CHAPTER_FILE_NAME.exec(file)?.[1] ?? defaults?.number;
   if (number === undefined) {
@@ -36,11 +40,11 @@ export function parseChapter(text: string, file: string, defaults?: ChapterDefau
   }
   if (text.length > MAX_CHARACTERS) return { problems: [inFile(new Problem('this file is larger than 1 MB', 'split the chapter'))] };
   const lines = text.replace(/^\ufeff/, '').split(/\r\n|\n/);
-  const controlProblems = findControlCharacters(lines);
+  const controlProblems = lazy ? [] : findControlCharacters(lines);
   if (controlProblems.length > 0) return { problems: controlProblems.map(inFile) };
   const lenient = defaults !== undefined;
   const front = parseFrontMatter(lines, lenient);
-  const document = new MarkdownDocument(lines, front.lineCount);
+  const document = new MarkdownDocument(lines, front.lineCount, lazy);
   const sourceTitle = front.title ?? (lenient ? (openingTitleOf(document) ?? defaults.title) : undefined);
   const { title, sections, terms, problems } = buildSections(document, {
     lines,
@@ -48,6 +52,7 @@ export function parseChapter(text: string, file: string, defaults?: ChapterDefau
     title: front.title === undefined ? undefined : parseTitle(front.title),
     sourceTitle: sourceTitle ?? '',
     lenient,
+    lazy,
     separatesSessions: lenient && isTranscriptCollection(lines, document),
   });
   const { slug = defaults?.slug, minutes = lenient ? 0 : undefined, summary = lenient ? '' : undefined, trackedWrites = [] } = front;
@@ -78,8 +83,9 @@ function openingTitleOf({ segments: [first], comments }: MarkdownDocument): stri
 }
 
 /**
- * Parses the front matter now and the sections on first access, to keep startup fast. Use it only
- * for chapters known to be valid. Speaker notes are omitted.
+ * Parses the front matter now, and the sections and then each prose block on first access, to keep
+ * start-up fast. Use it only for the built-in chapters: a test checks that they give the same
+ * result as with `parseChapter`. Speaker notes are omitted.
  */
 export function parseChapterLazily(text: string, file: string): ChapterParseResult {
   const { chapter, problems } = parseChapter(text.slice(0, text.indexOf('\n---') + '\n---'.length), file);
@@ -89,16 +95,12 @@ export function parseChapterLazily(text: string, file: string): ChapterParseResu
     ...chapter,
     terms: scanForTerms(text),
     get sections(): readonly Section[] {
-      sections ??= parseChapter(text, file).chapter?.sections ?? [];
+      sections ??= parse(text, file, undefined, true).chapter?.sections ?? [];
       return sections;
     },
   };
   return { chapter: lazyChapter, problems };
 }
-
-/** Finds the terms without parsing. A test checks that this is exact for the built-in chapters. */
-const scanForTerms = (text: string): readonly string[] =>
-  [...text.matchAll(/\*\*([^*]+)\*\*\s*<!-- word -->/g)].map(([, word = '']) => word.replace(/\s+/g, ' ').toLowerCase());
 
 /** Rejects terminal control characters up front, so later stages need not sanitise chapter text. */
 function findControlCharacters(lines: readonly string[]): readonly Problem[] {

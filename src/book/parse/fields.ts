@@ -13,11 +13,11 @@ import type { YamlMap, YamlNode, YamlText } from './yaml.ts';
 const SLUG = /^[a-z][a-z0-9]*(?:-[a-z0-9]+)*$/;
 const MAX_SLUG = 60;
 
-/** Returns the first of `name`, `name-2`, `name-3` and so on that is free. */
-export function unusedName(name: string, isTaken: (candidate: string) => boolean): string {
+/** Returns `name` or else the first free one of `name-2`, `name-3` and so on, from `first` on. */
+export function unusedName(name: string, isTaken: (candidate: string) => boolean, first: number = 2): string {
   const stem = name.slice(0, MAX_SLUG - 8).replace(/-$/, '');
   let candidate = name;
-  for (let n = 2; isTaken(candidate); n++) candidate = `${stem}-${n}`;
+  for (let n = first; isTaken(candidate); n++) candidate = `${stem}-${n}`;
   return candidate;
 }
 

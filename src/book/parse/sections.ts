@@ -30,6 +30,8 @@ interface SectionOptions {
   readonly lenient: boolean;
   /** Whether each `#` or `##` heading starts a new session, even without `use`. */
   readonly separatesSessions: boolean;
+  /** See `parseChapterLazily`. */
+  readonly lazy: boolean;
 }
 
 interface ChapterBody {
@@ -65,11 +67,15 @@ export function buildSections(document: MarkdownDocument, options: SectionOption
   return builder.end();
 }
 
+/** Finds the defined terms without parsing, for a chapter that is parsed lazily. */
+export const scanForTerms = (text: string): readonly string[] =>
+  [...text.matchAll(/\*\*([^*]+)\*\*\s*<!-- word -->/g)].map(([, word = '']) => word.replace(/\s+/g, ' ').toLowerCase());
+
 /** True for an opening `# Title` that only repeats the title, for people who view the source. */
-const repeatsTitle = (segment: Segment | undefined, { title, sourceTitle }: SectionOptions): boolean =>
-  segment?.kind === 'heading' &&
+const repeatsTitle = (segment: Segment, index: number, { title, sourceTitle }: SectionOptions): boolean =>
+  segment.kind === 'heading' &&
   segment.level === 1 &&
-  (segment.source === sourceTitle || sourceTitle === '' || (segment.underlined && title === undefined));
+  (segment.source === sourceTitle || sourceTitle === '' || (index === 0 && segment.underlined && title === undefined));
 
 /**
  * Underlined headings are named last. They started no section in earlier releases, and must not
@@ -78,9 +84,14 @@ const repeatsTitle = (segment: Segment | undefined, { title, sourceTitle }: Sect
 function assignSlugs(headings: readonly SceneHeading[], lenient: boolean): ReadonlyMap<SceneHeading, string> {
   const slugs = new Map<SceneHeading, string>();
   const taken = new Set(['start']);
+  // Continuing from the last number keeps thousands of equal titles from taking quadratic time.
+  const uses = new Map<string, number>();
   for (const heading of headings.toSorted((a, b) => Number(a.underlined) - Number(b.underlined))) {
     const name = slugify(heading.source);
-    const slug = heading.slug ?? (lenient || heading.underlined ? unusedName(name || 'scene', (other) => taken.has(other)) : name);
+    const slug =
+      heading.slug ??
+      (lenient || heading.underlined ? unusedName(name || 'scene', (other) => taken.has(other), Math.max(2, uses.get(name) ?? 0)) : name);
+    if (heading.slug === undefined) uses.set(name, (uses.get(name) ?? 0) + 1);
     slugs.set(heading, slug);
     taken.add(slug);
   }
@@ -109,7 +120,8 @@ class SectionBuilder {
     this.document = document;
     this.options = options;
     this.title = options.title;
-    const body = document.segments.slice(repeatsTitle(document.segments[0], options) ? 1 : 0);
+    const start = document.segments.findIndex((segment, i) => !repeatsTitle(segment, i, options));
+    const body = start < 0 ? [] : document.segments.slice(start);
     this.slugs = assignSlugs(
       body.filter((segment) => segment.kind === 'heading'),
       options.lenient,
@@ -127,6 +139,7 @@ class SectionBuilder {
   add(part: Segment | SourceComment): void {
     const at = wholeLineSpan(this.options.lines[part.line - 1] ?? '', part.line);
     if (!('kind' in part)) this.addClaims(part.text, at);
+    else if (part.kind === 'prose' && this.options.lazy) this.addLazyProse(part, at);
     else if (part.kind === 'prose') this.addProse(part, at);
     else if (part.kind === 'heading') this.addHeading(part, at);
     else this.addFence(part, at);
@@ -147,6 +160,20 @@ class SectionBuilder {
       pushAll(this.section.terms, definedTerms(nodes));
       this.collect(nodes, segment.line, segment.lastLine);
     }
+  }
+
+  private addLazyProse(segment: ProseSegment, at: SourceSpan): void {
+    const { document } = this;
+    let converted: readonly ProseNode[] | Problem | undefined;
+    this.section.blocks.push({
+      kind: 'prose',
+      get nodes(): readonly ProseNode[] {
+        converted ??= document.convert(segment);
+        return isProblem(converted) ? [] : converted;
+      },
+      at,
+    });
+    pushAll(this.section.terms, scanForTerms(this.options.lines.slice(segment.line - 1, segment.lastLine).join('\n')));
   }
 
   /** Records the terms and pictures of some lines of the file. */
@@ -237,6 +264,7 @@ class SectionBuilder {
    * independent of the document's link definitions, and checks their limits.
    */
   private resolveFields<T>(value: T, fence: CodeFence, key: string = ''): T {
+    if (this.options.lazy) return value;
     if (typeof value === 'string')
       return (key === 'title' ? parseTitle(value) : MARKDOWN_FIELDS.has(key) ? this.resolveField(value, fence) : value) as T;
     if (typeof value !== 'object' || value === null || OPAQUE_FIELDS.has(key)) return value;

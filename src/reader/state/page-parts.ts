@@ -158,7 +158,13 @@ export function buildScenes(
 function partOf(block: PageBlock): PagePart {
   switch (block.kind) {
     case 'prose':
-      return { kind: 'text', nodes: block.nodes };
+      // A built-in chapter's prose is converted when it is first read.
+      return {
+        kind: 'text',
+        get nodes(): readonly ProseNode[] {
+          return block.nodes;
+        },
+      };
     case 'picture':
       return { kind: 'picture', rows: block.lines.flatMap(({ output }) => output ?? []) };
     case 'broken':
