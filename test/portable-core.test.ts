@@ -9,7 +9,7 @@ import { PROJECT_ROOT } from './harness/terminal.ts';
 /**
  * Everything outside the front ends must be able to run in a browser. This test bundles that code
  * with its dependencies and runs it in a context that has only the JavaScript built-ins,
- * TextDecoder and TextEncoder.
+ * atob, TextDecoder and TextEncoder.
  */
 const contents = [
   ...listFiles(PROJECT_ROOT, 'src')
