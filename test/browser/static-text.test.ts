@@ -6,7 +6,7 @@ test('without scripts, the whole book is readable on a phone and has every answe
   await page.locator('nav a', { hasText: 'A healthy cluster' }).click();
   expect(await page.locator(':target .s-key').innerText()).toContain("the seat is Ana's");
   const text = await page.locator('#static').innerText();
-  for (const answer of ['One solution', 'Model answer', 'after b, at 2 ms', 'is the same in both scenarios'])
+  for (const answer of ['One solution', 'Model answer', 'after 2 ms, on disk at a, b', 'is the same in both scenarios'])
     expect(text).toContain(answer);
   expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(PHONE.width);
 });

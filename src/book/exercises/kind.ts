@@ -12,6 +12,11 @@ export interface ExerciseKind<E extends Exercise = Exercise> {
   readonly id: E['kind'];
   /** A parser for each value of `kind:` that an author may write for it. */
   readonly parsers: Readonly<Record<string, ExerciseParser<E>>>;
+  /**
+   * Its own properties that hold Markdown, at any depth. The lesson's link definitions, pictures
+   * and limits apply to them, as they do to the common fields.
+   */
+  readonly markdownFields: readonly string[];
   readonly scoring: Scoring;
   /** The estimated time to answer, including retries and reading the result. */
   readonly minutes: number;

@@ -1,5 +1,6 @@
 import { pushAll } from '../../core/arrays.ts';
 import { isProblem, Problem, type SourceSpan } from '../../core/problem.ts';
+import { EXERCISE_KINDS } from '../exercises/registry.ts';
 import type { CodeFence, MarkdownDocument, ProseSegment, SceneHeading, Segment } from '../markdown/document.ts';
 import { parseTitle, titleOf } from '../markdown/fragment.ts';
 import { MAX_NESTING, MAX_PARAGRAPH } from '../markdown/lexer.ts';
@@ -15,7 +16,14 @@ const CLAIM = /^claim:\s*([\w-]+(?:\s*,\s*[\w-]+)*)(\s+cited)?$/;
 /** The older form of a claim's name, anywhere in a comment. */
 const NUMBERED_CLAIM = /\b(?:S\d{1,3}|source \d{1,2})\b/g;
 /** The properties of predictions and exercises that hold Markdown, at any depth. */
-const MARKDOWN_FIELDS: ReadonlySet<string> = new Set(['ask', 'question', 'hints', 'feedback', 'lesson', 'model', 'points', 'comment']);
+const MARKDOWN_FIELDS: ReadonlySet<string> = new Set([
+  'ask',
+  'feedback',
+  'question',
+  'hints',
+  'lesson',
+  ...EXERCISE_KINDS.flatMap(({ markdownFields }) => markdownFields),
+]);
 /** Properties that lead only to commands and positions. */
 const OPAQUE_FIELDS: ReadonlySet<string> = new Set(['at', 'statements', 'scenarios', 'lines']);
 

@@ -12,6 +12,7 @@ import { viewDesign } from './view.ts';
 export const designKind: ExerciseKind<DesignExercise> = {
   id: 'design',
   parsers: { design: parseDesignExercise },
+  markdownFields: ['feedback'],
   scoring: 'exercise',
   minutes: 1.5,
   player: puzzleInteraction(designRules, viewDesign),

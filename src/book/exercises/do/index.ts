@@ -13,6 +13,7 @@ export const commandKind: ExerciseKind<CommandExercise> = {
     break: (map, at) => parseCommandExercise(map, 'break', at),
     repair: (map, at) => parseCommandExercise(map, 'repair', at),
   },
+  markdownFields: ['feedback'],
   scoring: 'exercise',
   minutes: 2,
   player: commandInteraction,

@@ -44,6 +44,7 @@ const interaction: Interaction<ExplainExercise, WrittenAnswerState> = {
 export const explainKind: ExerciseKind<ExplainExercise> = {
   id: 'explain',
   parsers: { explain: parseExplainExercise },
+  markdownFields: ['model', 'points'],
   scoring: 'ungraded',
   minutes: 1,
   player: interaction,

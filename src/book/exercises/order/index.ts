@@ -17,6 +17,7 @@ import { parseOrderExercise } from './parse.ts';
 export const orderKind: ExerciseKind<OrderExercise> = {
   id: 'order',
   parsers: { order: parseOrderExercise },
+  markdownFields: ['feedback'],
   scoring: 'exercise',
   minutes: 1,
   player: puzzleInteraction(orderRules, viewOrder),

@@ -12,6 +12,7 @@ import { parsePredictExercise } from './parse.ts';
 export const predictKind: ExerciseKind<PredictExercise> = {
   id: 'predict',
   parsers: { predict: parsePredictExercise, judge: parseHistoryExercise },
+  markdownFields: ['feedback'],
   scoring: 'question',
   minutes: 0.75,
   player: {

@@ -13,6 +13,7 @@ export const timelineKind: ExerciseKind<TimelineExercise> = {
   id: 'timeline',
   // It is written as a `cap timeline` fence, which `parseTimeline` reads.
   parsers: {},
+  markdownFields: ['comment'],
   scoring: 'question',
   minutes: 0.5,
   player: timelineInteraction,
