@@ -9,6 +9,7 @@ const { load } = await import('js-yaml');
 
 const DATA_SETS = {
   glossary: () => listFiles('chapters/glossary', '.yaml').flatMap(readYaml),
+  practice: () => listFiles('chapters/practice', '.md').map((file) => ({ file, text: readFileSync(file, 'utf8') })),
   'released-layout': () => readYaml('chapters/released-layout.yaml'),
 };
 

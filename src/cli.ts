@@ -10,6 +10,7 @@ import { addHelpCommand } from './frontends/args/help.ts';
 import { addHuntCommand } from './frontends/args/hunt.ts';
 import { addMainCommands, openTextbook } from './frontends/args/main-commands.ts';
 import { addPacelcCommand } from './frontends/args/pacelc.ts';
+import { addPracticeCommands } from './frontends/args/practice.ts';
 import { addPresentCommand } from './frontends/args/present.ts';
 import { addReproduceCommand } from './frontends/args/reproduce.ts';
 import { type GlobalOptions, reportUsageError } from './frontends/args/shared.ts';
@@ -59,6 +60,7 @@ function buildProgram(): Command {
     .addHelpText('after', HELP);
   // Subcommands inherit exitOverride and configureOutput when they are created, so add them last.
   addMainCommands(program);
+  addPracticeCommands(program);
   addPresentCommand(program);
   addExportCommand(program);
   addBookCommands(program);

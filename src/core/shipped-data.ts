@@ -4,7 +4,7 @@
  * page and the library import it as `#data/NAME`.
  */
 
-export const DATA_NAMES = ['glossary', 'released-layout'] as const;
+export const DATA_NAMES = ['glossary', 'practice', 'released-layout'] as const;
 export type DataName = (typeof DATA_NAMES)[number];
 
 const loaders = new Map<DataName, () => unknown>();

@@ -49,7 +49,7 @@ function parseNodes(text: string): readonly string[] | Problem {
   return names;
 }
 
-function parseSeed(text: string): number | Problem {
+export function parseSeed(text: string): number | Problem {
   if (/^\d{1,10}$/.test(text) && Number(text) <= 4_294_967_295) return Number(text);
   return new Problem(`--seed: "${clipInput(text)}" is not a whole number from 0 to 4294967295`, 'for example --seed 7');
 }

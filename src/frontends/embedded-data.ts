@@ -1,8 +1,9 @@
 import glossary from '#data/glossary';
+import practice from '#data/practice';
 import releasedLayout from '#data/released-layout';
 import { DATA_NAMES, type DataName, provideData } from '../core/shipped-data.ts';
 
-const EMBEDDED: Readonly<Record<DataName, unknown>> = { glossary, 'released-layout': releasedLayout };
+const EMBEDDED: Readonly<Record<DataName, unknown>> = { glossary, practice, 'released-layout': releasedLayout };
 
 /** Provides all shipped data from inside the bundle, for the web page, tests and benchmarks. */
 export function provideEmbeddedData(): void {

@@ -15,6 +15,7 @@ export { runHuntWorker } from './hunt/worker.ts';
 export { printChapters } from './list-chapters.ts';
 export { listSystems } from './list-systems.ts';
 export { runPacelcCommand } from './pacelc.ts';
+export { printQuestions, printSkills } from './practice.ts';
 export { runRepl } from './repl/repl.ts';
 export { runReproduceCommand } from './reproduce/reproduce.ts';
 export { runVerifyCommand } from './verify/verify.ts';

@@ -1,6 +1,6 @@
 import { type MachineId, NO_MACHINE } from '../core/ids.ts';
+import type { SeededRandom } from '../core/random.ts';
 import type { OperationSpec } from '../systems/index.ts';
-import type { RunRandom } from './random.ts';
 import { type FaultInjectionContext, injectRandomFault, repairRandomFault } from './random-faults.ts';
 import { isWriteOperation, STICKY_CLIENT_PREFIX, type SwarmProfile } from './swarm-testing-profile.ts';
 import { formatExactDuration, type Trial } from './trial.ts';
@@ -23,7 +23,7 @@ export type ScheduleOutcome = GoalViolation | 'no-violation' | 'inconclusive';
  */
 export class RandomSchedule implements FaultInjectionContext {
   readonly trial: Trial;
-  readonly random: RunRandom;
+  readonly random: SeededRandom;
   readonly profile: SwarmProfile;
   private readonly monitor: RunMonitor;
   private readonly timeUs: number;
@@ -34,7 +34,7 @@ export class RandomSchedule implements FaultInjectionContext {
   /** The most recently targeted node. */
   victim: MachineId = 0;
 
-  constructor(trial: Trial, random: RunRandom, profile: SwarmProfile, monitor: RunMonitor, timeUs: number) {
+  constructor(trial: Trial, random: SeededRandom, profile: SwarmProfile, monitor: RunMonitor, timeUs: number) {
     this.trial = trial;
     this.random = random;
     this.profile = profile;

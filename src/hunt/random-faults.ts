@@ -1,12 +1,12 @@
 import type { MachineId } from '../core/ids.ts';
+import type { SeededRandom } from '../core/random.ts';
 import { unreachable } from '../core/unreachable.ts';
-import type { RunRandom } from './random.ts';
 import { failoverCommandsOf, type SwarmProfile } from './swarm-testing-profile.ts';
 import { formatExactDuration, type Trial } from './trial.ts';
 
 export interface FaultInjectionContext {
   readonly trial: Trial;
-  readonly random: RunRandom;
+  readonly random: SeededRandom;
   readonly profile: SwarmProfile;
   readonly size: number;
   victim: MachineId;

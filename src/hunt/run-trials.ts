@@ -1,9 +1,9 @@
 import { isProblem, Problem } from '../core/problem.ts';
+import { SeededRandom } from '../core/random.ts';
 import { runToCompletion } from '../core/run-to-completion.ts';
 import { parseDuration } from '../core/units.ts';
 import { formatUseCommand } from '../session/script.ts';
 import type { ClusterSetup } from '../session/state.ts';
-import { RunRandom } from './random.ts';
 import { RandomSchedule, type ScheduleOutcome } from './random-fault-schedule.ts';
 import { type ClusterCandidates, type HuntLimits, MAX_EVENTS_PER_RUN } from './search-limits.ts';
 import { sampleProfile } from './swarm-testing-profile.ts';
@@ -55,7 +55,7 @@ export function* runTrialInSteps(
   { statementCache, expectations, goal, clusters, bounds }: HuntConfig,
   run: number,
 ): Generator<number, TrialResult> {
-  const random = new RunRandom(bounds.seed, run);
+  const random = new SeededRandom(bounds.seed, 'hunt', run);
   const seed = random.uint32();
   const base = clusters.setups[random.weightedIndex(clusters.weights)] as ClusterSetup;
   const setup = { ...base, seed };

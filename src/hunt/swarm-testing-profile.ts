@@ -1,9 +1,9 @@
 import { isProblem } from '../core/problem.ts';
+import type { SeededRandom } from '../core/random.ts';
 import { parseDuration } from '../core/units.ts';
 import type { ClusterSetup } from '../session/state.ts';
 import type { OperationSpec, System } from '../systems/index.ts';
 import type { FaultKind } from './fault-kinds.ts';
-import type { RunRandom } from './random.ts';
 import type { HuntLimits } from './search-limits.ts';
 
 /**
@@ -82,7 +82,7 @@ export const STICKY_CLIENT_PREFIX = 'at-';
 const CLIENTS = ['you', 'ann', 'bob'];
 
 export function sampleProfile(
-  random: RunRandom,
+  random: SeededRandom,
   setup: ClusterSetup,
   bounds: HuntLimits,
   finalPhase: 'always' | 'never' | 'mostly',

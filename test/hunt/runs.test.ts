@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { expectationEvaluator } from '../../src/commands/hunt/expectations.ts';
-import { RunRandom } from '../../src/hunt/random.ts';
+import { SeededRandom } from '../../src/core/random.ts';
 import { RandomSchedule } from '../../src/hunt/random-fault-schedule.ts';
 import { counterexampleScript, replayTrial, runRandomTrial } from '../../src/hunt/run-trials.ts';
 import { shrink } from '../../src/hunt/shrink.ts';
@@ -14,7 +14,7 @@ import { createHunt, findFirstViolation, replayCounterexample, runInSession } fr
 /** Executes one random schedule and returns its trial, regardless of the outcome. */
 function playRandomTrial(cluster: string, property: string, run: number): Trial {
   const hunt = createHunt(property, cluster);
-  const random = new RunRandom(1, run);
+  const random = new SeededRandom(1, 'hunt', run);
   const setup = { ...(hunt.clusters.setups[0] as (typeof hunt.clusters.setups)[number]), seed: random.uint32() };
   const trial = new Trial(hunt.statementCache, setup, 40_000);
   for (const _ of new RandomSchedule(

@@ -5,6 +5,9 @@ import type { Exercise } from '../types.ts';
 
 export const COMMON_EXERCISE_KEYS = ['kind', 'slug', 'title', 'setup', 'question', 'hints', 'lesson'];
 
+/** Accepted by the kinds that can be skills. */
+export const SKILL_KEYS = ['see', 'formerly'];
+
 export function parseCommonFields(fields: YamlFieldReader, at: SourceSpan): Omit<Exercise, 'kind'> | undefined {
   const slug = fields.slug('slug', 'stale-follower');
   const title = fields.text('title', 'Reading during a partition');
@@ -12,8 +15,20 @@ export function parseCommonFields(fields: YamlFieldReader, at: SourceSpan): Omit
   const lesson = fields.optional('lesson');
   const setup = fields.commands('setup');
   const hints = fields.texts('hints');
+  const see = fields.optional('see');
+  const formerly = fields.has('formerly') ? fields.slug('formerly', 'old-slug') : undefined;
   if (slug === undefined || title === undefined || question === undefined) return undefined;
-  return { slug, title, question, setup, hints, at, ...(lesson === undefined ? {} : { lesson }) };
+  return {
+    slug,
+    title,
+    question,
+    setup,
+    hints,
+    at,
+    ...(lesson === undefined ? {} : { lesson }),
+    ...(see === undefined ? {} : { see }),
+    ...(formerly === undefined ? {} : { formerly }),
+  };
 }
 
 /** A likely wrong answer, as option ids. `undefined` matches any option. */

@@ -11,11 +11,11 @@ import type { ExerciseInput, ExerciseView, InputDevice } from './view.ts';
  */
 export interface Interaction<E, S = unknown> {
   readonly initial: S;
-  readonly instructions: Instructions;
-  /** True if text typed at the prompt is an answer rather than a command. */
-  readonly takesText: boolean;
   /** Set if typed commands run on the exercise's own cluster. */
   readonly cluster?: ClusterSupport<E, S>;
+  instructions(exercise: E): Instructions;
+  /** True if text typed at the prompt is now an answer rather than a command. */
+  takesText(exercise: E, state: S): boolean;
   /** The simulation that the state still lacks, requested when the exercise comes into view. */
   load(exercise: E, state: S): Simulation<S> | undefined;
   /** Returns undefined if the input means nothing to the exercise in this state. */

@@ -1,6 +1,7 @@
 import type { Problem, SourceSpan } from '../../core/problem.ts';
 import type { YamlMap } from '../parse/yaml.ts';
 import type { CommandLine, Exercise, Prediction, SessionFactory } from '../types.ts';
+import type { QuestionGenerator } from './generator.ts';
 import type { Interaction } from './interaction.ts';
 import type { Worksheet } from './worksheet.ts';
 
@@ -30,6 +31,8 @@ export interface ExerciseKind<E extends Exercise = Exercise> {
   validate(exercise: E, open: SessionFactory, strict: boolean): readonly (string | Problem)[];
   /** True if `validate` would notice a change in the simulated outcome, so it can back a claim. */
   hasAssertion(exercise: E): boolean;
+  /** Returns undefined unless the exercise can produce new questions. */
+  generator(exercise: E): QuestionGenerator | undefined;
   /** The task and its answer for paper and for the web page without scripts. */
   print(exercise: E, open: SessionFactory): Worksheet;
 }

@@ -1,7 +1,7 @@
 import { realpathSync } from 'node:fs';
 import { EMPTY_PROGRESS, mergeProgress, parseProgress, type ReaderProgress, serializeProgress } from '../../book/progress.ts';
 import { isProblem, type Problem } from '../../core/problem.ts';
-import { hash32 } from '../../core/random.ts';
+import { seedOf } from '../../core/random.ts';
 import { isFile } from './lesson-file.ts';
 import { moveCorruptFileAside, readStateFile, updateStateFile } from './state-files.ts';
 
@@ -15,8 +15,7 @@ const FOLDERS_FILE = 'progress-books.json';
 export function progressFileFor(book: string | undefined): string {
   if (book === undefined) return BUILT_IN_FILE;
   if (!isFile(book)) return FOLDERS_FILE;
-  const hash = [...realpathSync(book)].reduce((sum, character, i) => hash32(sum, 0, character.codePointAt(0) ?? 0, 0, i), 0);
-  return `progress-${(hash >>> 0).toString(16)}.json`;
+  return `progress-${seedOf(realpathSync(book)).toString(16)}.json`;
 }
 
 export interface LoadedProgress {

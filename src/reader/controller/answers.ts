@@ -1,6 +1,5 @@
 import { parseBookCommand } from '../../lang/book-commands.ts';
-import { takesText } from '../state/page-parts.ts';
-import { answerPrediction, exerciseStateOf, revealedParts, runAwaitingAnswer } from '../state/reader-state.ts';
+import { answerPrediction, exerciseStateOf, revealedParts, runAwaitingAnswer, takesText } from '../state/reader-state.ts';
 import { routeLine } from './book-commands.ts';
 import type { BookState, ReducerResult } from './book-state.ts';
 import { resetSandboxPanel, withoutEffects } from './book-state.ts';
@@ -33,7 +32,7 @@ const looksLikeCommand = (line: string): boolean =>
 
 /** True if the page ends in an exercise that takes text, and `text` is not a command. */
 export const isTextAnswer = ({ reading }: BookState, text: string): boolean =>
-  takesText(revealedParts(reading).at(-1)) && reading.selectedRun === undefined && text !== '' && !looksLikeCommand(text);
+  takesText(reading) && reading.selectedRun === undefined && text !== '' && !looksLikeCommand(text);
 
 /** An answer can be replaced until the page advances. */
 export function submitAnswer(state: BookState, answer: string): ReducerResult {

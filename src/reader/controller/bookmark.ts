@@ -1,8 +1,8 @@
 import type { Bookmark } from '../../book/progress.ts';
 import { parseBookCommand } from '../../lang/book-commands.ts';
 import { anchorBookmark, partIds } from '../progress/anchors.ts';
-import { takesCommands, takesText } from '../state/page-parts.ts';
-import { exerciseStateOf, type ReaderState, revealedParts, runStateOf } from '../state/reader-state.ts';
+import { takesCommands } from '../state/page-parts.ts';
+import { exerciseStateOf, type ReaderState, revealedParts, runStateOf, takesText } from '../state/reader-state.ts';
 import type { BookEffect, BookState, ReducerResult, SandboxOrigin } from './book-state.ts';
 import { currentChapter } from './book-state.ts';
 import { effectsForNewParts } from './load-parts.ts';
@@ -33,7 +33,7 @@ function currentCommands({ reading, panel: { log, sandbox } }: BookState): Pick<
   const parts = revealedParts(reading);
   const part = parts.at(-1);
   // The bookmark's `typed` field then holds the answer.
-  if (takesText(part)) return {};
+  if (takesText(reading)) return {};
   const typed = log.flatMap(({ command }) =>
     command === undefined || command.split(';').some((statement) => parseBookCommand(statement)?.argument === '') ? [] : [command],
   );

@@ -1,5 +1,5 @@
 import type { ExercisePart, RunPart } from './page-parts.ts';
-import { isFullExercise, takesText } from './page-parts.ts';
+import { isFullExercise } from './page-parts.ts';
 import {
   currentExercise,
   currentInteractivePart,
@@ -14,6 +14,7 @@ import {
   runStateOf,
   skipAnimation,
   startPlayback,
+  takesText,
   withExerciseState,
 } from './reader-state.ts';
 
@@ -87,10 +88,7 @@ function continueWithoutAnswer(reading: ReaderState): ReaderState {
 }
 
 /** True if the page waits for typed text, so that a digit starts the answer instead of choosing. */
-export function awaitsText(reading: ReaderState): boolean {
-  const next = nextEnterAction(reading);
-  return next.action === 'exercise' && takesText(next.part);
-}
+export const awaitsText = (reading: ReaderState): boolean => nextEnterAction(reading).action === 'exercise' && takesText(reading);
 
 /** Selects the previous or next finished run, moving to the adjacent scene at either end. */
 export function moveSelection(reading: ReaderState, direction: 1 | -1): ReaderState {

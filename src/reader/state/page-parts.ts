@@ -112,9 +112,6 @@ export const isFullExercise = (part: PagePart | undefined): boolean => part?.kin
 /** True for an exercise on whose cluster typed commands run. */
 export const takesCommands = (part: PagePart | undefined): boolean => part?.kind === 'exercise' && part.interaction.cluster !== undefined;
 
-/** True for an exercise that takes typed text as its answer. */
-export const takesText = (part: PagePart | undefined): boolean => part?.kind === 'exercise' && part.interaction.takesText;
-
 /** The terms that the header may use in a lesson that defines none. */
 const ASSUMED_TERMS: readonly string[] = ['leader', 'linearizable', 'available'];
 

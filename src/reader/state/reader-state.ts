@@ -89,6 +89,12 @@ export function currentExercise(reading: ReaderState): ExercisePart | undefined 
   return part?.kind === 'exercise' && reading.selectedRun === undefined ? part : undefined;
 }
 
+/** True if the page ends in an exercise that takes typed text as its answer. */
+export function takesText(reading: ReaderState): boolean {
+  const part = revealedParts(reading).at(-1);
+  return part?.kind === 'exercise' && part.interaction.takesText(part.exercise, exerciseStateOf(reading, part));
+}
+
 /** The run whose question is open, unless an earlier run is selected. */
 export function runAwaitingAnswer(reading: ReaderState): RunPart | undefined {
   const part = currentInteractivePart(reading);

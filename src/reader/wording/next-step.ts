@@ -22,7 +22,7 @@ export function nextStepHint(state: BookState): Line {
     case 'replay':
       return [key('Enter'), ' replays it   ', key('Esc'), ' back to reading'];
     case 'exercise':
-      return next.part.interaction.instructions.keys;
+      return next.part.interaction.instructions(next.part.exercise).keys;
     case 'run':
       return enterHint('runs it');
     case 'reveal-exercise':
@@ -47,7 +47,7 @@ function chapterEndHint({ chapters, chapter, reviewing }: BookState): Line {
 export const reminderFor = (part: InteractivePart): string =>
   part.kind === 'run'
     ? `Press 1 to ${part.prediction?.choices.length} to answer, or Enter again to see the answer.`
-    : part.interaction.instructions.reminder;
+    : part.interaction.instructions(part.exercise).reminder;
 
 /** A button that moves on. `passes` is true if it leaves a question unanswered. */
 export interface NextStepButton {

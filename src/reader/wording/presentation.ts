@@ -28,6 +28,7 @@ function forwardHint({ presentation, reading }: Presenting): Line {
   if (next === undefined) return ['The end.   ', ...hint('quit', 'exits')];
   const pending = currentScene(presentation).parts[currentStep(presentation).pending?.part ?? -1];
   if (pending?.kind === 'run') return hint('→', 'runs it');
-  if (pending?.kind === 'exercise') return pending.interaction.instructions.presenterKeys.flatMap(([key, action]) => hint(key, action));
+  if (pending?.kind === 'exercise')
+    return pending.interaction.instructions(pending.exercise).presenterKeys.flatMap(([key, action]) => hint(key, action));
   return hint('→', next.scene === presentation.scene ? 'continues' : 'next scene');
 }

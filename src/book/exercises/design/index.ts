@@ -19,6 +19,7 @@ export const designKind: ExerciseKind<DesignExercise> = {
   readingText: () => [],
   validate: validateDesign,
   hasAssertion: () => true,
+  generator: () => undefined,
   print: printDesign,
 };
 

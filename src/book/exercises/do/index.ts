@@ -20,6 +20,7 @@ export const commandKind: ExerciseKind<CommandExercise> = {
   readingText: () => [],
   validate: validateCommandExercise,
   hasAssertion: () => true,
+  generator: () => undefined,
   print: printCommandExercise,
 };
 

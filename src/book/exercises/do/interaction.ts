@@ -21,15 +21,15 @@ const INITIAL_STATE: CommandExerciseState = { finished: false };
 
 export const commandInteraction: Interaction<CommandExercise, CommandExerciseState> = {
   initial: INITIAL_STATE,
-  instructions: {
+  instructions: () => ({
     keys: [styled('type a command · hint · solution · reset · Enter later', 'dim')],
     reminder: 'Type a command or hint, or press Enter again to do this later.',
     presenterKeys: [
       ['type', 'commands'],
       ['→', 'solution'],
     ],
-  },
-  takesText: false,
+  }),
+  takesText: () => false,
   cluster: {
     open: (exercise, open, saved) => clusterOf(new ExerciseRun(exercise, open, saved)),
     demonstration({ solution, again }) {

@@ -24,12 +24,12 @@ const isFinished = ({ answer, skipped }: WrittenAnswerState): boolean => answer 
 
 const interaction: Interaction<ExplainExercise, WrittenAnswerState> = {
   initial: INITIAL_STATE,
-  instructions: {
+  instructions: () => ({
     keys: [styled('type your answer, then Enter', 'dim')],
     reminder: 'Type your answer, or press Enter again to see a model answer.',
     presenterKeys: [['→', 'model answer']],
-  },
-  takesText: true,
+  }),
+  takesText: () => true,
   load: () => undefined,
   update: updateWrittenAnswer,
   isFinished,
@@ -51,6 +51,7 @@ export const explainKind: ExerciseKind<ExplainExercise> = {
   readingText: ({ model }) => [model],
   validate: () => [],
   hasAssertion: () => false,
+  generator: () => undefined,
   print: (exercise) => ({
     task: [],
     answer: [

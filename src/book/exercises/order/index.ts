@@ -24,6 +24,7 @@ export const orderKind: ExerciseKind<OrderExercise> = {
   readingText: () => [],
   validate: validateOrder,
   hasAssertion: () => true,
+  generator: () => undefined,
   print: printOrder,
 };
 

@@ -25,6 +25,7 @@ export const predictKind: ExerciseKind<PredictExercise> = {
   readingText: ({ choices }) => choices.map(({ text }) => text),
   validate: validatePredictExercise,
   hasAssertion: () => true,
+  generator: () => undefined,
   print: printPredictExercise,
 };
 

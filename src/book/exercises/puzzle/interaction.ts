@@ -25,15 +25,15 @@ type Update = ExerciseUpdate<PuzzleState>;
 export function puzzleInteraction<P extends Puzzle>(rules: PuzzleRules<P>, layOut: PuzzleLayout<P>): Interaction<P, PuzzleState> {
   return {
     initial: INITIAL_PUZZLE_STATE,
-    instructions: {
+    instructions: () => ({
       keys: [styled('choose with numbers · hint · solution · Enter later', 'dim')],
       reminder: 'Choose with the number keys, or press Enter again to do this later.',
       presenterKeys: [
         ['1-9', 'choose'],
         ['→', 'reveals'],
       ],
-    },
-    takesText: false,
+    }),
+    takesText: () => false,
     load: (puzzle, state) => loadPuzzle(rules, puzzle, state),
     update: (puzzle, state, input) => (isPuzzleFinished(state) ? undefined : updatePuzzle(rules, puzzle, state, input)),
     isFinished: isPuzzleFinished,

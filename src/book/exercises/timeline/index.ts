@@ -20,6 +20,7 @@ export const timelineKind: ExerciseKind<TimelineExercise> = {
   readingText: () => [],
   validate: validateTimeline,
   hasAssertion: ({ rows }) => rows.some(({ expects }) => expects.length > 0),
+  generator: () => undefined,
   print: printTimeline,
 };
 

@@ -18,15 +18,15 @@ export interface TimelineState {
 
 export const timelineInteraction: Interaction<TimelineExercise, TimelineState> = {
   initial: { picks: [], revealed: false },
-  instructions: {
+  instructions: () => ({
     keys: [styled('1, 2 …', 'strong'), ' after which node?   ', styled('Enter', 'strong'), ' shows the answer'],
     reminder: 'Press a number for each row, or Enter again to see the answers.',
     presenterKeys: [
       ['1-9', 'choose'],
       ['→', 'reveals'],
     ],
-  },
-  takesText: false,
+  }),
+  takesText: () => false,
   load: (timeline, { timings }) => (timings === undefined ? (open) => measureTimings(timeline, open) : undefined),
   update(_, state, input) {
     if (isFinished(state)) return undefined;

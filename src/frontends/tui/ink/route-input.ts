@@ -1,8 +1,7 @@
 import { parseBookCommand } from '../../../lang/book-commands.ts';
 import { isTextAnswer } from '../../../reader/controller/answers.ts';
 import { awaitsText } from '../../../reader/state/navigation.ts';
-import { takesText } from '../../../reader/state/page-parts.ts';
-import { revealedParts } from '../../../reader/state/reader-state.ts';
+import { takesText } from '../../../reader/state/reader-state.ts';
 import { EDIT_KEY_BINDINGS } from '../../terminal/edit-commands.ts';
 import { CTRL, type InputEvent, type KeyEvent, keyEvent, keyId, withoutAlt } from '../../terminal/keys.ts';
 import type { TuiState, TuiStore } from '../state/tui-state.ts';
@@ -74,7 +73,7 @@ function handleFieldKey(store: TuiStore, field: FieldController, event: KeyEvent
 
 function startsAnswer({ reading, editor, overlay }: TuiState, event: InputEvent): boolean {
   if (event.type === 'key' || editor.line.text !== '' || editor.search !== undefined) return false;
-  if (!takesText(revealedParts(reading).at(-1)) || reading.selectedRun !== undefined) return false;
+  if (!takesText(reading) || reading.selectedRun !== undefined) return false;
   if (event.type === 'paste') return true;
   if (overlay !== undefined) return /^[a-z/]/i.test(event.text);
   // Space and `?` control the page instead of starting an answer. After an answer is submitted,

@@ -1,0 +1,33 @@
+import type { Exercise, SessionFactory, Task } from '../types.ts';
+
+/** Makes an exercise a skill: a source of any number of new questions, for practice. */
+export interface QuestionGenerator {
+  readonly source: 'scenario' | 'drill' | 'diagnose';
+  /** The same seed gives the same question. Its possible answers are about equally likely. */
+  draw(seed: number, open: SessionFactory): Task<Question>;
+}
+
+export interface Question {
+  /** Equal for two questions of a skill that differ at most in the order of their choices. */
+  readonly key: string;
+  /** An exercise with fixed content. Its kind's scoring is `question`. */
+  readonly exercise: Exercise;
+  /**
+   * The same case with one thing changed, so that the answer differs. If there is none, any
+   * question of the skill with another answer.
+   */
+  contrast(open: SessionFactory): Task<Question>;
+  describe(open: SessionFactory): Task<QuestionText>;
+}
+
+/** A question as plain text, for `practice --json`. The field names are part of that format. */
+export interface QuestionText {
+  /** Everything needed to answer, including commands or a diagram. */
+  readonly question: string;
+  readonly choices?: readonly string[];
+  /** One of `choices`, if there are any. */
+  readonly answer: string;
+  readonly explanation: string;
+  /** For a scenario, a script whose `expect` lines prove the answer. */
+  readonly script?: string;
+}

@@ -1,0 +1,48 @@
+import type { Command } from 'commander';
+import { isProblem } from '../../core/problem.ts';
+import { clipInput } from '../../core/text.ts';
+import { parseSeed } from '../cluster-options.ts';
+import type { GlobalOptions } from './shared.ts';
+import { loadLazyCommands, reportUsageError } from './shared.ts';
+
+interface PracticeArgs extends GlobalOptions {
+  readonly list?: boolean;
+  readonly json?: boolean;
+  readonly seed?: string;
+  readonly count?: string;
+}
+
+const PRACTICE_HELP = `
+Examples:
+  cap-tutor practice                   a mixed round, with due skills first
+  cap-tutor practice 8                 a round on chapter 8
+  cap-tutor practice vector clock      a round on a glossary term
+  cap-tutor practice --list
+  cap-tutor practice quorum --json --seed 7 --count 50
+`;
+
+const MAX_COUNT = 100_000;
+
+export function addPracticeCommands(program: Command): void {
+  program
+    .command('practice')
+    .description('answer a round of new questions')
+    .argument('[topic...]', 'a skill, a chapter or a glossary term')
+    .option('--list', 'list the skills')
+    .option('--json', 'print the list, or questions with their answers, as JSON Lines')
+    .option('--seed <number>', 'random seed (default: 1 with --json, and otherwise new each time)')
+    .option('--count <number>', 'number of questions (default: 10)')
+    .addHelpText('after', PRACTICE_HELP)
+    .action((words: string[], _: object, command: Command) => practise(words.join(' ').trim(), command.optsWithGlobals()));
+}
+
+async function practise(topic: string, options: PracticeArgs): Promise<void> {
+  const seed = options.seed === undefined ? undefined : parseSeed(options.seed);
+  if (isProblem(seed)) return reportUsageError(seed.toString());
+  const count = Number(/^\d+$/.exec(options.count ?? '10')?.[0]);
+  if (!(count >= 1 && count <= MAX_COUNT))
+    return reportUsageError(`--count: expected a number from 1 to ${MAX_COUNT}, but got ${clipInput(options.count ?? '')}`);
+  const listing = { topic, book: options.book, ascii: options.ascii === true, json: options.json === true };
+  if (options.list === true) process.exitCode = (await loadLazyCommands()).printSkills(listing);
+  else process.exitCode = await (await loadLazyCommands()).printQuestions(listing, seed ?? 1, count);
+}

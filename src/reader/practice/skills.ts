@@ -1,0 +1,166 @@
+import type { Question, QuestionGenerator } from '../../book/exercises/generator.ts';
+import { kindOf } from '../../book/exercises/registry.ts';
+import { parseLesson } from '../../book/parse/lesson.ts';
+import type { Chapter, SessionFactory, Task } from '../../book/types.ts';
+import { isProblem, Problem } from '../../core/problem.ts';
+import { SeededRandom } from '../../core/random.ts';
+import { shippedData } from '../../core/shipped-data.ts';
+import { didYouMean } from '../../core/suggest.ts';
+import { clipInput } from '../../core/text.ts';
+import { assertDefined } from '../../core/unreachable.ts';
+import { builtInEntries, termAndAliases } from '../../glossary/glossary.ts';
+import { stemWords } from '../../glossary/stemming.ts';
+import type { BookLocation } from '../controller/locations.ts';
+import { findLocation } from '../controller/locations.ts';
+import { contentSectionsOf } from '../reference/back-matter.ts';
+import { bookGlossary, isBuiltInChapter } from '../reference/glossary.ts';
+
+/** Something to practise: a source of questions, and the section that teaches it. */
+export interface Skill {
+  /** The slug of its exercise. */
+  readonly id: string;
+  /** The names under which its results are stored: the current one, then any former one. */
+  readonly keys: readonly [string, ...string[]];
+  readonly title: string;
+  readonly generator: QuestionGenerator;
+  /** The index of the chapter that teaches it, and the slug of the section. */
+  readonly chapter: number;
+  readonly sectionSlug: string;
+}
+
+/** The files of chapters/practice/, which hold the skills of the built-in book. */
+const practiceFiles = shippedData<readonly { readonly file: string; readonly text: string }[]>('practice');
+
+const skillLists = new WeakMap<readonly Chapter[], readonly Skill[]>();
+
+/**
+ * The skills that the chapters teach, by chapter. Those of a host's lesson are its own exercises
+ * that can produce new questions.
+ */
+export function listSkills(chapters: readonly Chapter[]): readonly Skill[] {
+  const cached = skillLists.get(chapters);
+  if (cached !== undefined) return cached;
+  const shipped = chapters.some(isBuiltInChapter) ? practiceFiles().flatMap(({ file, text }) => parseLesson(text, file).chapter ?? []) : [];
+  const skills = [...shipped, ...chapters.filter((chapter) => !isBuiltInChapter(chapter))]
+    .flatMap((lesson) => skillsIn(lesson, chapters))
+    .sort((a, b) => a.chapter - b.chapter);
+  skillLists.set(chapters, skills);
+  return skills;
+}
+
+function skillsIn(lesson: Chapter, chapters: readonly Chapter[]): readonly Skill[] {
+  // Folders of lessons share a progress file, and a slug is unique only within its lesson.
+  const keyOf = (slug: string): string => (chapters.includes(lesson) ? `${lesson.slug}/${slug}` : slug);
+  return lesson.sections.flatMap((section) =>
+    section.blocks.flatMap((block): readonly Skill[] => {
+      const generator = block.kind === 'exercise' ? kindOf(block.exercise).generator(block.exercise) : undefined;
+      if (block.kind !== 'exercise' || generator === undefined) return [];
+      const { slug, title, see = '', formerly } = block.exercise;
+      const [chapterSlug, seenSlug = ''] = see.split('/');
+      const seen = chapters.findIndex((chapter) => chapter.slug === chapterSlug);
+      const place = seen < 0 ? { chapter: chapters.indexOf(lesson), sectionSlug: section.slug } : { chapter: seen, sectionSlug: seenSlug };
+      const keys: Skill['keys'] = [keyOf(slug), ...(formerly === undefined ? [] : [keyOf(formerly)])];
+      return place.chapter < 0 ? [] : [{ id: slug, keys, title, generator, ...place }];
+    }),
+  );
+}
+
+/** The section that teaches a skill, or else the start of its chapter. This parses the chapter. */
+export function teachingSection(
+  chapters: readonly Chapter[],
+  { chapter, sectionSlug }: Skill,
+): BookLocation & { readonly number: string; readonly title: string } {
+  const sections = contentSectionsOf(assertDefined(chapters[chapter], 'a skill belongs to a chapter'));
+  const scene = Math.max(
+    0,
+    sections.findIndex(({ slug }) => slug === sectionSlug),
+  );
+  return { chapter, scene, number: sections[scene]?.number ?? '', title: sections[scene]?.title ?? '' };
+}
+
+/** Lists skills in the order in which the book teaches them. */
+export const inReadingOrder = (chapters: readonly Chapter[], skills: readonly Skill[]): readonly Skill[] =>
+  skills.toSorted((a, b) => a.chapter - b.chapter || teachingSection(chapters, a).scene - teachingSection(chapters, b).scene);
+
+const MAX_SUGGESTIONS = 4;
+
+/** Resolves a topic: a skill, a chapter or section, or a glossary term. */
+export function findSkills(chapters: readonly Chapter[], topic: string): readonly Skill[] | Problem {
+  const skills = listSkills(chapters);
+  if (skills.length === 0)
+    return new Problem('this book has no skills to practise', 'add an exercise with vary:, or of kind drill or diagnose');
+  if (topic === '') return skills;
+  const name = topic.toLowerCase().replace(/^chapter\s+/, '');
+  for (const find of [skillsNamed, skillsOfPlace, skillsOfTerm]) {
+    const found = find(chapters, name);
+    if (found.length > 0) return found;
+  }
+  const stems = new Set(stemWords(name));
+  const near = new Set([
+    ...[
+      didYouMean(
+        name,
+        skills.map(({ id }) => id),
+      ) ?? [],
+    ].flat(),
+    ...skills.filter((skill) => stemsOf(skill).some((stem) => stem.length > 3 && stems.has(stem))).map(({ id }) => id),
+    ...bookGlossary(chapters)
+      .suggest(name)
+      .filter((term) => skillsOfTerm(chapters, term).length > 0),
+  ]);
+  const remedy =
+    near.size === 0
+      ? 'give a skill, a chapter or a glossary term; `progress` lists the skills'
+      : `did you mean ${[...near].slice(0, MAX_SUGGESTIONS).join(', ')}?`;
+  return new Problem(`there is nothing to practise for "${clipInput(topic)}"`, remedy);
+}
+
+const stemsOf = ({ id, title }: Skill): readonly string[] => stemWords(`${id} ${title}`);
+
+const skillsNamed = (chapters: readonly Chapter[], name: string): readonly Skill[] =>
+  listSkills(chapters).filter(({ id, title }) => id === name.replaceAll(' ', '-') || title.toLowerCase() === name);
+
+/** A number such as `3` or `3.3`, or a chapter's slug. Section slugs are often ordinary words. */
+function skillsOfPlace(chapters: readonly Chapter[], name: string): readonly Skill[] {
+  const [number] = name.split('.');
+  const chapter = chapters.findIndex((candidate) => candidate.slug === name || String(candidate.number) === number?.replace(/^0+/, ''));
+  const inChapter = listSkills(chapters).filter((skill) => skill.chapter === chapter);
+  if (!name.includes('.') || inChapter.length === 0) return inChapter;
+  if (isProblem(findLocation(chapters, name))) return [];
+  const inSection = inChapter.filter((skill) => teachingSection(chapters, skill).number === name);
+  return inSection.length > 0 ? inSection : inChapter;
+}
+
+/**
+ * The skills that are named after the term or taught in its section. If there are none, those of
+ * the chapter that defines it.
+ */
+function skillsOfTerm(chapters: readonly Chapter[], name: string): readonly Skill[] {
+  const entry = bookGlossary(chapters).lookUp(name);
+  const phrases = [name, ...(entry === undefined ? [] : termAndAliases(entry))].map(stemWords).filter((stems) => stems.join('').length > 2);
+  const named = listSkills(chapters).filter((skill) => phrases.some((stems) => stems.every((stem) => stemsOf(skill).includes(stem))));
+  // The sections of the written glossary are those of the built-in book.
+  const isDefinedHere = entry !== undefined && (chapters.some(isBuiltInChapter) || !builtInEntries().includes(entry));
+  const nearby = isDefinedHere ? skillsOfPlace(chapters, entry.section) : [];
+  const inSection = nearby.filter((skill) => teachingSection(chapters, skill).number === entry?.section);
+  return named.length + inSection.length > 0 ? [...new Set([...named, ...inSection])] : nearby;
+}
+
+/** Skills from all chapters in turn, in a random order within each. */
+export function mixSkills(skills: readonly Skill[], random: SeededRandom): readonly Skill[] {
+  const shuffled = random.shuffle(skills);
+  const turnOf = (skill: Skill): number => shuffled.filter(({ chapter }) => chapter === skill.chapter).indexOf(skill);
+  return shuffled.toSorted((a, b) => turnOf(a) - turnOf(b));
+}
+
+/** A skill with few variants repeats itself after this many tries. */
+const MAX_DRAWS = 12;
+
+/** Draws a question whose key is not among those `asked`, if the skill has one. */
+export function* drawQuestion({ generator }: Skill, seed: number, asked: ReadonlySet<string>, open: SessionFactory): Task<Question> {
+  const random = new SeededRandom(seed, 'round');
+  for (let draws = 1; ; draws++) {
+    const question = yield* generator.draw(random.uint32(), open);
+    if (!asked.has(question.key) || draws === MAX_DRAWS) return question;
+  }
+}
