@@ -30,6 +30,7 @@ Without a command the textbook opens where you left off.
 
 Examples:
   cap-tutor                        open the textbook
+  cap-tutor practice               answer a round of new questions
   cap-tutor repl                   start an interactive prompt
   cap-tutor run split.cap          run a script
   cap-tutor run --help             show help for a command

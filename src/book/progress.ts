@@ -1,11 +1,10 @@
 import { Problem } from '../core/problem.ts';
 import { clipInput } from '../core/text.ts';
 import { isSlug } from './parse/fields.ts';
-
-interface Extensible {
-  /** Fields written by another release. They are written back unchanged. */
-  readonly unknown?: Readonly<Record<string, unknown>>;
-}
+import type { PracticeProgress } from './practice-progress.ts';
+import { mergePractice, parsePractice, practiceToJson } from './practice-progress.ts';
+import type { Extensible } from './stored-json.ts';
+import { flatten, isIntegerInRange, isRecord, keepUnknown, mergeUnknown } from './stored-json.ts';
 
 /**
  * Identifies a choice by content. Either field is enough, so an author can reword it or change its
@@ -24,6 +23,8 @@ export interface ChoiceId {
 export interface ReaderProgress extends Extensible {
   readonly at?: Bookmark;
   readonly chapters: ReadonlyMap<string, ChapterProgress>;
+  /** It has a version of its own. One that this release cannot read stays in `unknown`. */
+  readonly practice?: PracticeProgress;
 }
 
 /** The position at which the book reopens, with the input to replay there. */
@@ -113,13 +114,10 @@ export function recordExerciseProgress(
 export function mergeProgress(older: ReaderProgress, newer: ReaderProgress): ReaderProgress {
   const chapters = new Map(older.chapters);
   for (const [slug, chapter] of newer.chapters) chapters.set(slug, mergeChapter(chapters.get(slug) ?? EMPTY_CHAPTER_PROGRESS, chapter));
-  const merged = { ...older, chapters, ...mergeUnknown(older, newer) };
+  const practice = older.practice && newer.practice ? mergePractice(older.practice, newer.practice) : newer.practice;
+  const merged = { ...older, chapters, ...(practice && { practice }), ...mergeUnknown(older, newer) };
   return newer.at === undefined ? merged : withBookmark(merged, newer.at);
 }
-
-const keepUnknown = (unknown: Readonly<Record<string, unknown>>): Extensible => (Object.keys(unknown).length === 0 ? {} : { unknown });
-
-const mergeUnknown = (a: Extensible | undefined, b: Extensible): Extensible => keepUnknown({ ...a?.unknown, ...b.unknown });
 
 function mergeChapter(a: ChapterProgress, b: ChapterProgress): ChapterProgress {
   const exercises = new Map(a.exercises);
@@ -145,14 +143,13 @@ function mergeExercise(a: ExerciseProgress, b: ExerciseProgress): ExerciseProgre
   };
 }
 
-const flatten = ({ unknown, ...known }: Extensible): object => ({ ...known, ...unknown });
-
 export function serializeProgress(progress: ReaderProgress): string {
   const chapters: Record<string, unknown> = {};
   for (const [slug, { exercises, unknown }] of progress.chapters)
     chapters[slug] = { ...unknown, exercises: Object.fromEntries([...exercises].map(([name, record]) => [name, flatten(record)])) };
   const at = progress.at && flatten(progress.at);
-  return `${JSON.stringify({ version: VERSION, at, chapters, ...progress.unknown }, null, 1)}\n`;
+  const practice = progress.practice && practiceToJson(progress.practice);
+  return `${JSON.stringify({ version: VERSION, at, chapters, practice, ...progress.unknown }, null, 1)}\n`;
 }
 
 export interface ProgressParseResult {
@@ -210,7 +207,9 @@ function parseRecord(json: Readonly<Record<string, unknown>>): ReaderProgress | 
     if (chapter === undefined) return `chapter "${clipInput(slug)}" is damaged`;
     chapters.set(slug, chapter);
   }
-  const progress = { chapters, ...keepUnknown(rest) };
+  const { practice: storedPractice, ...others } = rest;
+  const practice = parsePractice(storedPractice);
+  const progress = practice === undefined ? { chapters, ...keepUnknown(rest) } : { chapters, practice, ...keepUnknown(others) };
   if (at === undefined) return progress;
   if (!isRecord(at)) return 'the bookmark is damaged';
   const { chapter, section, open, anchor, typed, copy, picks, seen, ...restOfPlace } = at;
@@ -267,12 +266,6 @@ function parseExerciseProgress(value: unknown): ExerciseProgress | undefined {
   return isIntegerInRange(choice, 0, 8) ? { ...base, choice } : undefined;
 }
 
-const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
-
 const isChoiceId = (value: unknown): value is ChoiceId => isRecord(value) && typeof value['expect'] === 'string';
 
 const isSlugString = (value: unknown): value is string => typeof value === 'string' && isSlug(value);
-
-const isIntegerInRange = (value: unknown, min: number, max: number): value is number =>
-  typeof value === 'number' && Number.isInteger(value) && value >= min && value <= max;

@@ -44,3 +44,5 @@ export function escapeForTerminal(text: string): string {
 export function toJsonLine(value: unknown): string {
   return escapeForTerminal(JSON.stringify(value));
 }
+
+export const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);

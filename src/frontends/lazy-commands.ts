@@ -12,7 +12,7 @@ export { printGlossary } from './glossary.ts';
 export { printHelpTopic } from './help-topic.ts';
 export { runHuntCommand } from './hunt/hunt.ts';
 export { runHuntWorker } from './hunt/worker.ts';
-export { printChapters } from './list-chapters.ts';
+export { printChapters, printProgress } from './list-chapters.ts';
 export { listSystems } from './list-systems.ts';
 export { runPacelcCommand } from './pacelc.ts';
 export { printQuestions, printSkills } from './practice.ts';

@@ -1,7 +1,20 @@
 import { isProblem } from '../core/problem.ts';
 import { normalizeCommandLine } from './normalize.ts';
 
-export type BookVerb = 'next' | 'contents' | 'learn' | 'find' | 'back' | 'glossary' | 'review' | 'keep' | 'sources' | ExerciseVerb | 'quit';
+export type BookVerb =
+  | 'next'
+  | 'contents'
+  | 'learn'
+  | 'find'
+  | 'back'
+  | 'glossary'
+  | 'practice'
+  | 'progress'
+  | 'review'
+  | 'keep'
+  | 'sources'
+  | ExerciseVerb
+  | 'quit';
 export type ExerciseVerb = 'hint' | 'solution' | 'skip' | 'reset';
 
 export interface BookCommand {
@@ -18,8 +31,10 @@ export const BOOK_COMMANDS: readonly BookCommand[] = [
   { verb: 'contents', aliases: ['chapters', 'toc'], help: 'list the chapters and sections' },
   { verb: 'learn', aliases: ['goto'], argument: 'PLACE', help: 'open a chapter, section or exercise: learn 4.2' },
   { verb: 'find', aliases: ['search'], argument: 'WORDS', help: 'search the book; /WORDS does the same' },
-  { verb: 'back', help: 'return from find, learn, contents or review' },
+  { verb: 'back', help: 'return from find, learn, practice or review' },
   { verb: 'glossary', argument: '[TERM]', help: 'define a term, or browse all terms' },
+  { verb: 'practice', aliases: ['quiz', 'practise'], argument: '[TOPIC]', help: 'answer a round of new questions' },
+  { verb: 'progress', help: 'show your results in chapters and skills' },
   { verb: 'review', argument: '[CHAPTER]', help: 'try the questions that you missed again' },
   { verb: 'keep', aliases: ['takeaways'], help: 'show the takeaways of the chapters so far' },
   { verb: 'sources', help: "list this chapter's sources" },

@@ -1,3 +1,4 @@
+import { capitalize } from '../core/text.ts';
 import { displayValue } from './operation-result.ts';
 import type { ClusterOverview, NodeOverview, ResultRecord } from './view-model.ts';
 
@@ -70,8 +71,6 @@ function retainsWrite({ values }: NodeOverview, { key, value }: TrackedWrite): b
 
 /** Lists a scalar, or the elements of a collection, as strings. An absent value is `none`. */
 const valueStrings = (value: ResultRecord['value']): readonly string[] => (Array.isArray(value) ? value.flat() : [String(value ?? 'none')]);
-
-const capitalize = (name: string): string => name.charAt(0).toUpperCase() + name.slice(1);
 
 /** Describes the state that replaced a lost write, such as `Ben has the seat`. */
 function describeLoss(running: readonly NodeOverview[], { key, value }: TrackedWrite, trackedWrites: readonly TrackedWrite[]): string {

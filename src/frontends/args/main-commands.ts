@@ -1,6 +1,7 @@
 import { type Command, Option } from 'commander';
 import { isProblem } from '../../core/problem.ts';
 import { parseDuration, US_PER_MS } from '../../core/units.ts';
+import type { RoundOptions } from '../../reader/practice/round.ts';
 import type { SessionOptions } from '../../session/types.ts';
 import { type ClusterArgs, parseClusterArgs } from '../cluster-options.ts';
 import { formatErrorMessage } from '../diagnostics.ts';
@@ -8,9 +9,13 @@ import { EXIT_CODE } from '../exit-codes.ts';
 import { REPORT_FORMATS, runScriptFiles } from '../run/run.ts';
 import { type GlobalOptions, loadLazyCommands, reportUsageError } from './shared.ts';
 
-export async function openTextbook(chapter: string | undefined, options: GlobalOptions): Promise<void> {
+export async function openTextbook(chapter: string | undefined, options: GlobalOptions, practice?: RoundOptions): Promise<void> {
   if (!process.stdin.isTTY || !process.stdout.isTTY || process.env['TERM'] === 'dumb') {
-    reportUsageError('the textbook needs an interactive terminal; `cap-tutor repl` and `cap-tutor run` work without one');
+    reportUsageError(
+      practice === undefined
+        ? 'the textbook needs an interactive terminal; `cap-tutor repl` and `cap-tutor run` work without one'
+        : 'practice needs an interactive terminal; `cap-tutor practice --json` prints questions without one',
+    );
     return;
   }
   const { openBook } = await import('../tui/index.ts');
@@ -18,6 +23,7 @@ export async function openTextbook(chapter: string | undefined, options: GlobalO
     ...(chapter === undefined ? {} : { chapter }),
     ...(options.book === undefined ? {} : { book: options.book }),
     ascii: options.ascii === true,
+    practice,
   });
 }
 

@@ -2,6 +2,7 @@ import type { Command } from 'commander';
 import { isProblem } from '../../core/problem.ts';
 import { clipInput } from '../../core/text.ts';
 import { parseSeed } from '../cluster-options.ts';
+import { openTextbook } from './main-commands.ts';
 import type { GlobalOptions } from './shared.ts';
 import { loadLazyCommands, reportUsageError } from './shared.ts';
 
@@ -26,6 +27,7 @@ const MAX_COUNT = 100_000;
 export function addPracticeCommands(program: Command): void {
   program
     .command('practice')
+    .alias('quiz')
     .description('answer a round of new questions')
     .argument('[topic...]', 'a skill, a chapter or a glossary term')
     .option('--list', 'list the skills')
@@ -34,6 +36,14 @@ export function addPracticeCommands(program: Command): void {
     .option('--count <number>', 'number of questions (default: 10)')
     .addHelpText('after', PRACTICE_HELP)
     .action((words: string[], _: object, command: Command) => practise(words.join(' ').trim(), command.optsWithGlobals()));
+  program
+    .command('progress')
+    .description('show your results in chapters and skills, and what is due')
+    .action(async (_: object, command: Command) => {
+      const { ascii, book } = command.optsWithGlobals<GlobalOptions>();
+      const { printProgress } = await import('../lazy-commands.ts');
+      process.exitCode = printProgress({ ascii: ascii === true, ...(book === undefined ? {} : { book }) });
+    });
 }
 
 async function practise(topic: string, options: PracticeArgs): Promise<void> {
@@ -44,5 +54,6 @@ async function practise(topic: string, options: PracticeArgs): Promise<void> {
     return reportUsageError(`--count: expected a number from 1 to ${MAX_COUNT}, but got ${clipInput(options.count ?? '')}`);
   const listing = { topic, book: options.book, ascii: options.ascii === true, json: options.json === true };
   if (options.list === true) process.exitCode = (await loadLazyCommands()).printSkills(listing);
-  else process.exitCode = await (await loadLazyCommands()).printQuestions(listing, seed ?? 1, count);
+  else if (listing.json) process.exitCode = await (await loadLazyCommands()).printQuestions(listing, seed ?? 1, count);
+  else await openTextbook(undefined, options, { topic, seed, count });
 }

@@ -3,18 +3,22 @@ import { openSession } from '../../commands/index.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
 import { sanitizeForTerminal } from '../../core/text.ts';
 import { activeCommandExercise } from '../../reader/controller/book-commands.ts';
-import type { CommandLogEntry } from '../../reader/controller/book-state.ts';
+import type { BookState, CommandLogEntry } from '../../reader/controller/book-state.ts';
 import { createBookmark } from '../../reader/controller/bookmark.ts';
 import { JobRunner } from '../../reader/controller/job-runner.ts';
 import { goBack } from '../../reader/controller/navigation.ts';
+import { isLookingUp, showRound } from '../../reader/controller/practice.ts';
 import { describePosition, findStartingPoint } from '../../reader/controller/start.ts';
 import { BookStore } from '../../reader/controller/store.ts';
+import type { RoundOptions } from '../../reader/practice/round.ts';
+import { createRound } from '../../reader/practice/round.ts';
 import { styled, textBlock } from '../../view/block.ts';
 import { formatErrorMessage } from '../diagnostics.ts';
 import { EXIT_CODE } from '../exit-codes.ts';
 import { findLessonFile, loadBookFolder } from '../io/book-folder.ts';
 import { supportsColour } from '../io/output.ts';
 import { loadProgress, progressFileFor } from '../io/progress-file.ts';
+import { readDate } from '../read-date.ts';
 import { loadCommandHistory } from '../repl/history-file.ts';
 import { NODE_HOST } from './node-host.ts';
 import { indexWhileIdle, prefetchNextPage } from './prefetch.ts';
@@ -33,6 +37,8 @@ export interface BookOptions {
   /** A lesson file or a folder of chapters. Defaults to the bundled book. */
   readonly book?: string;
   readonly ascii: boolean;
+  /** Opens a round of practice instead of the bookmark. */
+  readonly practice?: RoundOptions | undefined;
 }
 
 /** Opens the textbook full screen. Resolves with the exit code when the reader leaves. */
@@ -55,13 +61,17 @@ export async function openBook(options: BookOptions): Promise<number> {
   const start = findStartingPoint(book.chapters, saved.progress, lesson === undefined ? options.chapter : undefined);
   if (isProblem(start)) return reportUsageError(start);
   const { resumeAt, ...position } = start;
+  const now = readDate();
+  const round = options.practice && createRound({ ...position, now }, options.practice);
+  if (isProblem(round)) return reportUsageError(round);
 
   let store: TuiStore | undefined;
   const jobs = new JobRunner(openSession, NODE_HOST, (action) => store?.dispatch(action));
   const saver = new ProgressSaver((message) => store?.dispatch({ type: 'notice', text: message }), progressFile);
   const { lines, note } = loadCommandHistory();
   const { stdout } = process;
-  const state = createTuiState({
+  const atBookmark = createTuiState({
+    now,
     size: { columns: stdout.columns || 80, rows: stdout.rows || 24 },
     look: { colour: supportsColour(stdout), ascii: options.ascii },
     ...position,
@@ -70,6 +80,7 @@ export async function openBook(options: BookOptions): Promise<number> {
     notes: [...progressNotes(saved), ...(note === undefined ? [] : [noteEntry(note)]), ...problems.map(chapterNote)],
     notice: saved.problem?.what ?? position.notice,
   });
+  const state = round === undefined ? atBookmark : { ...atBookmark, ...showRound(atBookmark, round), notice: saved.problem?.what, top: 0 };
   store = new BookStore(state, {
     reduce: (current: TuiState, action: TuiAction) =>
       reduce(current, action, (line, cursor) => jobs.complete(activeCommandExercise(current), line, cursor)),
@@ -82,18 +93,25 @@ export async function openBook(options: BookOptions): Promise<number> {
   });
   // Bookmark the opening position even if no key is pressed. When resuming, keep the old bookmark
   // and its typed commands.
-  if (saved.writable && resumeAt === undefined) saver.scheduleSave(withBookmark(state.progress, createBookmark(state)));
+  if (saved.writable && resumeAt === undefined && round === undefined)
+    saver.scheduleSave(withBookmark(state.progress, createBookmark(state)));
   const begin = (): void => {
-    store?.dispatch({ type: 'opened', at: resumeAt });
+    store?.dispatch(round === undefined ? { type: 'opened', at: resumeAt } : { type: 'advance' });
     indexWhileIdle(book.chapters, () => store?.state);
   };
   await runScreen(store, begin, () => saver.flush());
-  process.stdout.write(exitMessage(store.state));
+  process.stdout.write(exitMessage(store.state, saved.writable && saver.isUpToDate));
   return store.state.exitCode ?? EXIT_CODE.ok;
 }
 
-const exitMessage = (state: TuiState): string =>
-  `Bookmark saved at: ${sanitizeForTerminal(describePosition((state.reviewing ? goBack(state) : state).reading))}\n`;
+function exitMessage(state: TuiState, isSaved: boolean): string {
+  if (!isSaved) return 'Your progress could not be saved.\n';
+  // A review, a round of practice and a section opened from one do not move the bookmark.
+  let page: BookState = state;
+  while ((page.reviewing || isLookingUp(page)) && page.backStack.length > 0) page = goBack(page);
+  if (page.practice === undefined) return `Bookmark saved at: ${sanitizeForTerminal(describePosition(page.reading))}\n`;
+  return 'Practice results saved. `cap-tutor progress` shows what is due.\n';
+}
 
 function progressNotes({ problem, backupPath }: ReturnType<typeof loadProgress>): readonly CommandLogEntry[] {
   if (problem === undefined) return [];

@@ -17,6 +17,11 @@ export class ProgressSaver {
     this.onError = onError;
   }
 
+  /** False if a change is still waiting to be written, or could not be. */
+  get isUpToDate(): boolean {
+    return this.pending === undefined;
+  }
+
   scheduleSave(progress: ReaderProgress): void {
     this.pending = progress;
     this.timer ??= setTimeout(() => this.flush(), SAVE_DELAY_MS);

@@ -1,22 +1,26 @@
 import { applyEnter } from '../state/navigation.ts';
 import { currentInteractivePart, isPartFinished } from '../state/reader-state.ts';
 import { reminderFor } from '../wording/next-step.ts';
-import type { BookState } from './book-state.ts';
-import { resetSandboxPanel } from './book-state.ts';
+import type { BookState, ReducerResult } from './book-state.ts';
+import { resetSandboxPanel, withoutEffects } from './book-state.ts';
 import { leaveChapter } from './navigation.ts';
+import { continuePractice } from './practice.ts';
 
 /** Handles the `advance` action and the `next` command. */
-export function advancePage(state: BookState): BookState {
+export function advancePage(state: BookState): ReducerResult {
   const { reading, needsAnswer, leavesChapter } = applyEnter(state.reading);
-  if (leavesChapter === true) return leaveChapter(state);
+  if (leavesChapter === true)
+    return state.practice === undefined ? withoutEffects(leaveChapter(state)) : continuePractice(state, state.practice);
   const part = currentInteractivePart(state.reading);
-  return needsAnswer === true && part !== undefined
-    ? { ...state, reading, notice: reminderFor(part) }
-    : { ...state, reading, panel: resetSandboxPanel(state.panel) };
+  return withoutEffects(
+    needsAnswer === true && part !== undefined
+      ? { ...state, reading, notice: reminderFor(part) }
+      : { ...state, reading, panel: resetSandboxPanel(state.panel) },
+  );
 }
 
-export function passQuestion(state: BookState): BookState {
+export function passQuestion(state: BookState): ReducerResult {
   const part = currentInteractivePart(state.reading);
-  if (part === undefined || isPartFinished(state.reading, part)) return state;
+  if (part === undefined || isPartFinished(state.reading, part)) return withoutEffects(state);
   return advancePage({ ...state, reading: { ...state.reading, remindedPart: part } });
 }

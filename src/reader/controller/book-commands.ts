@@ -14,6 +14,7 @@ import { sendToExercise } from './exercises.ts';
 import { closeLink } from './link-sandbox.ts';
 import { findLocation } from './locations.ts';
 import { goBack, goToLocation, startReview } from './navigation.ts';
+import { awaitsPracticeAnswer, openTeachingSection } from './practice.ts';
 import { showGlossary, showSearch, showSources, showTakeaways } from './reference-pages.ts';
 
 /** Returns the exercise that typed commands currently go to, if any. */
@@ -42,12 +43,21 @@ export function routeLine(state: BookState, source: string): ReducerResult {
     case 'quit':
       return withoutEffects({ ...state, exitCode: 0 });
     case 'next':
-      return withoutEffects(advancePage(state));
+      return advancePage(state);
     case 'back':
       return withoutEffects(goBack(state));
     case 'contents':
-    case 'learn':
-      return withoutEffects(openPlace(state, argument));
+      return withoutEffects(openPlace(state, ''));
+    case 'learn': {
+      const skill = argument === '' ? state.practice?.current?.request.skill : undefined;
+      return withoutEffects(skill === undefined ? openPlace(state, argument) : openTeachingSection(state, skill));
+    }
+    case 'practice':
+      if (state.presentation !== undefined)
+        return withoutEffects({ ...state, notice: 'A presentation has no practice rounds. Run cap-tutor practice instead.' });
+      return { state, effects: [{ type: 'read-date', action: { type: 'start-practice', options: { topic: argument } } }] };
+    case 'progress':
+      return { state, effects: [{ type: 'read-date', action: { type: 'show-progress' } }] };
     case 'review':
       return withoutEffects(startReview(state, argument));
     case 'find':
@@ -99,6 +109,8 @@ function queueCommand(state: BookState, exercisePart: ExercisePart | undefined, 
       state: { ...state, panel: { ...panel, open: true } },
       effects: [{ type: 'run-line', line, fromPrompt: true, target: exercisePart }],
     };
+  if (awaitsPracticeAnswer(state))
+    return withoutEffects({ ...state, notice: "Answer first. Then commands run on this question's cluster." });
   // In a presentation, a typed command never advances the script.
   const nextAction = state.presentation === undefined ? nextEnterAction(reading).action : undefined;
   // If an exercise comes next and the section has shown no example, a typed command can only be

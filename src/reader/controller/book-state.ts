@@ -1,3 +1,4 @@
+import type { Question } from '../../book/exercises/generator.ts';
 import type { ExerciseUpdate, Simulation, SimulationResult } from '../../book/exercises/interaction.ts';
 import type { ProseNode } from '../../book/markdown/model.ts';
 import type { Bookmark, ExerciseProgress, ReaderProgress } from '../../book/progress.ts';
@@ -8,6 +9,8 @@ import type { JobProgress } from '../../session/types.ts';
 import type { Block } from '../../view/block.ts';
 import type { NodeComparison } from '../playback/compare-scenarios.ts';
 import type { ClusterSnapshot, RunRecording } from '../playback/record-run.ts';
+import type { PracticeRound, QuestionRequest, RoundOptions } from '../practice/round.ts';
+import type { Moment } from '../practice/schedule.ts';
 import type { PresentationScene, PresentationStep } from '../presentation/steps.ts';
 import type { SearchHit } from '../reference/search.ts';
 import type { ComparisonPart, ExercisePart, RunPart, Scene } from '../state/page-parts.ts';
@@ -27,10 +30,14 @@ export interface BookState {
   /** Positions that `back` returns to, the most recent last. */
   readonly backStack: readonly NavigationEntry[];
   /**
-   * True while `reading` holds missed questions instead of the chapter. The bookmark does not move
-   * meanwhile.
+   * True while `reading` holds a review or a practice question instead of the chapter. The bookmark
+   * does not move meanwhile.
    */
   readonly reviewing: boolean;
+  /** The round that `reading` belongs to, if any. */
+  readonly practice: PracticeRound | undefined;
+  /** The time as last read from the host. */
+  readonly now: Moment;
   readonly panel: SandboxPanel;
   /** While set, this sandbox is shown instead of `panel` and receives typed commands. */
   readonly link?: LinkSandbox;
@@ -46,9 +53,9 @@ export interface BookState {
 }
 
 /** A page as the reader left it. */
-export type VisitedPage = Pick<BookState, 'chapter' | 'reading' | 'panel' | 'reviewing'>;
+export type VisitedPage = Pick<BookState, 'chapter' | 'reading' | 'panel' | 'reviewing' | 'practice'>;
 
-interface NavigationEntry extends VisitedPage {
+export interface NavigationEntry extends VisitedPage {
   /** The scene that a search jumped to. While the reader is in it, Esc returns like `back`. */
   readonly searchTarget: Scene | undefined;
   /** The search result that was opened, for the front end to scroll to. */
@@ -83,8 +90,17 @@ type PresentationAction =
   | { readonly type: 'replace-chapter'; readonly chapter: Chapter };
 
 export type Overlay =
-  /** A reference page. Closing it returns to `parent`. The front end sets `scrollOffset`. */
-  | { readonly kind: 'page'; readonly content: ProsePage | readonly Block[]; readonly scrollOffset: number; readonly parent?: Overlay }
+  /**
+   * A reference page. Closing it returns to `parent`. The front end sets `scrollOffset`. `title`
+   * names a page of blocks.
+   */
+  | {
+      readonly kind: 'page';
+      readonly content: ProsePage | readonly Block[];
+      readonly scrollOffset: number;
+      readonly parent?: Overlay;
+      readonly title?: string;
+    }
   /** Search results or glossary terms, with the index of the selected one. */
   | { readonly kind: 'search'; readonly query: string; readonly hits: readonly SearchHit[]; readonly selected: number }
   | { readonly kind: 'glossary'; readonly selected: number }
@@ -171,6 +187,10 @@ export type BookEffect =
       readonly fromPrompt?: true;
     }
   | { readonly type: 'exercise-command'; readonly part: ExercisePart; readonly verb: ExerciseVerb }
+  /** Draws a practice question. `prefetch-question` only fills the cache. */
+  | { readonly type: 'draw-question' | 'prefetch-question'; readonly request: QuestionRequest }
+  /** Updates `now`, and then dispatches an action that depends on it. */
+  | { readonly type: 'read-date'; readonly action: BookAction }
   | { readonly type: 'cancel'; readonly only?: CommandTarget };
 
 /** What the user asks for, whether by key, click or script. Indexes start at 0. */
@@ -232,6 +252,10 @@ export type BookAction =
       readonly snapshot?: ClusterSnapshot;
       readonly target?: CommandTarget | undefined;
     }
+  | { readonly type: 'date-read'; readonly now: Moment }
+  | { readonly type: 'start-practice'; readonly options: RoundOptions }
+  | { readonly type: 'question-drawn'; readonly request: QuestionRequest; readonly question: Question }
+  | { readonly type: 'show-progress' }
   | { readonly type: 'command-started'; readonly what: string }
   | { readonly type: 'progress'; readonly progress: JobProgress }
   | { readonly type: 'command-finished' }
@@ -258,13 +282,17 @@ export type InitialStateOptions = Pick<
   'chapters' | 'problems' | 'chapter' | 'reading' | 'progress' | 'notice' | 'presentation'
 > & {
   readonly notes: readonly CommandLogEntry[];
+  /** Not needed for a presentation. */
+  readonly now?: Moment;
 };
 
-export function createInitialState({ notes, ...rest }: InitialStateOptions): BookState {
+export function createInitialState({ notes, now = { day: 0, ms: 0 }, ...rest }: InitialStateOptions): BookState {
   return {
     ...rest,
     backStack: [],
     reviewing: false,
+    practice: undefined,
+    now,
     panel: { ...EMPTY_PANEL, open: notes.length > 0, log: notes },
     overlay: undefined,
     running: undefined,

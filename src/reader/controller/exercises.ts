@@ -18,9 +18,10 @@ export function sendToExercise(state: BookState, input: ExerciseInput): ReducerR
 
 export function applyExerciseUpdate(before: BookState, part: ExercisePart, update: ExerciseUpdate<unknown>): ReducerResult {
   const { record, notice, output, simulation } = update;
+  const reading = update.state === undefined ? before.reading : withExerciseState(before.reading, part, update.state);
   const state: BookState = {
     ...before,
-    reading: update.state === undefined ? before.reading : withExerciseState(before.reading, part, update.state),
+    reading: record?.state === 'solved' ? { ...reading, solvedExercises: new Set(reading.solvedExercises).add(part) } : reading,
     progress: record === undefined ? before.progress : recordResult(before, part, record),
     notice: notice ?? before.notice,
   };

@@ -1,5 +1,6 @@
 import type { Problem } from '../../core/problem.ts';
 import type { FileAccess } from '../../session/types.ts';
+import type { Moment } from '../practice/schedule.ts';
 
 /** The platform services that a front end supplies to the reader. */
 export interface ReaderHost {
@@ -7,6 +8,8 @@ export interface ReaderHost {
   readonly schedule: (task: () => void) => void;
   /** A monotonic clock. It paces progress reports and never affects a result. */
   readonly nowMs: () => number;
+  /** The date and time. They schedule practice and seed its rounds. */
+  readonly readDate: () => Moment;
   /** Creates the check that detects a nearly full heap. Called once per simulation job. */
   readonly createMemoryGuard: () => MemoryCheck;
   /** Lets the reader type `save`. Called once per sandbox or exercise. */

@@ -1,3 +1,4 @@
+import type { Question } from '../../book/exercises/generator.ts';
 import type { ClusterReport, ExerciseCluster } from '../../book/exercises/interaction.ts';
 import { chapterSessionFactory } from '../../book/run/section-setup.ts';
 import type { Chapter, SessionFactory, Task } from '../../book/types.ts';
@@ -10,6 +11,7 @@ import { compareScenarios } from '../playback/compare-scenarios.ts';
 import { takeSnapshot } from '../playback/record-run.ts';
 import { runReaderLine } from '../playback/sandbox-command.ts';
 import { SceneRunner } from '../playback/scene-runner.ts';
+import type { QuestionRequest } from '../practice/round.ts';
 import type { ComparisonPart, ExercisePart, RunPart, Scene } from '../state/page-parts.ts';
 import { promptTarget } from './book-commands.ts';
 import type { BookAction, BookEffect, BookState, CommandTarget } from './book-state.ts';
@@ -44,6 +46,7 @@ export class JobRunner {
   private readonly exercises = new Map<ExercisePart, ExerciseCluster<unknown>>();
   /** A sandbox lives as long as the state refers to it, so `back` finds it unchanged. */
   private readonly sandboxes = new WeakMap<CommandTarget, SessionApi>();
+  private readonly questions = new WeakMap<QuestionRequest, Question>();
   private readonly preview = new SandboxPreview();
   /**
    * Each session has its own file access, so that saving in one section cannot silently overwrite a
@@ -159,6 +162,11 @@ export class JobRunner {
       case 'record-run':
       case 'prefetch-run':
         return this.play(job.scene, job.run, job.type === 'record-run');
+      case 'draw-question':
+      case 'prefetch-question':
+        return this.drawQuestion(job.request, job.type === 'draw-question');
+      case 'read-date':
+        return this.dispatchWithDate(job.action);
       case 'compare':
         return this.compare(job.comparisonPart);
       case 'start-exercise':
@@ -180,6 +188,18 @@ export class JobRunner {
     this.scenes.set(scene, runner);
     const recording = yield* runner.play(run);
     if (shouldDispatch) this.dispatch({ type: 'run-recorded', run, recording });
+  }
+
+  private *drawQuestion(request: QuestionRequest, shouldDispatch: boolean): Task<void> {
+    const question = this.questions.get(request) ?? (yield* request.draw(this.baseFactory));
+    this.questions.set(request, question);
+    if (shouldDispatch) yield* this.dispatchWithDate({ type: 'question-drawn', request, question });
+  }
+
+  // biome-ignore lint/correctness/useYield: every job is a task, so that jobs keep their order
+  private *dispatchWithDate(action: BookAction): Task<void> {
+    this.dispatch({ type: 'date-read', now: this.host.readDate() });
+    this.dispatch(action);
   }
 
   private *compare(comparisonPart: ComparisonPart): Task<void> {

@@ -1,38 +1,45 @@
 import { isProblem } from '../../core/problem.ts';
 import { missedQuestions } from '../progress/score.ts';
-import type { SearchHit } from '../reference/search.ts';
 import { returnToReadingPosition } from '../state/navigation.ts';
 import { type RunPart, reviewScenes } from '../state/page-parts.ts';
 import { createReaderState, type ReaderState, revealedParts, runStateOf, skipAnimation } from '../state/reader-state.ts';
-import type { BookState, VisitedPage } from './book-state.ts';
+import type { BookState, NavigationEntry, VisitedPage } from './book-state.ts';
 import { resetSandboxPanel } from './book-state.ts';
 import type { BookLocation } from './locations.ts';
 import { findLocation, openChapterAt } from './locations.ts';
 
 const MAX_BACK_STACK = 50;
 
-function show(state: BookState, chapter: number, reading: ReaderState): BookState {
+export function showReading(state: BookState, chapter: number, reading: ReaderState): BookState {
   return {
     ...state,
     chapter,
     reading,
     reviewing: false,
+    practice: undefined,
     overlay: undefined,
     panel: resetSandboxPanel(state.panel),
   };
 }
 
-/** Shows another page and records the current position for `back`. */
-function jump(state: BookState, to: number, target: ReaderState, searchHit?: Pick<SearchHit, 'part' | 'paragraph'>): BookState {
-  const { chapter, reading, panel, reviewing } = state;
-  const searchTarget = searchHit !== undefined ? target.scenes[target.scene] : undefined;
-  const backStack = [...state.backStack, { chapter, reading: skipAnimation(reading), panel, reviewing, searchTarget, searchHit }].slice(
-    -MAX_BACK_STACK,
-  );
+/**
+ * Shows another page and records the current position for `back`. Esc also returns from a `lookup`,
+ * which is a search result or the section that teaches a skill.
+ */
+export function jump(
+  state: BookState,
+  to: number,
+  target: ReaderState,
+  lookup?: { readonly hit?: NavigationEntry['searchHit'] },
+): BookState {
+  const { chapter, reading, panel, reviewing, practice } = state;
+  const searchTarget = lookup && target.scenes[target.scene];
+  const entry = { chapter, reading: skipAnimation(reading), panel, reviewing, practice, searchTarget, searchHit: lookup?.hit };
+  const origin = practice !== undefined ? 'your practice' : reviewing ? 'the review' : reading.scenes[reading.scene]?.number;
   return {
-    ...show(state, to, target),
-    backStack,
-    notice: `Type back to return to ${reviewing ? 'the review' : reading.scenes[reading.scene]?.number}.`,
+    ...showReading(state, to, target),
+    backStack: [...state.backStack, entry].slice(-MAX_BACK_STACK),
+    notice: `Type back to return to ${origin}.`,
   };
 }
 
@@ -42,7 +49,7 @@ export function goToLocation(state: BookState, place: BookLocation): BookState {
     state,
     place.chapter,
     openChapterAt(state.chapters, place, state.progress),
-    paragraph === undefined ? undefined : { part, paragraph },
+    paragraph === undefined ? undefined : { hit: { part, paragraph } },
   );
 }
 
@@ -54,16 +61,17 @@ export function followLink(state: BookState, place: BookLocation, visited: Visit
 export function goBack(state: BookState): BookState {
   const last = state.backStack.at(-1);
   if (last === undefined) return { ...state, notice: 'There is no jump to return from. ↑ shows earlier examples and sections.' };
-  const { chapter, reading, panel, reviewing } = last;
-  return { ...state, chapter, reading, panel, reviewing, overlay: undefined, backStack: state.backStack.slice(0, -1) };
+  const { chapter, reading, panel, reviewing, practice } = last;
+  return { ...state, chapter, reading, panel, reviewing, practice, overlay: undefined, backStack: state.backStack.slice(0, -1) };
 }
 
 /** Advances past the last part of a chapter or a review. */
 export function leaveChapter(state: BookState): BookState {
   if (state.reviewing) return goBack(state);
   const chapter = state.chapter + 1;
-  if (state.chapters[chapter] === undefined) return { ...state, notice: 'That was the last page. Type contents, review or quit.' };
-  return show(state, chapter, openChapterAt(state.chapters, { chapter, scene: 0 }, state.progress));
+  if (state.chapters[chapter] === undefined)
+    return { ...state, notice: 'That was the last page. Type practice, review, contents or quit.' };
+  return showReading(state, chapter, openChapterAt(state.chapters, { chapter, scene: 0 }, state.progress));
 }
 
 /**

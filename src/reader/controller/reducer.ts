@@ -27,12 +27,15 @@ import { closeLink, closeLinkOnReturn, openLink } from './link-sandbox.ts';
 import { effectsForNewParts } from './load-parts.ts';
 import { dismiss, followLink, tryExample } from './navigation.ts';
 import { moveOverlaySelection, openOverlayItem } from './overlays.ts';
-import { showSearch } from './reference-pages.ts';
+import { announceDueSkills, gradePractice, isLookingUp, showQuestion, startPractice } from './practice.ts';
+import { showProgress, showSearch } from './reference-pages.ts';
 
 /** The pure reducer: returns the next state and the effects to perform. */
 export function reduceBook(state: BookState, action: BookAction): ReducerResult {
   if (isPresenting(state)) return reducePresentation(state, action, applyAction);
-  const { state: next, effects } = applyAction(state, action);
+  const applied = applyAction(state, action);
+  const { state: next, effects: prefetches } = gradePractice(applied.state);
+  const effects = [...applied.effects, ...prefetches];
   if (next.reading === state.reading && next.chapter === state.chapter)
     return { state: next.panel.log === state.panel.log ? next : recordProgress(next, state.reading), effects };
   const recorded = recordProgress(next, state.reading);
@@ -42,7 +45,15 @@ export function reduceBook(state: BookState, action: BookAction): ReducerResult 
 function applyAction(state: BookState, action: BookAction): ReducerResult {
   switch (action.type) {
     case 'opened':
-      return restoreBookmark(state, action.at);
+      return restoreBookmark(announceDueSkills(state), action.at);
+    case 'date-read':
+      return withoutEffects({ ...state, now: action.now });
+    case 'start-practice':
+      return startPractice(state, action.options);
+    case 'question-drawn':
+      return showQuestion(state, action.request, action.question);
+    case 'show-progress':
+      return withoutEffects(showProgress(state));
     case 'tick':
       return withoutEffects({ ...state, reading: advancePlayback(state.reading, action.ms) });
     case 'run-recorded':
@@ -85,7 +96,7 @@ function applyAction(state: BookState, action: BookAction): ReducerResult {
 function applyUserAction(state: BookState, action: UserAction): ReducerResult {
   switch (action.type) {
     case 'advance':
-      return withoutEffects(advancePage(state));
+      return advancePage(state);
     case 'skip-animation':
       return withoutEffects({ ...state, reading: skipAnimation(state.reading) });
     case 'choose':
@@ -111,7 +122,7 @@ function applyUserAction(state: BookState, action: UserAction): ReducerResult {
     case 'try-example':
       return withoutEffects(tryExample(state, action.run));
     case 'pass-question':
-      return withoutEffects(passQuestion(state));
+      return passQuestion(state);
     case 'submit-answer':
       return submitAnswer(state, action.answer);
     case 'toggle-panel':
@@ -152,5 +163,5 @@ function recordProgress(state: BookState, before: ReaderState): BookState {
       answer,
     });
   }
-  return { ...state, progress: state.reviewing ? progress : withBookmark(progress, createBookmark(state)) };
+  return { ...state, progress: state.reviewing || isLookingUp(state) ? progress : withBookmark(progress, createBookmark(state)) };
 }

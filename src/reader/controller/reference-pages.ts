@@ -6,13 +6,14 @@ import { clipInput } from '../../core/text.ts';
 import type { GlossaryEntry } from '../../glossary/entry.ts';
 import { builtInEntries } from '../../glossary/glossary.ts';
 import { type Block, styled, textBlock } from '../../view/block.ts';
+import { describeProgress } from '../progress/overview.ts';
 import { buildCheatSheet, listSources } from '../reference/back-matter.ts';
 import { bookGlossary, isBuiltInChapter } from '../reference/glossary.ts';
 import { searchBook } from '../reference/search.ts';
 import type { BookState, ProsePage } from './book-state.ts';
 import { currentChapter } from './book-state.ts';
 
-// Opens the reference pages: glossary, search results, takeaways and sources.
+// Opens the reference pages: glossary, search results, takeaways, sources and progress.
 
 const showPage = (state: BookState, content: ProsePage | readonly Block[]): BookState => ({
   ...state,
@@ -50,3 +51,8 @@ export function showSources(state: BookState): BookState {
   const nodes = listSources(currentChapter(state));
   return showPage(state, { title: 'Sources', nodes: nodes.length > 0 ? nodes : [paragraphOf(textOf('This chapter lists no sources.'))] });
 }
+
+export const showProgress = (state: BookState): BookState => ({
+  ...state,
+  overlay: { kind: 'page', title: 'Progress', content: describeProgress(state), scrollOffset: 0 },
+});

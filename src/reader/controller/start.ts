@@ -7,6 +7,7 @@ import { runAwaitingAnswer } from '../state/reader-state.ts';
 import type { BookState } from './book-state.ts';
 import { type BookLocation, bookmarkedLocation, findLocation, openChapterAt, reconcileProgress } from './locations.ts';
 
+export const WELCOME_BACK = 'Welcome back.';
 const CHAPTER_REPLACED_NOTICE = 'Your chapter was replaced by chapters 1 and 2. Your results are kept.';
 
 export interface StartingPoint extends Pick<BookState, 'chapters' | 'chapter' | 'reading' | 'progress' | 'notice'> {
@@ -30,7 +31,7 @@ function startAt(chapters: readonly Chapter[], stored: ReaderProgress, requested
   const isResuming = requested === undefined && at?.open !== undefined && chapters.some(({ slug }) => slug === at.chapter);
   const resumeAt = isResuming ? at : undefined;
   const reading = openChapterAt(chapters, place, progress, resumeAt);
-  const welcome = isResuming ? `Welcome back. ${describePosition(reading)}` : undefined;
+  const welcome = isResuming ? `${WELCOME_BACK} ${describePosition(reading)}` : undefined;
   const notice = isInReplacedChapter(stored.at, chapters) ? CHAPTER_REPLACED_NOTICE : welcome;
   return { chapters, chapter: place.chapter, reading, progress, notice, resumeAt };
 }

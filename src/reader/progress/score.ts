@@ -25,11 +25,19 @@ export function missedQuestions(chapter: Chapter | undefined, progress: ReaderPr
   );
 }
 
-/**
- * The reader's results in a chapter, as Markdown. Written answers are not graded, so they are not
- * counted.
- */
-export function formatChapterScore(chapter: Chapter, progress: ReaderProgress, retryLeadIn: string = 'Type `review` to'): string {
+/** The reader's results in a chapter. Written answers are not graded, so they are not counted. */
+export interface ChapterScore {
+  readonly questions: number;
+  /** Questions answered correctly at the first try. */
+  readonly right: number;
+  readonly unanswered: number;
+  readonly exercises: number;
+  readonly solved: number;
+  /** Exercises solved after seeing the solution. */
+  readonly helped: number;
+}
+
+export function scoreChapter(chapter: Chapter, progress: ReaderProgress): ChapterScore {
   const records = chapterProgress(progress, chapter.slug).exercises;
   const scorings = new Map(
     chapter.sections
@@ -41,15 +49,25 @@ export function formatChapterScore(chapter: Chapter, progress: ReaderProgress, r
     .map((name) => ({ scoring: scorings.get(name) ?? 'question', ...(records.get(name) ?? EMPTY_EXERCISE_PROGRESS) }));
   const questions = tasks.filter(({ scoring }) => scoring === 'question');
   const exercises = tasks.filter(({ scoring }) => scoring === 'exercise');
-  const right = questions.filter(({ state }) => state === 'solved').length;
-  const unanswered = questions.filter(({ state }) => state !== 'solved' && state !== 'missed').length;
   const solved = exercises.filter(({ state }) => state === 'solved');
-  const helped = solved.filter(({ sawSolution }) => sawSolution).length;
+  return {
+    questions: questions.length,
+    right: questions.filter(({ state }) => state === 'solved').length,
+    unanswered: questions.filter(({ state }) => state !== 'solved' && state !== 'missed').length,
+    exercises: exercises.length,
+    solved: solved.length,
+    helped: solved.filter(({ sawSolution }) => sawSolution).length,
+  };
+}
+
+/** The reader's results in a chapter, as Markdown. */
+export function formatChapterScore(chapter: Chapter, progress: ReaderProgress, retryLeadIn: string = 'Type `review` to'): string {
+  const { questions, right, unanswered, exercises, solved, helped } = scoreChapter(chapter, progress);
   const missed = missedQuestions(chapter, progress).length;
   const note = (count: number, what: string): string => (count === 0 ? '' : ` (${count} ${what})`);
   const lines = [
-    questions.length > 0 && `Questions: ${right} of ${questions.length} right at first try${note(unanswered, 'not answered')}.`,
-    exercises.length > 0 && `Exercises: ${solved.length} of ${exercises.length} solved${note(helped, 'after seeing the solution')}.`,
+    questions > 0 && `Questions: ${right} of ${questions} right at first try${note(unanswered, 'not answered')}.`,
+    exercises > 0 && `Exercises: ${solved} of ${exercises} solved${note(helped, 'after seeing the solution')}.`,
     missed > 0 && `${retryLeadIn} retry the ${missed === 1 ? 'question' : `${missed} questions`} that you missed.`,
   ].flatMap((line) => (line === false ? [] : [`- ${line}`]));
   return lines.length === 0 ? '' : `**Your results in chapter ${chapter.number}:**\n\n${lines.join('\n')}`;

@@ -50,7 +50,7 @@ export interface RunPart {
   readonly kind: 'run';
   /** The key under which the reader's answer is saved. */
   readonly name?: string;
-  readonly title?: string;
+  readonly title?: string | undefined;
   /** Hidden commands that recreate the context of a repeated question. */
   readonly setup: readonly CommandLine[];
   readonly lines: readonly CommandLine[];
@@ -113,7 +113,7 @@ export const isFullExercise = (part: PagePart | undefined): boolean => part?.kin
 export const takesCommands = (part: PagePart | undefined): boolean => part?.kind === 'exercise' && part.interaction.cluster !== undefined;
 
 /** The terms that the header may use in a lesson that defines none. */
-const ASSUMED_TERMS: readonly string[] = ['leader', 'linearizable', 'available'];
+export const ASSUMED_TERMS: readonly string[] = ['leader', 'linearizable', 'available'];
 
 /** A question that the reader answered wrongly. */
 export interface MissedQuestion {
@@ -185,7 +185,7 @@ function partOf(block: PageBlock): PagePart {
   }
 }
 
-function exercisePart(exercise: Exercise): PagePart {
+export function exercisePart(exercise: Exercise): InteractivePart {
   const { player, scoring } = kindOf(exercise);
   const { slug, title, lesson } = exercise;
   if (!('toRun' in player)) return { kind: 'exercise', exercise, interaction: player, scoring, ...(slug === '' ? {} : { name: slug }) };

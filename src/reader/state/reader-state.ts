@@ -33,6 +33,8 @@ export interface ReaderState {
   readonly runs: ReadonlyMap<RunPart, RunState>;
   /** The state of each exercise, which only its `interaction` can interpret. */
   readonly exercises: ReadonlyMap<ExercisePart, unknown>;
+  /** The exercises that the reader has solved on this visit. */
+  readonly solvedExercises: ReadonlySet<ExercisePart>;
   /** The cluster of each started exercise that takes commands, as the reader left it. */
   readonly exerciseClusters: ReadonlyMap<ExercisePart, ClusterSnapshot>;
   readonly comparisons: ReadonlyMap<ComparisonPart, NodeComparison>;
@@ -63,6 +65,7 @@ export function createReaderState(scenes: readonly Scene[], scene = 0): ReaderSt
     firstNewParts: zeros,
     runs: new Map(),
     exercises: new Map(),
+    solvedExercises: new Set(),
     exerciseClusters: new Map(),
     comparisons: new Map(),
   });

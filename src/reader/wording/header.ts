@@ -42,12 +42,15 @@ function lastUsedKey({ overview, operations, rows }: ClusterSnapshot): string | 
   return waiting?.key ?? row?.key;
 }
 
+/** A link's cluster and a practice question have nothing to do with the open chapter's story. */
+const isOutsideChapter = ({ link, practice }: BookState): boolean => link !== undefined || practice !== undefined;
+
 export const diagramOptions = (state: BookState, snapshot: ClusterSnapshot): DiagramOptions => ({
   lastKey: lastUsedKey(snapshot),
   hidden: headerSnapshot(state).isReaderCluster ? new Set() : hiddenNodes(state.reading),
   knownTerms: introducedTerms(state.reading),
-  roles: state.link !== undefined || currentChapter(state).technical === true,
-  keys: state.link !== undefined ? [] : currentChapter(state).trackedWrites.map(({ key }) => key),
+  roles: isOutsideChapter(state) || currentChapter(state).technical === true,
+  keys: isOutsideChapter(state) ? [] : currentChapter(state).trackedWrites.map(({ key }) => key),
 });
 
 /** Consistency checks are slow, and the header is rendered on every key press. */
@@ -67,11 +70,16 @@ export function headerVerdictLine(state: BookState): Line {
 /** The status of the acknowledged writes that the chapter tracks. */
 export function headerWriteStatusLines(state: BookState): readonly Line[] {
   const { snapshot, isReaderCluster } = headerSnapshot(state);
-  if (snapshot === undefined || state.link !== undefined) return [];
+  if (snapshot === undefined || isOutsideChapter(state)) return [];
   return renderWriteStatus(snapshot, currentChapter(state).trackedWrites, !isReaderCluster && hiddenNodes(state.reading).size > 0);
 }
 
+/** The tasks done in the chapter, or the position in a round of practice. */
 export function formatChapterProgress(state: BookState): string {
+  if (state.practice !== undefined) {
+    const { current, plan } = state.practice;
+    return current === undefined ? '' : `${current.request.isContrast ? 'one change · ' : ''}${current.number} of ${plan.length}`;
+  }
   const { sections, slug } = currentChapter(state);
   const { done, total } = countTasks(sections, chapterProgress(state.progress, slug));
   return `${done} of ${total} done`;

@@ -1,5 +1,9 @@
+import { capitalize } from '../../core/text.ts';
 import type { Line } from '../../view/block.ts';
 import type { BookState } from '../controller/book-state.ts';
+import type { PracticeRound } from '../practice/round.ts';
+import { isRoundOver } from '../practice/round.ts';
+import { teachingSection } from '../practice/skills.ts';
 import { nextEnterAction } from '../state/navigation.ts';
 import type { InteractivePart } from '../state/page-parts.ts';
 import { runAwaitingAnswer } from '../state/reader-state.ts';
@@ -38,7 +42,23 @@ export function nextStepHint(state: BookState): Line {
   }
 }
 
-function chapterEndHint({ chapters, chapter, reviewing }: BookState): Line {
+/** Where Enter leads from the end of a practice page. */
+function describeNextPracticePage(round: PracticeRound): string {
+  if (round.next !== undefined) return round.next.isContrast ? 'the same case with one change' : 'next question';
+  return isRoundOver(round) ? 'another round' : 'your results';
+}
+
+function practiceHint({ chapters, backStack }: BookState, round: PracticeRound): Line {
+  if (round.current === undefined && !isRoundOver(round)) return [dim('…')];
+  const skill = round.current?.request.skill;
+  const leave: Line = backStack.length > 0 ? [key('back'), ' to the book'] : [key('quit'), ' leaves'];
+  const other: Line = skill === undefined ? leave : [key('learn'), ` opens ${teachingSection(chapters, skill).number}`];
+  return [key('Enter'), ` → ${describeNextPracticePage(round)}   `, ...other, ...HELP_HINT];
+}
+
+function chapterEndHint(state: BookState): Line {
+  const { chapters, chapter, reviewing, practice } = state;
+  if (practice !== undefined) return practiceHint(state, practice);
   if (reviewing) return enterHint('ends the review');
   const next = chapters[chapter + 1];
   return next === undefined ? [key('quit'), ' closes the book'] : [key('Enter'), ` → ${next.number} ${next.title}`];
@@ -56,7 +76,7 @@ export interface NextStepButton {
 }
 
 /** Returns undefined at the end of the book. */
-export function nextStepButton({ reading, chapters, chapter, reviewing }: BookState): NextStepButton | undefined {
+export function nextStepButton({ reading, chapters, chapter, reviewing, practice }: BookState): NextStepButton | undefined {
   const next = nextEnterAction(reading);
   switch (next.action) {
     case 'prediction':
@@ -75,6 +95,7 @@ export function nextStepButton({ reading, chapters, chapter, reviewing }: BookSt
     case 'scene':
       return { label: `Continue to ${next.number} ${next.title}`, passes: false };
     case 'chapter': {
+      if (practice !== undefined) return { label: capitalize(describeNextPracticePage(practice)), passes: false };
       if (reviewing) return { label: 'End the review', passes: false };
       const following = chapters[chapter + 1];
       return following && { label: `Continue to chapter ${following.number}: ${following.title}`, passes: false };

@@ -47,7 +47,11 @@ export function renderSidebarCluster(state: TuiState, width: number): readonly s
 }
 
 const renderChapterSummary = (state: TuiState, width: number): readonly string[] =>
-  createRowRenderer(width, state.look).indent(1, (draw) => draw.wrap([{ text: parseTitle(currentChapter(state).summary), style: 'dim' }]));
+  state.practice !== undefined
+    ? []
+    : createRowRenderer(width, state.look).indent(1, (draw) =>
+        draw.wrap([{ text: parseTitle(currentChapter(state).summary), style: 'dim' }]),
+      );
 
 /** Puts `left` and `right` at opposite ends of a row, truncating `left` if necessary. */
 export function justifyRow(left: Line, right: Line, width: number, look: TuiState['look']): string {

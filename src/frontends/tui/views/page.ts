@@ -5,7 +5,9 @@ import { formatChapterScore } from '../../../reader/progress/score.ts';
 import { isInteractivePart, type PagePart, type RunPart } from '../../../reader/state/page-parts.ts';
 import { exerciseStateOf, exerciseViewOf, revealedParts, runStateOf, takesText } from '../../../reader/state/reader-state.ts';
 import { questionViewOf } from '../../../reader/state/selectors.ts';
+import { chapterEndOf } from '../../../reader/wording/chapter-end.ts';
 import { LABELS } from '../../../reader/wording/labels.ts';
+import { render } from '../../../view/render.ts';
 import type { BlockKind, RenderedMarkdown } from '../markdown/render.ts';
 import type { TuiState } from '../state/tui-state.ts';
 import { renderNodeComparison } from './comparison.ts';
@@ -26,6 +28,7 @@ export interface RenderedPage {
 interface CacheEntry {
   readonly size: TuiState['size'];
   readonly results: ReaderProgress['chapters'];
+  readonly practice: ReaderProgress['practice'];
   readonly look: TuiState['look'];
   /** A written answer appears on the page while it is being typed. */
   readonly draft: string;
@@ -38,11 +41,12 @@ const pageCache = new WeakMap<TuiState['reading'], CacheEntry>();
 /** Renders the visible parts of the current scene. */
 export function renderPage(state: TuiState): RenderedPage {
   const { reading, look, size } = state;
-  const results = state.progress.chapters;
+  const { chapters: results, practice } = state.progress;
   const { width, bodyHeight } = computeLayout(state);
   const draft = takesText(reading) ? state.editor.line.text : '';
   const cached = pageCache.get(reading);
-  if (cached?.size === size && cached.results === results && cached.look === look && cached.draft === draft) return cached.page;
+  if (cached?.size === size && cached.results === results && cached.practice === practice && cached.look === look && cached.draft === draft)
+    return cached.page;
   const draw = createRowRenderer(width, look);
   const rows: string[] = [];
   const partStarts: number[] = [];
@@ -60,7 +64,7 @@ export function renderPage(state: TuiState): RenderedPage {
   }
   while (rows.at(-1) === '') rows.pop();
   const page = { rows, partStarts, breaks: findPageBreaks({ rows, blocks }, bodyHeight) };
-  pageCache.set(reading, { size, results, look, draft, page });
+  pageCache.set(reading, { size, results, practice, look, draft, page });
   return page;
 }
 
@@ -68,7 +72,7 @@ export function renderPart(state: TuiState, part: PagePart, draw: RowRenderer): 
   const { reading, editor } = state;
   switch (part.kind) {
     case 'score':
-      return draw.markdown(formatChapterScore(currentChapter(state), state.progress));
+      return renderChapterEnd(state, draw);
     case 'text':
       return draw.prose(part.nodes).rows;
     case 'picture':
@@ -84,6 +88,14 @@ export function renderPart(state: TuiState, part: PagePart, draw: RowRenderer): 
       return renderExercise(exerciseViewOf(reading, part, 'keyboard'), draft, computeLayout(state).bodyHeight, draw);
     }
   }
+}
+
+function renderChapterEnd(state: TuiState, draw: RowRenderer): readonly string[] {
+  const { practiceTopic, overview } = chapterEndOf(state);
+  const offer = practiceTopic === undefined ? '' : `Type \`practice ${practiceTopic}\` for a round of new questions on this chapter.`;
+  const score = draw.markdown(`${formatChapterScore(currentChapter(state), state.progress)}\n\n${offer}`);
+  if (overview.length === 0) return score;
+  return [...score, '', ...draw.markdown('**The whole book:**'), '', ...render(overview, { ...draw.look, width: draw.width })];
 }
 
 /**

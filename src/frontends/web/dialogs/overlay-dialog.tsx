@@ -26,7 +26,7 @@ export function OverlayDialog({ overlay }: { readonly overlay: Overlay }): React
           <Prose nodes={content.nodes} />
         </Dialog>
       ) : (
-        <Dialog key="definition" title="Glossary">
+        <Dialog key="definition" title={overlay.title ?? 'Glossary'}>
           <Blocks blocks={content} />
         </Dialog>
       );

@@ -1,5 +1,6 @@
 import type { ReactElement } from 'react';
 import type { Overlay } from '../../../reader/controller/book-state.ts';
+import { listSkills } from '../../../reader/practice/skills.ts';
 import { formatChapterProgress } from '../../../reader/wording/header.ts';
 import { useBook } from '../book-context.ts';
 import { currentHash } from '../state/scene-links.ts';
@@ -23,6 +24,9 @@ export function BookHeader({ title, hasSidebar }: { readonly title: string; read
       {!hasSidebar && <IconButton icon="menu" label="Contents" onClick={open({ kind: 'chapters', selected: 0 })} />}
       <span className="book-title">{title}</span>
       <span className="book-progress">{formatChapterProgress(state)}</span>
+      {listSkills(state.chapters).length > 0 && (
+        <IconButton icon="target" label="Practice" showLabel onClick={() => dispatch({ type: 'run-command', line: 'practice' })} />
+      )}
       <IconButton icon="search" label="Search" showLabel onClick={open({ kind: 'search', query: '', hits: [], selected: 0 })} />
       <IconButton icon="book" label="Glossary" showLabel onClick={open({ kind: 'glossary', selected: 0 })} />
       <IconButton icon="link" label="Copy section link" onClick={() => void copyLink()} />

@@ -1,5 +1,6 @@
 import { type ReactElement, useEffect, useLayoutEffect, useRef } from 'react';
 import { currentChapter } from '../../../reader/controller/book-state.ts';
+import { formatChapterProgress } from '../../../reader/wording/header.ts';
 import { useBook } from '../book-context.ts';
 import { Markdown } from '../markdown.tsx';
 
@@ -18,11 +19,12 @@ export function SceneHeading(): ReactElement {
     if (shown.current !== scene && !document.activeElement?.matches('textarea')) heading.current?.focus({ preventScroll: true });
     shown.current = scene;
   }, [scene]);
-  const isOpening = scene?.title === chapter.title;
+  const isPractice = state.practice !== undefined;
+  const isOpening = !isPractice && scene?.title === chapter.title;
   const context = [...(state.chapters.length > 1 ? [`Chapter ${chapter.number}`] : []), ...(isOpening ? [] : [chapter.title])];
   return (
     <hgroup className="scene-heading">
-      <p className="scene-context">{context.join(' · ')}</p>
+      <p className="scene-context">{isPractice ? formatChapterProgress(state) : context.join(' · ')}</p>
       <h1 ref={heading} tabIndex={-1}>
         {!isOpening && <span>{scene?.number} </span>}
         {scene?.title}

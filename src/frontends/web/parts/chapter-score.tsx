@@ -1,15 +1,18 @@
 import type { ReactNode } from 'react';
 import { currentChapter } from '../../../reader/controller/book-state.ts';
 import { formatChapterScore, missedQuestions } from '../../../reader/progress/score.ts';
+import { chapterEndOf } from '../../../reader/wording/chapter-end.ts';
 import { useBook } from '../book-context.ts';
 import { Markdown } from '../markdown.tsx';
+import { Blocks } from '../output/blocks.tsx';
 import { ActionButton } from './action-button.tsx';
 
 export function ChapterScore(): ReactNode {
   const { state } = useBook();
   const chapter = currentChapter(state);
   const score = formatChapterScore(chapter, state.progress, 'You can');
-  if (score === '') return null;
+  const { practiceTopic, overview } = chapterEndOf(state);
+  if (score === '' && practiceTopic === undefined && overview.length === 0) return null;
   return (
     <div className="card part-stack">
       <Markdown source={score} />
@@ -17,7 +20,16 @@ export function ChapterScore(): ReactNode {
         {missedQuestions(chapter, state.progress).length > 0 && (
           <ActionButton action={{ type: 'run-command', line: 'review' }}>Review missed questions</ActionButton>
         )}
+        {practiceTopic !== undefined && (
+          <ActionButton action={{ type: 'run-command', line: `practice ${practiceTopic}` }}>Practise this chapter</ActionButton>
+        )}
       </div>
+      {overview.length > 0 && (
+        <>
+          <h2 className="part-title">The whole book</h2>
+          <Blocks blocks={overview} />
+        </>
+      )}
     </div>
   );
 }

@@ -1,4 +1,6 @@
 import type { ReactNode } from 'react';
+import type { UserAction } from '../../../reader/controller/book-state.ts';
+import { teachingSection } from '../../../reader/practice/skills.ts';
 import { nextStepButton } from '../../../reader/wording/next-step.ts';
 import { useBook } from '../book-context.ts';
 import { ActionButton } from './action-button.tsx';
@@ -20,6 +22,26 @@ export function NextStep(): ReactNode {
           {next.label}
         </ActionButton>
       )}
+      <PracticeLink />
     </div>
+  );
+}
+
+/** The way from a question to the section that teaches it and back, or from a round to the book. */
+function PracticeLink(): ReactNode {
+  const { state } = useBook();
+  const { practice, chapters } = state;
+  const back: UserAction = { type: 'run-command', line: 'back' };
+  if (practice === undefined) return state.backStack.at(-1)?.practice && <ActionButton action={back}>Back to practice</ActionButton>;
+  const section = practice.current?.isCorrect === undefined ? undefined : teachingSection(chapters, practice.current.request.skill);
+  return (
+    <>
+      {section && (
+        <ActionButton action={{ type: 'run-command', line: 'learn' }}>
+          Read {section.number} {section.title}
+        </ActionButton>
+      )}
+      <ActionButton action={back}>Back to the book</ActionButton>
+    </>
   );
 }

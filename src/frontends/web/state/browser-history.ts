@@ -1,5 +1,7 @@
 import { isProblem } from '../../../core/problem.ts';
 import { currentChapter, type VisitedPage } from '../../../reader/controller/book-state.ts';
+import { goBack } from '../../../reader/controller/navigation.ts';
+import { isLookingUp } from '../../../reader/controller/practice.ts';
 import { sectionId } from '../../../reader/links/headings.ts';
 import { SOURCES_SLUG } from '../../../reader/reference/back-matter.ts';
 import { currentHash, isOpenAt, linkedName, resolveLink, sceneHash } from './scene-links.ts';
@@ -14,7 +16,7 @@ export function syncBrowserHistory(store: WebStore): void {
   let shownHash = currentHash(store.state);
   const rememberPage = (): void => {
     const { chapter, reading, panel, reviewing } = store.state;
-    if (!reviewing) visitedPages.set(shownHash, { chapter, reading, panel, reviewing });
+    if (!reviewing) visitedPages.set(shownHash, { chapter, reading, panel, reviewing, practice: undefined });
   };
   rememberPage();
   history.scrollRestoration = 'manual';
@@ -41,7 +43,11 @@ export function syncBrowserHistory(store: WebStore): void {
       history.replaceState(null, '', shownHash);
       store.dispatch({ type: 'run-command', line: 'sources' });
     } else if (isProblem(place)) store.dispatch({ type: 'notice', text: place.what });
-    else if (!state.reviewing && isOpenAt(state, place)) store.dispatch({ type: 'close-overlay' });
+    else if (isLookingUp(state) && currentHash(goBack(state)) === location.hash) {
+      // The Back button returns to the question from the section that teaches it.
+      shownHash = location.hash;
+      store.dispatch({ type: 'run-command', line: 'back' });
+    } else if (!state.reviewing && isOpenAt(state, place)) store.dispatch({ type: 'close-overlay' });
     else {
       // A running command would hold up the new scene and then print its output there.
       if (state.running !== undefined) store.dispatch({ type: 'cancel-command' });

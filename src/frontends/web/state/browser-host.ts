@@ -1,4 +1,5 @@
 import type { ReaderHost } from '../../../reader/controller/host.ts';
+import { readDate } from '../../read-date.ts';
 import { createDownloadAccess } from '../prompt/download-files.ts';
 
 export function createBrowserHost(): ReaderHost {
@@ -12,6 +13,7 @@ export function createBrowserHost(): ReaderHost {
       channel.port2.postMessage(undefined);
     },
     nowMs: () => performance.now(),
+    readDate,
     createFileAccess: createDownloadAccess,
     // Browsers have no standard way to measure the heap from a local file.
     createMemoryGuard: () => ({ isFull: () => false }),

@@ -13,6 +13,7 @@ import { openChapterAt } from '../../../reader/controller/locations.ts';
 import { reduceBook } from '../../../reader/controller/reducer.ts';
 import { resumeFromBookmark, type StartingPoint } from '../../../reader/controller/start.ts';
 import { BookStore } from '../../../reader/controller/store.ts';
+import { readDate } from '../../read-date.ts';
 import type { PageData } from '../page-data.ts';
 import { idleDuringHunts, openPageSession } from '../worker/offload-hunt.ts';
 import { createBrowserHost } from './browser-host.ts';
@@ -32,7 +33,7 @@ export function openBook({ chapters, storageId, startScene }: PageData): OpenBoo
   const { resumeAt, ...start } = findStart(chapters, loadProgress(storageId).progress, linkedName(location.hash) ?? startScene);
   const dispatch = (action: BookAction): void => store.dispatch(action);
   const jobs = new JobRunner(openPageSession, idleDuringHunts(createBrowserHost()), dispatch);
-  const store: WebStore = new BookStore(createInitialState({ ...start, problems: [], notes: [] }), {
+  const store: WebStore = new BookStore(createInitialState({ ...start, problems: [], notes: [], now: readDate() }), {
     reduce,
     schedule: (task) => queueMicrotask(task),
     performEffect: (effect, state) => jobs.perform(effect, state),

@@ -5,7 +5,7 @@ import type { WebStore } from './store.ts';
 
 /** Every animation frame creates a new but equal bookmark, so bookmarks are compared by value. */
 const isSameProgress = (a: ReaderProgress, b: ReaderProgress): boolean =>
-  a.chapters === b.chapters && JSON.stringify(a.at) === JSON.stringify(b.at);
+  a.chapters === b.chapters && a.practice === b.practice && JSON.stringify(a.at) === JSON.stringify(b.at);
 
 /** Saves each change at once, so nothing is pending when the tab closes. Returns any warning. */
 export function useSavedProgress(store: WebStore, storageId: string): string | undefined {

@@ -1,0 +1,100 @@
+import type { Question } from '../../book/exercises/generator.ts';
+import { isProblem } from '../../core/problem.ts';
+import type { PracticeRound, QuestionRequest, RoundOptions } from '../practice/round.ts';
+import { createRound, describeResults, isRoundOver, practiceScene, withAnswer, withQuestion } from '../practice/round.ts';
+import { recordAnswer } from '../practice/schedule.ts';
+import type { Skill } from '../practice/skills.ts';
+import { teachingSection } from '../practice/skills.ts';
+import { describeDueSkills } from '../progress/overview.ts';
+import type { Scene } from '../state/page-parts.ts';
+import { createReaderState, isPartFinished, isPredictionCorrect } from '../state/reader-state.ts';
+import type { BookEffect, BookState, ReducerResult } from './book-state.ts';
+import { withoutEffects } from './book-state.ts';
+import { openChapterAt } from './locations.ts';
+import { jump, showReading } from './navigation.ts';
+import { WELCOME_BACK } from './start.ts';
+
+const UNREADABLE_NOTICE = 'Results will not be saved: the stored ones are damaged or from a newer release.';
+
+/** Handles the `practice` command. A new round replaces a round or review in progress. */
+export function startPractice(state: BookState, options: RoundOptions): ReducerResult {
+  const round = createRound(state, options);
+  if (isProblem(round)) return withoutEffects({ ...state, notice: round.toString() });
+  const opened = state.reviewing ? state : jump(state, state.chapter, state.reading);
+  return requestNextQuestion(showRound(opened, round));
+}
+
+/** Shows an empty page until the round's first question has been drawn. */
+export const showRound = (state: BookState, round: PracticeRound): BookState => ({
+  ...showScene(state, round, practiceScene('', [])),
+  notice: undefined,
+});
+
+function showScene(state: BookState, practice: PracticeRound, scene: Scene): BookState {
+  // An earlier question's sandbox must not come back through `undo`.
+  const shown = showReading(state, state.chapter, createReaderState([scene]));
+  return { ...shown, panel: { ...shown.panel, previous: undefined }, reviewing: true, practice };
+}
+
+function requestNextQuestion(state: BookState): ReducerResult {
+  const request = state.practice?.next;
+  return { state, effects: request === undefined ? [] : [{ type: 'draw-question', request }] };
+}
+
+/** Handles Enter at the end of a practice page. */
+export function continuePractice(state: BookState, round: PracticeRound): ReducerResult {
+  if (round.next !== undefined) return requestNextQuestion(state);
+  if (isRoundOver(round))
+    return { state, effects: [{ type: 'read-date', action: { type: 'start-practice', options: { ...round.options, seed: undefined } } }] };
+  const scene = practiceScene('Results', [{ kind: 'text', nodes: describeResults(state, round) }]);
+  return withoutEffects(showScene(state, { ...round, current: undefined }, scene));
+}
+
+/** A question is dropped if the reader has left the round, or has pressed Enter twice. */
+export function showQuestion(state: BookState, request: QuestionRequest, question: Question): ReducerResult {
+  if (state.practice?.next !== request) return withoutEffects(state);
+  const round = withQuestion(state.practice, request, question);
+  const shown = showScene(state, round, practiceScene(request.skill.title, [round.current.part]));
+  const isUnreadable = state.progress.unknown?.['practice'] !== undefined && state.practice.current === undefined;
+  return { state: isUnreadable ? { ...shown, notice: UNREADABLE_NOTICE } : shown, effects: prefetch(round) };
+}
+
+const prefetch = ({ next }: PracticeRound): readonly BookEffect[] =>
+  next === undefined ? [] : [{ type: 'prefetch-question', request: next }];
+
+/** Records the result once the current question is finished. Passing it counts as a miss. */
+export function gradePractice(state: BookState): ReducerResult {
+  const { practice, reading, progress, now } = state;
+  const current = practice?.current;
+  if (practice === undefined || current === undefined || current.isCorrect !== undefined || !isPartFinished(reading, current.part))
+    return withoutEffects(state);
+  const { part, request } = current;
+  const isCorrect = part.kind === 'run' ? isPredictionCorrect(reading, part) === true : reading.solvedExercises.has(part);
+  const round = withAnswer(practice, current, isCorrect);
+  // A contrast comes right after the rule was explained, so it says nothing about recall.
+  const recorded = request.isContrast ? progress : recordAnswer(progress, request.skill, isCorrect, now);
+  return { state: { ...state, practice: round, progress: recorded }, effects: round.next === practice.next ? [] : prefetch(round) };
+}
+
+/** True while a practice question is open. A sandbox would give its answer away. */
+export const awaitsPracticeAnswer = ({ practice }: BookState): boolean =>
+  practice?.current !== undefined && practice.current.isCorrect === undefined;
+
+/** Opens the section that teaches the skill. `back` or Esc returns to the question. */
+export function openTeachingSection(state: BookState, skill: Skill): BookState {
+  const place = teachingSection(state.chapters, skill);
+  return jump(state, place.chapter, openChapterAt(state.chapters, place, state.progress), {});
+}
+
+/** True in a section that was opened from practice. Looking something up moves no bookmark. */
+export function isLookingUp({ backStack, reading }: BookState): boolean {
+  const origin = backStack.at(-1);
+  return origin?.practice !== undefined && origin.searchTarget === reading.scenes[reading.scene];
+}
+
+/** Adds what is due to the first screen's notice, unless that reports something else. */
+export function announceDueSkills(state: BookState): BookState {
+  const isFree = state.notice === undefined || state.notice.startsWith(WELCOME_BACK);
+  const due = isFree ? describeDueSkills(state) : undefined;
+  return due === undefined ? state : { ...state, notice: `${WELCOME_BACK} ${due} Type practice for a round.` };
+}

@@ -1,0 +1,59 @@
+import { progressKeysOf } from '../../book/exercises/progress-keys.ts';
+import type { SkillRecord } from '../../book/practice-progress.ts';
+import type { ReaderProgress } from '../../book/progress.ts';
+import { chapterProgress } from '../../book/progress.ts';
+import type { Chapter } from '../../book/types.ts';
+import type { SeededRandom } from '../../core/random.ts';
+import { assertDefined } from '../../core/unreachable.ts';
+import { contentSectionsOf } from '../reference/back-matter.ts';
+import type { Moment, SkillStatus } from './schedule.ts';
+import { daysUntilDue, recordOf, statusOf } from './schedule.ts';
+import type { Skill } from './skills.ts';
+import { listSkills, mixSkills, teachingSection } from './skills.ts';
+
+/** What is known about a learner. */
+export interface Learner {
+  readonly chapters: readonly Chapter[];
+  readonly progress: ReaderProgress;
+  readonly now: Moment;
+}
+
+export const skillsWithStatus = ({ progress, now }: Learner, skills: readonly Skill[], status: SkillStatus): readonly Skill[] =>
+  skills.filter((skill) => statusOf(recordOf(progress, skill), now.day) === status);
+
+/**
+ * Chooses the skills of a round: those due first, then the weakest, then new ones from sections
+ * already read, then those that are due soonest. If that gives too few, they repeat.
+ *
+ * New skills need not have been read if they belong to a chosen `topic`, or if the learner has read
+ * none, so that a first round works as a placement test.
+ */
+export function planRound(learner: Learner, topic: readonly Skill[] | undefined, count: number, random: SeededRandom): readonly Skill[] {
+  const { chapters, progress, now } = learner;
+  const skills = mixSkills(topic ?? listSkills(chapters), random);
+  const sortedBy = (status: SkillStatus, measure: (record: SkillRecord) => number): readonly Skill[] => {
+    const measureSkill = (skill: Skill): number => measure(assertDefined(recordOf(progress, skill), 'a started skill has a record'));
+    return skillsWithStatus(learner, skills, status).toSorted((a, b) => measureSkill(a) - measureSkill(b));
+  };
+  const read = topic === undefined ? skills.filter((skill) => hasRead(learner, skill)) : [];
+  const ranked = [
+    ...sortedBy('due', (record) => daysUntilDue(record, now.day)),
+    ...sortedBy('weak', ({ right, wrong }) => right / Math.max(1, right + wrong)),
+    ...skillsWithStatus(learner, read.length === 0 ? skills : read, 'not started'),
+    ...sortedBy('strong', (record) => daysUntilDue(record, now.day)),
+  ];
+  return Array.from({ length: count }, (_, i) => assertDefined(ranked[i % ranked.length], 'a round has a skill'));
+}
+
+/** Reading is not recorded, so this looks for a later bookmark, or for an answer there or later. */
+function hasRead({ chapters, progress }: Learner, skill: Skill): boolean {
+  const chapter = assertDefined(chapters[skill.chapter], 'a skill belongs to a chapter');
+  const { exercises } = chapterProgress(progress, chapter.slug);
+  const bookmarked = progress.at?.chapter === chapter.slug ? progress.at.section : undefined;
+  // Return early if possible, because accessing the sections parses the chapter.
+  if (exercises.size === 0 && bookmarked === undefined) return false;
+  const sections = contentSectionsOf(chapter).slice(teachingSection(chapters, skill).scene);
+  return sections.some(
+    (section, i) => (i > 0 && section.slug === bookmarked) || progressKeysOf(section).some((name) => exercises.has(name)),
+  );
+}

@@ -1,0 +1,117 @@
+import { chapterProgress } from '../../book/progress.ts';
+import type { Block, Line, TableColumn, TextStyle } from '../../view/block.ts';
+import { styled, textBlock } from '../../view/block.ts';
+import type { Learner } from '../practice/plan.ts';
+import { skillsWithStatus } from '../practice/plan.ts';
+import type { SkillStatus } from '../practice/schedule.ts';
+import { describeDueDate, recordOf, statusOf } from '../practice/schedule.ts';
+import type { Skill } from '../practice/skills.ts';
+import { inReadingOrder, listSkills, teachingSection } from '../practice/skills.ts';
+import type { ChapterScore } from './score.ts';
+import { countTasks, missedQuestions, scoreChapter } from './score.ts';
+
+const STATUS_STYLES: Readonly<Record<SkillStatus, TextStyle>> = { due: 'accent', weak: 'fail', strong: 'ok', 'not started': 'dim' };
+const STATUSES: readonly SkillStatus[] = ['strong', 'due', 'weak', 'not started'];
+const GAP = textBlock([]);
+
+const ratio = (count: number, total: number): string => (total === 0 ? '' : `${count} of ${total}`);
+
+/** Where the reader would type a suggested command. */
+type Prompt = 'book' | 'shell';
+
+function describeCommand(command: string, prompt: Prompt): Line {
+  if (prompt === 'book') return [' Type ', styled(command, 'command'), '.'];
+  if (command === 'review') return [' Type ', styled(command, 'command'), ' in the book.'];
+  return [' Run ', styled(`cap-tutor ${command}`, 'command'), '.'];
+}
+
+/** The page of the `progress` command: the overall result, a next step, chapters and skills. */
+export function describeProgress(learner: Learner, prompt: Prompt = 'book'): readonly Block[] {
+  const skills = listSkills(learner.chapters);
+  return [...describeBookResult(learner, prompt), ...(skills.length === 0 ? [] : [GAP, skillTable(learner, skills)])];
+}
+
+/** The overall result, a next step, and a row per chapter. */
+export function describeBookResult(learner: Learner, prompt: Prompt = 'book'): readonly Block[] {
+  const { chapters, progress } = learner;
+  const skills = listSkills(chapters);
+  const scores = chapters.map((chapter) => ({ chapter, ...scoreChapter(chapter, progress) }));
+  const total = (field: keyof ChapterScore): number => scores.reduce((sum, score) => sum + score[field], 0);
+  const statuses = STATUSES.map((status) => `${skillsWithStatus(learner, skills, status).length} ${status}`);
+  const { command, reason } = suggestNextStep(learner);
+  const summary: readonly (Line | false)[] = [
+    total('questions') > 0 && [
+      `Questions: ${ratio(total('right'), total('questions'))} right at first try, ${total('unanswered')} not answered.`,
+    ],
+    total('exercises') > 0 && [`Exercises: ${ratio(total('solved'), total('exercises'))} solved.`],
+    skills.length > 0 && [`Skills: ${statuses.join(', ')}.`],
+    [styled('Next step: ', 'strong'), reason, ...(command === undefined ? [] : describeCommand(command, prompt))],
+  ];
+  const rows = scores.map(({ chapter, questions, right, exercises, solved }, i) => {
+    const own = skills.filter((skill) => skill.chapter === i);
+    const strong = skillsWithStatus(learner, own, 'strong').length;
+    return [String(chapter.number), chapter.title, ratio(right, questions), ratio(solved, exercises), ratio(strong, own.length)].map(
+      (text) => [text],
+    );
+  });
+  const columns: readonly TableColumn[] = [
+    { title: '', align: 'right' },
+    { title: 'chapter', align: 'left', shrink: true },
+    ...['questions', 'exercises', 'strong skills'].map((title) => ({ title, align: 'right' }) as const),
+  ];
+  return [textBlock(...summary.filter((line) => line !== false)), GAP, { kind: 'table', columns, rows }];
+}
+
+function skillTable({ chapters, progress, now }: Learner, skills: readonly Skill[]): Block {
+  const rows = inReadingOrder(chapters, skills).map((skill): readonly Line[] => {
+    const record = recordOf(progress, skill);
+    const status = statusOf(record, now.day);
+    const due = record === undefined || status === 'due' ? '' : describeDueDate(record, now.day);
+    return [[teachingSection(chapters, skill).number], [styled(skill.id, 'command')], [styled(status, STATUS_STYLES[status])], [due]];
+  });
+  return { kind: 'table', columns: ['section', 'skill', 'status', 'due again'].map((title) => ({ title, align: 'left' })), rows };
+}
+
+interface NextStep {
+  readonly reason: string;
+  /** A command of the book's prompt. */
+  readonly command?: string;
+}
+
+const countSkills = ({ length }: readonly Skill[], state: string): string =>
+  length === 1 ? `1 skill is ${state}.` : `${length} skills are ${state}.`;
+
+/** Returns undefined if nothing is due. It parses no skill unless a stored one may be. */
+export function describeDueSkills(learner: Learner): string | undefined {
+  const records = [...(learner.progress.practice?.skills.values() ?? [])];
+  if (records.every((record) => statusOf(record, learner.now.day) !== 'due')) return undefined;
+  const due = skillsWithStatus(learner, listSkills(learner.chapters), 'due');
+  return due.length === 0 ? undefined : countSkills(due, 'due');
+}
+
+function suggestNextStep(learner: Learner): NextStep {
+  const { chapters, progress } = learner;
+  const skills = listSkills(chapters);
+  const due = describeDueSkills(learner);
+  if (due !== undefined) return { reason: due, command: 'practice' };
+  const missed = chapters.flatMap((chapter) => missedQuestions(chapter, progress)).length;
+  if (missed > 0)
+    return { reason: `${missed === 1 ? '1 question waits' : `${missed} questions wait`} for a second try.`, command: 'review' };
+  const weak = skillsWithStatus(learner, skills, 'weak');
+  if (weak.length > 0) return { reason: countSkills(weak, 'weak'), command: 'practice' };
+  const unread = chapters.find((chapter) => {
+    const { done, total } = countTasks(chapter.sections, chapterProgress(progress, chapter.slug));
+    return done < total / 2;
+  });
+  if (unread !== undefined) {
+    const isBookmarked = progress.at?.chapter === unread.slug;
+    const section = isBookmarked ? unread.sections.find(({ slug }) => slug === progress.at?.section) : undefined;
+    return {
+      reason: `${isBookmarked ? 'Continue' : 'Read'} chapter ${unread.number}.`,
+      command: `learn ${section?.number ?? unread.number}`,
+    };
+  }
+  const fresh = skillsWithStatus(learner, skills, 'not started');
+  if (fresh.length > 0) return { reason: countSkills(fresh, 'not started'), command: 'practice' };
+  return { reason: skills.length === 0 ? 'Try your own scenarios at the prompt.' : 'Nothing is due. Come back in a few days.' };
+}

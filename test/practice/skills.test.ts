@@ -1,0 +1,56 @@
+import '../harness/systems.ts';
+import { readdirSync, readFileSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import { kindOf } from '../../src/book/exercises/registry.ts';
+import { parseLesson } from '../../src/book/parse/lesson.ts';
+import { validateChapter } from '../../src/book/validate/chapter.ts';
+import { openSession } from '../../src/commands/index.ts';
+import { runToCompletion } from '../../src/core/run-to-completion.ts';
+import { listSkills } from '../../src/reader/practice/skills.ts';
+import { book } from '../tui/headless-reader.ts';
+
+const folder = new URL('../../chapters/practice/', import.meta.url);
+const skills = listSkills(book);
+const DRAWS = 24;
+
+describe.each(readdirSync(folder).filter((name) => name.endsWith('.md')))('the skill in %s', (file) => {
+  const skill = skills.find(({ id }) => `${id}.md` === file);
+  const draw = (seed: number) => runToCompletion(skill.generator.draw(seed, openSession));
+  const textOf = (question) => runToCompletion(question.describe(openSession));
+  const seeds = Array.from({ length: DRAWS }, (_, seed) => seed);
+
+  it('is named like its file and points to a section of the book', () => {
+    expect(book[skill.chapter].sections.map(({ slug }) => slug)).toContain(skill.sectionSlug);
+  });
+
+  it('passes the strict checks', () => {
+    const { chapter, problems } = parseLesson(readFileSync(new URL(file, folder), 'utf8'), file);
+    expect([...problems, ...validateChapter(chapter, openSession, true)].map(String)).toEqual([]);
+  });
+
+  it('draws complete questions with several answers, in several positions', () => {
+    const questions = seeds.map(draw);
+    const texts = questions.map(textOf);
+    for (const { question, choices, answer, explanation } of texts) {
+      expect([question, answer, explanation]).not.toContain('');
+      if (choices !== undefined) expect(choices.filter((choice) => choice === answer)).toHaveLength(1);
+    }
+    expect(questions.map(({ exercise }) => kindOf(exercise).scoring)).toEqual(seeds.map(() => 'question'));
+    expect(new Set(texts.map(({ answer }) => answer)).size).toBeGreaterThan(1);
+    expect(new Set(texts.map(({ choices, answer }) => choices?.indexOf(answer) ?? answer)).size).toBeGreaterThan(1);
+    expect(textOf(draw(0))).toEqual(texts[0]);
+  });
+
+  it('contrasts each question with one that has another answer', () => {
+    for (const question of seeds.slice(0, 8).map(draw))
+      expect(textOf(runToCompletion(question.contrast(openSession))).answer).not.toBe(textOf(question).answer);
+  });
+});
+
+it('lists every file of the folder as one skill', () => {
+  expect(skills.map(({ id }) => `${id}.md`).sort()).toEqual(
+    readdirSync(folder)
+      .filter((name) => name.endsWith('.md'))
+      .sort(),
+  );
+});
