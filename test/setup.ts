@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import fc from 'fast-check';
 import { vi } from 'vitest';
-import { provideEmbeddedData } from '../src/frontends/embedded-data.ts';
+import { provideEmbeddedData } from './harness/embedded-data.ts';
 
 provideEmbeddedData();
 

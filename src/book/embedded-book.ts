@@ -1,3 +1,4 @@
+import type { DataName } from '../core/shipped-data.ts';
 import { parseChapterLazily } from './parse/chapter.ts';
 import { parseLesson } from './parse/lesson.ts';
 import type { Chapter } from './types.ts';
@@ -17,6 +18,8 @@ export interface EmbeddedBook {
   /** True for the whole built-in book, whose chapters can be parsed on first use. */
   readonly builtIn: boolean;
   readonly sources: readonly ChapterSource[];
+  /** The shipped data sets. They are not part of the page's bundle, so the package has one copy. */
+  readonly data: Readonly<Record<DataName, unknown>>;
   /** The slug of the scene that opens first. Only a page with one chapter has it. */
   readonly startScene?: string;
 }

@@ -1,7 +1,7 @@
 /**
  * Content that is kept as files in chapters/ and compiled to dist/NAME.js by .build/data.mjs.
- * Each entry point says where it comes from: the CLI reads the file on first use, while the web
- * page and the library import it as `#data/NAME`.
+ * Each entry point says where it comes from: the CLI reads the file on first use, the library
+ * imports it as `#data/NAME`, and an exported page carries a copy.
  */
 
 export const DATA_NAMES = ['glossary', 'practice', 'released-layout'] as const;

@@ -59,11 +59,11 @@ test('a written answer that looks like a command is kept as the answer', async (
   expect(await field.inputValue()).toBe('find 1 quorum');
 });
 
-test('prose keeps HTML as text and links only to the web and to fragments', async () => {
+test('prose shows HTML as its text and links only to the web and to fragments', async () => {
   const prose = '<b>raw</b> &lt; [a](javascript:void(0)) [b](other.md) [c](#text) ![map](map.png) `&lt;`<!-- hidden -->';
   const page = await openPage(await exportChapter(`# Prose\n\n## Text\n\n${prose}\n`));
   const part = page.locator('[data-kind=text]');
-  expect(await part.innerText()).toBe('<b>raw</b> < a b c [picture: map] &lt;');
+  expect(await part.innerText()).toBe('raw < a b c [picture: map] &lt;');
   expect(await part.locator('a, b, img').allInnerTexts()).toEqual(['c']);
 });
 

@@ -1,5 +1,5 @@
 import { afterAll } from 'vitest';
-import { provideEmbeddedData } from '../../src/frontends/embedded-data.ts';
+import { provideEmbeddedData } from '../harness/embedded-data.ts';
 import { closeBrowser } from './harness.ts';
 
 provideEmbeddedData();

@@ -1,8 +1,12 @@
 import { createHash } from 'node:crypto';
+import type { EmbeddedBook } from '../../book/embedded-book.ts';
 import type { Chapter } from '../../book/types.ts';
 import type { Problem } from '../../core/problem.ts';
+import type { DataName } from '../../core/shipped-data.ts';
+import { shippedData } from '../../core/shipped-data.ts';
 import { assertDefined } from '../../core/unreachable.ts';
 import { contentSectionsOf } from '../../reader/reference/back-matter.ts';
+import { isBuiltInChapter } from '../../reader/reference/glossary.ts';
 import { renderAsciicast } from './asciicast.ts';
 import { findFailedExpectations } from './failed-expectations.ts';
 import { renderHtmlDocument } from './html-document.ts';
@@ -36,7 +40,7 @@ function storageIdOf(input: ExportInput): string {
 const renderPage: Renderer = (input, scene) => {
   const { title, builtIn, sources, chapters } = input;
   const start = scene === undefined ? undefined : contentSectionsOf(firstChapter(input))[scene];
-  const book = { title, builtIn, sources, storageId: storageIdOf(input), ...(start && { startScene: start.slug }) };
+  const book = { title, builtIn, sources, data: dataFor(input), storageId: storageIdOf(input), ...(start && { startScene: start.slug }) };
   const { images, warnings } = embedImages(chapters, input.folder);
   const { html, failures } = renderStaticBook(chapters, title, images);
   return { text: renderHtmlDocument(book, html, readWebAssets()), failures, warnings };
@@ -56,3 +60,13 @@ export const EXPORT_FORMATS: ReadonlyMap<string, Renderer> = new Map([
   ['.cast', withFailures(({ title, chapters }, scene) => renderAsciicast(title, chapters, scene))],
   ['.svg', withFailures((input, scene) => renderSceneSvg(firstChapter(input), scene))],
 ]);
+
+/** Only the built-in chapters have skills outside their own text. */
+function dataFor({ chapters }: ExportInput): EmbeddedBook['data'] {
+  const load = (name: DataName): unknown => shippedData(name)();
+  return {
+    glossary: load('glossary'),
+    'released-layout': load('released-layout'),
+    practice: chapters.some(isBuiltInChapter) ? load('practice') : [],
+  };
+}

@@ -4,7 +4,6 @@ import { flushSync } from 'react-dom';
 import { createRoot } from 'react-dom/client';
 import { assertDefined } from '../../core/unreachable.ts';
 import { loadSystems } from '../../systems/index.ts';
-import { provideEmbeddedData } from '../embedded-data.ts';
 import { App } from './app.tsx';
 import { ErrorBoundary } from './layout/error-boundary.tsx';
 import { FailureMessage } from './layout/failure-message.tsx';
@@ -37,6 +36,5 @@ async function mountBook(): Promise<void> {
   }
 }
 
-provideEmbeddedData();
 if (isWorker()) serveHunts();
 else void mountBook();

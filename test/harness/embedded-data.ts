@@ -1,11 +1,11 @@
 import glossary from '#data/glossary';
 import practice from '#data/practice';
 import releasedLayout from '#data/released-layout';
-import { DATA_NAMES, type DataName, provideData } from '../core/shipped-data.ts';
+import { DATA_NAMES, type DataName, provideData } from '../../src/core/shipped-data.ts';
 
 const EMBEDDED: Readonly<Record<DataName, unknown>> = { glossary, practice, 'released-layout': releasedLayout };
 
-/** Provides all shipped data from inside the bundle, for the web page, tests and benchmarks. */
+/** Provides all shipped data from inside the bundle, for tests and benchmarks. */
 export function provideEmbeddedData(): void {
   for (const name of DATA_NAMES) provideData(name, () => EMBEDDED[name]);
 }
