@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { availableParallelism, cpus } from 'node:os';
 import { join, resolve } from 'node:path';
-import { provideEmbeddedData } from '../../src/frontends/embedded-data.ts';
+import { provideEmbeddedData } from '../harness/embedded-data.ts';
 import { compareCheckouts } from './compare-checkouts.ts';
 import { type Benchmark, formatMetrics } from './measure.ts';
 import { causalCheckersBenchmark } from './suites/causal-checkers.ts';
@@ -13,6 +13,7 @@ import { inputLatencyBenchmark } from './suites/input-latency.ts';
 import { kubernetesBenchmark } from './suites/kubernetes.ts';
 import { lessonsBenchmark } from './suites/lessons.ts';
 import { linearizabilityBenchmark } from './suites/linearizability.ts';
+import { practiceBenchmark } from './suites/practice.ts';
 import { presentationBenchmark } from './suites/presentation.ts';
 import { responsivenessBenchmark } from './suites/responsiveness.ts';
 import { scriptLengthBenchmark } from './suites/script-length.ts';
@@ -34,6 +35,7 @@ const benchmarks: readonly Benchmark[] = [
   undoBenchmark,
   responsivenessBenchmark,
   startupBenchmark,
+  practiceBenchmark,
   presentationBenchmark,
   webPageBenchmark,
 ];
