@@ -51,5 +51,10 @@ export type Scoring = 'question' | 'exercise' | 'ungraded';
 
 /** Plays an exercise like the text's own examples: as a run that pauses for a prediction. */
 export interface PredictionPlayer<E> {
-  toRun(exercise: E): { readonly lines: readonly CommandLine[]; readonly prediction: Prediction; readonly showsHistory?: true };
+  toRun(exercise: E): {
+    readonly lines: readonly CommandLine[];
+    readonly prediction: Prediction;
+    readonly showsHistory?: true;
+    readonly firstHiddenLine?: number;
+  };
 }

@@ -22,20 +22,20 @@ export function parsePrediction(body: readonly string[], line: number): Predicti
 }
 
 /** Parses `choices:`. The limit is nine because the reader answers with one digit. */
-export function parseChoices(fields: YamlFieldReader): readonly AnswerChoice[] {
+export function parseChoices(fields: YamlFieldReader, acceptsRules: boolean = false): readonly AnswerChoice[] {
   const items = fields.items('choices');
-  const choices = items.flatMap((item) => parseChoice(item, fields));
+  const choices = items.flatMap((item) => parseChoice(item, fields, acceptsRules ? [...CHOICE_KEYS, 'rule'] : CHOICE_KEYS));
   if (items.length < 2) fields.reject('choices', 'there are too few choices', 'give at least two choices');
   if (items.length > 9) fields.reject('choices', 'there are more than nine choices', 'remove some: readers answer with a single digit');
   return choices;
 }
 
-function parseChoice(item: YamlNode, parent: YamlFieldReader): readonly AnswerChoice[] {
+function parseChoice(item: YamlNode, parent: YamlFieldReader, keys: readonly string[]): readonly AnswerChoice[] {
   if (item.kind !== 'map') {
     parent.problems.push(new Problem('a choice must be written as key: value', 'for example - value: apple', item.at));
     return [];
   }
-  const fields = new YamlFieldReader(item, 'a choice', CHOICE_KEYS);
+  const fields = new YamlFieldReader(item, 'a choice', keys);
   const expects = [...expandShorthands(fields), ...parseExpectations(fields, 'expect')];
   if (expects.length === 0 && fields.problems.length === 0) {
     const what = 'a choice needs a condition that makes it correct';
@@ -44,8 +44,11 @@ function parseChoice(item: YamlNode, parent: YamlFieldReader): readonly AnswerCh
   const text = fields.optional('text') ?? fields.optional('value') ?? fields.optional('outcome') ?? fields.optional('error');
   if (text === undefined) fields.text('text', 'the old value');
   const feedback = fields.optional('feedback');
+  const rule = fields.optional('rule');
   parent.problems.push(...fields.problems);
-  return text === undefined ? [] : [{ text, expects, ...(feedback === undefined ? {} : { feedback }) }];
+  return text === undefined
+    ? []
+    : [{ text, expects, ...(feedback === undefined ? {} : { feedback }), ...(rule === undefined ? {} : { rule }) }];
 }
 
 /**

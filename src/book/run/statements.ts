@@ -50,7 +50,7 @@ export const allExpectationsHold = (results: readonly ExpectationResult[]): bool
 export const findRunProblems = (session: SessionApi, lines: readonly CommandLine[]): readonly Problem[] =>
   runToCompletion(runLines(session, lines)).flatMap(statementProblems);
 
-function statementProblems({ line, statement, reply }: StatementResult): readonly Problem[] {
+export function statementProblems({ line, statement, reply }: StatementResult): readonly Problem[] {
   const at: SourceSpan = { from: line.column, to: line.column + line.source.length, line: line.line };
   if (reply.problem !== undefined) return [new Problem(`this command was rejected: ${reply.problem.what}`, reply.problem.remedy, at)];
   const failed = reply.rows.find(({ held }) => held === false);

@@ -1,7 +1,7 @@
 import { allExpectationsHold } from '../run/statements.ts';
 import type { AnswerChoice, ExpectationResult } from '../types.ts';
 
-/** Exactly one choice must be correct. If `strict`, every other choice needs feedback. */
+/** Exactly one choice must be correct. If `strict`, it needs a rule or the others feedback. */
 export function validateChoices(
   choices: readonly AnswerChoice[],
   results: readonly (readonly ExpectationResult[])[],
@@ -10,7 +10,8 @@ export function validateChoices(
   const rejected = results.flat().find((result) => result.problem !== undefined);
   if (rejected !== undefined) return [`${rejected.text} was rejected: ${rejected.problem?.toString()}`];
   const correct = results.flatMap((result, i) => (allExpectationsHold(result) ? [i] : []));
-  const withoutFeedback = choices.filter((choice, i) => strict && !correct.includes(i) && choice.feedback === undefined);
+  const needsFeedback = strict && !correct.some((i) => choices[i]?.rule !== undefined);
+  const withoutFeedback = choices.filter((choice, i) => needsFeedback && !correct.includes(i) && choice.feedback === undefined);
   const errors = withoutFeedback.map(({ text }) => `the wrong choice "${text}" has no feedback`);
   if (correct.length === 1) return errors;
   const actual = correct.length === 0 ? `none is right (${results[0]?.[0]?.actual ?? 'no result'})` : `${correct.length} are right`;

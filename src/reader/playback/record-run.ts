@@ -97,12 +97,16 @@ export function* recordRun(session: SessionApi, run: RunPart, continues: boolean
   return {
     ...start,
     steps,
-    firstHiddenStep:
-      run.prediction === undefined || run.showsHistory === true
-        ? steps.length
-        : Math.min(findQuestionStep(steps), findDisputedStep(steps, run)),
+    firstHiddenStep: findFirstHiddenStep(steps, run),
     correctChoices,
   };
+}
+
+function findFirstHiddenStep(steps: readonly RecordedStep[], run: RunPart): number {
+  const { prediction, showsHistory, firstHiddenLine } = run;
+  if (prediction === undefined || showsHistory === true) return steps.length;
+  if (firstHiddenLine !== undefined) return steps.filter(({ line }) => line < firstHiddenLine).length;
+  return Math.min(findQuestionStep(steps), findDisputedStep(steps, run));
 }
 
 /** Returns the first step on the line of the last client operation, which the question is about. */

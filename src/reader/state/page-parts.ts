@@ -57,6 +57,11 @@ export interface RunPart {
   readonly prediction?: Prediction;
   /** Set if the whole history is shown before the question is asked. */
   readonly showsHistory?: true;
+  /**
+   * Set for a generated question, which nobody has checked for what its page gives away. Until it
+   * is answered, results from this line on are hidden, and so is the state of every node.
+   */
+  readonly firstHiddenLine?: number;
   /** True if it runs in its own session instead of the scene's. */
   readonly standalone: boolean;
   readonly lesson?: string;

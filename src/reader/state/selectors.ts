@@ -1,4 +1,5 @@
 import { definedTerms } from '../../book/markdown/model.ts';
+import type { Prediction } from '../../book/types.ts';
 import { deepEqual } from '../../core/copy.ts';
 import type { Block, Line } from '../../view/block.ts';
 import { errorLines, summarizeResult } from '../../view/operation-result.ts';
@@ -80,11 +81,13 @@ function isTimed(run: RunPart): boolean {
 
 /**
  * Nodes whose values would reveal the answer: those on the same side of the partition as the
- * queried node.
+ * queried node, or all of them in a generated question.
  */
 export function hiddenNodes(reading: ReaderState): ReadonlySet<string> {
   const run = runAwaitingAnswer(reading) ?? playingRun(reading);
   const snapshot = visibleSnapshot(reading);
+  if (run?.firstHiddenLine !== undefined && runStateOf(reading, run).state === 'asked')
+    return new Set(snapshot?.overview.nodes.map(({ name }) => name));
   if (
     run?.prediction === undefined ||
     snapshot === undefined ||
@@ -240,16 +243,19 @@ export function questionViewOf(reading: ReaderState, run: RunPart): QuestionView
   const text = choices[chosen ?? -1] ?? '';
   if (state === 'playing' || recording === undefined) return { kind: 'pending', ask, text };
   const [correct = -1] = recording.correctChoices;
-  const feedback = prediction.choices[chosen ?? correct]?.feedback ?? '';
   return {
     kind: 'graded',
     ask,
     isCorrect: recording.correctChoices.includes(chosen ?? -1),
     text,
     answer: choices[correct] ?? 'none of these',
-    feedback,
+    feedback: feedbackFor(prediction, chosen ?? correct, correct),
   };
 }
+
+/** The chosen answer's feedback, followed by the rule of the correct one. */
+export const feedbackFor = ({ choices }: Prediction, chosen: number, correct: number): string =>
+  [choices[chosen]?.feedback ?? [], choices[correct]?.rule ?? []].flat().join('\n\n');
 
 /**
  * True if the header's verdict would answer an open question or an upcoming one about a consistency

@@ -6,6 +6,7 @@ import type { SourceLine } from '../../types.ts';
 import type { NearMissAnswer } from '../fields.ts';
 import { COMMON_EXERCISE_KEYS, flattenYamlStrings, parseCommonFields, parseNearMissAnswers } from '../fields.ts';
 import type { Puzzle } from '../puzzle/rules.ts';
+import { isParameterName, substitute } from '../substitution.ts';
 
 /** An exercise in which the reader chooses settings that must survive every incident. */
 export interface DesignExercise extends Puzzle {
@@ -57,7 +58,7 @@ function parseSettings(fields: YamlFieldReader): DesignSettings {
     name: key.text,
     options: flattenYamlStrings(options).map(sanitizeText),
   }));
-  const invalid = choose.find(({ name, options }) => !/^[a-z]\w*$/i.test(name) || options.length < 2 || options.length > 9);
+  const invalid = choose.find(({ name, options }) => !isParameterName(name) || options.length < 2 || options.length > 9);
   if (invalid !== undefined) fields.reject('choose', `${clipInput(invalid.name)}: needs a plain name, and two to nine options`, example);
   const answers = choose.reduce((all, { options }) => all * options.length, 1);
   if (answers > MAX_COMBINATIONS)
@@ -112,7 +113,11 @@ function parseAnswer(answer: YamlNode, nearMissFields: YamlFieldReader, choose: 
 const splitAnswer = (answer: YamlNode): readonly string[] =>
   answer.kind === 'text' ? answer.text.split(',').map((part) => part.trim()) : flattenYamlStrings(answer);
 
-/** Replaces each `$name` in `source` with the chosen option. */
+/** Replaces each `$name` in `source` with the chosen option. Fields and braces stay as written. */
 export function substituteChoices(source: string, choose: DesignSettings, answer: readonly string[]): string {
-  return choose.reduce((text, { name }, i) => text.replaceAll(new RegExp(`\\$${name}\\b`, 'g'), () => answer[i] ?? ''), source);
+  return choose.reduce(
+    (text, { name }, i) =>
+      substitute(text, ({ written, name: used }) => (used === name ? written.replace(`$${name}`, () => answer[i] ?? '') : written)),
+    source,
+  );
 }

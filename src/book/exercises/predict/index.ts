@@ -5,29 +5,38 @@ import type { ExpectationResult, SessionFactory, Task } from '../../types.ts';
 import { validateChoices } from '../../validate/choices.ts';
 import type { ExerciseKind } from '../kind.ts';
 import type { Worksheet } from '../worksheet.ts';
+import { scenarioGenerator } from './generator.ts';
 import { parseHistoryExercise } from './judge.ts';
-import type { PredictExercise } from './parse.ts';
+import type { PredictExercise, Template } from './parse.ts';
 import { parsePredictExercise } from './parse.ts';
+import { validateTemplate } from './validate-template.ts';
 
 export const predictKind: ExerciseKind<PredictExercise> = {
   id: 'predict',
   parsers: { predict: parsePredictExercise, judge: parseHistoryExercise },
-  markdownFields: ['feedback'],
+  markdownFields: ['feedback', 'rule', 'change'],
   scoring: 'question',
   minutes: 0.75,
   player: {
-    toRun: ({ setup, command, question, choices, showsHistory, at }) => ({
+    toRun: ({ setup, command, question, choices, showsHistory, template, at }) => ({
       lines: [...setup, ...command],
       prediction: { ask: question, choices, at },
       ...(showsHistory === undefined ? {} : { showsHistory }),
+      ...(template === undefined ? {} : { firstHiddenLine: setup.length }),
     }),
   },
   readingText: ({ choices }) => choices.map(({ text }) => text),
   validate: validatePredictExercise,
   hasAssertion: () => true,
-  generator: () => undefined,
+  generator: (exercise) => {
+    const template = templateOf(exercise);
+    return template && scenarioGenerator(template);
+  },
   print: printPredictExercise,
 };
+
+const isTemplate = (exercise: PredictExercise): exercise is Template => exercise.vary !== undefined;
+const templateOf = (exercise: PredictExercise): Template | undefined => (isTemplate(exercise) ? exercise : exercise.template);
 
 /** The simulated outcome of a multiple-choice prediction. */
 interface PredictionResult {
@@ -51,7 +60,9 @@ function* evaluatePrediction(exercise: PredictExercise, open: SessionFactory): T
   return problem === undefined ? { results, correctChoices } : { results, correctChoices, problem };
 }
 
-function validatePredictExercise(exercise: PredictExercise, open: SessionFactory, strict: boolean): readonly string[] {
+function validatePredictExercise(exercise: PredictExercise, open: SessionFactory, strict: boolean): readonly (string | Problem)[] {
+  const template = templateOf(exercise);
+  if (template !== undefined) return runToCompletion(validateTemplate(template, open, strict));
   const { results, problem } = runToCompletion(evaluatePrediction(exercise, open));
   if (problem !== undefined) return [`its setup or command was rejected: ${problem.toString()}`];
   return validateChoices(exercise.choices, results, strict);
@@ -67,6 +78,7 @@ function printPredictExercise(exercise: PredictExercise, open: SessionFactory): 
       .map(({ text, written = text, background }) => ({ ...line, source: background ? `${written} &` : written })),
   );
   const [correct = -1] = runToCompletion(evaluatePrediction(exercise, open)).correctChoices;
+  const rule = choices[correct]?.rule;
   return {
     task: [
       { kind: 'transcript', lines: shown },
@@ -76,6 +88,7 @@ function printPredictExercise(exercise: PredictExercise, open: SessionFactory): 
     answer: [
       { kind: 'transcript', lines: hidden },
       { kind: 'answer', text: choices[correct]?.text ?? 'none of the choices' },
+      ...(rule === undefined ? [] : [{ kind: 'text', markdown: rule } as const]),
     ],
   };
 }

@@ -4,7 +4,7 @@ import { currentChapter } from '../../../reader/controller/book-state.ts';
 import { formatChapterScore } from '../../../reader/progress/score.ts';
 import { isInteractivePart, type PagePart, type RunPart } from '../../../reader/state/page-parts.ts';
 import { exerciseStateOf, exerciseViewOf, revealedParts, runStateOf, takesText } from '../../../reader/state/reader-state.ts';
-import { questionViewOf } from '../../../reader/state/selectors.ts';
+import { feedbackFor, questionViewOf } from '../../../reader/state/selectors.ts';
 import { chapterEndOf } from '../../../reader/wording/chapter-end.ts';
 import { LABELS } from '../../../reader/wording/labels.ts';
 import { render } from '../../../view/render.ts';
@@ -131,9 +131,15 @@ function feedbackHeight({ reading }: TuiState, run: RunPart, draw: RowRenderer):
   const lesson = run.lesson === undefined ? 0 : draw.markdown(run.lesson).length + 1;
   const question = questionViewOf(reading, run);
   if (run.prediction === undefined || question === undefined) return lesson;
-  const { ask, choices } = run.prediction;
-  const heights = choices.map(
-    ({ text, feedback = '' }) => renderQuestion({ kind: 'graded', ask, isCorrect: false, text, answer: text, feedback }, draw).length,
+  const { prediction } = run;
+  const { ask, choices } = prediction;
+  // Any rule may apply. Reserving space for only the correct one would hint at the answer.
+  const candidates = choices.flatMap(({ rule }, i) => (rule === undefined ? [] : [i]));
+  const heights = choices.flatMap(({ text }, chosen) =>
+    [-1, ...candidates].map((correct) => {
+      const feedback = feedbackFor(prediction, chosen, correct);
+      return renderQuestion({ kind: 'graded', ask, isCorrect: false, text, answer: text, feedback }, draw).length;
+    }),
   );
   return Math.max(0, maxOf(heights) - renderQuestion(question, draw).length) + lesson;
 }

@@ -1,0 +1,99 @@
+import type { Statement } from '../../../lang/statement.ts';
+import { textBlock } from '../../../view/block.ts';
+import { errorLines, summarizeResult } from '../../../view/operation-result.ts';
+import { render } from '../../../view/render.ts';
+import { parseFragment } from '../../markdown/fragment.ts';
+import { plainText } from '../../markdown/model.ts';
+import { runLines } from '../../run/statements.ts';
+import type { CommandLine, SessionFactory, Task } from '../../types.ts';
+import type { QuestionText } from '../generator.ts';
+import { codeSpan } from '../substitution.ts';
+import { valuesOf } from './parameters.ts';
+import { fillMarkdown, type PredictExercise } from './parse.ts';
+import type { UsableVariant } from './variants.ts';
+
+const PLAIN_OUTPUT = { width: 200, colour: false, ascii: false };
+
+const toPlainText = (markdown: string): string => plainText(parseFragment(markdown));
+const formatStatement = ({ text, background }: Statement): string => (background ? `${text} &` : text);
+
+const visibleCommands = (lines: readonly CommandLine[]): readonly string[] =>
+  lines.flatMap(({ statements }) => statements.filter(({ verb }) => verb !== 'expect').map(formatStatement));
+
+/** `answer` is the index of the correct choice. */
+export function* describeVariant(exercise: PredictExercise, answer: number, open: SessionFactory): Task<QuestionText> {
+  const { setup, command, question, choices, lesson = '' } = exercise;
+  const { text = '', rule = '', expects = [] } = choices[answer] ?? {};
+  return {
+    question: [
+      ...(yield* describeSetup(setup, open)),
+      ...visibleCommands(command).map((line) => `> ${line}`),
+      '',
+      toPlainText(question),
+    ].join('\n'),
+    choices: choices.map((choice) => choice.text),
+    answer: text,
+    explanation: toPlainText(`${rule}\n\n${lesson}`),
+    script: [...setup, ...command, ...expects].map(({ source }) => `${source}\n`).join(''),
+  };
+}
+
+/** Each command with the short result that the page shows beside it. */
+function* describeSetup(setup: readonly CommandLine[], open: SessionFactory): Task<readonly string[]> {
+  const session = open({});
+  const steps = [];
+  for (const line of setup) {
+    for (const statement of line.statements) {
+      const [result] = yield* runLines(session, [{ ...line, statements: [statement] }]);
+      if (result !== undefined && statement.verb !== 'expect') steps.push({ ...result, overview: session.overview() });
+    }
+  }
+  const { rows } = session.runHistory();
+  return steps.flatMap(({ statement, reply, overview }) => {
+    const ownRow = reply.rows.find(({ n }) => n === reply.n);
+    // A background operation may have ended during a later command.
+    const row = ownRow ?? rows.find(({ n }) => n === reply.n);
+    const summary = summarizeResult(
+      { statement, n: reply.n, wording: reply.wording },
+      row,
+      ownRow === undefined ? session.overview() : overview,
+    );
+    const blocks = summary.length === 0 ? reply.blocks : [...summary, ...errorLines(row, true)].map((line) => textBlock(line));
+    return [`> ${formatStatement(statement)}`, ...render(blocks, PLAIN_OUTPUT).map((output) => `  ${output}`)];
+  });
+}
+
+/** Says in a line of Markdown how a contrast differs from the question before it. */
+export function describeChange(before: UsableVariant, after: UsableVariant): string {
+  const { template } = after.variant;
+  const { parameters, changes } = template.vary;
+  const [index, second] = parameters.flatMap((_, i) => (before.combination[i] === after.combination[i] ? [] : [i]));
+  if (index === undefined || second !== undefined) return '**A similar case.**';
+  const written = changes.find(({ parameter }) => parameter === parameters[index]?.name)?.change;
+  if (written !== undefined) return `**One change:** ${fillMarkdown(written, template, after.combination).replace(/[^.!?]$/, '$&.')}`;
+  const commandsOf = ({ variant }: UsableVariant): readonly string[] => visibleCommands([...variant.setup, ...variant.command]);
+  const [removed, added] = withoutCommonEnds(commandsOf(before), commandsOf(after));
+  // If the value affects several commands, it is shorter than they are.
+  const isOneCommand = Math.max(removed.length, added.length) === 1;
+  const [from = '', to = ''] = isOneCommand
+    ? [removed[0], added[0]]
+    : [before, after].map(({ combination }) => valuesOf(parameters, combination)[index]);
+  return `**One change:** ${describeReplacement(from, to)}.`;
+}
+
+function describeReplacement(from: string, to: string): string {
+  if (from === '') return `with ${codeSpan(to)}`;
+  if (to === '') return `without ${codeSpan(from)}`;
+  const [removed, added] = withoutCommonEnds(from.split(' '), to.split(' '));
+  return `${codeSpan(to)} instead of ${codeSpan(removed.length === 1 && added.length === 1 && from.length > 20 ? removed.join(' ') : from)}`;
+}
+
+/** Removes the items that two lists have in common at their start and at their end. */
+function withoutCommonEnds(a: readonly string[], b: readonly string[]): readonly [readonly string[], readonly string[]] {
+  const shorter = Math.min(a.length, b.length);
+  let start = 0;
+  while (start < shorter && a[start] === b[start]) start++;
+  let end = 0;
+  while (start + end < shorter && a.at(-1 - end) === b.at(-1 - end)) end++;
+  return [a.slice(start, a.length - end), b.slice(start, b.length - end)];
+}

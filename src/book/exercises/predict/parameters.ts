@@ -1,0 +1,143 @@
+import { Problem, type SourceSpan } from '../../../core/problem.ts';
+import { didYouMean } from '../../../core/suggest.ts';
+import { clipInput } from '../../../core/text.ts';
+import { sanitizeText, type YamlFieldReader } from '../../parse/fields.ts';
+import type { YamlMap, YamlNode, YamlText } from '../../parse/yaml.ts';
+import { flattenYamlStrings } from '../fields.ts';
+import { findReferences, isParameterName, type Reference } from '../substitution.ts';
+
+/** An entry of `vary:`. */
+export interface Parameter {
+  readonly name: string;
+  /** The fields of each value. `$name` stands for the field `value`. */
+  readonly values: readonly ReadonlyMap<string, string>[];
+  readonly at: SourceSpan;
+}
+
+/** For each parameter, the index of its value. */
+export type Combination = readonly number[];
+
+/** Finding a usable variant may take a run of every combination, so their number is capped. */
+const MAX_COMBINATIONS = 1000;
+const VARY_EXAMPLE = 'for example vary: { level: [one, quorum, all] }';
+const EXCEPT_EXAMPLE = 'for example except: [{ level: one, at: [a, b] }]';
+
+const cleanText = (text: string): string => sanitizeText(text).trim();
+
+export function parseParameters(fields: YamlFieldReader): readonly Parameter[] {
+  const vary = fields.get('vary');
+  if (vary?.kind !== 'map' || vary.entries.length === 0)
+    return fields.reject('vary', 'vary: must map each parameter to its values', VARY_EXAMPLE) ?? [];
+  const parameters = vary.entries.map((entry) => parseParameter(entry, fields.problems));
+  const count = parameters.reduce((product, { values }) => product * values.length, 1);
+  if (count > MAX_COMBINATIONS)
+    fields.reject('vary', `the values allow ${count} combinations`, `remove some values: the limit is ${MAX_COMBINATIONS}`);
+  return parameters;
+}
+
+function parseParameter({ key, value: list }: YamlMap['entries'][number], problems: Problem[]): Parameter {
+  const name = clipInput(key.text);
+  const items = list.kind === 'list' ? list.items : [];
+  if (!isParameterName(key.text))
+    problems.push(new Problem(`"${name}" is not a parameter name`, 'use a letter followed by letters, digits or _', key.at));
+  if (items.length === 0) problems.push(new Problem(`${name}: needs a list of values`, VARY_EXAMPLE, key.at));
+  const values = items.map((item) => parseValue(item, problems));
+  const fieldNames = new Set(['value', ...values.flatMap((value) => [...value.keys()])]);
+  const seen = new Set<string | undefined>();
+  for (const [i, value] of values.entries()) {
+    const missing = [...fieldNames].find((field) => !value.has(field));
+    const text = value.get('value');
+    if (missing !== undefined)
+      problems.push(new Problem(`this value of ${name} lacks ${clipInput(missing)}:`, 'give every value the same fields', items[i]?.at));
+    else if (seen.has(text))
+      problems.push(new Problem(`${name} has the value "${clipInput(text ?? '')}" twice`, 'make each value different', items[i]?.at));
+    seen.add(text);
+  }
+  return { name: key.text, values, at: key.at };
+}
+
+function parseValue(item: YamlNode, problems: Problem[]): ReadonlyMap<string, string> {
+  const entries = item.kind === 'map' ? item.entries.map(({ key, value }) => [key.text, value] as const) : [['value', item] as const];
+  for (const [field, { kind, at }] of entries) {
+    if (kind !== 'text' || !isParameterName(field))
+      problems.push(new Problem('a value must be text, or named fields of text', 'for example { value: quorum, n: 3 }', at));
+  }
+  return new Map(entries.map(([field, value]) => [field, value.kind === 'text' ? cleanText(value.text) : '']));
+}
+
+/** Lists the combinations of values, without those that match an entry of `except:`. */
+export function listCombinations(fields: YamlFieldReader, parameters: readonly Parameter[]): readonly Combination[] {
+  const exceptions = fields.items('except').map((item) => parseException(item, parameters, fields.problems));
+  const combinations = parameters
+    .reduce<readonly Combination[]>((all, { values }) => all.flatMap((prefix) => values.map((_, i) => [...prefix, i])), [[]])
+    .filter((combination) => !exceptions.some((matches) => matches(combination)));
+  if (combinations.length === 0 && fields.problems.length === 0)
+    fields.reject('except', 'except: leaves no variant', 'exclude fewer values');
+  return combinations;
+}
+
+function parseException(item: YamlNode, parameters: readonly Parameter[], problems: Problem[]): (combination: Combination) => boolean {
+  if (item.kind !== 'map') problems.push(new Problem('an exception must map parameters to values', EXCEPT_EXAMPLE, item.at));
+  const conditions = (item.kind === 'map' ? item.entries : []).map(({ key, value }) => {
+    const index = parameters.findIndex(({ name }) => name === key.text);
+    const known = parameters[index]?.values.map((fields) => fields.get('value')) ?? [];
+    const listed = flattenYamlStrings(value).map(cleanText);
+    const unknown = listed.find((text) => !known.includes(text));
+    if (index < 0) problems.push(unknownParameter(key.text, parameters, key.at));
+    else if (unknown !== undefined || listed.length === 0)
+      problems.push(new Problem(`"${clipInput(unknown ?? '')}" is not a value of ${key.text}`, `one of ${known.join(', ')}`, value.at));
+    return { index, values: listed.map((text) => known.indexOf(text)) };
+  });
+  return (combination) => conditions.every(({ index, values }) => values.includes(combination[index] ?? -1));
+}
+
+export function unknownParameter(name: string, parameters: readonly Parameter[], at: SourceSpan): Problem {
+  const names = parameters.map((parameter) => parameter.name);
+  const suggestion = didYouMean(name, names);
+  const remedy = suggestion === undefined ? `add it, or use one of ${names.join(', ')}` : `did you mean ${suggestion}?`;
+  return new Problem(`vary: has no parameter ${clipInput(name)}`, remedy, at);
+}
+
+/** `\$name` is the text `$name`. */
+const isEscaped = ({ written }: Reference): boolean => written.startsWith('\\');
+
+/** The references in all the strings below a node, with their places in the file. */
+export function referencesIn(node: YamlNode): readonly (Reference & { readonly at: SourceSpan })[] {
+  if (node.kind === 'list') return node.items.flatMap(referencesIn);
+  if (node.kind === 'map') return node.entries.flatMap(({ value }) => referencesIn(value));
+  return findReferences(node.text).flatMap((reference) => (isEscaped(reference) ? [] : [{ ...reference, at: locate(reference, node) }]));
+}
+
+function locate({ offset, written }: Reference, { text, at, block }: YamlText): SourceSpan {
+  const lines = text.slice(0, offset).split('\n');
+  const from = (block?.indent ?? at.from) + (lines.at(-1)?.length ?? 0);
+  // A string that is not a `|` block may be folded, and then only its first line is known.
+  if (block === undefined && from >= at.to) return at;
+  return { from, to: from + written.length, line: block === undefined ? (at.line ?? 1) : block.line + lines.length - 1 };
+}
+
+export function findUndefinedReferences(node: YamlNode, parameters: readonly Parameter[]): readonly Problem[] {
+  return referencesIn(node).flatMap(({ name, field = 'value', written, at }) => {
+    const fields = parameters.find((parameter) => parameter.name === name)?.values[0];
+    if (fields?.has(field) === true) return [];
+    const what = `${clipInput(written)} is not defined`;
+    if (fields === undefined) return [new Problem(what, `define it in vary:, or write \\${clipInput(written)} for the text itself`, at)];
+    return [new Problem(what, `give each value of ${name} the field ${clipInput(field)}:, or write \${${name}} before other text`, at)];
+  });
+}
+
+/** Returns what a reference stands for in one combination. */
+export function resolveReference(reference: Reference, parameters: readonly Parameter[], combination: Combination): string {
+  if (isEscaped(reference)) return reference.written.slice(1);
+  const index = parameters.findIndex(({ name }) => name === reference.name);
+  return parameters[index]?.values[combination[index] ?? 0]?.get(reference.field ?? 'value') ?? reference.written;
+}
+
+export const valuesOf = (parameters: readonly Parameter[], combination: Combination): readonly string[] =>
+  parameters.map(({ values }, i) => values[combination[i] ?? 0]?.get('value') ?? '');
+
+/** For messages: `w=one, side="d e"`. */
+export const formatCombination = (parameters: readonly Parameter[], combination: Combination): string =>
+  valuesOf(parameters, combination)
+    .map((value, i) => `${parameters[i]?.name}=${/^[\w.-]+$/.test(value) ? value : `"${clipInput(value)}"`}`)
+    .join(', ');

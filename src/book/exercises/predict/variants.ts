@@ -1,0 +1,138 @@
+import { isProblem, Problem } from '../../../core/problem.ts';
+import { SeededRandom, seedOf } from '../../../core/random.ts';
+import type { SessionApi } from '../../../session/types.ts';
+import { allExpectationsHold, checkExpectations, runLines, statementProblems } from '../../run/statements.ts';
+import type { CommandLine, ExpectationResult, SessionFactory, Task } from '../../types.ts';
+import { type Combination, formatCombination } from './parameters.ts';
+import { fillTemplate, type Template, type Variant } from './parse.ts';
+
+/** A variant that passes `only:` and has exactly one correct choice. */
+export interface UsableVariant {
+  readonly combination: Combination;
+  readonly variant: Variant;
+  /** The index of the correct choice. */
+  readonly answer: number;
+}
+
+/** A problem is the author's error. It does not name the variant's values yet. */
+export type VariantResult = UsableVariant | 'excluded' | Problem;
+
+export const isUsable = (result: VariantResult): result is UsableVariant => result !== 'excluded' && !isProblem(result);
+
+/** Runs the variants of a template on one seed, each at most once. */
+export class VariantRunner {
+  private static readonly resultsBySeed = new WeakMap<Template, Map<number, Map<Combination, VariantResult>>>();
+  readonly template: Template;
+  readonly seed: number;
+  private readonly open: SessionFactory;
+  private readonly results: Map<Combination, VariantResult>;
+
+  constructor(template: Template, open: SessionFactory, seed: number = open({}).seed) {
+    this.template = template;
+    this.open = open;
+    this.seed = seed;
+    const bySeed = VariantRunner.resultsBySeed.get(template) ?? new Map<number, Map<Combination, VariantResult>>();
+    this.results = bySeed.get(seed) ?? new Map();
+    VariantRunner.resultsBySeed.set(template, bySeed.set(seed, this.results));
+  }
+
+  *run(combination: Combination): Task<VariantResult> {
+    const cached = this.results.get(combination);
+    if (cached !== undefined) return cached;
+    // A practice question is asked outside its chapter, so it cannot rely on `promises:`.
+    const result = yield* runVariant(this.template, combination, this.open({ seed: this.seed, trackedWrites: [] }));
+    this.results.set(combination, result);
+    // Short commands never yield, and a search may run many variants.
+    yield undefined;
+    return result;
+  }
+
+  /** Returns the first usable variant that is `wanted`. */
+  *find(combinations: readonly Combination[], wanted: (usable: UsableVariant) => boolean = () => true): Task<UsableVariant | undefined> {
+    for (const combination of combinations) {
+      const result = yield* this.run(combination);
+      if (isUsable(result) && wanted(result)) return result;
+    }
+    return undefined;
+  }
+}
+
+function* runVariant(template: Template, combination: Combination, session: SessionApi): Task<VariantResult> {
+  const variant = fillTemplate(template, combination);
+  if (isProblem(variant)) return variant;
+  const [setupProblem] = (yield* runLines(session, variant.setup)).flatMap(statementProblems);
+  if (setupProblem !== undefined) return setupProblem;
+  // Expectations take command numbers, so they are checked on a copy.
+  const conditions = variant.only.length === 0 ? [] : yield* checkLines(session.fork(), variant.only);
+  if (isProblem(conditions)) return conditions;
+  if (conditions.some(({ held }) => !held)) return 'excluded';
+  const [commandProblem] = (yield* runLines(session, variant.command)).flatMap(statementProblems);
+  if (commandProblem !== undefined) return commandProblem;
+  const answer = yield* findAnswer(variant, session);
+  if (isProblem(answer)) return answer;
+  // Feedback explains why a choice is wrong, which it is not in this variant.
+  const choices = variant.choices.map(({ feedback, ...choice }, i) =>
+    i === answer || feedback === undefined ? choice : { ...choice, feedback },
+  );
+  return { combination, variant: { ...variant, choices }, answer };
+}
+
+function* checkLines(session: SessionApi, expects: readonly CommandLine[]): Task<readonly ExpectationResult[] | Problem> {
+  const results: ExpectationResult[] = [];
+  for (const line of expects) {
+    for (const result of yield* checkExpectations(session, [line])) {
+      const at = { line: line.line, from: line.column, to: line.column + line.source.length };
+      if (result.problem !== undefined)
+        return new Problem(`${result.text} was rejected: ${result.problem.what}`, result.problem.remedy, at);
+      results.push(result);
+    }
+  }
+  return results;
+}
+
+function* findAnswer({ choices }: Variant, session: SessionApi): Task<number | Problem> {
+  const repeated = choices.find(({ text }, i) => choices.findIndex((other) => other.text === text) < i);
+  if (repeated !== undefined) return new Problem(`two choices read "${repeated.text}"`, 'reword one, or exclude the variant with except:');
+  const correct: number[] = [];
+  let actual: string | undefined;
+  for (const [i, { expects }] of choices.entries()) {
+    const results = yield* checkLines(session, expects);
+    if (isProblem(results)) return results;
+    if (allExpectationsHold(results)) correct.push(i);
+    actual ??= results.find(({ held }) => !held)?.actual;
+  }
+  const [answer, second] = correct;
+  if (answer === undefined)
+    return new Problem(`no choice is right (${actual ?? 'no result'})`, 'add a choice, or exclude the variant with only: or except:');
+  if (second === undefined) return answer;
+  return new Problem(
+    `several choices are right: ${correct.map((i) => `"${choices[i]?.text}"`).join(' and ')}`,
+    'make their conditions exclude each other',
+  );
+}
+
+/** Adds the exercise and the variant's values to a problem. */
+export const variantProblem = ({ slug, vary, at }: Template, combination: Combination, problem: Problem): Problem =>
+  new Problem(
+    `exercise ${slug}: with ${formatCombination(vary.parameters, combination)}: ${problem.what}`,
+    problem.remedy ?? 'correct it, or exclude the variant with except:',
+    problem.at ?? at,
+  );
+
+/** The combinations in an order that depends only on the slug. */
+export const shuffleBySlug = ({ slug, vary }: Template): readonly Combination[] =>
+  new SeededRandom(seedOf(slug), 'question').shuffle(vary.combinations);
+
+/** Returns the variant that a lesson shows, or the reason why there is none. */
+export function* findFixedVariant(runner: VariantRunner): Task<UsableVariant | Problem> {
+  const { template } = runner;
+  const combinations = shuffleBySlug(template);
+  const found = yield* runner.find(combinations);
+  if (found !== undefined) return found;
+  for (const combination of combinations) {
+    const result = yield* runner.run(combination);
+    if (isProblem(result)) return variantProblem(template, combination, result);
+  }
+  const only = template.vary.source.entries.find(({ key }) => key.text === 'only');
+  return new Problem(`exercise ${template.slug}: only: holds for no variant`, 'loosen it, or change the values in vary:', only?.value.at);
+}

@@ -1,0 +1,54 @@
+/** A use of a parameter in an exercise: `$name`, `$name.field`, `${name}` or `${name.field}`. */
+export interface Reference {
+  /** As it appears in the text, including any braces or leading backslash. */
+  readonly written: string;
+  readonly name: string;
+  readonly field: string | undefined;
+  readonly offset: number;
+}
+
+const REFERENCE = /\\?\$(?:\{([a-z]\w*(?:\.[a-z]\w*)?)\}|([a-z]\w*(?:\.[a-z]\w*)?))/gi;
+
+export const isParameterName = (name: string): boolean => /^[a-z]\w*$/i.test(name);
+
+function toReference(written: string, path: string, offset: number): Reference {
+  const [name = '', field] = path.split('.');
+  return { written, name, field, offset };
+}
+
+export const findReferences = (text: string): readonly Reference[] =>
+  [...text.matchAll(REFERENCE)].map((match) => toReference(match[0], match[1] ?? match[2] ?? '', match.index));
+
+/** Replaces each reference with the result of `resolve`, which is not searched for further ones. */
+export const substitute = (text: string, resolve: (reference: Reference) => string): string =>
+  text.replace(REFERENCE, (written, braced: string | undefined, bare: string, offset: number) =>
+    resolve(toReference(written, braced ?? bare, offset)),
+  );
+
+/** A code span or fenced block: its delimiter, and its content. */
+const CODE = /(?<![\\`])(`+)(?!`)([\s\S]*?[^`])\1(?!`)/g;
+/** Characters with a meaning anywhere in a line, and those that make an address a link. */
+const MARKUP = /[\\`*_~[\]<>&$|#!]|:(?=\/\/)|(?<=www)\.|@(?=[\w-]+\.\w)|(?<=^ *)[-+=]|(?<=^ *\d+)[.)](?!\d)/gm;
+
+/** Backslashes will not do, because `\[` starts a formula. */
+export const escapeMarkdown = (text: string): string => text.replace(MARKUP, (character) => `&#${character.charCodeAt(0)};`);
+
+/** Encloses text in at least `ticks`, and in more if it contains them. */
+export function codeSpan(text: string, ticks: string = '`'): string {
+  let delimiter = ticks;
+  while (text.includes(delimiter)) delimiter += '`';
+  return text === '' ? '' : /^`|`$/.test(text) ? `${delimiter} ${text} ${delimiter}` : delimiter + text + delimiter;
+}
+
+/** Like `substitute`, but the results are shown as they are instead of being read as Markdown. */
+export function substituteInMarkdown(markdown: string, resolve: (reference: Reference) => string): string {
+  const inProse = (text: string): string => substitute(text, (reference) => escapeMarkdown(resolve(reference)));
+  let result = '';
+  let end = 0;
+  for (const { 0: written, 1: ticks, 2: code = '', index } of markdown.matchAll(CODE)) {
+    const filled = substitute(code, resolve);
+    result += inProse(markdown.slice(end, index)) + (filled === code ? written : codeSpan(filled, ticks));
+    end = index + written.length;
+  }
+  return result + inProse(markdown.slice(end));
+}
