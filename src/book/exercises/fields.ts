@@ -8,10 +8,16 @@ export const COMMON_EXERCISE_KEYS = ['kind', 'slug', 'title', 'setup', 'question
 /** Accepted by the kinds that can be skills. */
 export const SKILL_KEYS = ['see', 'formerly'];
 
-export function parseCommonFields(fields: YamlFieldReader, at: SourceSpan): Omit<Exercise, 'kind'> | undefined {
-  const slug = fields.slug('slug', 'stale-follower');
-  const title = fields.text('title', 'Reading during a partition');
-  const question = fields.text('question', 'What comes back?');
+/** With `defaults`, the slug, title and question are optional. */
+export function parseCommonFields(
+  fields: YamlFieldReader,
+  at: SourceSpan,
+  defaults?: Pick<Exercise, 'slug' | 'title' | 'question'>,
+): Omit<Exercise, 'kind'> | undefined {
+  const defaultOf = (key: 'slug' | 'title' | 'question'): string | undefined => (fields.has(key) ? undefined : defaults?.[key]);
+  const slug = defaultOf('slug') ?? fields.slug('slug', 'stale-follower');
+  const title = defaultOf('title') ?? fields.text('title', 'Reading during a partition');
+  const question = defaultOf('question') ?? fields.text('question', 'What comes back?');
   const lesson = fields.optional('lesson');
   const setup = fields.commands('setup');
   const hints = fields.texts('hints');

@@ -2,6 +2,7 @@ import { assertDefined } from '../../core/unreachable.ts';
 import type { Exercise } from '../types.ts';
 import { designKind } from './design/index.ts';
 import { commandKind } from './do/index.ts';
+import { drillKind } from './drill/index.ts';
 import { explainKind } from './explain/index.ts';
 import type { ExerciseKind } from './kind.ts';
 import { orderKind } from './order/index.ts';
@@ -9,7 +10,15 @@ import { predictKind } from './predict/index.ts';
 import { timelineKind } from './timeline/index.ts';
 
 /** Every kind of exercise. No other module names a particular one, except to parse its fence. */
-export const EXERCISE_KINDS: readonly ExerciseKind[] = [predictKind, commandKind, designKind, orderKind, explainKind, timelineKind];
+export const EXERCISE_KINDS: readonly ExerciseKind[] = [
+  predictKind,
+  commandKind,
+  designKind,
+  orderKind,
+  explainKind,
+  drillKind,
+  timelineKind,
+];
 
 export function kindOf({ kind }: Exercise): ExerciseKind {
   return assertDefined(

@@ -31,6 +31,8 @@ export type ViewPart =
   | { readonly kind: 'ticks'; readonly title: string; readonly options: readonly ViewOption[] }
   /** The reader's own text. `reply` is Markdown that responds to it. */
   | { readonly kind: 'text-answer'; readonly answer: string; readonly reply?: string | undefined }
+  /** A field for an answer of a few characters. `form` reads like `a number`. `reply` is Markdown. */
+  | { readonly kind: 'short-answer'; readonly form: string; readonly reply: string | undefined }
   /** Sends the reader to the command prompt. `limit` reads like `at most 5 commands`. */
   | { readonly kind: 'commands'; readonly limit: string | undefined; readonly isSolved: boolean }
   /** Earlier answers: as a table with headings if there is one and it fits, or else as a list. */

@@ -1,4 +1,5 @@
 import type { Problem } from '../../core/problem.ts';
+import type { Block } from '../../view/block.ts';
 import type { CommandLine } from '../types.ts';
 
 /**
@@ -10,6 +11,9 @@ export interface Worksheet {
   readonly answer: readonly WorksheetPart[];
 }
 
+/** The columns that a figure has as text, which are those of a page in an 80-column terminal. */
+export const FIGURE_WIDTH = 74;
+
 /** A part that turns out empty is left out together with its `label`. */
 export type WorksheetPart = { readonly label?: string } & (
   | { readonly kind: 'text'; readonly markdown: string }
@@ -18,6 +22,7 @@ export type WorksheetPart = { readonly label?: string } & (
   /** Plain text items. Each may be followed by the Markdown at the same index of `comments`. */
   | { readonly kind: 'bullets'; readonly items: readonly string[]; readonly comments?: readonly string[] }
   | { readonly kind: 'numbered'; readonly items: readonly string[] }
+  | { readonly kind: 'figure'; readonly block: Block }
   /** Commands that are run and shown with their results. */
   | { readonly kind: 'transcript'; readonly lines: readonly CommandLine[] }
   /** Commands that are shown but not run. */

@@ -76,7 +76,11 @@ export function majoritySize(size: number): number {
  * commit before its own flush (dissertation, section 10.2.1), but etcd applies no entry that is not
  * on its own disk.
  */
-export function majorityIndex(raft: RaftState, self: MachineId, quorum: number): number {
+export function majorityIndex(
+  raft: { readonly commit: number; readonly progress: readonly Pick<FollowerProgress, 'match'>[] },
+  self: MachineId,
+  quorum: number,
+): number {
   const { progress } = raft;
   const own = progress[self]?.match ?? 0;
   let best = raft.commit;

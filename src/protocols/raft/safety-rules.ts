@@ -29,7 +29,7 @@ export function voteOnDisk(config: RaftConfig, raft: RaftState): MachineId {
  * a majority can still be overwritten (section 5.4.2 and figure 8 of the paper). Older entries
  * commit along with the first entry of the new term.
  */
-export function mayCommitByCounting(config: RaftConfig, raft: RaftState, index: number): boolean {
+export function mayCommitByCounting(config: Pick<RaftConfig, 'bug'>, raft: Pick<RaftState, 'log' | 'term'>, index: number): boolean {
   return config.bug === 'commit-old-term' || termAt(raft.log, index) === raft.term;
 }
 
@@ -42,7 +42,12 @@ export function beginsWithEmptyEntry(config: RaftConfig): boolean {
 }
 
 /** Leader completeness: no vote for a candidate whose log is behind (section 5.4.1). */
-export function isLogUpToDate(config: RaftConfig, raft: RaftState, theirIndex: number, theirTerm: number): boolean {
+export function isLogUpToDate(
+  config: Pick<RaftConfig, 'bug'>,
+  raft: Pick<RaftState, 'log'>,
+  theirIndex: number,
+  theirTerm: number,
+): boolean {
   if (config.bug === 'skip-log-check') return true;
   const ours = lastTerm(raft.log);
   return theirTerm > ours || (theirTerm === ours && theirIndex >= lastIndex(raft.log));

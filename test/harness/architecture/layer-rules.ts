@@ -38,6 +38,7 @@ const ALLOWED_IMPORTS: Readonly<Record<string, Readonly<Record<string, ImportAcc
   book: {
     ...{ core: 'values', sim: 'values', contract: 'values', systems: 'values', history: 'values', checkers: 'values' },
     ...{ lang: 'values', view: 'values', session: 'values', why: 'values', hunt: 'values', commands: 'values' },
+    protocols: 'values',
   },
   /** The book's state machine and wording, shared by all front ends. */
   reader: {

@@ -1,8 +1,9 @@
 import { kindOf } from '../../../book/exercises/registry.ts';
-import type { WorksheetPart } from '../../../book/exercises/worksheet.ts';
+import { FIGURE_WIDTH, type WorksheetPart } from '../../../book/exercises/worksheet.ts';
 import type { Exercise, SessionFactory } from '../../../book/types.ts';
 import type { SessionApi } from '../../../session/types.ts';
-import { bulletList, escapeText, numberedList, prose } from './syntax.ts';
+import { render } from '../../../view/render.ts';
+import { bulletList, escapeText, fence, numberedList, prose } from './syntax.ts';
 import { commandListing, exerciseTranscript } from './transcripts.ts';
 
 /** An exercise as Markdown blocks. Empty blocks are left out of the handout. */
@@ -43,6 +44,8 @@ function printWorksheetPart(part: WorksheetPart, session: SessionApi): string {
     }
     case 'numbered':
       return numberedList(part.items);
+    case 'figure':
+      return fence('text', render([part.block], { width: FIGURE_WIDTH, colour: false, ascii: false }));
     case 'transcript':
       return exerciseTranscript(session, part.lines);
     case 'listing':

@@ -1,8 +1,9 @@
 import { kindOf } from '../../../book/exercises/registry.ts';
-import type { WorksheetPart } from '../../../book/exercises/worksheet.ts';
+import { FIGURE_WIDTH, type WorksheetPart } from '../../../book/exercises/worksheet.ts';
 import type { Exercise } from '../../../book/types.ts';
 import type { SessionApi } from '../../../session/types.ts';
-import { box, element, escapeText, list, SCROLLABLE } from './markup.ts';
+import { layOutBlock } from '../../../view/render.ts';
+import { box, element, escapeText, list, renderStyledLine, SCROLLABLE } from './markup.ts';
 import { renderInlineProse, renderProse } from './prose.ts';
 import type { ChapterSimulation } from './simulation.ts';
 
@@ -32,6 +33,8 @@ function renderWorksheetPart(part: WorksheetPart, session: SessionApi, simulatio
     }
     case 'numbered':
       return list('ol', part.items.map(escapeText));
+    case 'figure':
+      return element('pre', layOutBlock(part.block, FIGURE_WIDTH).map(renderStyledLine).join('\n'), SCROLLABLE);
     case 'transcript':
       return simulation.show(part.lines, session);
     case 'listing':

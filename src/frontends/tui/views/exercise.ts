@@ -10,7 +10,8 @@ type Rows = readonly string[];
 
 /**
  * Renders the view of any exercise. `draft` is an answer that is being typed. Once something
- * follows a text answer, the rows above it are shortened to fit `height`.
+ * follows a text answer, the rows above it are shortened to fit `height`. Feedback on a figure
+ * displaces the question instead, if they do not fit together.
  */
 export function renderExercise({ title, question, parts, problem }: ExerciseView, draft: string, height: number, draw: RowRenderer): Rows {
   const text = parts.find((part) => part.kind === 'text-answer');
@@ -24,10 +25,12 @@ export function renderExercise({ title, question, parts, problem }: ExerciseView
     ...renderParts(parts.slice(split)),
     ...(problem === undefined ? [] : draw.wrap([styled(`✗ ${problem.toString()}`, 'error')])),
   ];
-  const typed = text === undefined ? '' : draft || text.answer;
+  const typed = parts.some(({ kind }) => kind === 'short-answer') ? draft : text === undefined ? '' : draft || text.answer;
   const answer = typed === '' ? [] : draw.indent(2, (inner) => inner.wrap([styled(typed, 'strong')]));
   const whole = [...above, ...afterBlankRow(answer)];
   const available = Math.max(2, height - below.length - 1);
+  const explainsFigure = parts[0]?.kind === 'figure' && parts[1]?.kind === 'feedback';
+  if (explainsFigure && whole.length > available) return [heading, ...renderParts(parts).slice(1)];
   if (text === undefined || below.length === 0 || whole.length <= available) return [heading, ...whole, ...below];
   const visible = answer.length === 0 ? above : answer;
   return [heading, ...(visible.length <= available ? visible : [...visible.slice(0, available - 1), '  …']), ...below];
@@ -61,6 +64,8 @@ function renderViewPart(part: ViewPart, draw: RowRenderer): Rows {
       ];
     case 'text-answer':
       return renderMarkdown(part.reply ?? '', draw);
+    case 'short-answer':
+      return afterBlankRow(renderMarkdown(part.reply ?? '', draw));
     case 'commands':
       // The prompt is always on the screen.
       return [];

@@ -10,6 +10,7 @@ import { AnswerForm } from './answer-form.tsx';
 import { Checklist } from './checklist.tsx';
 import { ChoiceButton } from './choice-button.tsx';
 import { Feedback } from './feedback.tsx';
+import { ShortAnswerForm } from './short-answer-form.tsx';
 import { TimeAxes } from './time-axes.tsx';
 
 interface ExercisePartProps {
@@ -56,6 +57,13 @@ export function ExercisePartView({ part, isOpen, isCurrent, isLast }: ExercisePa
           ) : (
             part.answer !== '' && <p className="written-answer">{part.answer}</p>
           )}
+          <Markdown source={part.reply ?? ''} />
+        </>
+      );
+    case 'short-answer':
+      return (
+        <>
+          {isLast && <ShortAnswerForm form={part.form} />}
           <Markdown source={part.reply ?? ''} />
         </>
       );

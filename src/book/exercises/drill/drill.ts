@@ -1,0 +1,56 @@
+import { SeededRandom } from '../../../core/random.ts';
+import type { Block } from '../../../view/block.ts';
+import type { AnswerForm } from './answer-forms.ts';
+
+/** One question of a drill. All of its text is plain, and contains nothing that is Markdown. */
+export interface DrillQuestion {
+  readonly prompt: string;
+  readonly figure?: Block;
+  readonly form: AnswerForm;
+  /** A correct answer, spelled as `form` spells it. */
+  readonly answer: string;
+  /**
+   * Set if several answers may be correct. Says what is wrong with an answer, or returns undefined
+   * if it is correct.
+   */
+  readonly findMistake?: (answer: string) => string | undefined;
+  /** The rule, worked through on this question's numbers. */
+  readonly explanation: string;
+}
+
+/** Generates questions about one rule. A `Case` is the data that a question shows. */
+export interface Drill<Case = unknown> {
+  /** The value of `skill:`. */
+  readonly name: string;
+  readonly title: string;
+  /**
+   * Makes one attempt at a case, and returns undefined if it came out trivial. `target` is a random
+   * number that stays the same for all attempts, so that a drill can choose the answer first.
+   */
+  generate(random: SeededRandom, target: number): Case | undefined;
+  /** The possible cases that differ from this one in one thing. */
+  vary(original: Case): readonly Case[];
+  pose(drawn: Case): DrillQuestion;
+}
+
+export const isCorrect = ({ answer, findMistake }: DrillQuestion, given: string): boolean =>
+  findMistake === undefined ? given === answer : findMistake(given) === undefined;
+
+/** Far more than any drill needs. Reaching it is a bug. */
+const MAX_ATTEMPTS = 20_000;
+
+/** Returns a question and its contrast: the same case with one change and another answer. */
+export function drawPair(drill: Drill, seed: number): readonly [DrillQuestion, DrillQuestion] {
+  const random = new SeededRandom(seed, 'question');
+  const target = random.uint32();
+  for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+    const drawn = drill.generate(random, target);
+    if (drawn === undefined) continue;
+    const question = drill.pose(drawn);
+    for (const variant of random.shuffle(drill.vary(drawn))) {
+      const contrast = drill.pose(variant);
+      if (!isCorrect(contrast, question.answer)) return [question, contrast];
+    }
+  }
+  throw new Error(`the drill ${drill.name} found no question for seed ${seed}`);
+}

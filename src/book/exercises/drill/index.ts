@@ -1,0 +1,70 @@
+import { render } from '../../../view/render.ts';
+import type { Task } from '../../types.ts';
+import type { Question, QuestionText } from '../generator.ts';
+import type { ExerciseKind } from '../kind.ts';
+import type { Worksheet, WorksheetPart } from '../worksheet.ts';
+import { FIGURE_WIDTH } from '../worksheet.ts';
+import { drillInteraction } from './interaction.ts';
+import type { DrillExercise } from './parse.ts';
+import { parseDrillExercise, questionOf } from './parse.ts';
+
+export const drillKind: ExerciseKind<DrillExercise> = {
+  id: 'drill',
+  parsers: { drill: parseDrillExercise },
+  markdownFields: [],
+  scoring: 'question',
+  minutes: 1,
+  player: drillInteraction,
+  readingText: () => [],
+  // An author supplies no answer that could be wrong.
+  validate: () => [],
+  hasAssertion: () => false,
+  generator: (exercise) => ({
+    source: 'drill',
+    // The author's introduction and lesson may refer to the numbers of the fixed question.
+    draw(seed) {
+      const { lesson: _, ...general } = exercise;
+      return completed(toQuestion({ ...general, question: '', seed }));
+    },
+  }),
+  print: printDrill,
+};
+
+/** Drills need no simulation, so their tasks never pause. */
+// biome-ignore lint/correctness/useYield: a task is a generator
+function* completed<T>(result: T): Task<T> {
+  return result;
+}
+
+function toQuestion(exercise: DrillExercise): Question {
+  const text = describeDrill(exercise);
+  return {
+    key: text.question,
+    exercise,
+    contrast: () => completed(toQuestion({ ...exercise, isContrast: !exercise.isContrast })),
+    describe: () => completed(text),
+  };
+}
+
+function describeDrill(exercise: DrillExercise): QuestionText {
+  const { prompt, figure, form, answer, explanation } = questionOf(exercise);
+  const drawing = figure === undefined ? [] : [render([figure], { width: FIGURE_WIDTH, colour: false, ascii: false }).join('\n')];
+  const question = [prompt, ...drawing].join('\n\n');
+  return form.choices === undefined
+    ? { question: `${question}\n\nAnswer with ${form.description}.`, answer, explanation }
+    : { question, choices: form.choices, answer, explanation };
+}
+
+function printDrill(exercise: DrillExercise): Worksheet {
+  const { prompt, figure, form, answer, explanation } = questionOf(exercise);
+  const figures: readonly WorksheetPart[] = figure === undefined ? [] : [{ kind: 'figure', block: figure }];
+  const input: WorksheetPart =
+    form.choices === undefined ? { kind: 'text', markdown: `Answer with ${form.description}.` } : { kind: 'numbered', items: form.choices };
+  return {
+    task: [{ kind: 'text', markdown: prompt }, ...figures, input],
+    answer: [
+      { kind: 'answer', text: answer },
+      { kind: 'text', markdown: explanation },
+    ],
+  };
+}

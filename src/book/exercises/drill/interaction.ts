@@ -1,0 +1,96 @@
+import { styled } from '../../../view/block.ts';
+import { EMPTY_EXERCISE_PROGRESS } from '../../progress.ts';
+import type { ExerciseUpdate, Instructions, Interaction } from '../interaction.ts';
+import type { ExerciseInput, ExerciseView, PartOf, ViewPart } from '../view.ts';
+import { textParts } from '../view.ts';
+import type { DrillQuestion } from './drill.ts';
+import { isCorrect } from './drill.ts';
+import type { DrillExercise } from './parse.ts';
+import { questionOf } from './parse.ts';
+
+export interface DrillState {
+  /** The reader's answer, in its standard spelling. */
+  readonly answer?: string | undefined;
+  /** True if the solution is shown although the reader may not have answered. */
+  readonly revealed: boolean;
+  /** True if the last text that the reader typed was not in the expected form. */
+  readonly wasUnreadable?: boolean;
+}
+
+const isFinished = ({ answer, revealed }: DrillState): boolean => answer !== undefined || revealed;
+
+export const drillInteraction: Interaction<DrillExercise, DrillState> = {
+  initial: { revealed: false },
+  instructions: (exercise) => instructionsFor(questionOf(exercise)),
+  takesText: (exercise, state) => questionOf(exercise).form.choices === undefined && !isFinished(state),
+  load: () => undefined,
+  update: (exercise, state, input) => (isFinished(state) ? undefined : updateDrill(questionOf(exercise), state, input)),
+  isFinished,
+  view: viewDrill,
+  // The length of the explanation could reveal the answer, so the space kept free is fixed.
+  reservedLines: (_, state) => (isFinished(state) ? 0 : FEEDBACK_LINES),
+  save: ({ answer }) => ({ picks: answer === undefined ? [] : [answer] }),
+  restore: (saved, isDone) => ({ answer: saved?.picks?.[0], revealed: saved === undefined || isDone }),
+  present: (state, revealed) => ({ ...state, revealed }),
+};
+
+const FEEDBACK_LINES = 7;
+
+function instructionsFor({ form: { choices, description } }: DrillQuestion): Instructions {
+  if (choices === undefined) {
+    return {
+      keys: [styled(`type ${description}, then Enter`, 'dim')],
+      reminder: 'Type your answer, or press Enter again to see the solution.',
+      presenterKeys: [['→', 'reveals']],
+    };
+  }
+  return {
+    keys: [styled(`1-${choices.length}`, 'strong'), ' your answer'],
+    reminder: `Press 1 to ${choices.length} to answer, or Enter again to see the solution.`,
+    presenterKeys: [
+      [`1-${choices.length}`, 'choose'],
+      ['→', 'reveals'],
+    ],
+  };
+}
+
+function updateDrill(question: DrillQuestion, state: DrillState, input: ExerciseInput): ExerciseUpdate<DrillState> | undefined {
+  const { form } = question;
+  if (input.type === 'pass') return { state: { revealed: true } };
+  if (input.type !== 'answer' && input.type !== 'choose') return undefined;
+  const answer = input.type === 'answer' ? form.read(input.text) : form.choices?.[input.index];
+  if (answer === undefined)
+    return form.choices === undefined ? { state: { ...state, wasUnreadable: true } } : { notice: `Press ${form.description}.` };
+  return {
+    state: { answer, revealed: false },
+    record: { ...EMPTY_EXERCISE_PROGRESS, state: isCorrect(question, answer) ? 'solved' : 'missed', attempts: 1 },
+  };
+}
+
+function viewDrill(exercise: DrillExercise, state: DrillState): ExerciseView {
+  const question = questionOf(exercise);
+  const { prompt, figure, form } = question;
+  const view = { title: exercise.title, question: `${exercise.question}\n\n${prompt}`.trim(), actions: [] };
+  const figures: readonly ViewPart[] = figure === undefined ? [] : [{ kind: 'figure', block: figure }];
+  if (isFinished(state)) {
+    // A saved answer may belong to a question that the author has since replaced.
+    const feedback = feedbackOn(question, form.read(state.answer ?? ''));
+    return { ...view, parts: [...figures, feedback, ...textParts(exercise.lesson)], announcement: [feedback.markdown] };
+  }
+  const reply = state.wasUnreadable === true ? `That was not counted. Answer with ${form.description}.` : undefined;
+  const input: ViewPart =
+    form.choices === undefined
+      ? { kind: 'short-answer', form: form.description, reply }
+      : { kind: 'choices', label: 'Answers', options: form.choices.map((text) => ({ text, enabled: true })) };
+  return { ...view, parts: [...figures, input], announcement: reply === undefined ? [] : [reply] };
+}
+
+/** `given` is undefined if the question was passed. */
+function feedbackOn(question: DrillQuestion, given: string | undefined): PartOf<'feedback'> {
+  const { answer, explanation, findMistake } = question;
+  const explain = (verdict: string): string => `${verdict}  \n${explanation}`;
+  if (given === undefined) return { kind: 'feedback', markdown: explain(`Answer: **${answer}**.`) };
+  if (isCorrect(question, given)) return { kind: 'feedback', correct: true, markdown: explain(`✓ Correct: **${given}**.`) };
+  const correction = findMistake?.(given) ?? `Correct answer: **${answer}**.`;
+  return { kind: 'feedback', correct: false, markdown: explain(`✗ Your answer: ${given}. ${correction}`) };
+}

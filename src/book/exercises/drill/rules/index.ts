@@ -1,0 +1,35 @@
+import type { Drill } from '../drill.ts';
+import { compareVectors } from './compare-vectors.ts';
+import { crdtCounterMerge } from './crdt-counter-merge.ts';
+import { crdtSetMerge } from './crdt-set-merge.ts';
+import { lamportTimestamps } from './lamport-timestamps.ts';
+import { linearizabilityViolation } from './linearizability-violation.ts';
+import { linearizableOrder } from './linearizable-order.ts';
+import { majorityArithmetic } from './majority-arithmetic.ts';
+import { mergeVectors } from './merge-vectors.ts';
+import { raftCommitIndex } from './raft-commit-index.ts';
+import { raftLogRepair } from './raft-log-repair.ts';
+import { raftVotes } from './raft-votes.ts';
+import { smallestQuorum } from './smallest-quorum.ts';
+import { strongestModel } from './strongest-model.ts';
+import { vectorTimestamps } from './vector-timestamps.ts';
+import { writeQuorumOverlap } from './write-quorum-overlap.ts';
+
+/** Every drill, in the order in which the book teaches the rules. */
+export const DRILLS: readonly Drill[] = [
+  linearizableOrder,
+  smallestQuorum,
+  strongestModel,
+  lamportTimestamps,
+  compareVectors,
+  vectorTimestamps,
+  mergeVectors,
+  crdtSetMerge,
+  crdtCounterMerge,
+  writeQuorumOverlap,
+  majorityArithmetic,
+  raftVotes,
+  raftLogRepair,
+  raftCommitIndex,
+  linearizabilityViolation,
+];

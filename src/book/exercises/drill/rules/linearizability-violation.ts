@@ -1,0 +1,82 @@
+import { assertDefined } from '../../../../core/unreachable.ts';
+import { oneOfForm } from '../answer-forms.ts';
+import type { Drill } from '../drill.ts';
+import type { Access, History } from '../shared/histories.ts';
+import {
+  changeOneRead,
+  drawHistory,
+  endsBefore,
+  formatOrder,
+  generateHistory,
+  HISTORY_LEGEND,
+  INITIAL_VALUE,
+  legalOrder,
+  REGISTER_WRITES,
+  readsOf,
+  satisfies,
+} from '../shared/histories.ts';
+
+/** All writes, and the reads up to operation `last`. */
+const withReadsUpTo = (history: History, last: number): History => history.filter(({ effect, id }) => effect === 'write' || id <= last);
+
+const firstViolation = (history: History): Access | undefined =>
+  readsOf(history).find(({ id }) => !satisfies('linearizable', withReadsUpTo(history, id)));
+
+const nameOf = ({ effect, id }: Access): string => `${effect} ${id}`;
+
+/** Finds a value that came after the one that `read` returns, and was in place before it began. */
+function explainViolation(history: History, read: Access): string {
+  const others = withReadsUpTo(history, read.id - 1);
+  const reasons = others
+    .filter((newer) => newer.value !== read.value && endsBefore(newer, read))
+    .flatMap((newer) => {
+      const inPlace = `${nameOf(newer)} had ${newer.effect === 'read' ? 'returned' : 'stored'} ${newer.value}`;
+      const stale = `Read ${read.id} returns ${read.value}, but before it began, ${inPlace}.`;
+      if (read.value === INITIAL_VALUE) return [`${stale} Nothing writes ${INITIAL_VALUE} again.`];
+      return others
+        .filter(({ value }) => value === read.value)
+        .flatMap((old) =>
+          others
+            .filter((later) => later.value === newer.value && endsBefore(old, later))
+            .map(
+              (later) =>
+                `${stale} And ${newer.value} is the newer value, because ${nameOf(old)} (${old.value}) ended before ${nameOf(later)} (${later.value}) began.`,
+            ),
+        );
+    });
+  return assertDefined(reasons[0], 'a violation has two values that must each follow the other');
+}
+
+export const linearizabilityViolation: Drill<History> = {
+  name: 'linearizability-violation',
+  title: 'Linearizability: finding the violation',
+  generate(random, target) {
+    const history = generateHistory(random, REGISTER_WRITES.slice(0, 2), 4);
+    const reads = readsOf(history);
+    // "First" must mean the same whether reads are ordered by start or by end.
+    if (reads.some((read, i) => read.end < (reads[i - 1]?.end ?? 0))) return undefined;
+    const wanted = reads[1 + (target % 3)];
+    // A read of the initial value is the easiest violation to spot, so most questions have another.
+    if (wanted?.value === INITIAL_VALUE && target % 4 !== 0 && wanted !== reads[1]) return undefined;
+    const rest = history.filter((access) => access !== wanted);
+    // Only one read is at fault, and it overlaps another operation.
+    const overlaps = wanted !== undefined && rest.some((other) => !endsBefore(other, wanted) && !endsBefore(wanted, other));
+    return overlaps && satisfies('linearizable', rest) && firstViolation(history) === wanted ? history : undefined;
+  },
+  vary: (history) => changeOneRead(history).filter((changed) => !satisfies('linearizable', changed)),
+  pose(history) {
+    const read = assertDefined(firstViolation(history), 'the history is not linearizable');
+    const before = legalOrder('linearizable', withReadsUpTo(history, read.id - 1));
+    return {
+      prompt: `The key x starts as ${INITIAL_VALUE}. ${HISTORY_LEGEND} Go through the reads from the top. At which one does this history stop being linearizable?`,
+      figure: drawHistory(history),
+      form: oneOfForm(
+        readsOf(history).map(({ id }) => id),
+        'the number of a read',
+      ),
+      answer: String(read.id),
+      explanation:
+        explainViolation(history, read) + (readsOf(before).length === 0 ? '' : ` The reads above it fit the order ${formatOrder(before)}.`),
+    };
+  },
+};

@@ -1,0 +1,105 @@
+import { assertDefined } from '../../../../core/unreachable.ts';
+import { choiceForm } from '../answer-forms.ts';
+import type { Drill } from '../drill.ts';
+import type { Access, History } from '../shared/histories.ts';
+import {
+  changeOneRead,
+  drawHistory,
+  endsBefore,
+  formatOrder,
+  generateHistory,
+  HISTORY_LEGEND,
+  INITIAL_VALUE,
+  legalOrder,
+  readsOf,
+  satisfies,
+} from '../shared/histories.ts';
+
+/** With one write per key, all the usual definitions of causal consistency agree. */
+const WRITES = [
+  { key: 'x', value: 'blue' },
+  { key: 'y', value: 'green' },
+];
+
+const MODELS = ['linearizable', 'sequential', 'causal'] as const;
+const CHOICES = ['linearizability', 'sequential consistency', 'causal consistency', 'none of these'];
+
+/** An index into `CHOICES`. */
+function strongestModelOf(history: History): number {
+  const index = MODELS.findIndex((model) => satisfies(model, history));
+  return index < 0 ? MODELS.length : index;
+}
+
+/** Says why one operation must precede another, or returns undefined if it need not. */
+type Constraint = (first: Access, second: Access) => string | undefined;
+
+const realTime: Constraint = (first, second) => (endsBefore(first, second) ? 'real time' : undefined);
+
+const happensBefore: Constraint = (first, second) => {
+  if (first.client === second.client && first.id < second.id) return `${first.client}'s order`;
+  return first.effect === 'write' && second.effect === 'read' && first.value === second.value
+    ? `${second.id} reads ${first.value}`
+    : undefined;
+};
+
+const misses = (read: Access, write: Access): boolean => read.value === INITIAL_VALUE && write.effect === 'write' && read.key === write.key;
+
+const singleOrder: Constraint = (first, second) =>
+  happensBefore(first, second) ?? (misses(first, second) ? `${first.id} reads ${INITIAL_VALUE}` : undefined);
+
+/** Describes the shortest chain of constraints from a write to a read that misses it. */
+function explainMissedWrite(history: History, constraint: Constraint): string {
+  const chains = history.filter(({ effect }) => effect === 'write').map((write) => ({ write, path: [write], steps: [] as string[] }));
+  // The loop also visits the chains that it appends, which makes it a breadth-first search.
+  for (const { write, path, steps } of chains) {
+    const last = assertDefined(path.at(-1), 'a path starts at a write');
+    if (misses(last, write)) return `${steps.join(', ')}, yet read ${last.id} misses write ${write.id}`;
+    for (const next of history) {
+      const reason = path.includes(next) ? undefined : constraint(last, next);
+      if (reason !== undefined)
+        chains.push({ write, path: [...path, next], steps: [...steps, `${last.id} precedes ${next.id} (${reason})`] });
+    }
+  }
+  throw new Error('a violation with one write per key has a read that misses a write');
+}
+
+function explain(history: History, model: (typeof MODELS)[number] | undefined): string {
+  switch (model) {
+    case 'linearizable':
+      return `In the order ${formatOrder(legalOrder(model, history))}, every read returns the latest write of its key. That order also matches real time, because no operation comes before one that ended before it began.`;
+    case 'sequential': {
+      const violation = explainMissedWrite(history, (first, second) => realTime(first, second) ?? happensBefore(first, second));
+      return `It is not linearizable: ${violation}. But the order ${formatOrder(legalOrder(model, history))} explains every read and keeps each client's own order.`;
+    }
+    case 'causal':
+      return `No single order fits: ${explainMissedWrite(history, singleOrder)}. But no read misses a write that happens before it, so the history is causally consistent.`;
+    case undefined:
+      return `By happens-before, ${explainMissedWrite(history, happensBefore)}. That violates causal consistency, and so the two stronger models too.`;
+  }
+}
+
+export const strongestModel: Drill<History> = {
+  name: 'strongest-model',
+  title: 'The strongest consistency model',
+  generate(random, target) {
+    const history = generateHistory(random, random.shuffle(WRITES), random.int(3, 4));
+    const reads = readsOf(history);
+    // Whatever the answer, both keys are read, and some read begins after a write and misses it.
+    const isRich =
+      new Set(reads.map(({ key }) => key)).size === WRITES.length &&
+      reads.some(({ value }) => value !== INITIAL_VALUE) &&
+      reads.some((read) => history.some((write) => misses(read, write) && write.id < read.id));
+    return isRich && strongestModelOf(history) === target % CHOICES.length ? history : undefined;
+  },
+  vary: changeOneRead,
+  pose(history) {
+    const index = strongestModelOf(history);
+    return {
+      prompt: `The keys x and y start as ${INITIAL_VALUE}. ${HISTORY_LEGEND} What is the strongest model that allows this history?`,
+      figure: drawHistory(history),
+      form: choiceForm(CHOICES),
+      answer: assertDefined(CHOICES[index], 'every model is a choice'),
+      explanation: explain(history, MODELS[index]),
+    };
+  },
+};

@@ -1,0 +1,86 @@
+import type { SeededRandom } from '../../../../core/random.ts';
+import { assertDefined } from '../../../../core/unreachable.ts';
+import type { Block } from '../../../../view/block.ts';
+import { Canvas } from '../../../../view/canvas.ts';
+import { nodeName, range } from './nodes.ts';
+
+export const DIAGRAM_NODES = 3;
+
+export interface DiagramEvent {
+  readonly name: string;
+  readonly node: number;
+}
+
+/** One column of a diagram: a local event, or the sending and the receipt of a message. */
+type Step = readonly [DiagramEvent] | readonly [send: DiagramEvent, receive: DiagramEvent];
+
+/** It ends with a message, whose receipt is the event that the question asks about. */
+export type MessageDiagram = readonly Step[];
+
+/** An event with its direct causes. */
+export interface LinkedEvent extends DiagramEvent {
+  /** The event before it on its node. */
+  readonly previous: LinkedEvent | undefined;
+  /** For a receipt, the event that sent the message. */
+  readonly send: LinkedEvent | undefined;
+}
+
+/** Leaves out letters that look like a node's name, a digit or an arrow. */
+const EVENT_NAMES = 'EFGHJKLMNPQRSTUW';
+
+export const DIAGRAM_LEGEND = 'Each capital letter is an event, each arrow is a message, and time runs to the right.';
+
+export function generateDiagram(random: SeededRandom): MessageDiagram | undefined {
+  let count = 0;
+  const eventAt = (node: number): DiagramEvent => ({ name: EVENT_NAMES.charAt(count++), node });
+  const isMessage = [...random.shuffle([true, true, random.chance(0.5), false, false, false]), true];
+  const diagram = isMessage.map((sends): Step => {
+    const node = random.int(0, DIAGRAM_NODES - 1);
+    return sends ? [eventAt(node), eventAt((node + random.int(1, DIAGRAM_NODES - 1)) % DIAGRAM_NODES)] : [eventAt(node)];
+  });
+  // The answer must depend on every node and on several messages, but not on every event.
+  const { past, last } = causalPastOf(diagram);
+  const isRich = new Set(past.map(({ node }) => node)).size === DIAGRAM_NODES && past.some(({ send }) => send !== undefined);
+  return isRich && last.previous !== undefined && past.length < count - 1 ? diagram : undefined;
+}
+
+/** Reverses one earlier message, or moves one local event to another node. */
+export const varyDiagram = (diagram: MessageDiagram): readonly MessageDiagram[] =>
+  diagram.slice(0, -1).flatMap(([first, second], i) => {
+    if (second !== undefined) return [diagram.with(i, [second, first])];
+    return range(DIAGRAM_NODES).flatMap((node) => (node === first.node ? [] : [diagram.with(i, [{ ...first, node }])]));
+  });
+
+/** The last event, and the events that happen before it in the order of the diagram. */
+export function causalPastOf(diagram: MessageDiagram): { readonly last: LinkedEvent; readonly past: readonly LinkedEvent[] } {
+  const events: LinkedEvent[] = [];
+  for (const step of diagram) {
+    for (const [i, event] of step.entries())
+      events.push({ ...event, previous: events.findLast(({ node }) => node === event.node), send: i === 0 ? undefined : events.at(-1) });
+  }
+  const last = assertDefined(events.pop(), 'a diagram has events');
+  const causes = new Set([last.previous, last.send]);
+  for (const cause of causes) causes.add(cause?.previous).add(cause?.send);
+  return { last, past: events.filter((event) => causes.has(event)) };
+}
+
+const STEP_WIDTH = 6;
+
+/** Draws a line for each node, with a row between them for the arrows. */
+export function drawDiagram(diagram: MessageDiagram): Block {
+  const canvas = new Canvas((diagram.length + 1) * STEP_WIDTH);
+  for (const node of range(DIAGRAM_NODES)) {
+    canvas.put(2 * node, 0, nodeName(node), 'node');
+    canvas.fill(2 * node, 2, canvas.width, '─', 'dim');
+  }
+  for (const [i, step] of diagram.entries()) {
+    const column = (i + 1) * STEP_WIDTH;
+    const [from, to] = step.map(({ node }) => 2 * node);
+    if (from !== undefined && to !== undefined) {
+      for (let row = Math.min(from, to) + 1; row < Math.max(from, to); row++) canvas.put(row, column, '│', 'accent');
+      canvas.put(to + (to > from ? -1 : 1), column, to > from ? '▼' : '▲', 'accent');
+    }
+    for (const { name, node } of step) canvas.put(2 * node, column, name, 'strong');
+  }
+  return { kind: 'picture', lines: canvas.lines() };
+}
