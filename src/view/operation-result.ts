@@ -96,7 +96,7 @@ export function outcomeLines(row: ResultRecord, late: boolean): readonly Line[] 
 }
 
 /** Formats a table in the style of kubectl: upper-case headers and three spaces between columns. */
-function tableLines(table: ResultTable): readonly Line[] {
+export function tableLines(table: ResultTable): readonly Line[] {
   const [first] = table;
   if (first === undefined) return [];
   const names = Object.keys(first);

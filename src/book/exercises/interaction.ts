@@ -1,5 +1,5 @@
 import type { ExerciseVerb } from '../../lang/book-commands.ts';
-import type { SessionApi } from '../../session/types.ts';
+import type { SessionApi, TabCompletion } from '../../session/types.ts';
 import type { Block, Line } from '../../view/block.ts';
 import type { Bookmark, ExerciseProgress } from '../progress.ts';
 import type { CommandLine, SessionFactory, Task } from '../types.ts';
@@ -81,15 +81,31 @@ export interface ClusterSupport<E, S> {
   demonstration(exercise: E): readonly CommandLine[];
   /** The verbs to suggest to the reader. */
   usefulVerbs(exercise: E): readonly string[];
+  /** Set if the cluster can be hidden. Its `ExerciseCluster` must then have a `client`. */
+  readonly hiding?: {
+    /** While true, no view shows the cluster, and typed lines go to its `client`. */
+    isHidden(state: S): boolean;
+    /** The commands to suggest meanwhile. */
+    suggestions(exercise: E): readonly string[];
+  };
+}
+
+/** All that the reader can do with a hidden cluster. */
+export interface ClientAccess {
+  /** Runs a typed line. No part of a refused line runs. */
+  run(line: string): Task<{ readonly blocks: readonly Block[]; readonly isRefused: boolean }>;
+  complete(line: string, cursor: number): TabCompletion;
 }
 
 /** The running cluster of an exercise. Its tasks run one at a time, in the order typed. */
 export interface ExerciseCluster<S> {
   /** Do not cache it: starting over replaces it. */
   readonly session: SessionApi;
+  readonly client?: ClientAccess;
   start(): Task<ClusterReport<S>>;
   /** Called after each typed line. A line that is `replayed` from a bookmark is no new attempt. */
   grade(replayed: boolean): Task<ClusterReport<S>>;
+  /** Called for a verb that the interaction's `update` leaves unhandled. */
   handle(verb: ExerciseVerb): Task<ClusterReport<S>>;
 }
 

@@ -1,6 +1,7 @@
 import { assertDefined } from '../../core/unreachable.ts';
 import type { Exercise } from '../types.ts';
 import { designKind } from './design/index.ts';
+import { diagnoseKind } from './diagnose/index.ts';
 import { commandKind } from './do/index.ts';
 import { drillKind } from './drill/index.ts';
 import { explainKind } from './explain/index.ts';
@@ -18,6 +19,7 @@ export const EXERCISE_KINDS: readonly ExerciseKind[] = [
   explainKind,
   drillKind,
   timelineKind,
+  diagnoseKind,
 ];
 
 export function kindOf({ kind }: Exercise): ExerciseKind {

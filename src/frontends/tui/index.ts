@@ -2,7 +2,6 @@ import { withBookmark } from '../../book/progress.ts';
 import { openSession } from '../../commands/index.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
 import { sanitizeForTerminal } from '../../core/text.ts';
-import { activeCommandExercise } from '../../reader/controller/book-commands.ts';
 import type { BookState, CommandLogEntry } from '../../reader/controller/book-state.ts';
 import { createBookmark } from '../../reader/controller/bookmark.ts';
 import { JobRunner } from '../../reader/controller/job-runner.ts';
@@ -82,8 +81,7 @@ export async function openBook(options: BookOptions): Promise<number> {
   });
   const state = round === undefined ? atBookmark : { ...atBookmark, ...showRound(atBookmark, round), notice: saved.problem?.what, top: 0 };
   store = new BookStore(state, {
-    reduce: (current: TuiState, action: TuiAction) =>
-      reduce(current, action, (line, cursor) => jobs.complete(activeCommandExercise(current), line, cursor)),
+    reduce: (current: TuiState, action: TuiAction) => reduce(current, action, (line, cursor) => jobs.complete(current, line, cursor)),
     schedule: NODE_HOST.schedule,
     performEffect: (effect, current) => performEffect(effect, current, jobs),
     onChange: (current, before) => {

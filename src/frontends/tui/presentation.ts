@@ -1,6 +1,5 @@
 import type { Chapter } from '../../book/types.ts';
 import { openSession } from '../../commands/index.ts';
-import { activeCommandExercise } from '../../reader/controller/book-commands.ts';
 import { JobRunner } from '../../reader/controller/job-runner.ts';
 import { BookStore } from '../../reader/controller/store.ts';
 import { startPresentation } from '../../reader/presentation/start.ts';
@@ -39,8 +38,7 @@ export async function openPresentation({ chapter, position, ascii, notice, onOpe
     notice,
   });
   const store: TuiStore = new BookStore(state, {
-    reduce: (current: TuiState, action: TuiAction) =>
-      reduce(current, action, (line, cursor) => jobs.complete(activeCommandExercise(current), line, cursor)),
+    reduce: (current: TuiState, action: TuiAction) => reduce(current, action, (line, cursor) => jobs.complete(current, line, cursor)),
     schedule: NODE_HOST.schedule,
     performEffect: (effect, current) => {
       if (effect.type !== 'save-history') performEffect(effect, current, jobs);

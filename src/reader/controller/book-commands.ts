@@ -4,7 +4,14 @@ import { normalizeTypedCommand } from '../format/command-line.ts';
 import { applyEnter, nextEnterAction } from '../state/navigation.ts';
 import type { ExercisePart, RunPart } from '../state/page-parts.ts';
 import { takesCommands } from '../state/page-parts.ts';
-import { currentExercise, currentInteractivePart, isPartFinished, revealNextParts, startPlayback } from '../state/reader-state.ts';
+import {
+  currentExercise,
+  currentInteractivePart,
+  isClusterHidden,
+  isPartFinished,
+  revealNextParts,
+  startPlayback,
+} from '../state/reader-state.ts';
 import { lastVisibleStep } from '../state/selectors.ts';
 import { advancePage } from './advance.ts';
 import type { BookState, CommandTarget, ReducerResult, SandboxOrigin } from './book-state.ts';
@@ -84,8 +91,9 @@ function handleExerciseCommand(state: BookState, verb: ExerciseVerb): ReducerRes
   if (verb === 'reset' && state.link !== undefined) return closeLink(state);
   const next = verb === 'reset' ? { ...state, panel: resetSandboxPanel(state.panel) } : state;
   const part = activeCommandExercise(state);
-  if (part !== undefined) return { state: next, effects: [{ type: 'exercise-command', part, verb }] };
-  return sendToExercise(state, { type: verb }) ?? withoutEffects(verb === 'reset' ? next : handleQuestionCommand(state, verb));
+  const handled = sendToExercise(state, { type: verb });
+  if (part !== undefined) return handled ?? { state: next, effects: [{ type: 'exercise-command', part, verb }] };
+  return handled ?? withoutEffects(verb === 'reset' ? next : handleQuestionCommand(state, verb));
 }
 
 /**
@@ -107,7 +115,7 @@ function queueCommand(state: BookState, exercisePart: ExercisePart | undefined, 
   if (exercisePart !== undefined)
     return {
       state: { ...state, panel: { ...panel, open: true } },
-      effects: [{ type: 'run-line', line, fromPrompt: true, target: exercisePart }],
+      effects: [{ type: 'run-line', line, fromPrompt: true, target: exercisePart, isHidden: isClusterHidden(reading, exercisePart) }],
     };
   if (awaitsPracticeAnswer(state))
     return withoutEffects({ ...state, notice: "Answer first. Then commands run on this question's cluster." });

@@ -112,7 +112,7 @@ export interface SandboxPanel {
   readonly open: boolean;
   readonly log: readonly CommandLogEntry[];
   /** The state of the reader's cluster; undefined until a command or exercise has run. */
-  readonly snapshot?: ClusterSnapshot;
+  readonly snapshot?: ClusterSnapshot | undefined;
   /** The cluster after an exercise's follow-up commands have tested the solution. */
   readonly followUpSnapshot?: ClusterSnapshot | undefined;
   /** The point at which the sandbox was forked. Unset in an exercise, which has its own cluster. */
@@ -144,6 +144,8 @@ export interface CommandLogEntry {
   readonly blocks: readonly Block[];
   /** A Markdown hint or feedback, shown after the output. */
   readonly remark?: string;
+  /** True if a hidden cluster refused the command. It must not run when a bookmark is replayed. */
+  readonly isRefused?: boolean;
 }
 
 /** The cluster that a typed command runs on: a sandbox or an exercise. */
@@ -177,6 +179,7 @@ export type BookEffect =
       readonly part: ExercisePart;
       readonly savedProgress: ExerciseProgress;
       readonly typed: readonly string[];
+      readonly isHidden?: boolean;
     }
   | {
       readonly type: 'run-line';
@@ -185,6 +188,8 @@ export type BookEffect =
       readonly line: string;
       /** Set if the reader has just entered the line. No other line may save a file. */
       readonly fromPrompt?: true;
+      /** True if the target is an exercise that hides its cluster at the moment. */
+      readonly isHidden?: boolean;
     }
   | { readonly type: 'exercise-command'; readonly part: ExercisePart; readonly verb: ExerciseVerb }
   /** Draws a practice question. `prefetch-question` only fills the cache. */

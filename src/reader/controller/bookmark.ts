@@ -34,8 +34,10 @@ function currentCommands({ reading, panel: { log, sandbox } }: BookState): Pick<
   const part = parts.at(-1);
   // The bookmark's `typed` field then holds the answer.
   if (takesText(reading)) return {};
-  const typed = log.flatMap(({ command }) =>
-    command === undefined || command.split(';').some((statement) => parseBookCommand(statement)?.argument === '') ? [] : [command],
+  const typed = log.flatMap(({ command, isRefused }) =>
+    command === undefined || isRefused === true || command.split(';').some((statement) => parseBookCommand(statement)?.argument === '')
+      ? []
+      : [command],
   );
   if (sandbox === undefined) return takesCommands(part) ? { typed } : {};
   if (takesCommands(part) || sandbox.scene !== reading.scenes[reading.scene]) return {};

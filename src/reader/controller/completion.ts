@@ -8,8 +8,10 @@ export interface LineCompletion {
   readonly candidates: readonly { readonly text: string }[];
 }
 
+export type CommandCompleter = Pick<SessionApi, 'complete'>;
+
 /** Completes a simulator or book command. */
-export function completeCommand(session: SessionApi, line: string, cursor: number): LineCompletion {
+export function completeCommand(session: CommandCompleter, line: string, cursor: number): LineCompletion {
   const { from, to, candidates: sessionCandidates } = session.complete(line, cursor);
   const bookVerbs = from > 0 ? [] : BOOK_COMMANDS.map(({ verb }) => verb).filter((verb) => verb.startsWith(line.slice(0, to)));
   const candidates = [...new Set([...sessionCandidates, ...bookVerbs])];

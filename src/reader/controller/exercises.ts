@@ -4,7 +4,7 @@ import type { ExerciseProgress, ReaderProgress } from '../../book/progress.ts';
 import { exerciseProgress, recordExerciseProgress } from '../../book/progress.ts';
 import { recordReview } from '../progress/score.ts';
 import type { ExercisePart } from '../state/page-parts.ts';
-import { currentExercise, exerciseStateOf, isPartFinished, withExerciseState } from '../state/reader-state.ts';
+import { currentExercise, exerciseStateOf, isClusterHidden, isPartFinished, withExerciseState } from '../state/reader-state.ts';
 import type { BookAction, BookState, ReducerResult } from './book-state.ts';
 import { currentChapter } from './book-state.ts';
 import { appendToLog } from './command-log.ts';
@@ -47,8 +47,6 @@ export function applyClusterUpdate(
   const { state, effects } = applyExerciseUpdate(before, part, update);
   const reading = { ...state.reading, exerciseClusters: new Map(state.reading.exerciseClusters).set(part, snapshot) };
   const open = !isPartFinished(reading, part) || state.panel.log.length > 0;
-  return {
-    state: { ...state, reading, panel: { ...state.panel, open, snapshot: followUpSnapshot ?? snapshot, followUpSnapshot } },
-    effects,
-  };
+  const shown = isClusterHidden(reading, part) ? undefined : (followUpSnapshot ?? snapshot);
+  return { state: { ...state, reading, panel: { ...state.panel, open, snapshot: shown, followUpSnapshot } }, effects };
 }

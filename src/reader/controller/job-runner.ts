@@ -1,5 +1,5 @@
 import type { Question } from '../../book/exercises/generator.ts';
-import type { ClusterReport, ExerciseCluster } from '../../book/exercises/interaction.ts';
+import type { ClientAccess, ClusterReport, ExerciseCluster } from '../../book/exercises/interaction.ts';
 import { chapterSessionFactory } from '../../book/run/section-setup.ts';
 import type { Chapter, SessionFactory, Task } from '../../book/types.ts';
 import type { Problem } from '../../core/problem.ts';
@@ -13,10 +13,11 @@ import { runReaderLine } from '../playback/sandbox-command.ts';
 import { SceneRunner } from '../playback/scene-runner.ts';
 import type { QuestionRequest } from '../practice/round.ts';
 import type { ComparisonPart, ExercisePart, RunPart, Scene } from '../state/page-parts.ts';
-import { promptTarget } from './book-commands.ts';
+import { isClusterHidden } from '../state/reader-state.ts';
+import { activeCommandExercise, promptTarget } from './book-commands.ts';
 import type { BookAction, BookEffect, BookState, CommandTarget } from './book-state.ts';
 import { currentChapter } from './book-state.ts';
-import { completeCommand, type LineCompletion } from './completion.ts';
+import { type CommandCompleter, completeCommand, type LineCompletion } from './completion.ts';
 import type { MemoryCheck, ReaderHost } from './host.ts';
 import { SandboxPreview } from './sandbox-preview.ts';
 
@@ -68,10 +69,17 @@ export class JobRunner {
     this.dispatch = dispatch;
   }
 
-  complete(exercisePart: ExercisePart | undefined, line: string, cursor: number): LineCompletion {
-    const session =
-      (exercisePart === undefined ? undefined : this.exercises.get(exercisePart)?.session) ?? this.lastSandbox ?? this.open({});
-    return completeCommand(session, line, cursor);
+  complete(state: BookState, line: string, cursor: number): LineCompletion {
+    const part = activeCommandExercise(state);
+    const cluster = part && this.exercises.get(part);
+    const completer = isClusterHidden(state.reading) ? cluster?.client : cluster?.session;
+    return completeCommand(completer ?? this.lastSandbox ?? this.open({}), line, cursor);
+  }
+
+  /** Like `promptSession`, but it reveals nothing of a hidden cluster. */
+  async promptCompleter(state: BookState): Promise<CommandCompleter> {
+    const target = promptTarget(state);
+    return target.kind === 'exercise' && isClusterHidden(state.reading, target) ? this.clientOf(target) : this.promptSession(state);
   }
 
   /** The session behind the prompt, for reading only. Before any command, it is the page's. */
@@ -150,9 +158,11 @@ export class JobRunner {
       return;
     }
     const nowMs = this.host.nowMs();
-    if (step.value !== undefined && nowMs - current.startedMs > PROGRESS_AFTER_MS && nowMs - current.lastProgressMs > PROGRESS_EVERY_MS) {
+    // The time and event count of a hidden cluster would hint at its state.
+    const progress = 'isHidden' in current.job && current.job.isHidden ? undefined : step.value;
+    if (progress !== undefined && nowMs - current.startedMs > PROGRESS_AFTER_MS && nowMs - current.lastProgressMs > PROGRESS_EVERY_MS) {
       current.lastProgressMs = nowMs;
-      this.dispatch({ type: 'progress', progress: step.value });
+      this.dispatch({ type: 'progress', progress });
     }
     this.host.schedule(() => this.runSlice(memory));
   }
@@ -175,6 +185,7 @@ export class JobRunner {
         return this.simulateExercise(job);
       case 'run-line':
         if (job.target.kind === 'link' && job.fromPrompt !== true) return this.runLink(job.target, job.line);
+        if (job.target.kind === 'exercise' && job.isHidden === true) return this.runClientLine(job.target, job.line);
         return this.runLine(job.target, job.line, job.fromPrompt !== true);
       case 'exercise-command':
         return this.reportCluster(job.part, this.clusterOf(job.part).handle(job.verb));
@@ -210,11 +221,16 @@ export class JobRunner {
     this.dispatch({ type: 'exercise-simulated', part, isLoading, result: yield* simulation(this.open) });
   }
 
-  private *startExercise({ part, savedProgress, typed }: JobOf<'start-exercise'>): Task<void> {
+  private *startExercise({ part, savedProgress, typed, isHidden }: JobOf<'start-exercise'>): Task<void> {
     const cluster = assertDefined(part.interaction.cluster, 'the exercise takes commands').open(part.exercise, this.open, savedProgress);
     this.exercises.set(part, cluster);
     yield* this.reportCluster(part, cluster.start());
-    for (const line of typed) yield* this.runLine(part, line, true);
+    for (const line of typed) yield* isHidden === true ? this.runClientLine(part, line) : this.runLine(part, line, true);
+  }
+
+  private *runClientLine(part: ExercisePart, source: string): Task<void> {
+    this.dispatch({ type: 'output', target: part, entry: { command: source, ...(yield* this.clientOf(part).run(source)) } });
+    yield* this.reportCluster(part, this.clusterOf(part).grade(false));
   }
 
   private *runLine(target: CommandTarget, source: string, replayed: boolean): Task<void> {
@@ -237,6 +253,10 @@ export class JobRunner {
 
   private clusterOf(part: ExercisePart): ExerciseCluster<unknown> {
     return assertDefined(this.exercises.get(part), 'an exercise is begun before it is typed in');
+  }
+
+  private clientOf(part: ExercisePart): ClientAccess {
+    return assertDefined(this.clusterOf(part).client, 'a cluster that can be hidden has a client');
   }
 
   private *sessionFor(target: CommandTarget): Task<SessionApi> {

@@ -1,7 +1,7 @@
 import { exerciseProgress } from '../../book/progress.ts';
 import type { PagePart } from '../state/page-parts.ts';
 import { takesCommands } from '../state/page-parts.ts';
-import { exerciseStateOf, revealedParts, runStateOf } from '../state/reader-state.ts';
+import { exerciseStateOf, isClusterHidden, revealedParts, runStateOf } from '../state/reader-state.ts';
 import type { BookEffect, BookState } from './book-state.ts';
 import { currentChapter } from './book-state.ts';
 
@@ -24,6 +24,9 @@ export function effectsForNewParts(state: BookState, before?: BookState, typed: 
     const load: readonly BookEffect[] = simulation === undefined ? [] : [{ type: 'simulate-exercise', part, simulation, isLoading: true }];
     if (!takesCommands(part) || part !== last || reading.exerciseClusters.has(part)) return load;
     const record = exerciseProgress(progress, currentChapter(state).slug, part.exercise.slug);
-    return [...load, { type: 'start-exercise', part, savedProgress: { ...record, state: 'open' }, typed }];
+    return [
+      ...load,
+      { type: 'start-exercise', part, savedProgress: { ...record, state: 'open' }, typed, isHidden: isClusterHidden(reading, part) },
+    ];
   });
 }

@@ -1,5 +1,5 @@
 import type { ClusterSnapshot } from '../playback/record-run.ts';
-import { revealedParts, runStateOf, withRunState } from '../state/reader-state.ts';
+import { isClusterHidden, revealedParts, runStateOf, withRunState } from '../state/reader-state.ts';
 import { type CommandRow, commandRowAt } from '../state/selectors.ts';
 import { headerSnapshot } from '../wording/header.ts';
 import { currentScene, currentStep, type PresentationPosition, type PresentationState, type Presenting, positionOf } from './state.ts';
@@ -49,6 +49,7 @@ function currentNotes(presentation: PresentationState): readonly string[] {
 
 /** The cluster to draw. Before a scene's first command, it is the one that the scene continues. */
 export function stageSnapshot(state: Presenting): ClusterSnapshot | undefined {
+  if (isClusterHidden(state.reading)) return undefined;
   const first = revealedParts(state.reading).find((part) => part.kind === 'run' && !part.standalone);
   return headerSnapshot(state).snapshot ?? (first?.kind === 'run' ? runStateOf(state.reading, first).recording?.start : undefined);
 }

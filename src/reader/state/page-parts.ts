@@ -112,7 +112,8 @@ export const choiceExpectationsOf = ({ prediction }: RunPart): readonly Statemen
 export const isInteractivePart = (part: PagePart | undefined): part is InteractivePart => part?.kind === 'run' || part?.kind === 'exercise';
 
 /** True for exercises that need more than a quick answer. They open on a key press of their own. */
-export const isFullExercise = (part: PagePart | undefined): boolean => part?.kind === 'exercise' && part.scoring !== 'question';
+export const isFullExercise = (part: PagePart | undefined): boolean =>
+  part?.kind === 'exercise' && (part.scoring !== 'question' || takesCommands(part));
 
 /** True for an exercise on whose cluster typed commands run. */
 export const takesCommands = (part: PagePart | undefined): boolean => part?.kind === 'exercise' && part.interaction.cluster !== undefined;

@@ -92,6 +92,10 @@ export function currentExercise(reading: ReaderState): ExercisePart | undefined 
   return part?.kind === 'exercise' && reading.selectedRun === undefined ? part : undefined;
 }
 
+/** True if the exercise, by default the current one, shows only what a client of its cluster sees. */
+export const isClusterHidden = (reading: ReaderState, part = currentExercise(reading)): boolean =>
+  part?.interaction.cluster?.hiding?.isHidden(exerciseStateOf(reading, part)) === true;
+
 /** True if the page ends in an exercise that takes typed text as its answer. */
 export function takesText(reading: ReaderState): boolean {
   const part = revealedParts(reading).at(-1);

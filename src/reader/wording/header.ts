@@ -8,6 +8,7 @@ import { renderVerdictLine } from '../format/consistency-verdict.ts';
 import { renderWriteStatus } from '../format/write-status.ts';
 import type { ClusterSnapshot } from '../playback/record-run.ts';
 import { countTasks } from '../progress/score.ts';
+import { isClusterHidden } from '../state/reader-state.ts';
 import { hiddenNodes, introducedTerms, shouldHideVerdict, visibleSnapshot } from '../state/selectors.ts';
 
 /** Returns the reader's own cluster while the sandbox panel shows one, and otherwise the page's. */
@@ -16,10 +17,15 @@ export function headerSnapshot({ panel, reading, link }: BookState): {
   readonly isReaderCluster: boolean;
 } {
   if (link !== undefined) return { snapshot: link.snapshot, isReaderCluster: true };
+  if (isClusterHidden(reading)) return { snapshot: undefined, isReaderCluster: false };
   return panel.open && panel.snapshot !== undefined
     ? { snapshot: panel.snapshot, isReaderCluster: true }
     : { snapshot: visibleSnapshot(reading), isReaderCluster: false };
 }
+
+/** Says why the header has no cluster, if an exercise hides it. */
+export const hiddenClusterNote = ({ reading, link }: BookState): string | undefined =>
+  link === undefined && isClusterHidden(reading) ? 'The cluster is hidden until you answer. You see only what a client sees.' : undefined;
 
 export const clusterLabel = (state: BookState, snapshot: ClusterSnapshot): Line => [
   ...(snapshot === state.panel.followUpSnapshot ? [{ text: 'test of your fix  ', style: 'accent' } as const] : []),

@@ -4,7 +4,7 @@ import { findSystemInfo } from '../../systems/index.ts';
 import type { SystemInfo } from '../../systems/system.ts';
 import { takesCommands } from '../state/page-parts.ts';
 import type { ReaderState } from '../state/reader-state.ts';
-import { revealedParts } from '../state/reader-state.ts';
+import { currentExercise, isClusterHidden, revealedParts } from '../state/reader-state.ts';
 
 export const ALWAYS_SUGGESTED: readonly string[] = ['show', 'why', 'undo', 'reset'];
 
@@ -55,6 +55,8 @@ function suggestedCommands(reading: ReaderState): readonly string[] {
   return [...new Set(verbs)].sort().map((verb) => recent.findLast((statement) => statement.verb === verb)?.text ?? `help ${verb}`);
 }
 
-export const commandsToTry = (reading: ReaderState): readonly string[] => [
-  ...new Set([...suggestedCommands(reading), ...ALWAYS_SUGGESTED]),
-];
+export function commandsToTry(reading: ReaderState): readonly string[] {
+  const part = currentExercise(reading);
+  const probes = isClusterHidden(reading) ? part?.interaction.cluster?.hiding?.suggestions(part.exercise) : undefined;
+  return [...new Set(probes ?? [...suggestedCommands(reading), ...ALWAYS_SUGGESTED])];
+}

@@ -1,7 +1,7 @@
 import { parseTitle } from '../../../book/markdown/fragment.ts';
 import { currentChapter } from '../../../reader/controller/book-state.ts';
 import { fitClusterLines, renderClusterBoxes } from '../../../reader/format/cluster-diagram.ts';
-import { clusterLabel, diagramOptions, formatChapterProgress, headerSnapshot } from '../../../reader/wording/header.ts';
+import { clusterLabel, diagramOptions, formatChapterProgress, headerSnapshot, hiddenClusterNote } from '../../../reader/wording/header.ts';
 import type { Line } from '../../../view/block.ts';
 import { lineWidth } from '../../../view/line-layout.ts';
 import { renderLine } from '../../../view/render.ts';
@@ -26,7 +26,7 @@ export function renderTitleRow(state: TuiState, width: number): string {
  */
 export function renderCompactCluster(state: TuiState, width: number): readonly string[] {
   const { snapshot } = headerSnapshot(state);
-  if (snapshot === undefined) return renderChapterSummary(state, width);
+  if (snapshot === undefined) return renderPlaceholder(state, width);
   const label = clusterLabel(state, snapshot);
   const [cluster = [], ...more] = fitClusterLines(snapshot.overview, diagramOptions(state, snapshot), width - lineWidth(label) - 4);
   const first = justifyRow(cluster, lineWidth(cluster) + lineWidth(label) + 4 > width ? [] : label, width, state.look);
@@ -36,7 +36,7 @@ export function renderCompactCluster(state: TuiState, width: number): readonly s
 /** Renders the larger cluster diagram for the sidebar of a wide screen. */
 export function renderSidebarCluster(state: TuiState, width: number): readonly string[] {
   const { snapshot } = headerSnapshot(state);
-  if (snapshot === undefined) return renderChapterSummary(state, width);
+  if (snapshot === undefined) return renderPlaceholder(state, width);
   const options = diagramOptions(state, snapshot);
   const lines = renderClusterBoxes(snapshot.overview, options, width - 1) ?? fitClusterLines(snapshot.overview, options, width - 1);
   return createRowRenderer(width, state.look).indent(1, (draw) =>
@@ -46,12 +46,10 @@ export function renderSidebarCluster(state: TuiState, width: number): readonly s
   );
 }
 
-const renderChapterSummary = (state: TuiState, width: number): readonly string[] =>
-  state.practice !== undefined
-    ? []
-    : createRowRenderer(width, state.look).indent(1, (draw) =>
-        draw.wrap([{ text: parseTitle(currentChapter(state).summary), style: 'dim' }]),
-      );
+function renderPlaceholder(state: TuiState, width: number): readonly string[] {
+  const text = hiddenClusterNote(state) ?? (state.practice === undefined ? parseTitle(currentChapter(state).summary) : undefined);
+  return text === undefined ? [] : createRowRenderer(width, state.look).indent(1, (draw) => draw.wrap([{ text, style: 'dim' }]));
+}
 
 /** Puts `left` and `right` at opposite ends of a row, truncating `left` if necessary. */
 export function justifyRow(left: Line, right: Line, width: number, look: TuiState['look']): string {

@@ -2,7 +2,7 @@ import { maxOf } from '../../../core/arrays.ts';
 import { currentChapter } from '../../../reader/controller/book-state.ts';
 import { stageSnapshot } from '../../../reader/presentation/selectors.ts';
 import { currentScene, type Presenting } from '../../../reader/presentation/state.ts';
-import { diagramOptions } from '../../../reader/wording/header.ts';
+import { diagramOptions, hiddenClusterNote } from '../../../reader/wording/header.ts';
 import { positionLabel } from '../../../reader/wording/presentation.ts';
 import { type Line, styled } from '../../../view/block.ts';
 import { drawStage } from '../../../view/cluster/stage.ts';
@@ -36,7 +36,7 @@ function centre(lines: readonly Line[], width: number): readonly Line[] {
 function stageLines(state: Presenting<TuiState>, width: number, height: number): readonly Line[] {
   const snapshot = stageSnapshot(state);
   if (snapshot !== undefined) return centre(drawStage(snapshot.overview, { ...diagramOptions(state, snapshot), width, height }), width);
-  return wrapLine([styled(currentChapter(state).title, 'accent')], width, 0).map((line) => [
+  return wrapLine([styled(hiddenClusterNote(state) ?? currentChapter(state).title, 'accent')], width, 0).map((line) => [
     ' '.repeat(Math.max(0, Math.floor((width - lineWidth(line)) / 2))),
     ...line,
   ]);

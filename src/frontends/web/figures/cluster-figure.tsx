@@ -1,7 +1,14 @@
 // biome-ignore-all lint/suspicious/noArrayIndexKey: the listed elements have no state
 import type { ReactElement } from 'react';
 import { buildBookClusterModel } from '../../../reader/format/cluster-model.ts';
-import { clusterLabel, diagramOptions, headerSnapshot, headerVerdictLine, headerWriteStatusLines } from '../../../reader/wording/header.ts';
+import {
+  clusterLabel,
+  diagramOptions,
+  headerSnapshot,
+  headerVerdictLine,
+  headerWriteStatusLines,
+  hiddenClusterNote,
+} from '../../../reader/wording/header.ts';
 import { describeNetwork } from '../../../view/cluster/stage-caption.ts';
 import { useBook } from '../book-context.ts';
 import { StyledLine } from '../output/styled-line.tsx';
@@ -14,7 +21,11 @@ export function ClusterFigure(): ReactElement {
   const { state, dispatch } = useBook();
   const { snapshot } = headerSnapshot(state);
   if (snapshot === undefined)
-    return <p className="cluster-placeholder">The cluster appears here when you run an example or type a command.</p>;
+    return (
+      <p className="cluster-placeholder">
+        {hiddenClusterNote(state) ?? 'The cluster appears here when you run an example or type a command.'}
+      </p>
+    );
   const model = buildBookClusterModel(snapshot.overview, diagramOptions(state, snapshot));
   const cuts = describeNetwork(model).map(({ text }) => text);
   const faults = [...cuts, ...model.faults];

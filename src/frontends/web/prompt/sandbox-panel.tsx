@@ -1,6 +1,7 @@
 import { type ReactElement, useRef } from 'react';
 import { activeCommandExercise } from '../../../reader/controller/book-commands.ts';
 import type { UserAction } from '../../../reader/controller/book-state.ts';
+import { isClusterHidden } from '../../../reader/state/reader-state.ts';
 import { useBook } from '../book-context.ts';
 import { CommandLog } from './command-log.tsx';
 import { CommandPrompt } from './command-prompt.tsx';
@@ -35,7 +36,8 @@ export function SandboxPanel(): ReactElement {
             Close
           </button>
         )}
-        <CopyLink />
+        {/* A link holds the commands that set the cluster up. */}
+        {(link !== undefined || !isClusterHidden(state.reading)) && <CopyLink />}
       </div>
       <CommandLog log={(link ?? panel).log} />
       {running !== undefined && <RunningCommand {...running} onCancel={() => dispatchAndFocusPrompt({ type: 'cancel-command' })} />}

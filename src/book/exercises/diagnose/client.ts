@@ -1,0 +1,104 @@
+import { isProblem, Problem } from '../../../core/problem.ts';
+import type { Statement } from '../../../lang/statement.ts';
+import type { CommandReply, SessionApi, TabCompletion } from '../../../session/types.ts';
+import { findSystem } from '../../../systems/index.ts';
+import { type Block, type Line, styled, textBlock } from '../../../view/block.ts';
+import { problemBlocks } from '../../../view/error-display.ts';
+import { errorLines, summarizeOutcome, tableLines } from '../../../view/operation-result.ts';
+import { formatRoundedTime } from '../../../view/rounded-time.ts';
+import type { ResultRecord } from '../../../view/view-model.ts';
+import { runStatement } from '../../run/statements.ts';
+import type { CommandLine, Task } from '../../types.ts';
+import type { ClientAccess } from '../interaction.ts';
+
+/** Commands whose output does not depend on the state of the cluster. */
+const REFERENCE_VERBS: readonly string[] = ['help', 'glossary'];
+
+/** A cluster as a real client sees it: requests, their replies and their latencies. */
+export class Client implements ClientAccess {
+  private readonly session: SessionApi;
+  private readonly healthy: SessionApi;
+  /** Commands up to this number belong to the setup, and so do their late results. */
+  private readonly lastHiddenCommand: number;
+  private readonly operations: readonly string[];
+
+  /**
+   * `healthy` is the cluster before the fault. It parses and completes lines, so that neither can
+   * depend on the fault. Of the system's admin commands, only those that `probes` use are allowed.
+   */
+  constructor(session: SessionApi, healthy: SessionApi, probes: readonly CommandLine[]) {
+    this.session = session;
+    this.healthy = healthy;
+    this.lastHiddenCommand = session.commands;
+    const probed = probes.flatMap(({ source }) => {
+      const statements = healthy.parse(source);
+      return isProblem(statements) ? [] : statements.map(({ verb }) => verb);
+    });
+    const { operations = [] } = findSystem(healthy.system) ?? {};
+    this.operations = operations.flatMap(({ verb, kind }) => (kind !== 'admin' || probed.includes(verb) ? [verb] : []));
+  }
+
+  /** Returns the line's statements, or the reason why a client cannot run all of them. */
+  parse(source: string): readonly Statement[] | Problem {
+    const statements = this.healthy.parse(source);
+    if (isProblem(statements)) return statements;
+    for (const { verb, words, verbAt } of statements) {
+      // Its duration would depend on operations that the setup has left open.
+      if (verb === 'wait' && words.length === 0) return new Problem('wait needs a duration here', 'for example wait 10s', verbAt);
+      if (!this.allows(verb))
+        return new Problem(`${verb} is not available until the fault is named`, `use ${this.operations.join(', ')} or wait`, verbAt);
+    }
+    return statements;
+  }
+
+  *run(source: string): Task<{ readonly blocks: readonly Block[]; readonly isRefused: boolean }> {
+    const statements = this.parse(source);
+    if (isProblem(statements)) return { blocks: problemBlocks(statements, source), isRefused: true };
+    const blocks: Block[] = [];
+    for (const statement of statements) {
+      const reply = yield* runStatement(this.session, statement);
+      if (reply.problem !== undefined) blocks.push(...problemBlocks(reply.problem, source));
+      else if (REFERENCE_VERBS.includes(statement.verb)) blocks.push(...reply.blocks);
+      else blocks.push(...this.describeReply(reply, statements.length > 1).map((line) => textBlock(line)));
+    }
+    return { blocks, isRefused: false };
+  }
+
+  complete(line: string, cursor: number): TabCompletion {
+    const completion = this.healthy.complete(line, cursor);
+    const isVerb = /(?:^|[;&:])\s*$/.test(line.slice(0, completion.from));
+    return isVerb ? { ...completion, candidates: completion.candidates.filter((verb) => this.allows(verb)) } : completion;
+  }
+
+  private allows(verb: string): boolean {
+    return verb === 'wait' || REFERENCE_VERBS.includes(verb) || this.operations.includes(verb);
+  }
+
+  /** Late replies to the reader's earlier operations come first. */
+  private describeReply(reply: CommandReply, showsCommand: boolean): readonly Line[] {
+    const late = reply.rows.filter(({ n }) => n > this.lastHiddenCommand && n !== reply.n);
+    const own = describeResult(resultOf(reply));
+    return [
+      ...late.flatMap((row) => withCommand(row.command, describeResult(row))),
+      ...(showsCommand ? withCommand(reply.statement.text, own) : own),
+    ];
+  }
+}
+
+/** Undefined if the operation is blocked or runs in the background. */
+export const resultOf = ({ rows, n }: CommandReply): ResultRecord | undefined => rows.find((row) => row.n === n);
+
+const withCommand = (command: string, [first = [], ...rest]: readonly Line[]): readonly Line[] => [
+  [styled(`${command}  `, 'dim'), ...first],
+  ...rest,
+];
+
+/** The reply and its latency, without what only the simulator knows, such as staleness. */
+export function describeResult(row: ResultRecord | undefined): readonly Line[] {
+  if (row === undefined || row.pending === true) return [[styled('no answer yet; the client keeps waiting', 'unknown')]];
+  if (row.kind === 'wait') return [[styled(`${formatRoundedTime(row.tookUs)} later`, 'dim')]];
+  if (row.outcome === 'ok' && row.table !== undefined && row.table.length > 0) return tableLines(row.table);
+  // A read that the server ends with a timeout error did get an answer.
+  const outcome = row.served === true && row.outcome === 'unknown' && (row.kind === 'read' || row.kind === 'get') ? 'fail' : row.outcome;
+  return [summarizeOutcome({ ...row, outcome, stale: false, notes: [] }, true), ...errorLines(row, true)];
+}

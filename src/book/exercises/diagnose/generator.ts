@@ -1,0 +1,34 @@
+import { SeededRandom } from '../../../core/random.ts';
+import type { SessionFactory, Task } from '../../types.ts';
+import type { Question, QuestionGenerator, QuestionText } from '../generator.ts';
+import { type DiagnoseExercise, drawFault } from './parse.ts';
+import { formatObservation, observe } from './probes.ts';
+
+export const PROBES_LABEL = 'You run these probes, in order:';
+
+/** An exercise whose author has chosen the fault has only one question. */
+export function diagnosisGenerator(exercise: DiagnoseExercise): QuestionGenerator | undefined {
+  if (exercise.actual.isFixed) return undefined;
+  return { source: 'diagnose', draw: (seed) => questionOf({ ...exercise, ...drawFault(exercise.faults, seed) }, seed) };
+}
+
+/** Simulates nothing: the cluster starts when the question is shown. */
+function* questionOf(exercise: DiagnoseExercise, seed: number): Task<Question> {
+  function contrast(): Task<Question> {
+    const random = new SeededRandom(seed, 'question', 1);
+    const actual = random.pick(exercise.faults.filter(({ text }) => text !== exercise.actual.text));
+    return questionOf({ ...exercise, actual }, random.uint32());
+  }
+  return { key: exercise.actual.text, exercise, contrast, describe: (open) => describe(exercise, open) };
+}
+
+function* describe(exercise: DiagnoseExercise, open: SessionFactory): Task<QuestionText> {
+  const { question, faults, actual } = exercise;
+  const observations = yield* observe(exercise, actual, open({}));
+  return {
+    question: [question, '', PROBES_LABEL, ...observations.map(formatObservation)].join('\n'),
+    choices: faults.map(({ text }) => text),
+    answer: actual.text,
+    explanation: actual.explanation,
+  };
+}

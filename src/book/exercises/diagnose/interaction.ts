@@ -1,0 +1,161 @@
+import { type Line, styled, textBlock, toPlainText } from '../../../view/block.ts';
+import { EMPTY_EXERCISE_PROGRESS } from '../../progress.ts';
+import type { ExerciseUpdate, Interaction, Simulation } from '../interaction.ts';
+import type { ExerciseInput, ExerciseView, ViewPart } from '../view.ts';
+import { HELP_ACTIONS, textParts } from '../view.ts';
+import { FaultyCluster } from './cluster.ts';
+import type { DiagnoseExercise, Fault } from './parse.ts';
+import { type Evidence, findEvidence, observe, resultText } from './probes.ts';
+
+export interface DiagnosisState {
+  /** The text of the fault that the reader has named. */
+  readonly chosen?: string;
+  /** Set if the fault is shown without an answer. */
+  readonly revealedBy?: 'reader' | 'presentation' | undefined;
+  readonly hints: number;
+  readonly sawSolution: boolean;
+  /** After a wrong answer, the probe that refutes it. */
+  readonly evidence?: Evidence | undefined;
+}
+
+type Update = ExerciseUpdate<DiagnosisState>;
+
+const INITIAL_STATE: DiagnosisState = { hints: 0, sawSolution: false };
+/** Saved in place of an answer. No fault has an empty text. */
+const PASSED = '';
+
+const isFinished = ({ chosen, revealedBy }: DiagnosisState): boolean => chosen !== undefined || revealedBy !== undefined;
+
+export const diagnosisInteraction: Interaction<DiagnoseExercise, DiagnosisState> = {
+  initial: INITIAL_STATE,
+  instructions: ({ faults }) => ({
+    keys: [styled('type a probe · hint · ', 'dim'), styled(`1-${faults.length}`, 'strong'), styled(' names the fault', 'dim')],
+    reminder: `Type a probe, press 1 to ${faults.length} to answer, or Enter again to see the answer.`,
+    presenterKeys: [
+      ['type', 'probes'],
+      [`1-${faults.length}`, 'answer'],
+      ['→', 'reveal'],
+    ],
+  }),
+  takesText: () => false,
+  cluster: {
+    open: (exercise, open) => new FaultyCluster(exercise, open),
+    demonstration: ({ actual, after, probes }) => [...actual.commands, ...after, ...probes],
+    usefulVerbs: () => [],
+    hiding: {
+      isHidden: (state) => !isFinished(state),
+      suggestions: ({ probes }) => [...probes.slice(0, 1).map(({ source }) => source), 'wait 10s', 'hint', 'reset'],
+    },
+  },
+  load: loadEvidence,
+  update: updateDiagnosis,
+  isFinished,
+  view: viewDiagnosis,
+  // The feedback replaces the choices and the suggested commands.
+  reservedLines: () => 0,
+  save: ({ chosen, revealedBy }) => (chosen === undefined && revealedBy === undefined ? {} : { picks: [chosen ?? PASSED] }),
+  restore(saved) {
+    const chosen = saved === undefined ? PASSED : saved.picks?.[0];
+    if (chosen === undefined) return INITIAL_STATE;
+    return chosen === PASSED ? { ...INITIAL_STATE, revealedBy: 'reader' } : { ...INITIAL_STATE, chosen };
+  },
+  present: (state, showsAnswer) => ({ ...state, revealedBy: showsAnswer ? 'presentation' : undefined }),
+};
+
+/** Undefined if there is no answer, or if a saved one is no longer among the choices. */
+const chosenFault = ({ faults }: DiagnoseExercise, { chosen }: DiagnosisState): Fault | undefined =>
+  faults.find(({ text }) => text === chosen);
+
+function loadEvidence(exercise: DiagnoseExercise, state: DiagnosisState): Simulation<DiagnosisState> | undefined {
+  const rival = chosenFault(exercise, state);
+  if (rival === undefined || rival.text === exercise.actual.text || state.evidence !== undefined) return undefined;
+  return function* (open) {
+    const evidence = findEvidence(yield* observe(exercise, exercise.actual, open({})), yield* observe(exercise, rival, open({})));
+    return { applyTo: (current) => ({ state: { ...current, evidence } }) };
+  };
+}
+
+function updateDiagnosis(exercise: DiagnoseExercise, state: DiagnosisState, input: ExerciseInput): Update | undefined {
+  switch (input.type) {
+    case 'choose':
+      return isFinished(state) ? undefined : answer(exercise, state, input.index);
+    case 'pass':
+    case 'skip':
+      return isFinished(state) ? {} : { state: { ...state, revealedBy: 'reader' } };
+    case 'hint':
+      return showHint(exercise, state);
+    case 'solution': {
+      const lines = exercise.probes.map(({ source }) => source);
+      const remark = 'Run in this order, these probes tell all the faults apart.';
+      return { state: { ...state, sawSolution: true }, output: { command: 'solution', blocks: [{ kind: 'verbatim', lines }], remark } };
+    }
+    default:
+      return undefined;
+  }
+}
+
+function answer(exercise: DiagnoseExercise, before: DiagnosisState, index: number): Update {
+  const fault = exercise.faults[index];
+  if (fault === undefined) return { notice: `Press a number from 1 to ${exercise.faults.length}.` };
+  const state = { ...before, chosen: fault.text };
+  const { hints, sawSolution } = state;
+  const result = fault.text === exercise.actual.text ? 'solved' : 'missed';
+  return {
+    state,
+    record: { ...EMPTY_EXERCISE_PROGRESS, state: result, attempts: 1, hints, sawSolution },
+    simulation: loadEvidence(exercise, state),
+  };
+}
+
+/** The author's hints come first, and then the probes, one line at a time. */
+function showHint({ hints, probes }: DiagnoseExercise, state: DiagnosisState): Update {
+  const probe = probes[state.hints - hints.length];
+  const hint = hints[state.hints];
+  if (hint === undefined && probe === undefined)
+    return { output: { command: 'hint', blocks: [], remark: 'That was the last hint. `solution` lists the probes.' } };
+  const blocks = probe === undefined ? [] : [textBlock(['Try ', styled(probe.source, 'command')])];
+  return {
+    state: { ...state, hints: state.hints + 1 },
+    output: { command: 'hint', blocks, ...(hint === undefined ? {} : { remark: hint }) },
+  };
+}
+
+function viewDiagnosis(exercise: DiagnoseExercise, state: DiagnosisState): ExerciseView {
+  const { title, question, faults, actual, lesson } = exercise;
+  if (!isFinished(state)) {
+    const options = faults.map(({ text }) => ({ text, enabled: true }));
+    const parts: readonly ViewPart[] = [{ kind: 'choices', label: 'Possible faults', options }];
+    return { title, question, parts, actions: [{ label: 'Start over', input: 'reset' }, ...HELP_ACTIONS], announcement: [] };
+  }
+  const chosen = chosenFault(exercise, state);
+  const verdict = describeVerdict(chosen, actual);
+  const parts: readonly ViewPart[] = [
+    { kind: 'figure', block: textBlock(...verdict, ...describeEvidence(state.evidence)) },
+    { kind: 'feedback', markdown: actual.explanation, ...(chosen === undefined ? {} : { correct: chosen.text === actual.text }) },
+    // A presentation shows the lesson after its demonstration.
+    ...textParts(state.revealedBy === 'presentation' ? undefined : lesson),
+  ];
+  return { title, question, parts, actions: [], announcement: [...verdict.map(toPlainText), actual.explanation] };
+}
+
+function describeVerdict(chosen: Fault | undefined, actual: Fault): readonly Line[] {
+  const fault = styled(actual.text, 'strong');
+  if (chosen === undefined) return [['Correct answer: ', fault]];
+  if (chosen.text === actual.text) return [[styled('✓ Correct: ', 'ok'), fault]];
+  return [
+    [styled('✗ Your answer: ', 'lost'), chosen.text],
+    ['  Correct answer: ', fault],
+  ];
+}
+
+function describeEvidence(evidence: Evidence | undefined): readonly Line[] {
+  if (evidence === undefined) return [];
+  const { actual, rival } = evidence;
+  const isAlone = actual.line.statements.length === 1;
+  const context: Line = isAlone ? [] : [' in ', styled(actual.line.source, 'command')];
+  return [
+    ['Tell them apart with ', styled(actual.command, 'command'), ...context],
+    [styled('  here: ', 'dim'), resultText(actual.row)],
+    [styled('  if you were right: ', 'dim'), resultText(rival.row)],
+  ];
+}
