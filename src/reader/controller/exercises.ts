@@ -24,6 +24,8 @@ export function applyExerciseUpdate(before: BookState, part: ExercisePart, updat
     reading: record?.state === 'solved' ? { ...reading, solvedExercises: new Set(reading.solvedExercises).add(part) } : reading,
     progress: record === undefined ? before.progress : recordResult(before, part, record),
     notice: notice ?? before.notice,
+    // The feedback on an answer needs the rows that the probes have taken.
+    panel: isClusterHidden(before.reading, part) && !isClusterHidden(reading, part) ? { ...before.panel, open: false } : before.panel,
   };
   return {
     state: output === undefined ? state : appendToLog(state, output),

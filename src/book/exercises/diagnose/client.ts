@@ -38,22 +38,17 @@ export class Client implements ClientAccess {
     this.operations = operations.flatMap(({ verb, kind }) => (kind !== 'admin' || probed.includes(verb) ? [verb] : []));
   }
 
-  /** Returns the line's statements, or the reason why a client cannot run all of them. */
-  parse(source: string): readonly Statement[] | Problem {
+  /** Returns the reason why a client cannot run the line, if there is one. */
+  check(source: string): Problem | undefined {
     const statements = this.healthy.parse(source);
-    if (isProblem(statements)) return statements;
-    for (const { verb, words, verbAt } of statements) {
-      // Its duration would depend on operations that the setup has left open.
-      if (verb === 'wait' && words.length === 0) return new Problem('wait needs a duration here', 'for example wait 10s', verbAt);
-      if (!this.allows(verb))
-        return new Problem(`${verb} is not available until the fault is named`, `use ${this.operations.join(', ')} or wait`, verbAt);
-    }
-    return statements;
+    return isProblem(statements) ? statements : this.findRefusal(statements);
   }
 
   *run(source: string): Task<{ readonly blocks: readonly Block[]; readonly isRefused: boolean }> {
-    const statements = this.parse(source);
+    const statements = this.healthy.parse(source);
     if (isProblem(statements)) return { blocks: problemBlocks(statements, source), isRefused: true };
+    const refusal = this.findRefusal(statements);
+    if (refusal !== undefined) return { blocks: [textBlock([styled(refusal.toString(), 'error')])], isRefused: true };
     const blocks: Block[] = [];
     for (const statement of statements) {
       const reply = yield* runStatement(this.session, statement);
@@ -68,6 +63,15 @@ export class Client implements ClientAccess {
     const completion = this.healthy.complete(line, cursor);
     const isVerb = /(?:^|[;&:])\s*$/.test(line.slice(0, completion.from));
     return isVerb ? { ...completion, candidates: completion.candidates.filter((verb) => this.allows(verb)) } : completion;
+  }
+
+  private findRefusal(statements: readonly Statement[]): Problem | undefined {
+    const refused = statements.find(({ verb }) => !this.allows(verb));
+    if (refused !== undefined)
+      return new Problem(`${refused.verb} is not available until the fault is named`, `use ${this.operations.join(', ')} or wait`);
+    // Its duration would depend on operations that the setup has left open.
+    const hasBareWait = statements.some(({ verb, words }) => verb === 'wait' && words.length === 0);
+    return hasBareWait ? new Problem('wait needs a duration here', 'for example wait 10s') : undefined;
   }
 
   private allows(verb: string): boolean {

@@ -1,4 +1,4 @@
-import { isProblem, Problem } from '../../../core/problem.ts';
+import { Problem } from '../../../core/problem.ts';
 import { runToCompletion } from '../../../core/run-to-completion.ts';
 import { clipInput } from '../../../core/text.ts';
 import { findRunProblems } from '../../run/statements.ts';
@@ -43,9 +43,9 @@ function findBrokenCommands(
   if (inSetup.length > 0) return inSetup;
   const client = new Client(healthy, healthy, probes);
   const refused = probes.flatMap(({ source, line, column }) => {
-    const parsed = client.parse(source);
+    const problem = client.check(source);
     const at = { from: column, to: column + source.length, line };
-    return isProblem(parsed) ? [new Problem(`the reader could not run this probe: ${parsed.what}`, parsed.remedy, at)] : [];
+    return problem === undefined ? [] : [new Problem(`the reader could not run this probe: ${problem.what}`, problem.remedy, at)];
   });
   if (refused.length > 0) return refused;
   return faults.flatMap(({ text, commands }) =>
