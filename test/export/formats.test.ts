@@ -47,13 +47,37 @@ describe('the Markdown handout', () => {
     expect((await verifiedHandout([TALK], scene)).includes('## Write')).toBe(scene === undefined || scene === 1);
   });
 
-  it('asks a question before its result, and answers it afterwards', () => {
-    expect(renderHandout('Talk', [TALK])).toMatch(/> partition c.*What does c answer\?\n\n1\. The value.*> read x@c.*Answer:\*\* Nothing/s);
+  it('asks a prediction in place, and keeps its result and answer for the end', () => {
+    const [text = '', answers = ''] = renderHandout('Talk', [TALK]).split('## Hints and answers');
+    expect(text).toMatch(
+      /before you read on.*### Question 1.*> partition c.*```cap\nread x@c\n```\n\nWhat does c answer\?\n\n1\. The value/s,
+    );
+    expect(text).not.toMatch(/> read x@c|unknown|Answer:/);
+    expect(answers).toMatch(/### Question 1.*> read x@c\n.*unknown.*Answer:\*\* Nothing/s);
+  });
+
+  it('continues with the cluster of a prediction, and adjusts later command numbers', async () => {
+    const guess = (op: number): string =>
+      `~~~guess\nask: Well?\nchoices: [{ text: Fails, expect: expect op ${op} fail }, { text: Works, expect: expect op ${op} ok }]\n~~~`;
+    const lesson = parse(
+      [
+        guess(2),
+        '~~~cap\nuse etcd\nset x 1; expect ok # SPOILER\n~~~',
+        guess(4),
+        '~~~cap\nset y 2 & wait 1s\nexpect op 4 ok\n~~~',
+        '~~~cap\nread y\nexpect op 7 ok; expect 2\n~~~',
+      ].join('\n'),
+    );
+    const text = await verifiedHandout([lesson]);
+    expect(text).toContain('> expect op 5 ok; expect 2');
+    expect(text.match(/Answer:.*/g)).toEqual(['Answer:** Works', 'Answer:** Works']);
+    expect(text).not.toContain('SPOILER');
   });
 
   it('prints exercises, with the answers at the end', async () => {
     const [text = '', answers = ''] = (await verifiedHandout([load('01-cap-theorem.md')])).split('## Hints and answers');
-    expect(answers.match(/^### Exercise.*/gm)).toEqual(text.match(/^### Exercise.*/gm));
+    expect(answers.match(/^### (Exercise|Question).*/gm)).toEqual(text.match(/^### (Exercise|Question).*/gm));
+    expect(text).not.toContain('**Answer:**');
     expect(answers).toContain('One solution:');
     expect(text).not.toContain('One solution:');
   });

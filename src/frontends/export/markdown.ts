@@ -6,6 +6,7 @@ import { pushAll } from '../../core/arrays.ts';
 import { contentSectionsOf } from '../../reader/reference/back-matter.ts';
 import type { TrackedWrite } from '../../view/tracked-writes.ts';
 import { printBlock } from './handout/blocks.ts';
+import { ExamplePrinter } from './handout/examples.ts';
 import { escapeText } from './handout/syntax.ts';
 import { verifiedTranscript } from './handout/transcripts.ts';
 
@@ -20,7 +21,11 @@ interface HandoutOptions {
   readonly trackedWrites: readonly TrackedWrite[];
 }
 
-/** Writes a handout whose transcripts pass `verify`. Answers to exercises end each chapter. */
+const INSTRUCTIONS =
+  '*Answer each question before you read on, because the text after it often explains the result. ' +
+  'All answers are under "Hints and answers", at the end.*';
+
+/** Writes a worksheet whose transcripts pass `verify`. All answers end their chapter. */
 export function renderHandout(title: string, chapters: readonly Chapter[], scene?: number): string {
   const hasFrontMatter = scene !== undefined || sessionOpeningVerbs(chapters).every((verb, i) => i === 0 || verb === 'use');
   const trackedWrites = hasFrontMatter ? mergeTrackedWrites(chapters) : [];
@@ -78,22 +83,25 @@ function printChapter(chapter: Chapter, options: HandoutOptions): readonly strin
   const blocks = [`# ${numbered ? `${chapter.number}. ` : ''}${escapeText(chapter.title)}`];
   const answers: (readonly string[])[] = [];
   const printHeading = headingPrinter(chapter, options);
-  let session = openSession({ trackedWrites });
+  let examples = new ExamplePrinter(openSession({ trackedWrites }));
+  const counts = { Question: 0, Exercise: 0 };
   for (const section of sections) {
-    if (!section.continues) session = openSession({ trackedWrites });
+    if (!section.continues) examples = new ExamplePrinter(openSession({ trackedWrites }));
     blocks.push(printHeading(section));
     const inherited = scene === undefined ? [] : inheritedCommands(chapter, section);
-    if (inherited.length > 0) blocks.push('This scene follows these commands from earlier scenes:', verifiedTranscript(session, inherited));
+    if (inherited.length > 0) blocks.push('This scene follows these commands from earlier scenes:', examples.transcript(inherited));
     for (const block of section.blocks) {
-      const printed = printBlock(block, session, open);
+      const printed = printBlock(block, examples, open);
       if ('answer' in printed) {
-        const heading = `### Exercise ${answers.length + 1}: ${escapeText(printed.title)}`;
+        const { title } = printed;
+        const heading =
+          title === undefined ? `### Question ${++counts.Question}` : `### Exercise ${++counts.Exercise}: ${escapeText(title)}`;
         blocks.push(heading, ...printed.question);
         answers.push([heading, ...printed.answer]);
       } else pushAll(blocks, printed);
     }
   }
-  return answers.length === 0 ? blocks : [...blocks, '## Hints and answers', ...answers.flat()];
+  return answers.length === 0 ? blocks : [...blocks.toSpliced(1, 0, INSTRUCTIONS), '## Hints and answers', ...answers.flat()];
 }
 
 /** Headings are `###` where `##` would make `verify` start a new session. */

@@ -1,21 +1,18 @@
-import { allExpectationsHold, checkExpectations } from '../../../book/run/statements.ts';
-import type { AnswerChoice, ComparisonBlock, PageBlock, RunBlock, SessionFactory } from '../../../book/types.ts';
+import type { ComparisonBlock, PageBlock, SessionFactory } from '../../../book/types.ts';
 import { runToCompletion } from '../../../core/run-to-completion.ts';
 import { compareScenarios } from '../../../reader/playback/compare-scenarios.ts';
-import { recordRun } from '../../../reader/playback/record-run.ts';
 import { LABELS } from '../../../reader/wording/labels.ts';
-import type { SessionApi } from '../../../session/types.ts';
-import { type PrintedExercise, printAnswer, printExercise } from './exercises.ts';
-import { bulletList, escapeText, fence, numberedList, printProse, prose } from './syntax.ts';
-import { verifiedTranscript } from './transcripts.ts';
+import type { ExamplePrinter } from './examples.ts';
+import { type PrintedExercise, printExercise } from './exercises.ts';
+import { bulletList, escapeText, fence, printProse } from './syntax.ts';
 
-/** Converts a block to Markdown. Examples run in `session`, and exercises in new sessions. */
-export function printBlock(block: PageBlock, session: SessionApi, open: SessionFactory): readonly string[] | PrintedExercise {
+/** Converts a block to Markdown. Examples share a cluster, and each exercise has its own. */
+export function printBlock(block: PageBlock, examples: ExamplePrinter, open: SessionFactory): readonly string[] | PrintedExercise {
   switch (block.kind) {
     case 'prose':
       return [printProse(block.nodes)];
     case 'run':
-      return printRun(block, session);
+      return block.prediction === undefined ? [examples.transcript(block.lines)] : examples.prediction(block.lines, block.prediction);
     case 'picture':
       return [
         fence(
@@ -31,28 +28,6 @@ export function printBlock(block: PageBlock, session: SessionApi, open: SessionF
     case 'broken':
       return [escapeText(LABELS.brokenBlock + block.problem.toString())];
   }
-}
-
-/** A question interrupts the transcript where it does on screen. */
-function printRun({ lines, prediction }: RunBlock, session: SessionApi): readonly string[] {
-  if (prediction === undefined) return [verifiedTranscript(session, lines)];
-  const { steps, firstHiddenStep } = runToCompletion(
-    recordRun(session.fork(), { kind: 'run', setup: [], lines, prediction, standalone: false }),
-  );
-  const questionLine = steps[firstHiddenStep]?.line ?? 0;
-  return [
-    verifiedTranscript(session, lines.slice(0, questionLine)),
-    prose(`**Question:** ${prediction.ask}`),
-    numberedList(prediction.choices.map(({ text }) => text)),
-    verifiedTranscript(session, lines.slice(questionLine)),
-    correctAnswer(session, prediction.choices),
-  ];
-}
-
-/** Names the choice whose expectations hold in the session. */
-function correctAnswer(session: SessionApi, choices: readonly AnswerChoice[]): string {
-  const correct = choices.find(({ expects }) => allExpectationsHold(runToCompletion(checkExpectations(session.fork(), expects))));
-  return printAnswer(correct?.text ?? 'none of the choices');
 }
 
 function printComparison(block: ComparisonBlock, open: SessionFactory): readonly string[] {

@@ -6,9 +6,10 @@ import { render } from '../../../view/render.ts';
 import { bulletList, escapeText, fence, numberedList, prose } from './syntax.ts';
 import { commandListing, exerciseTranscript } from './transcripts.ts';
 
-/** An exercise as Markdown blocks. Empty blocks are left out of the handout. */
+/** An exercise or prediction as Markdown blocks. Empty blocks are left out of the handout. */
 export interface PrintedExercise {
-  readonly title: string;
+  /** A prediction in the text has none. */
+  readonly title?: string;
   readonly question: readonly string[];
   readonly answer: readonly string[];
 }

@@ -1,0 +1,99 @@
+import { parseCommandLine } from '../../../book/parse/fields.ts';
+import { allExpectationsHold, checkExpectations, runLines } from '../../../book/run/statements.ts';
+import type { CommandLine, Prediction } from '../../../book/types.ts';
+import { isProblem } from '../../../core/problem.ts';
+import { runToCompletion } from '../../../core/run-to-completion.ts';
+import type { Statement } from '../../../lang/statement.ts';
+import { originalTextOf } from '../../../lang/statement.ts';
+import { recordRun } from '../../../reader/playback/record-run.ts';
+import { renumberCommandReference } from '../../../session/renumber.ts';
+import type { SessionApi } from '../../../session/types.ts';
+import { type PrintedExercise, printAnswer } from './exercises.ts';
+import { fence, numberedList, prose } from './syntax.ts';
+import { exerciseTranscript, verifiedTranscript } from './transcripts.ts';
+
+/**
+ * Prints the examples that share a cluster. A prediction's `expect` statements would give its
+ * answer away, so they are left out, and later references to command numbers are adjusted.
+ */
+export class ExamplePrinter {
+  /** Runs what is printed, as `verify` will. */
+  private readonly session: SessionApi;
+  /** Runs the lesson's own lines, to which choices refer. It exists once the two differ. */
+  private original: SessionApi | undefined;
+  /** The lesson's numbers of the commands that were left out. */
+  private readonly omitted: number[] = [];
+
+  constructor(session: SessionApi) {
+    this.session = session;
+  }
+
+  transcript(lines: readonly CommandLine[]): string {
+    if (this.original !== undefined) runToCompletion(runLines(this.original, lines));
+    return verifiedTranscript(this.session, this.renumber(lines));
+  }
+
+  /**
+   * Results are shown as far as on screen. The remaining commands go in a `cap` fence, which
+   * `verify` runs without recording output, and their transcript goes in the answer.
+   */
+  prediction(lines: readonly CommandLine[], prediction: Prediction): PrintedExercise {
+    this.original ??= this.session.fork();
+    const { steps, firstHiddenStep } = runToCompletion(
+      recordRun(this.original.fork(), { kind: 'run', setup: [], lines, prediction, standalone: false }),
+    );
+    const questionLine = steps[firstHiddenStep]?.line ?? 0;
+    let n = this.original.commands;
+    for (const { verb } of lines.flatMap(({ statements }) => statements)) {
+      n++;
+      if (verb === 'expect') this.omitted.push(n);
+    }
+    const { original } = this;
+    runToCompletion(runLines(original, lines));
+    const correct = prediction.choices.find(({ expects }) =>
+      allExpectationsHold(runToCompletion(checkExpectations(original.fork(), expects))),
+    );
+    const shown = verifiedTranscript(this.session, this.renumber(withoutExpectations(lines.slice(0, questionLine))));
+    const hidden = this.renumber(withoutExpectations(lines.slice(questionLine)));
+    const sources = hidden.map(({ source }) => source);
+    return {
+      question: [
+        shown,
+        ...(hidden.length === 0 ? [] : [...(shown === '' ? [] : ['Then:']), fence('cap', sources)]),
+        prose(prediction.ask),
+        numberedList(prediction.choices.map(({ text }) => text)),
+        'Your answer: \\_\\_\\_\\_\\_\\_',
+        '---',
+      ],
+      answer: [
+        prose(prediction.ask),
+        exerciseTranscript(this.session, hidden),
+        printAnswer(correct?.text ?? 'none of the choices'),
+        prose(correct?.feedback ?? ''),
+      ],
+    };
+  }
+
+  private renumber(lines: readonly CommandLine[]): readonly CommandLine[] {
+    const numberOf = (n: number): number => n - this.omitted.filter((omitted) => omitted < n).length;
+    return lines.map((line) => {
+      const statements = line.statements.map((statement) => renumberCommandReference(statement, numberOf));
+      return statements.every((statement, i) => statement === line.statements[i]) ? line : withStatements(line, statements);
+    });
+  }
+}
+
+/** Comments are dropped too, because they may name the result. */
+const withoutExpectations = (lines: readonly CommandLine[]): readonly CommandLine[] =>
+  lines.flatMap((line) => {
+    const commands = line.statements.filter(({ verb }) => verb !== 'expect');
+    return commands.length === 0 ? [] : [withStatements(line, commands)];
+  });
+
+function withStatements(line: CommandLine, statements: readonly Statement[]): CommandLine {
+  const separatorAfter = ({ background }: Statement, i: number): string => (background ? ' &' : i < statements.length - 1 ? ';' : '');
+  const source = statements.map((statement, i) => originalTextOf(statement) + separatorAfter(statement, i)).join(' ');
+  const parsed = parseCommandLine(source, line.line, line.column);
+  if (isProblem(parsed)) throw new Error(`invariant violated: a line's statements can be read again: ${parsed.what}`);
+  return parsed;
+}
