@@ -5,6 +5,8 @@ import type { PracticeProgress } from './practice-progress.ts';
 import { mergePractice, parsePractice, practiceToJson } from './practice-progress.ts';
 import type { Extensible } from './stored-json.ts';
 import { flatten, isIntegerInRange, isRecord, keepUnknown, mergeUnknown } from './stored-json.ts';
+import type { WrittenProgress } from './written-progress.ts';
+import { mergeWritten, parseWritten } from './written-progress.ts';
 
 /**
  * Identifies a choice by content. Either field is enough, so an author can reword it or change its
@@ -57,9 +59,12 @@ export interface ChapterProgress extends Extensible {
 }
 
 export interface ExerciseProgress extends Extensible {
-  /** `missed` means that the reader predicted wrongly and has seen the real outcome. */
+  /**
+   * `missed` means that the reader predicted wrongly and has seen the real outcome. For a written
+   * answer, `solved` only means that it was written.
+   */
   readonly state: 'open' | 'skipped' | 'missed' | 'solved';
-  /** Number of wrong answers, or of commands that did not reach the goal. */
+  /** Number of wrong answers, including those in reviews, or of commands that missed the goal. */
   readonly attempts: number;
   readonly hints: number;
   readonly sawSolution: boolean;
@@ -74,6 +79,8 @@ export interface ExerciseProgress extends Extensible {
    * result.
    */
   readonly reviewed?: true;
+  /** Absent for a written answer from a release that stored neither text nor ticks. */
+  readonly written?: WrittenProgress;
 }
 
 const VERSION = 1;
@@ -131,6 +138,7 @@ function mergeExercise(a: ExerciseProgress, b: ExerciseProgress): ExerciseProgre
   // It is unknown which answer came first. Taking the minimum keeps the merge commutative.
   const choice = a.choice === undefined ? b.choice : b.choice === undefined ? a.choice : Math.min(a.choice, b.choice);
   const answer = [a, b].find((entry) => entry.choice === choice && entry.answer !== undefined)?.answer;
+  const written = a.written && b.written ? mergeWritten(a.written, b.written) : (a.written ?? b.written);
   return {
     state: STATE_RANK[b.state] > STATE_RANK[a.state] ? b.state : a.state,
     attempts: Math.max(a.attempts, b.attempts),
@@ -139,14 +147,17 @@ function mergeExercise(a: ExerciseProgress, b: ExerciseProgress): ExerciseProgre
     ...(choice === undefined ? {} : { choice }),
     ...(answer === undefined ? {} : { answer }),
     ...(a.reviewed || b.reviewed ? { reviewed: true } : {}),
+    ...(written && { written }),
     ...mergeUnknown(a, b),
   };
 }
 
+const exerciseToJson = (record: ExerciseProgress): object => ({ ...flatten(record), written: record.written && flatten(record.written) });
+
 export function serializeProgress(progress: ReaderProgress): string {
   const chapters: Record<string, unknown> = {};
   for (const [slug, { exercises, unknown }] of progress.chapters)
-    chapters[slug] = { ...unknown, exercises: Object.fromEntries([...exercises].map(([name, record]) => [name, flatten(record)])) };
+    chapters[slug] = { ...unknown, exercises: Object.fromEntries([...exercises].map(([name, record]) => [name, exerciseToJson(record)])) };
   const at = progress.at && flatten(progress.at);
   const practice = progress.practice && practiceToJson(progress.practice);
   return `${JSON.stringify({ version: VERSION, at, chapters, practice, ...progress.unknown }, null, 1)}\n`;
@@ -249,10 +260,11 @@ function parseChapterProgress(value: unknown): ChapterProgress | undefined {
 
 function parseExerciseProgress(value: unknown): ExerciseProgress | undefined {
   if (!isRecord(value)) return undefined;
-  const { state, attempts, hints, sawSolution, choice, answer, reviewed, ...rest } = value;
+  const { state, attempts, hints, sawSolution, choice, answer, reviewed, written: storedAnswer, ...rest } = value;
   if (state !== 'open' && state !== 'skipped' && state !== 'missed' && state !== 'solved') return undefined;
   if (!isIntegerInRange(attempts, 0, MAX_COUNT) || !isIntegerInRange(hints, 0, MAX_COUNT) || typeof sawSolution !== 'boolean')
     return undefined;
+  const written = parseWritten(storedAnswer);
   const base: ExerciseProgress = {
     state,
     attempts,
@@ -260,6 +272,7 @@ function parseExerciseProgress(value: unknown): ExerciseProgress | undefined {
     sawSolution,
     ...(isChoiceId(answer) ? { answer } : {}),
     ...(reviewed === true ? { reviewed } : {}),
+    ...(written && { written }),
     ...keepUnknown(rest),
   };
   if (choice === undefined) return base;

@@ -35,7 +35,7 @@ export const BOOK_COMMANDS: readonly BookCommand[] = [
   { verb: 'glossary', argument: '[TERM]', help: 'define a term, or browse all terms' },
   { verb: 'practice', aliases: ['quiz', 'practise'], argument: '[TOPIC]', help: 'answer a round of new questions' },
   { verb: 'progress', help: 'show your results in chapters and skills' },
-  { verb: 'review', argument: '[CHAPTER]', help: 'try the questions that you missed again' },
+  { verb: 'review', argument: '[CHAPTER]', help: 'retry what you missed, in the book or one chapter' },
   { verb: 'keep', aliases: ['takeaways'], help: 'show the takeaways of the chapters so far' },
   { verb: 'sources', help: "list this chapter's sources" },
   { verb: 'hint', help: 'show the next hint for the exercise' },

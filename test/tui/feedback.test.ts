@@ -23,10 +23,10 @@ describe('a question', () => {
     await reader.answer('2');
     await reader.advanceToQuestion();
     expect(reader.screen).toMatch(/1 of 2 right at first try.*retry the question/s);
-    for (const digit of ['3', '1']) {
+    for (const choice of ['an error', 'init']) {
       const { at } = reader.state.progress;
       await reader.type('review');
-      await reader.answer(digit);
+      await reader.answer(new RegExp(`(\\d) ${choice}`).exec(reader.screen.split('What does c answer?')[1] ?? '')?.[1] ?? '');
       expect(reader.screen).toContain('Review question 1 of 1');
       expect(reader.state.progress.at).toEqual(at);
       reader = await reopen(reader);

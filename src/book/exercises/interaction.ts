@@ -32,6 +32,8 @@ export interface Interaction<E, S = unknown> {
   save(state: S): SavedInput;
   /** `saved` is undefined if the reader had already moved past the exercise. */
   restore(saved: SavedInput | undefined, isDone: boolean): S;
+  /** Adds what the saved record holds, whenever the reader comes to the exercise's chapter. */
+  recall?(state: S, record: ExerciseProgress): S;
   /** Shows or hides the answer, as a presentation steps forward or back over the exercise. */
   present(state: S, showsAnswer: boolean): S;
 }

@@ -1,6 +1,7 @@
 import type { Problem, SourceSpan } from '../../core/problem.ts';
 import type { YamlMap } from '../parse/yaml.ts';
 import type { CommandLine, Exercise, Prediction, SessionFactory } from '../types.ts';
+import type { WrittenProgress } from '../written-progress.ts';
 import type { QuestionGenerator } from './generator.ts';
 import type { Interaction } from './interaction.ts';
 import type { Worksheet } from './worksheet.ts';
@@ -22,6 +23,8 @@ export interface ExerciseKind<E extends Exercise = Exercise> {
   /** The estimated time to answer, including retries and reading the result. */
   readonly minutes: number;
   readonly player: Interaction<E> | PredictionPlayer<E>;
+  /** Set if readers assess their own answers. */
+  readonly selfAssessment?: SelfAssessment<E>;
   /** The text that every reader sees besides the question and the lesson, for the reading time. */
   readingText(exercise: E): readonly string[];
   /**
@@ -37,6 +40,13 @@ export interface ExerciseKind<E extends Exercise = Exercise> {
   print(exercise: E, open: SessionFactory): Worksheet;
 }
 
+export interface SelfAssessment<E> {
+  /** The key points that a good answer covers. */
+  points(exercise: E): readonly string[];
+  /** Plays the points that the stored answer left out, in a review. */
+  review(exercise: E, stored: WrittenProgress): Interaction<E>;
+}
+
 /** Returns the exercise that opens at `at`, or all of its errors. */
 export type ExerciseParser<E> = (map: YamlMap, at: SourceSpan) => E | readonly Problem[];
 
@@ -45,7 +55,7 @@ export type ExerciseParser<E> = (map: YamlMap, at: SourceSpan) => E | readonly P
  *
  * - `question`: only the first answer counts, and a wrong one comes back in reviews.
  * - `exercise`: the reader may retry until it is solved, or leave it for later.
- * - `ungraded`: any answer completes it.
+ * - `ungraded`: any answer completes it, and key points that it left out come back in reviews.
  */
 export type Scoring = 'question' | 'exercise' | 'ungraded';
 

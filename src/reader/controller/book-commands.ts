@@ -20,9 +20,10 @@ import { currentContentsIndex } from './contents.ts';
 import { sendToExercise } from './exercises.ts';
 import { closeLink } from './link-sandbox.ts';
 import { findLocation } from './locations.ts';
-import { goBack, goToLocation, startReview } from './navigation.ts';
+import { goBack, goToLocation } from './navigation.ts';
 import { awaitsPracticeAnswer, openTeachingSection } from './practice.ts';
 import { showGlossary, showSearch, showSources, showTakeaways } from './reference-pages.ts';
+import { startReview } from './review.ts';
 
 /** Returns the exercise that typed commands currently go to, if any. */
 export function activeCommandExercise({ reading }: BookState): ExercisePart | undefined {
@@ -66,7 +67,7 @@ export function routeLine(state: BookState, source: string): ReducerResult {
     case 'progress':
       return { state, effects: [{ type: 'read-date', action: { type: 'show-progress' } }] };
     case 'review':
-      return withoutEffects(startReview(state, argument));
+      return startReview(state, argument);
     case 'find':
       return withoutEffects(showSearch(state, argument));
     case 'glossary':

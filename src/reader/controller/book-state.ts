@@ -13,7 +13,7 @@ import type { PracticeRound, QuestionRequest, RoundOptions } from '../practice/r
 import type { Moment } from '../practice/schedule.ts';
 import type { PresentationScene, PresentationStep } from '../presentation/steps.ts';
 import type { SearchHit } from '../reference/search.ts';
-import type { ComparisonPart, ExercisePart, RunPart, Scene } from '../state/page-parts.ts';
+import type { ComparisonPart, ExercisePart, ReviewItem, RunPart, Scene } from '../state/page-parts.ts';
 import type { ReaderState } from '../state/reader-state.ts';
 import type { BookLocation } from './locations.ts';
 
@@ -194,6 +194,8 @@ export type BookEffect =
   | { readonly type: 'exercise-command'; readonly part: ExercisePart; readonly verb: ExerciseVerb }
   /** Draws a practice question. `prefetch-question` only fills the cache. */
   | { readonly type: 'draw-question' | 'prefetch-question'; readonly request: QuestionRequest }
+  /** Draws a new question for each item that has a generator. */
+  | { readonly type: 'draw-review'; readonly items: readonly ReviewItem[] }
   /** Updates `now`, and then dispatches an action that depends on it. */
   | { readonly type: 'read-date'; readonly action: BookAction }
   | { readonly type: 'cancel'; readonly only?: CommandTarget };
@@ -260,6 +262,7 @@ export type BookAction =
   | { readonly type: 'date-read'; readonly now: Moment }
   | { readonly type: 'start-practice'; readonly options: RoundOptions }
   | { readonly type: 'question-drawn'; readonly request: QuestionRequest; readonly question: Question }
+  | { readonly type: 'review-drawn'; readonly items: readonly ReviewItem[] }
   | { readonly type: 'show-progress' }
   | { readonly type: 'command-started'; readonly what: string }
   | { readonly type: 'progress'; readonly progress: JobProgress }

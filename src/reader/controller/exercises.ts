@@ -2,7 +2,7 @@ import type { ExerciseUpdate } from '../../book/exercises/interaction.ts';
 import type { ExerciseInput } from '../../book/exercises/view.ts';
 import type { ExerciseProgress, ReaderProgress } from '../../book/progress.ts';
 import { exerciseProgress, recordExerciseProgress } from '../../book/progress.ts';
-import { recordReview } from '../progress/score.ts';
+import { recordReview } from '../review/items.ts';
 import type { ExercisePart } from '../state/page-parts.ts';
 import { currentExercise, exerciseStateOf, isClusterHidden, isPartFinished, withExerciseState } from '../state/reader-state.ts';
 import type { BookAction, BookState, ReducerResult } from './book-state.ts';
@@ -36,7 +36,8 @@ export function applyExerciseUpdate(before: BookState, part: ExercisePart, updat
 function recordResult(state: BookState, { name, scoring, repeats }: ExercisePart, record: ExerciseProgress): ReaderProgress {
   const { progress } = state;
   const { slug } = currentChapter(state);
-  if (repeats !== undefined) return record.state === 'solved' ? recordReview(progress, repeats) : progress;
+  if (repeats !== undefined && scoring === 'ungraded') return recordExerciseProgress(progress, repeats.chapter.slug, repeats.name, record);
+  if (repeats !== undefined) return record.state === 'open' ? progress : recordReview(progress, repeats, record.state === 'solved');
   if (name === undefined || (scoring === 'question' && exerciseProgress(progress, slug, name).attempts > 0)) return progress;
   return recordExerciseProgress(progress, slug, name, record);
 }

@@ -12,7 +12,8 @@ import { takeSnapshot } from '../playback/record-run.ts';
 import { runReaderLine } from '../playback/sandbox-command.ts';
 import { SceneRunner } from '../playback/scene-runner.ts';
 import type { QuestionRequest } from '../practice/round.ts';
-import type { ComparisonPart, ExercisePart, RunPart, Scene } from '../state/page-parts.ts';
+import { drawReplacements } from '../review/items.ts';
+import type { ComparisonPart, ExercisePart, ReviewItem, RunPart, Scene } from '../state/page-parts.ts';
 import { isClusterHidden } from '../state/reader-state.ts';
 import { activeCommandExercise, promptTarget } from './book-commands.ts';
 import type { BookAction, BookEffect, BookState, CommandTarget } from './book-state.ts';
@@ -175,6 +176,8 @@ export class JobRunner {
       case 'draw-question':
       case 'prefetch-question':
         return this.drawQuestion(job.request, job.type === 'draw-question');
+      case 'draw-review':
+        return this.drawReview(job.items);
       case 'read-date':
         return this.dispatchWithDate(job.action);
       case 'compare':
@@ -205,6 +208,10 @@ export class JobRunner {
     const question = this.questions.get(request) ?? (yield* request.draw(this.baseFactory));
     this.questions.set(request, question);
     if (shouldDispatch) yield* this.dispatchWithDate({ type: 'question-drawn', request, question });
+  }
+
+  private *drawReview(items: readonly ReviewItem[]): Task<void> {
+    this.dispatch({ type: 'review-drawn', items: yield* drawReplacements(items, this.baseFactory) });
   }
 
   // biome-ignore lint/correctness/useYield: every job is a task, so that jobs keep their order

@@ -7,10 +7,11 @@ import { headingTargets } from '../links/headings.ts';
 import { relocateBookmark } from '../progress/anchors.ts';
 import { migrateProgress } from '../progress/migrate.ts';
 import { FORMER_CHAPTER_FILES, resolveFormerName } from '../progress/released-names.ts';
-import { missedQuestions } from '../progress/score.ts';
 import { contentSectionsOf } from '../reference/back-matter.ts';
+import { generatorOf, missedQuestions } from '../review/items.ts';
+import { repeatQuestion } from '../review/scenes.ts';
 import { buildScenes, type Scene } from '../state/page-parts.ts';
-import { createReaderState, type ReaderState, resumeReading } from '../state/reader-state.ts';
+import { createReaderState, type ReaderState, recallAnswers, resumeReading } from '../state/reader-state.ts';
 
 export interface BookLocation {
   readonly chapter: number;
@@ -31,7 +32,9 @@ export function buildScenesForReader(chapters: readonly Chapter[], index: number
   const chapter = chapters[index];
   if (chapter === undefined) return [];
   const terms = chapters.slice(0, index).flatMap((earlier) => earlier.terms);
-  return buildScenes(chapter, terms, missedQuestions(chapters[index - 1], progress).slice(0, MAX_REPEATED_QUESTIONS));
+  // A question that can be drawn anew waits for `review`, which has a simulator to draw it.
+  const missed = missedQuestions(chapters[index - 1], progress).filter((item) => generatorOf(item) === undefined);
+  return buildScenes(chapter, terms, missed.slice(0, MAX_REPEATED_QUESTIONS).flatMap(repeatQuestion));
 }
 
 /** Opens a chapter at a location, or at the exact bookmarked position if `at` is given. */
@@ -44,8 +47,9 @@ export function openChapterAt(
   const scenes = buildScenesForReader(chapters, chapter, progress);
   const { exercises } = chapterProgress(progress, chapters[chapter]?.slug ?? '');
   const initial = createReaderState(scenes, scene);
-  if (at?.open !== undefined) return resumeReading(initial, at, exercises);
-  return part < (initial.revealedCounts[scene] ?? 0) ? initial : resumeReading(initial, { open: part + 1 }, exercises);
+  const isRevealed = part < (initial.revealedCounts[scene] ?? 0);
+  const position = at?.open !== undefined ? at : isRevealed ? undefined : { open: part + 1 };
+  return recallAnswers(position === undefined ? initial : resumeReading(initial, position, exercises), exercises);
 }
 
 type NamedLocation = BookLocation & { readonly names: readonly string[] };

@@ -1,12 +1,11 @@
-import { isProblem } from '../../core/problem.ts';
-import { missedQuestions } from '../progress/score.ts';
+import { chapterProgress } from '../../book/progress.ts';
 import { returnToReadingPosition } from '../state/navigation.ts';
-import { type RunPart, reviewScenes } from '../state/page-parts.ts';
-import { createReaderState, type ReaderState, revealedParts, runStateOf, skipAnimation } from '../state/reader-state.ts';
+import type { RunPart } from '../state/page-parts.ts';
+import { type ReaderState, recallAnswers, revealedParts, runStateOf, skipAnimation } from '../state/reader-state.ts';
 import type { BookState, NavigationEntry, VisitedPage } from './book-state.ts';
-import { resetSandboxPanel } from './book-state.ts';
+import { currentChapter, resetSandboxPanel } from './book-state.ts';
 import type { BookLocation } from './locations.ts';
-import { findLocation, openChapterAt } from './locations.ts';
+import { openChapterAt } from './locations.ts';
 
 const MAX_BACK_STACK = 50;
 
@@ -55,15 +54,30 @@ export function goToLocation(state: BookState, place: BookLocation): BookState {
 
 /** Shows no notice about `back`, because a front end with links has its own Back button. */
 export function followLink(state: BookState, place: BookLocation, visited: VisitedPage | undefined): BookState {
-  return { ...goToLocation(state, place), ...visited, notice: undefined };
+  return withSavedAnswers({ ...goToLocation(state, place), ...visited, notice: undefined });
 }
 
 export function goBack(state: BookState): BookState {
   const last = state.backStack.at(-1);
   if (last === undefined) return { ...state, notice: 'There is no jump to return from. ↑ shows earlier examples and sections.' };
   const { chapter, reading, panel, reviewing, practice } = last;
-  return { ...state, chapter, reading, panel, reviewing, practice, overlay: undefined, backStack: state.backStack.slice(0, -1) };
+  return withSavedAnswers({
+    ...state,
+    chapter,
+    reading,
+    panel,
+    reviewing,
+    practice,
+    overlay: undefined,
+    backStack: state.backStack.slice(0, -1),
+  });
 }
+
+/** Points may have been ticked in a review since the reader left the page. */
+const withSavedAnswers = (state: BookState): BookState => ({
+  ...state,
+  reading: recallAnswers(state.reading, chapterProgress(state.progress, currentChapter(state).slug).exercises),
+});
 
 /** Advances past the last part of a chapter or a review. */
 export function leaveChapter(state: BookState): BookState {
@@ -72,24 +86,6 @@ export function leaveChapter(state: BookState): BookState {
   if (state.chapters[chapter] === undefined)
     return { ...state, notice: 'That was the last page. Type practice, review, contents or quit.' };
   return showReading(state, chapter, openChapterAt(state.chapters, { chapter, scene: 0 }, state.progress));
-}
-
-/**
- * Replays the missed questions of the named chapter, or else of the nearest chapter that has any.
- */
-export function startReview(current: BookState, name: string): BookState {
-  const state = current.reviewing ? goBack(current) : current;
-  const { chapters, progress } = state;
-  const place = name === '' ? undefined : findLocation(chapters, name);
-  if (isProblem(place)) return { ...current, notice: place.toString() };
-  const byDistance = [...chapters.keys()].sort((a, b) => Math.abs(a - state.chapter) - Math.abs(b - state.chapter));
-  for (const chapter of place === undefined ? byDistance : [place.chapter]) {
-    const missed = missedQuestions(chapters[chapter], progress);
-    if (missed.length === 0) continue;
-    const terms = new Set(chapters.slice(0, chapter + 1).flatMap((earlier) => earlier.terms));
-    return { ...jump(state, chapter, createReaderState(reviewScenes(missed, terms))), reviewing: true };
-  }
-  return { ...current, notice: `You have no missed questions to review${place === undefined ? '' : ' in that chapter'}.` };
 }
 
 /** Closes an overlay, else an earlier example or the sandbox, else a search result. */

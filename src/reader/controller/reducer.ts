@@ -3,11 +3,12 @@ import { assertDefined, unreachable } from '../../core/unreachable.ts';
 import { reducePresentation } from '../presentation/reducer.ts';
 import { isPresenting } from '../presentation/state.ts';
 import { choiceId } from '../progress/anchors.ts';
-import { recordReview } from '../progress/score.ts';
+import { recordReview } from '../review/items.ts';
 import { moveSelection } from '../state/navigation.ts';
 import {
   advancePlayback,
   exerciseStateOf,
+  isPartFinished,
   isPredictionCorrect,
   type ReaderState,
   revealedParts,
@@ -29,12 +30,13 @@ import { dismiss, followLink, tryExample } from './navigation.ts';
 import { moveOverlaySelection, openOverlayItem } from './overlays.ts';
 import { announceDueSkills, gradePractice, isLookingUp, showQuestion, startPractice } from './practice.ts';
 import { showProgress, showSearch } from './reference-pages.ts';
+import { followReviewChapter, showReview } from './review.ts';
 
 /** The pure reducer: returns the next state and the effects to perform. */
 export function reduceBook(state: BookState, action: BookAction): ReducerResult {
   if (isPresenting(state)) return reducePresentation(state, action, applyAction);
   const applied = applyAction(state, action);
-  const { state: next, effects: prefetches } = gradePractice(applied.state);
+  const { state: next, effects: prefetches } = gradePractice(followReviewChapter(applied.state));
   const effects = [...applied.effects, ...prefetches];
   if (next.reading === state.reading && next.chapter === state.chapter)
     return { state: next.panel.log === state.panel.log ? next : recordProgress(next, state.reading), effects };
@@ -52,6 +54,8 @@ function applyAction(state: BookState, action: BookAction): ReducerResult {
       return startPractice(state, action.options);
     case 'question-drawn':
       return showQuestion(state, action.request, action.question);
+    case 'review-drawn':
+      return withoutEffects(showReview(state, action.items));
     case 'show-progress':
       return withoutEffects(showProgress(state));
     case 'tick':
@@ -149,7 +153,8 @@ function recordProgress(state: BookState, before: ReaderState): BookState {
   let { progress } = state;
   for (const part of revealedParts(reading)) {
     if (part.kind !== 'run') continue;
-    if (part.repeats !== undefined && isPredictionCorrect(reading, part) === true) progress = recordReview(progress, part.repeats);
+    if (part.repeats !== undefined && runStateOf(before, part).state !== 'done' && before.runs.has(part) && isPartFinished(reading, part))
+      progress = recordReview(progress, part.repeats, isPredictionCorrect(reading, part) === true);
     if (part.name === undefined || runStateOf(before, part).state === 'done') continue;
     const correct = isPredictionCorrect(reading, part);
     const { chosen } = runStateOf(reading, part);

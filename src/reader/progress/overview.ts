@@ -7,8 +7,9 @@ import type { SkillStatus } from '../practice/schedule.ts';
 import { describeDueDate, recordOf, statusOf } from '../practice/schedule.ts';
 import type { Skill } from '../practice/skills.ts';
 import { inReadingOrder, listSkills, teachingSection } from '../practice/skills.ts';
+import { describeOutstanding, writtenAnswers } from '../review/items.ts';
 import type { ChapterScore } from './score.ts';
-import { countTasks, missedQuestions, scoreChapter } from './score.ts';
+import { countTasks, describeWrittenAnswers, scoreChapter } from './score.ts';
 
 const STATUS_STYLES: Readonly<Record<SkillStatus, TextStyle>> = { due: 'accent', weak: 'fail', strong: 'ok', 'not started': 'dim' };
 const STATUSES: readonly SkillStatus[] = ['strong', 'due', 'weak', 'not started'];
@@ -39,11 +40,16 @@ export function describeBookResult(learner: Learner, prompt: Prompt = 'book'): r
   const total = (field: keyof ChapterScore): number => scores.reduce((sum, score) => sum + score[field], 0);
   const statuses = STATUSES.map((status) => `${skillsWithStatus(learner, skills, status).length} ${status}`);
   const { command, reason } = suggestNextStep(learner);
+  const written = chapters.flatMap((chapter) => writtenAnswers(chapter, progress));
+  // Nothing has been skipped in a chapter that the reader has not started.
+  const skipped = written.filter(({ chapter, isWritten }) => !isWritten && chapterProgress(progress, chapter.slug).exercises.size > 0);
   const summary: readonly (Line | false)[] = [
     total('questions') > 0 && [
       `Questions: ${ratio(total('right'), total('questions'))} right at first try, ${total('unanswered')} not answered.`,
     ],
     total('exercises') > 0 && [`Exercises: ${ratio(total('solved'), total('exercises'))} solved.`],
+    written.length > 0 && [describeWrittenAnswers(written)],
+    skipped.length > 0 && [`Not written: ${[...new Set(skipped.map(({ section }) => section.number))].join(', ')}.`],
     skills.length > 0 && [`Skills: ${statuses.join(', ')}.`],
     [styled('Next step: ', 'strong'), reason, ...(command === undefined ? [] : describeCommand(command, prompt))],
   ];
@@ -94,9 +100,8 @@ function suggestNextStep(learner: Learner): NextStep {
   const skills = listSkills(chapters);
   const due = describeDueSkills(learner);
   if (due !== undefined) return { reason: due, command: 'practice' };
-  const missed = chapters.flatMap((chapter) => missedQuestions(chapter, progress)).length;
-  if (missed > 0)
-    return { reason: `${missed === 1 ? '1 question waits' : `${missed} questions wait`} for a second try.`, command: 'review' };
+  const missed = describeOutstanding(chapters, progress);
+  if (missed !== undefined) return { reason: `You have ${missed} to try again.`, command: 'review' };
   const weak = skillsWithStatus(learner, skills, 'weak');
   if (weak.length > 0) return { reason: countSkills(weak, 'weak'), command: 'practice' };
   const unread = chapters.find((chapter) => {

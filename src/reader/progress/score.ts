@@ -1,31 +1,12 @@
 import { progressKeysOf } from '../../book/exercises/progress-keys.ts';
 import { kindOf } from '../../book/exercises/registry.ts';
-import {
-  type ChapterProgress,
-  chapterProgress,
-  EMPTY_EXERCISE_PROGRESS,
-  type ReaderProgress,
-  recordExerciseProgress,
-} from '../../book/progress.ts';
+import { type ChapterProgress, chapterProgress, EMPTY_EXERCISE_PROGRESS, type ReaderProgress } from '../../book/progress.ts';
 import type { Chapter, Section } from '../../book/types.ts';
-import type { MissedQuestion } from '../state/page-parts.ts';
+import { formatCount, joinWithAnd } from '../../core/text.ts';
+import type { WrittenAnswer } from '../review/items.ts';
+import { describeOutstanding, writtenAnswers } from '../review/items.ts';
 
-/**
- * Questions of the chapter that were answered wrongly and not yet put right in a review, in reading
- * order.
- */
-export function missedQuestions(chapter: Chapter | undefined, progress: ReaderProgress): readonly MissedQuestion[] {
-  if (chapter === undefined) return [];
-  const { exercises } = chapterProgress(progress, chapter.slug);
-  const missed = new Set([...exercises].flatMap(([name, { state, reviewed }]) => (state === 'missed' && !reviewed ? [name] : [])));
-  // Return early if possible, because accessing `sections` triggers parsing of the chapter.
-  if (missed.size === 0) return [];
-  return chapter.sections.flatMap((section) =>
-    progressKeysOf(section).flatMap((name) => (missed.has(name) ? [{ chapter, section, name }] : [])),
-  );
-}
-
-/** The reader's results in a chapter. Written answers are not graded, so they are not counted. */
+/** The reader's results in a chapter. Written answers are counted by `describeWrittenAnswers`. */
 export interface ChapterScore {
   readonly questions: number;
   /** Questions answered correctly at the first try. */
@@ -60,18 +41,33 @@ export function scoreChapter(chapter: Chapter, progress: ReaderProgress): Chapte
   };
 }
 
-/** The reader's results in a chapter, as Markdown. */
-export function formatChapterScore(chapter: Chapter, progress: ReaderProgress, retryLeadIn: string = 'Type `review` to'): string {
+/** How many answers were written, and how many of their key points the reader has ticked. */
+export function describeWrittenAnswers(answers: readonly WrittenAnswer[]): string {
+  const count = (list: 'covered' | 'uncovered'): number => answers.reduce((sum, answer) => sum + answer[list].length, 0);
+  const assessed = count('covered') + count('uncovered');
+  const points = assessed === 0 ? '' : `, with ${count('covered')} of ${formatCount(assessed, 'key point')} covered`;
+  return `Written answers: ${answers.filter(({ isWritten }) => isWritten).length} of ${answers.length} given${points}.`;
+}
+
+/** The reader's results in a chapter, as Markdown. `retryLeadIn` says how to start a review. */
+export function formatChapterScore(chapter: Chapter, progress: ReaderProgress, retryLeadIn: string): string {
   const { questions, right, unanswered, exercises, solved, helped } = scoreChapter(chapter, progress);
-  const missed = missedQuestions(chapter, progress).length;
+  const written = writtenAnswers(chapter, progress);
+  const skipped = written.filter(({ isWritten }) => !isWritten).map(({ section, title }) => `${title} (${section.number})`);
+  const open = describeOutstanding([chapter], progress);
   const note = (count: number, what: string): string => (count === 0 ? '' : ` (${count} ${what})`);
   const lines = [
     questions > 0 && `Questions: ${right} of ${questions} right at first try${note(unanswered, 'not answered')}.`,
     exercises > 0 && `Exercises: ${solved} of ${exercises} solved${note(helped, 'after seeing the solution')}.`,
-    missed > 0 && `${retryLeadIn} retry the ${missed === 1 ? 'question' : `${missed} questions`} that you missed.`,
+    written.length > 0 && describeWrittenAnswers(written),
+    skipped.length > 0 && `Not written: ${escapeMarkdown(joinWithAnd(skipped))}.`,
+    open !== undefined && `${retryLeadIn} retry the ${open.replace(/^1 /, '')} that you missed.`,
   ].flatMap((line) => (line === false ? [] : [`- ${line}`]));
   return lines.length === 0 ? '' : `**Your results in chapter ${chapter.number}:**\n\n${lines.join('\n')}`;
 }
+
+/** A title is plain text. */
+const escapeMarkdown = (text: string): string => text.replace(/[\\`*_~[\]<&$]/g, '\\$&');
 
 /** Counts the questions and exercises in `sections`. Missed and skipped ones count as done. */
 export function countTasks(
@@ -81,7 +77,3 @@ export function countTasks(
   const names = sections.flatMap(progressKeysOf);
   return { done: names.filter((name) => (exercises.get(name)?.state ?? 'open') !== 'open').length, total: names.length };
 }
-
-/** Records that a missed question has been answered correctly. */
-export const recordReview = (progress: ReaderProgress, { chapter, name }: MissedQuestion): ReaderProgress =>
-  recordExerciseProgress(progress, chapter.slug, name, { ...EMPTY_EXERCISE_PROGRESS, reviewed: true });

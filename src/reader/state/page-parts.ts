@@ -1,7 +1,8 @@
 import type { Interaction } from '../../book/exercises/interaction.ts';
 import type { Scoring } from '../../book/exercises/kind.ts';
 import { kindOf } from '../../book/exercises/registry.ts';
-import { boldText, type ProseNode, paragraphOf } from '../../book/markdown/model.ts';
+import type { ProseNode } from '../../book/markdown/model.ts';
+import type { ExerciseProgress } from '../../book/progress.ts';
 import { inheritedCommands } from '../../book/run/section-setup.ts';
 import type { Chapter, CommandLine, ComparisonBlock, Exercise, PageBlock, Prediction, Section } from '../../book/types.ts';
 import type { Problem } from '../../core/problem.ts';
@@ -71,7 +72,7 @@ export interface RunPart {
    */
   readonly trackedWrites?: Chapter['trackedWrites'];
   /** Set if this repeats a missed question. */
-  readonly repeats?: MissedQuestion;
+  readonly repeats?: ReviewItem;
 }
 
 /** An exercise that has a state machine of its own. */
@@ -82,8 +83,8 @@ export interface ExercisePart {
   readonly exercise: Exercise;
   readonly interaction: Interaction<Exercise>;
   readonly scoring: Scoring;
-  /** Set if this repeats a missed question. */
-  readonly repeats?: MissedQuestion;
+  /** Set if this repeats a missed question or the points that an answer left out. */
+  readonly repeats?: ReviewItem;
 }
 
 /** A chapter section presented as one interactive page. */
@@ -103,6 +104,8 @@ export interface Scene {
   readonly newTerms: readonly string[];
   /** See `Chapter.technical`. */
   readonly technical?: boolean;
+  /** In a review, the index of the chapter that the scene is taken from. */
+  readonly chapter?: number;
 }
 
 /** Returns the `expect` statements of all choices in the run's prediction. */
@@ -121,22 +124,21 @@ export const takesCommands = (part: PagePart | undefined): boolean => part?.kind
 /** The terms that the header may use in a lesson that defines none. */
 export const ASSUMED_TERMS: readonly string[] = ['leader', 'linearizable', 'available'];
 
-/** A question that the reader answered wrongly. */
-export interface MissedQuestion {
+/** A question that the reader answered wrongly, or a written answer that left out key points. */
+export interface ReviewItem {
   readonly chapter: Chapter;
   readonly section: Section;
+  /** The index of its block in the section. */
+  readonly index: number;
   readonly name: string;
+  /** Its saved record at the time when it was listed. */
+  readonly record: ExerciseProgress;
+  /** A newly drawn question, which is asked instead of the original. */
+  readonly replacement?: Exercise;
 }
 
-/**
- * Builds a chapter's scenes. Questions `missed` in the previous chapter are appended to the last
- * scene with their lead-in, as spaced repetition.
- */
-export function buildScenes(
-  chapter: Chapter,
-  earlierTerms: Iterable<string> = [],
-  missed: readonly MissedQuestion[] = [],
-): readonly Scene[] {
+/** Builds a chapter's scenes. `repeated` parts are appended to the last one, before the score. */
+export function buildScenes(chapter: Chapter, earlierTerms: Iterable<string> = [], repeated: readonly PagePart[] = []): readonly Scene[] {
   const knownTerms = new Set([...earlierTerms, ...(chapter.technical === true ? ASSUMED_TERMS : [])]);
   const scenes = contentSectionsOf(chapter).map((section): Scene => {
     for (const term of section.terms) knownTerms.add(term);
@@ -154,11 +156,11 @@ export function buildScenes(
   });
   const last = scenes.at(-1);
   if (last === undefined) return scenes;
-  const parts: readonly PagePart[] = [...last.parts, ...missed.flatMap(repeatQuestion), { kind: 'score' }];
+  const parts: readonly PagePart[] = [...last.parts, ...repeated, { kind: 'score' }];
   return [...scenes.slice(0, -1), { ...last, parts }];
 }
 
-function partOf(block: PageBlock): PagePart {
+export function partOf(block: PageBlock): PagePart {
   switch (block.kind) {
     case 'prose':
       // A built-in chapter's prose is converted when it is first read.
@@ -205,57 +207,4 @@ export function exercisePart(exercise: Exercise): InteractivePart {
     standalone: true,
     ...(lesson === undefined ? {} : { lesson }),
   };
-}
-
-/**
- * Builds the parts that ask a missed question again. The section's earlier runs become hidden
- * setup.
- */
-function repeatQuestion(repeats: MissedQuestion): readonly PagePart[] {
-  const { chapter, section, name } = repeats;
-  const parts = section.blocks.map((block) => partOf(block));
-  const index = parts.findIndex((part) => isInteractivePart(part) && part.name === name);
-  const run = parts[index];
-  // A standalone exercise needs no lead-in, unless it opens its section.
-  const lead =
-    run?.kind === 'run' && run.standalone && index > 1 ? undefined : parts.slice(0, index).findLast((part) => part.kind === 'text');
-  const paragraphs = lead?.kind === 'text' ? lead.nodes.slice(-2) : [];
-  // Drop a leading takeaway paragraph, which concludes the previous question instead of introducing
-  // this one.
-  if (paragraphs.length > 1 && paragraphs[0]?.kind === 'paragraph' && paragraphs[0].content.at(-1)?.kind === 'strong') paragraphs.shift();
-  const text: PagePart = {
-    kind: 'text',
-    nodes: [paragraphOf(boldText(`A question that you missed in ${section.number} (${section.title}):`)), ...paragraphs],
-  };
-  if (!isInteractivePart(run)) return [];
-  // Without its name, the repeated question does not replace the first result.
-  const { name: _, ...unnamed } = run;
-  if (unnamed.kind === 'exercise') return unnamed.scoring === 'question' ? [text, { ...unnamed, repeats }] : [];
-  const earlier = parts.slice(0, index).flatMap((part) => (part.kind === 'run' && !part.standalone ? part.lines : []));
-  return [
-    text,
-    {
-      ...unnamed,
-      repeats,
-      setup: unnamed.standalone ? [] : [...inheritedCommands(chapter, section), ...earlier],
-      standalone: true,
-      trackedWrites: chapter.trackedWrites,
-    },
-  ];
-}
-
-/**
- * One scene per missed question, with the results after the last. The header may use only
- * `knownTerms`.
- */
-export function reviewScenes(missed: readonly MissedQuestion[], knownTerms: ReadonlySet<string>): readonly Scene[] {
-  return missed.map((question, i) => ({
-    slug: question.name,
-    number: 'Review',
-    title: `question ${i + 1} of ${missed.length}`,
-    parts: i === missed.length - 1 ? [...repeatQuestion(question), { kind: 'score' }] : repeatQuestion(question),
-    setup: [],
-    knownTerms,
-    newTerms: [],
-  }));
 }

@@ -244,4 +244,15 @@ export function resumeReading(reading: ReaderState, place: ScenePosition, record
   return (next.revealedCounts[scene] ?? 0) === 0 ? revealNextParts(next) : next;
 }
 
+/** Shows each exercise with what its saved record holds, such as a written answer. */
+export function recallAnswers(reading: ReaderState, records: ReadonlyMap<string, ExerciseProgress>): ReaderState {
+  let next = reading;
+  for (const part of reading.scenes.flatMap(({ parts }) => parts)) {
+    if (part.kind !== 'exercise' || part.interaction.recall === undefined) continue;
+    const record = records.get(part.name ?? '');
+    if (record !== undefined) next = withExerciseState(next, part, part.interaction.recall(exerciseStateOf(next, part), record));
+  }
+  return next;
+}
+
 type ScenePosition = Omit<Bookmark, 'chapter' | 'section'>;

@@ -1,23 +1,38 @@
+import type { InputDevice } from '../../book/exercises/view.ts';
 import type { Block } from '../../view/block.ts';
 import type { BookState } from '../controller/book-state.ts';
 import { currentChapter } from '../controller/book-state.ts';
 import { listSkills } from '../practice/skills.ts';
 import { describeBookResult } from '../progress/overview.ts';
+import { formatChapterScore } from '../progress/score.ts';
+import { describeOutstanding } from '../review/items.ts';
+import { formatReviewScore } from '../review/scenes.ts';
 
-/** What follows the reader's results at the end of a chapter. A review ends without either. */
+/** The reader's results at the end of a chapter or a review, and what follows them. */
 export interface ChapterEnd {
+  /** Markdown. */
+  readonly score: string;
+  /** The command that reviews what is still missed, if anything is. */
+  readonly reviewCommand: string | undefined;
   /** The topic of a round on this chapter, if it teaches any skill. */
   readonly practiceTopic: string | undefined;
   /** The overall result, after the last chapter of a book. */
   readonly overview: readonly Block[];
 }
 
-export function chapterEndOf(state: BookState): ChapterEnd {
-  const { chapters, chapter, reviewing } = state;
+export function chapterEndOf(state: BookState, device: InputDevice): ChapterEnd {
+  const { chapters, chapter, reviewing, reading, progress } = state;
+  const current = currentChapter(state);
+  const command = reviewing || chapters.length === 1 ? 'review' : `review ${current.number}`;
+  const retryLeadIn = device === 'keyboard' ? `Type \`${command}\` to` : 'You can';
   const hasSkills = !reviewing && listSkills(chapters).some((skill) => skill.chapter === chapter);
   const isBookEnd = !reviewing && chapters.length > 1 && chapter === chapters.length - 1;
   return {
-    practiceTopic: hasSkills ? String(currentChapter(state).number) : undefined,
+    score: reviewing
+      ? formatReviewScore(reading.scenes, chapters, progress, retryLeadIn)
+      : formatChapterScore(current, progress, retryLeadIn),
+    reviewCommand: describeOutstanding(reviewing ? chapters : [current], progress) && command,
+    practiceTopic: hasSkills ? String(current.number) : undefined,
     overview: isBookEnd ? describeBookResult(state) : [],
   };
 }

@@ -1,5 +1,6 @@
 import { chapterProgress } from '../../book/progress.ts';
 import type { Line } from '../../view/block.ts';
+import type { TrackedWrite } from '../../view/tracked-writes.ts';
 import type { BookState } from '../controller/book-state.ts';
 import { currentChapter } from '../controller/book-state.ts';
 import type { DiagramOptions } from '../format/cluster-diagram.ts';
@@ -9,7 +10,7 @@ import { renderWriteStatus } from '../format/write-status.ts';
 import type { ClusterSnapshot } from '../playback/record-run.ts';
 import { countTasks } from '../progress/score.ts';
 import { isClusterHidden } from '../state/reader-state.ts';
-import { hiddenNodes, introducedTerms, shouldHideVerdict, visibleSnapshot } from '../state/selectors.ts';
+import { hiddenNodes, introducedTerms, lastVisibleStep, shouldHideVerdict, visibleSnapshot } from '../state/selectors.ts';
 
 /** Returns the reader's own cluster while the sandbox panel shows one, and otherwise the page's. */
 export function headerSnapshot({ panel, reading, link }: BookState): {
@@ -51,12 +52,16 @@ function lastUsedKey({ overview, operations, rows }: ClusterSnapshot): string | 
 /** A link's cluster and a practice question have nothing to do with the open chapter's story. */
 const isOutsideChapter = ({ link, practice }: BookState): boolean => link !== undefined || practice !== undefined;
 
+/** A repeated question tracks the writes of its own chapter. */
+const trackedWritesOf = (state: BookState): readonly TrackedWrite[] =>
+  lastVisibleStep(state.reading).run?.trackedWrites ?? currentChapter(state).trackedWrites;
+
 export const diagramOptions = (state: BookState, snapshot: ClusterSnapshot): DiagramOptions => ({
   lastKey: lastUsedKey(snapshot),
   hidden: headerSnapshot(state).isReaderCluster ? new Set() : hiddenNodes(state.reading),
   knownTerms: introducedTerms(state.reading),
   roles: isOutsideChapter(state) || currentChapter(state).technical === true,
-  keys: isOutsideChapter(state) ? [] : currentChapter(state).trackedWrites.map(({ key }) => key),
+  keys: isOutsideChapter(state) ? [] : trackedWritesOf(state).map(({ key }) => key),
 });
 
 /** Consistency checks are slow, and the header is rendered on every key press. */
@@ -77,16 +82,17 @@ export function headerVerdictLine(state: BookState): Line {
 export function headerWriteStatusLines(state: BookState): readonly Line[] {
   const { snapshot, isReaderCluster } = headerSnapshot(state);
   if (snapshot === undefined || isOutsideChapter(state)) return [];
-  return renderWriteStatus(snapshot, currentChapter(state).trackedWrites, !isReaderCluster && hiddenNodes(state.reading).size > 0);
+  return renderWriteStatus(snapshot, trackedWritesOf(state), !isReaderCluster && hiddenNodes(state.reading).size > 0);
 }
 
-/** The tasks done in the chapter, or the position in a round of practice. */
+/** The tasks done in the chapter, the position in a round, or the chapter under review. */
 export function formatChapterProgress(state: BookState): string {
   if (state.practice !== undefined) {
     const { current, plan } = state.practice;
     return current === undefined ? '' : `${current.request.isContrast ? 'one change · ' : ''}${current.number} of ${plan.length}`;
   }
-  const { sections, slug } = currentChapter(state);
+  const { sections, slug, number } = currentChapter(state);
+  if (state.reviewing) return `chapter ${number}`;
   const { done, total } = countTasks(sections, chapterProgress(state.progress, slug));
   return `${done} of ${total} done`;
 }

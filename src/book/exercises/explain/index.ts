@@ -1,25 +1,34 @@
 import { styled } from '../../../view/block.ts';
 import { EMPTY_EXERCISE_PROGRESS } from '../../progress.ts';
+import type { WrittenProgress } from '../../written-progress.ts';
+import {
+  EMPTY_WRITTEN_PROGRESS,
+  isCovered,
+  latestAnswer,
+  MAX_ANSWER_LENGTH,
+  togglePoint,
+  withWrittenAnswer,
+} from '../../written-progress.ts';
 import type { ExerciseUpdate, Interaction } from '../interaction.ts';
 import type { ExerciseKind } from '../kind.ts';
 import type { ExerciseInput, ExerciseView, InputDevice, ViewPart } from '../view.ts';
 import { askAboutJargon } from './jargon.ts';
 import type { ExplainExercise } from './parse.ts';
 import { parseExplainExercise } from './parse.ts';
+import { formatModelAnswer, reviewPoints, tickVerb } from './review.ts';
 
 export interface WrittenAnswerState {
   /** The reader's text. It can be replaced until the page advances. */
   readonly answer: string;
   /** True if the reader continued without answering. */
   readonly skipped: boolean;
-  /** Indexes of the key points that the reader has marked as covered. */
-  readonly ticked: ReadonlySet<number>;
+  /** The stored answer, with the key points that the reader has marked as covered. */
+  readonly written: WrittenProgress;
 }
 
-const INITIAL_STATE: WrittenAnswerState = { answer: '', skipped: false, ticked: new Set() };
+const INITIAL_STATE: WrittenAnswerState = { answer: '', skipped: false, written: EMPTY_WRITTEN_PROGRESS };
 const POINTS_LABEL = 'A good answer covers:';
 
-const formatModelAnswer = ({ model }: ExplainExercise): string => `**Model answer:** ${model}`;
 const isFinished = ({ answer, skipped }: WrittenAnswerState): boolean => answer !== '' || skipped;
 
 const interaction: Interaction<ExplainExercise, WrittenAnswerState> = {
@@ -38,6 +47,7 @@ const interaction: Interaction<ExplainExercise, WrittenAnswerState> = {
   reservedLines: ({ model }, state, measure) => (isFinished(state) ? 0 : measure.view({ ...state, answer: model }) - measure.view(state)),
   save: ({ answer }) => ({ typed: answer === '' ? [] : [answer] }),
   restore: (saved) => ({ ...INITIAL_STATE, answer: saved?.typed?.[0] ?? '', skipped: saved === undefined }),
+  recall: (state, { written }) => (written === undefined ? state : { ...state, answer: state.answer || latestAnswer(written), written }),
   present: (state, showsAnswer) => ({ ...state, skipped: showsAnswer }),
 };
 
@@ -48,6 +58,7 @@ export const explainKind: ExerciseKind<ExplainExercise> = {
   scoring: 'ungraded',
   minutes: 1,
   player: interaction,
+  selfAssessment: { points: ({ points }) => points, review: reviewPoints },
   readingText: ({ model }) => [model],
   validate: () => [],
   hasAssertion: () => false,
@@ -67,24 +78,33 @@ function updateWrittenAnswer(
   input: ExerciseInput,
 ): ExerciseUpdate<WrittenAnswerState> | undefined {
   if (input.type === 'pass') return { state: { ...state, skipped: true } };
-  if (input.type === 'answer')
-    return { state: { ...state, answer: input.text }, record: { ...EMPTY_EXERCISE_PROGRESS, state: 'solved', attempts: 1 } };
-  if (input.type !== 'choose' || points[input.index] === undefined || state.answer === '') return undefined;
-  const ticked = new Set(state.ticked);
-  if (!ticked.delete(input.index)) ticked.add(input.index);
-  return { state: { ...state, ticked } };
+  if (input.type === 'answer') {
+    const update = storeAnswer({ ...state, answer: input.text, written: withWrittenAnswer(state.written, input.text, points) });
+    return input.text.length > MAX_ANSWER_LENGTH
+      ? { ...update, notice: `Only the first ${MAX_ANSWER_LENGTH} characters are kept.` }
+      : update;
+  }
+  const point = input.type === 'choose' ? points[input.index] : undefined;
+  if (point === undefined || state.answer === '') return undefined;
+  // An answer from an earlier release is only in the bookmark, so it is stored with its first tick.
+  return storeAnswer({ ...state, written: togglePoint(withWrittenAnswer(state.written, state.answer, points), point) });
 }
+
+const storeAnswer = (state: WrittenAnswerState): ExerciseUpdate<WrittenAnswerState> => ({
+  state,
+  record: { ...EMPTY_EXERCISE_PROGRESS, state: 'solved', attempts: 1, written: state.written },
+});
 
 /** Once the question is answered or passed, the model answer and its key points follow. */
 function viewWrittenAnswer(exercise: ExplainExercise, state: WrittenAnswerState, device: InputDevice): ExerciseView {
   const { to, title, question, points } = exercise;
-  const { answer, ticked } = state;
+  const { answer, written } = state;
   const jargonQuestion = to === undefined ? undefined : askAboutJargon(answer);
   const parts: ViewPart[] = [{ kind: 'text-answer', answer, reply: jargonQuestion && `> **${to}:** ${jargonQuestion}` }];
   if (isFinished(state)) parts.push({ kind: 'feedback', markdown: formatModelAnswer(exercise) });
   if (isFinished(state) && points.length > 0) {
-    const instruction = `${device === 'keyboard' ? 'Press the number of' : 'Tick'} each point that your answer covers:`;
-    const options = points.map((text, i) => ({ text, enabled: answer !== '', picked: ticked.has(i) }));
+    const instruction = `${tickVerb(device)} each point that your answer covers:`;
+    const options = points.map((text) => ({ text, enabled: answer !== '', picked: isCovered(written, text) }));
     parts.push({ kind: 'ticks', title: answer === '' ? POINTS_LABEL : instruction, options });
   }
   return {

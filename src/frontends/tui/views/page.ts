@@ -1,7 +1,5 @@
 import type { ReaderProgress } from '../../../book/progress.ts';
 import { maxOf, pushAll } from '../../../core/arrays.ts';
-import { currentChapter } from '../../../reader/controller/book-state.ts';
-import { formatChapterScore } from '../../../reader/progress/score.ts';
 import { isInteractivePart, type PagePart, type RunPart } from '../../../reader/state/page-parts.ts';
 import { exerciseStateOf, exerciseViewOf, revealedParts, runStateOf, takesText } from '../../../reader/state/reader-state.ts';
 import { feedbackFor, questionViewOf } from '../../../reader/state/selectors.ts';
@@ -91,9 +89,9 @@ export function renderPart(state: TuiState, part: PagePart, draw: RowRenderer): 
 }
 
 function renderChapterEnd(state: TuiState, draw: RowRenderer): readonly string[] {
-  const { practiceTopic, overview } = chapterEndOf(state);
+  const { score: results, practiceTopic, overview } = chapterEndOf(state, 'keyboard');
   const offer = practiceTopic === undefined ? '' : `Type \`practice ${practiceTopic}\` for a round of new questions on this chapter.`;
-  const score = draw.markdown(`${formatChapterScore(currentChapter(state), state.progress)}\n\n${offer}`);
+  const score = draw.markdown(`${results}\n\n${offer}`);
   if (overview.length === 0) return score;
   return [...score, '', ...draw.markdown('**The whole book:**'), '', ...render(overview, { ...draw.look, width: draw.width })];
 }

@@ -1,6 +1,4 @@
 import type { ReactNode } from 'react';
-import { currentChapter } from '../../../reader/controller/book-state.ts';
-import { formatChapterScore, missedQuestions } from '../../../reader/progress/score.ts';
 import { chapterEndOf } from '../../../reader/wording/chapter-end.ts';
 import { useBook } from '../book-context.ts';
 import { Markdown } from '../markdown.tsx';
@@ -9,16 +7,14 @@ import { ActionButton } from './action-button.tsx';
 
 export function ChapterScore(): ReactNode {
   const { state } = useBook();
-  const chapter = currentChapter(state);
-  const score = formatChapterScore(chapter, state.progress, 'You can');
-  const { practiceTopic, overview } = chapterEndOf(state);
+  const { score, reviewCommand, practiceTopic, overview } = chapterEndOf(state, 'pointer');
   if (score === '' && practiceTopic === undefined && overview.length === 0) return null;
   return (
     <div className="card part-stack">
       <Markdown source={score} />
       <div className="part-actions">
-        {missedQuestions(chapter, state.progress).length > 0 && (
-          <ActionButton action={{ type: 'run-command', line: 'review' }}>Review missed questions</ActionButton>
+        {reviewCommand !== undefined && (
+          <ActionButton action={{ type: 'run-command', line: reviewCommand }}>Review missed questions</ActionButton>
         )}
         {practiceTopic !== undefined && (
           <ActionButton action={{ type: 'run-command', line: `practice ${practiceTopic}` }}>Practise this chapter</ActionButton>

@@ -1,0 +1,46 @@
+import { styled } from '../../../view/block.ts';
+import { EMPTY_EXERCISE_PROGRESS } from '../../progress.ts';
+import type { WrittenProgress } from '../../written-progress.ts';
+import { isCovered, togglePoint, uncoveredPoints } from '../../written-progress.ts';
+import type { Interaction } from '../interaction.ts';
+import type { InputDevice } from '../view.ts';
+import type { ExplainExercise } from './parse.ts';
+
+export const formatModelAnswer = ({ model }: ExplainExercise): string => `**Model answer:** ${model}`;
+export const tickVerb = (device: InputDevice): string => (device === 'keyboard' ? 'Press the number of' : 'Tick');
+
+/** Lists the points that a stored answer left out, to be ticked. It never blocks the page. */
+export function reviewPoints(exercise: ExplainExercise, stored: WrittenProgress): Interaction<ExplainExercise, WrittenProgress> {
+  const points = uncoveredPoints(stored, exercise.points);
+  return {
+    initial: stored,
+    instructions: () => ({ keys: [styled('a number ticks a point', 'dim')], reminder: '', presenterKeys: [] }),
+    takesText: () => false,
+    load: () => undefined,
+    update(_, state, input) {
+      const point = input.type === 'choose' ? points[input.index] : undefined;
+      if (point === undefined) return undefined;
+      const written = togglePoint(state, point);
+      return { state: written, record: { ...EMPTY_EXERCISE_PROGRESS, written } };
+    },
+    isFinished: () => true,
+    view: ({ title, question }, written, device) => ({
+      title: `${title}: points that you left out`,
+      question,
+      parts: [
+        {
+          kind: 'ticks',
+          title: `${tickVerb(device)} each point that you can now cover:`,
+          options: points.map((text) => ({ text, enabled: true, picked: isCovered(written, text) })),
+        },
+        { kind: 'feedback', markdown: formatModelAnswer(exercise) },
+      ],
+      actions: [],
+      announcement: [],
+    }),
+    reservedLines: () => 0,
+    save: () => ({}),
+    restore: () => stored,
+    present: (state) => state,
+  };
+}

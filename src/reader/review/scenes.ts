@@ -1,0 +1,101 @@
+import { kindOf } from '../../book/exercises/registry.ts';
+import { boldText, paragraphOf } from '../../book/markdown/model.ts';
+import type { ReaderProgress } from '../../book/progress.ts';
+import { exerciseProgress } from '../../book/progress.ts';
+import { inheritedCommands } from '../../book/run/section-setup.ts';
+import type { Chapter, Prediction } from '../../book/types.ts';
+import { SeededRandom, seedOf } from '../../core/random.ts';
+import { assertDefined } from '../../core/unreachable.ts';
+import type { PagePart, ReviewItem, Scene } from '../state/page-parts.ts';
+import { ASSUMED_TERMS, exercisePart, isInteractivePart, partOf } from '../state/page-parts.ts';
+import { describeSetup, leadInOf } from './context.ts';
+import { describeOutstanding, exerciseOf, writtenAnswers } from './items.ts';
+
+/**
+ * Moves every choice along one random cycle, by a distance that depends on the number of attempts.
+ * So no choice has its original place or, if there are more than two, that of the last attempt.
+ */
+function reorderChoices(prediction: Prediction, { name, record }: ReviewItem): Prediction {
+  const { choices } = prediction;
+  const cycle = new SeededRandom(seedOf(name), 'review').shuffle([...choices.keys()]);
+  const distance = 1 + (record.attempts % (choices.length - 1));
+  const sourceOf = (place: number): number => cycle[(cycle.indexOf(place) + distance) % cycle.length] ?? place;
+  return { ...prediction, choices: choices.map((choice, place) => choices[sourceOf(place)] ?? choice) };
+}
+
+/** The parts that ask a missed question again. The section's earlier runs become hidden setup. */
+export function repeatQuestion(repeats: ReviewItem): readonly PagePart[] {
+  const { chapter, section, index, replacement } = repeats;
+  const original =
+    replacement === undefined ? partOf(assertDefined(section.blocks[index], 'an item has a block')) : exercisePart(replacement);
+  if (!isInteractivePart(original)) return [];
+  // Without its name, the repeated question does not replace the first result.
+  const { name: _, ...part } = original;
+  const place = `${section.number} (${section.title})`;
+  const intro =
+    replacement === undefined
+      ? [paragraphOf(boldText(`A question that you missed in ${place}:`)), ...leadInOf(section.blocks, index)]
+      : [paragraphOf(boldText(`Like a question that you missed in ${place}:`))];
+  if (part.kind === 'exercise')
+    return [
+      { kind: 'text', nodes: intro },
+      { ...part, repeats },
+    ];
+  const earlier = section.blocks.slice(0, index).flatMap((block) => (block.kind === 'run' ? block.lines : []));
+  const setup = part.standalone ? [] : [...inheritedCommands(chapter, section), ...earlier];
+  const prediction = part.prediction && reorderChoices(part.prediction, repeats);
+  return [
+    { kind: 'text', nodes: [...intro, ...describeSetup(setup, part.lines)] },
+    { ...part, ...(prediction && { prediction }), repeats, setup, standalone: true, trackedWrites: chapter.trackedWrites },
+  ];
+}
+
+function partsOf(item: ReviewItem): readonly PagePart[] {
+  const exercise = exerciseOf(item);
+  const { written } = item.record;
+  const interaction = exercise && written && kindOf(exercise).selfAssessment?.review(exercise, written);
+  if (exercise === undefined || interaction === undefined) return repeatQuestion(item);
+  return [{ kind: 'exercise', exercise, interaction, scoring: 'ungraded', repeats: item }];
+}
+
+/** One scene per item, with the results after the last. */
+export function reviewScenes(items: readonly ReviewItem[], chapters: readonly Chapter[]): readonly Scene[] {
+  return items.map((item, i) => {
+    const chapter = chapters.indexOf(item.chapter);
+    const technical = item.chapter.technical === true;
+    const terms = chapters.slice(0, chapter + 1).flatMap((earlier) => earlier.terms);
+    return {
+      slug: item.name,
+      number: 'Review',
+      title: `question ${i + 1} of ${items.length}`,
+      parts: i === items.length - 1 ? [...partsOf(item), { kind: 'score' }] : partsOf(item),
+      setup: [],
+      knownTerms: new Set([...terms, ...(technical ? ASSUMED_TERMS : [])]),
+      newTerms: [],
+      technical,
+      chapter,
+    };
+  });
+}
+
+/** The results of the review in `scenes`, and what is left in the whole book, as Markdown. */
+export function formatReviewScore(
+  scenes: readonly Scene[],
+  chapters: readonly Chapter[],
+  progress: ReaderProgress,
+  retryLeadIn: string,
+): string {
+  const items = scenes.flatMap(({ parts }) => parts.filter(isInteractivePart)).flatMap(({ repeats }) => repeats ?? []);
+  const questions = items.filter(({ record }) => record.written === undefined);
+  const right = questions.filter(({ chapter, name }) => exerciseProgress(progress, chapter.slug, name).reviewed).length;
+  const answers = items.flatMap(({ chapter, name }) => writtenAnswers(chapter, progress).filter((answer) => answer.name === name));
+  const covered = answers.flatMap((answer) => answer.covered).length;
+  const points = covered + answers.flatMap((answer) => answer.uncovered).length;
+  const open = describeOutstanding(chapters, progress);
+  const lines = [
+    questions.length > 0 && `Questions: ${right} of ${questions.length} right this time.`,
+    answers.length > 0 && `Key points of these written answers: ${covered} of ${points} covered.`,
+    open === undefined ? 'Nothing is left to review.' : `${retryLeadIn} retry the remaining ${open.replace(/^1 /, '')}.`,
+  ].flatMap((line) => (line === false ? [] : [`- ${line}`]));
+  return `**Your results in this review:**\n\n${lines.join('\n')}`;
+}

@@ -1,0 +1,239 @@
+import { describe, expect, it } from 'vitest';
+import { progressKeysOf } from '../../src/book/exercises/progress-keys.ts';
+import { plainText } from '../../src/book/markdown/model.ts';
+import type { ExerciseProgress, ReaderProgress } from '../../src/book/progress.ts';
+import {
+  EMPTY_EXERCISE_PROGRESS,
+  EMPTY_PROGRESS,
+  exerciseProgress,
+  mergeProgress,
+  parseProgress,
+  recordExerciseProgress,
+  serializeProgress,
+} from '../../src/book/progress.ts';
+import type { Chapter } from '../../src/book/types.ts';
+import { MAX_ANSWER_LENGTH } from '../../src/book/written-progress.ts';
+import { buildScenesForReader } from '../../src/reader/controller/locations.ts';
+import { listReviewItems } from '../../src/reader/review/items.ts';
+import { repeatQuestion } from '../../src/reader/review/scenes.ts';
+import type { ReviewItem } from '../../src/reader/state/page-parts.ts';
+import { partOf } from '../../src/reader/state/page-parts.ts';
+import { revealedParts, runStateOf } from '../../src/reader/state/reader-state.ts';
+import { buildChapter, codeFence } from '../book/chapter-fixtures.ts';
+import { readProjectFile } from '../harness/transcripts.ts';
+import { book, type HeadlessReader, readerAt, reopen } from './headless-reader.ts';
+
+const MISSED: ExerciseProgress = { ...EMPTY_EXERCISE_PROGRESS, state: 'missed', attempts: 1 };
+
+/** Progress in which the named questions of the book, or else all of them, were missed. */
+function missing(...names: readonly string[]): ReaderProgress {
+  let progress = EMPTY_PROGRESS;
+  for (const { slug, sections } of book)
+    for (const name of sections.flatMap(progressKeysOf))
+      if (names.length === 0 || names.includes(`${slug}/${name}`)) progress = recordExerciseProgress(progress, slug, name, MISSED);
+  return progress;
+}
+
+function currentRun({ state }: HeadlessReader) {
+  const run = revealedParts(state.reading).find((part) => part.kind === 'run') ?? expect.unreachable('no run is shown');
+  const [correct = -1] = runStateOf(state.reading, run).recording?.correctChoices ?? [];
+  return { run, correct, right: String(correct + 1), wrong: correct === 0 ? '2' : '1' };
+}
+
+describe('a repeated prediction', () => {
+  const items = listReviewItems(book, missing());
+  const contextOf = (ask: string): string => {
+    const parts = items.map(repeatQuestion).find(([, run]) => run?.kind === 'run' && run.prediction?.ask.includes(ask));
+    return parts?.[0]?.kind === 'text' ? plainText(parts[0].nodes) : expect.unreachable(ask);
+  };
+
+  it.each([
+    ['How long does W = 3 take', /Mara tries waiting.*So far: use cassandra net=wan/, /ABD|read repair/],
+    ['read work at home', /second data centre/, /secondary index|So far/],
+    ['pods are mailing tickets', /mails each buyer.*partition cp1 n1/, /lease/],
+    ['What happens to his write', /2\.6/, /Byzantine/],
+  ])('has only its own context in "%s"', (ask, wanted, unrelated) => {
+    expect(contextOf(ask)).toMatch(wanted);
+    expect(contextOf(ask)).not.toMatch(unrelated);
+  });
+
+  it('moves every choice away from its place in the book and in the previous review', () => {
+    const choicesAfter = (item: ReviewItem, attempts: number) =>
+      repeatQuestion({ ...item, record: { ...MISSED, attempts } }).flatMap(
+        (part) => (part.kind === 'run' && part.prediction?.choices) || [],
+      );
+    expect(items.length).toBeGreaterThan(100);
+    for (const item of items) {
+      const part = partOf(item.section.blocks[item.index] ?? expect.unreachable());
+      const original = (part.kind === 'run' && part.prediction?.choices) || [];
+      for (let attempts = 1; attempts < 5; attempts++) {
+        const [choices, next] = [choicesAfter(item, attempts), choicesAfter(item, attempts + 1)];
+        expect(new Set(choices)).toEqual(new Set(original));
+        expect(choices.filter((choice, i) => choice === original[i] || (choices.length > 2 && choice === next[i]))).toEqual([]);
+      }
+    }
+  });
+});
+
+describe('review', () => {
+  const [first, third] = [book[0], book[2]].map((chapter) => `${chapter?.slug}/${chapter?.sections.flatMap(progressKeysOf)[0]}`);
+  const start = (): Promise<HeadlessReader> => readerAt('5', { progress: missing(first ?? '', third ?? '') });
+
+  it.each([
+    ['review', /question 1 of 2 +chapter 1/],
+    ['review all', /question 1 of 2 +chapter 1/],
+    ['review 3', /question 1 of 1 +chapter 3/],
+    ['review 2', /no missed questions to review in that chapter/],
+    ['review 77', /there is no chapter/],
+  ])('selects chapters with %j', async (line, screen) => {
+    const reader = await start();
+    await reader.type(line);
+    expect(reader.screen).toMatch(screen);
+  });
+
+  it("shows each question's chapter, scores the whole review and returns", async () => {
+    const reader = await start();
+    await reader.type('review');
+    expect(reader.screen).toContain('Ana paid');
+    await reader.answer(currentRun(reader).right);
+    await reader.advanceToQuestion();
+    expect(reader.screen).toMatch(/question 2 of 2 +chapter 3/);
+    expect(reader.screen).not.toContain('Ana paid');
+    const { wrong, correct } = currentRun(reader);
+    await reader.answer(wrong);
+    await reader.advanceToQuestion();
+    expect(reader.screen).toMatch(/1 of 2 right this time.*remaining question/s);
+    await reader.type('review');
+    expect(currentRun(reader).correct).not.toBe(correct);
+    await reader.type('back');
+    expect(reader.state).toMatchObject({ chapter: 4, reviewing: false });
+  });
+
+  it('draws a new question for an exercise that has a generator', async () => {
+    const scenario = `
+kind: predict
+slug: sides
+title: Sides
+vary: { at: [a, b, c], cut: [a, b, c] }
+setup: use etcd; set x 1; partition $cut; wait 5s
+question: What does $at answer?
+command: read x@$at
+choices:
+  - { outcome: ok, rule: It has a quorum. }
+  - { text: no value, expect: expect not ok, rule: It has no quorum. }`;
+    const lesson = buildChapter(codeFence('exercise', scenario));
+    const progress = recordExerciseProgress(EMPTY_PROGRESS, 'small', 'sides', MISSED);
+    const reader = await readerAt('7', { progress }, [lesson]);
+    const cases = new Set<string>();
+    for (let i = 0; i < 5; i++) {
+      await reader.type('review');
+      const { run, wrong } = currentRun(reader);
+      cases.add(run.lines.map(({ source }) => source).join());
+      await reader.answer(wrong);
+    }
+    expect(cases.size).toBeGreaterThan(1);
+    await reader.type('review');
+    await reader.answer(currentRun(reader).right);
+    expect(exerciseProgress(reader.state.progress, 'small', 'sides')).toMatchObject({ state: 'missed', reviewed: true, attempts: 6 });
+    expect(buildScenesForReader([lesson, lesson], 1, progress)[0]?.parts.map(({ kind }) => kind)).toEqual(['run', 'score']);
+  });
+
+  it.each(['compare-vectors', 'diagnose-etcd'])('asks a missed %s anew until it is answered correctly', async (slug) => {
+    const [fence = ''] = /^```exercise.*^```/ms.exec(readProjectFile(`chapters/practice/${slug}.md`)) ?? [];
+    const lesson = buildChapter(fence.replace(/^see: .*\n/m, ''));
+    const reader = await readerAt('7', { progress: recordExerciseProgress(EMPTY_PROGRESS, 'small', slug, MISSED) }, [lesson]);
+    const record = (): ExerciseProgress => exerciseProgress(reader.state.progress, 'small', slug);
+    for (let attempts = 1; attempts < 30 && record().reviewed !== true; attempts++) {
+      expect(record().attempts).toBe(attempts);
+      await reader.type('review');
+      expect(reader.screen).toContain('Like a question that you missed');
+      await reader.answer('1');
+    }
+    expect(record()).toMatchObject({ state: 'missed', reviewed: true });
+  });
+});
+
+describe('a written answer', () => {
+  const lessonWith = (points: string): readonly Chapter[] => [
+    buildChapter(codeFence('exercise', `kind: explain\nslug: why\ntitle: Say why\nquestion: Why?\nmodel: Because.\npoints: [${points}]`)),
+  ];
+  const lesson = lessonWith('cause, cost, cure');
+  const writtenIn = (progress: ReaderProgress) => exerciseProgress(progress, 'small', 'why').written;
+
+  async function answered(text: string, ...ticks: readonly string[]): Promise<HeadlessReader> {
+    const reader = await readerAt('why', {}, lesson);
+    await reader.type(text);
+    await reader.press(...ticks);
+    return reader;
+  }
+
+  it('brings unticked points back until they are ticked', async () => {
+    const reader = await answered('banana', '2', 'return');
+    expect(reader.screen).toMatch(/1 of 1 given, with 1 of 3 key points covered.*retry the 2 key points/s);
+    await reader.type('review');
+    expect(reader.screen).toMatch(/Why\?.*1 · cause\s+2 · cure.*Because/s);
+    await reader.press('1', '2', 'return');
+    expect(reader.screen).toContain('Nothing is left to review');
+    await reader.type('back');
+    await reader.press('pageup');
+    expect(reader.screen).toMatch(/✓ cause.*✓ cost.*✓ cure/s);
+    expect(listReviewItems(lesson, (await reopen(reader)).state.progress)).toEqual([]);
+  });
+
+  it('is shown again with its ticks, after the points are reordered or extended', async () => {
+    const { progress } = (await reopen(await answered('**banana** <b>', '1', '3', '3'))).state;
+    const edited = lessonWith('cure, new, cause, cost');
+    const reader = await readerAt('why', { progress }, edited);
+    expect(reader.screen).toMatch(/\*\*banana\*\* <b>.*· cure.*· new.*✓ cause.*· cost/s);
+    expect(listReviewItems(edited, progress)).toMatchObject([{ uncovered: ['cure', 'cost'] }]);
+  });
+
+  it('is named in the results if it was skipped', async () => {
+    const reader = await readerAt('why', {}, lesson);
+    await reader.press('return', 'return', 'return');
+    expect(reader.screen).toMatch(/0 of 1 done.*Written answers: 0 of 1 given\..*Not written: Say why \(7\)/s);
+  });
+
+  it('has no outstanding points in a record from an earlier release', async () => {
+    const progress = recordExerciseProgress(EMPTY_PROGRESS, 'small', 'why', { ...EMPTY_EXERCISE_PROGRESS, state: 'solved', attempts: 1 });
+    const reader = await readerAt('why', { progress }, lesson);
+    expect(listReviewItems(lesson, progress)).toEqual([]);
+    await reader.type('progress');
+    expect(reader.screen).toContain('Written answers: 1 of 1 given.');
+  });
+
+  it('keeps the answers and ticks of two open readers, and a later untick', async () => {
+    const [one, two] = [await answered('one', '1'), await answered('two', '2')];
+    const [a, b] = [one.state.progress, two.state.progress];
+    const merged = mergeProgress(a, b);
+    expect(writtenIn(merged)).toEqual(writtenIn(mergeProgress(b, merged)));
+    expect(writtenIn(merged)).toEqual(writtenIn(mergeProgress(b, a)));
+    expect(writtenIn(merged)?.answers.map(({ text }) => text)).toEqual(['one', 'two']);
+    expect(listReviewItems(lesson, merged)).toMatchObject([{ uncovered: ['cure'] }]);
+    await one.press('1');
+    expect(listReviewItems(lesson, mergeProgress(merged, one.state.progress))).toMatchObject([{ uncovered: ['cause', 'cure'] }]);
+  });
+
+  it('is stored in bounded space and in format version 1', async () => {
+    const reader = await answered('banana');
+    for (const letter of 'abcde') reader.dispatch({ type: 'submit-answer', answer: letter.repeat(MAX_ANSWER_LENGTH + 1) });
+    expect(reader.state.notice).toContain('first 4000 characters');
+    const { version, chapters } = JSON.parse(serializeProgress(reader.state.progress));
+    expect(version).toBe(1);
+    expect(chapters.small.exercises.why.written.answers).toMatchObject(
+      [...'edc'].map((letter) => ({ text: letter.repeat(MAX_ANSWER_LENGTH) })),
+    );
+  });
+
+  it('survives damaged entries, and loads no control characters', () => {
+    const written = { answers: [7, { revision: 1, text: '\u001b[2Jhi' }], points: { a: 'x', b: 1 }, later: true };
+    const why = { ...EMPTY_EXERCISE_PROGRESS, written };
+    const { progress, file } = parseProgress(JSON.stringify({ version: 1, chapters: { small: { exercises: { why } } } }));
+    expect(file).toBe('fine');
+    expect(JSON.parse(serializeProgress(progress)).chapters.small.exercises.why.written).toEqual({
+      answers: [{ revision: 1, text: '·[2Jhi' }],
+      points: { b: 1 },
+      later: true,
+    });
+  });
+});
