@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import type { Page } from 'playwright-core';
 import { expect, it } from 'vitest';
+import { questionOf } from '../../src/book/exercises/drill/parse.ts';
 import { parseProgress } from '../../src/book/progress.ts';
 import { assertDefined } from '../../src/core/unreachable.ts';
 import { loadExportInput } from '../../src/frontends/export/load-input.ts';
@@ -62,6 +63,17 @@ async function answerInBoth(page: Page, reader: HeadlessReader, part: Interactiv
     case 'timeline':
       await main.locator('.choice:enabled').first().click();
       return reader.press('1');
+    case 'drill': {
+      const { form, answer } = questionOf(part.exercise);
+      if (form.choices !== undefined) {
+        await main.locator('.choice:enabled').first().click();
+        return reader.press('1');
+      }
+      await main.getByLabel('Answer with').fill(answer);
+      await main.getByLabel('Answer with').press('Enter');
+      await main.locator('.part').last().getByText('✓ Correct').waitFor();
+      return reader.type(answer);
+    }
     case 'explain':
       await main.getByLabel('Your answer').fill('It has no quorum.');
       await main.getByRole('button', { name: 'Submit answer' }).click();

@@ -2,6 +2,7 @@ import '../harness/systems.ts';
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { listChapters, parseBook } from '../../src/book/contents.ts';
+import { questionOf } from '../../src/book/exercises/drill/parse.ts';
 import { progressKeysOf } from '../../src/book/exercises/progress-keys.ts';
 import { EMPTY_PROGRESS, exerciseProgress, parseProgress, serializeProgress } from '../../src/book/progress.ts';
 import { openSession } from '../../src/commands/index.ts';
@@ -64,6 +65,10 @@ function answerTo(part: InteractivePart): readonly BookAction[] {
     case 'design':
     case 'order':
       return [submit('solution')];
+    case 'drill': {
+      const { form, answer } = questionOf(part.exercise);
+      return [form.choices === undefined ? submit(answer) : { type: 'choose', index: 0 }];
+    }
     case 'explain':
       return [submit('The node cannot reach a majority.')];
     case 'do':

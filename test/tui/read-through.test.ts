@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { questionOf } from '../../src/book/exercises/drill/parse.ts';
 import { assertDefined } from '../../src/core/unreachable.ts';
 import { styledWidth } from '../../src/frontends/tui/markdown/ansi-width.ts';
 import { hasMoreBelow, visibleRowsEnd } from '../../src/frontends/tui/state/scroll.ts';
@@ -84,6 +85,13 @@ async function solve(reader: HeadlessReader): Promise<void> {
     return;
   }
   if (part.exercise.kind === 'timeline') return reader.press('2');
+  if (part.exercise.kind === 'drill') {
+    const { form, answer, explanation } = questionOf(part.exercise);
+    await (form.choices === undefined ? reader.type(answer) : reader.press(String(form.choices.indexOf(answer) + 1)));
+    expect.soft(reader.screen).toContain('✓ Correct: ');
+    expect.soft(reader.screen.replace(/\s+/g, ' ')).toContain(explanation.slice(-30));
+    return;
+  }
   if (!takesCommands(part)) {
     await reader.type('solution');
     expect(exerciseStateOf(reader.state.reading, part).result?.correct, part.name).toBe(true);

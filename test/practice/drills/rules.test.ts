@@ -64,7 +64,7 @@ describe.each(DRILLS.map(({ name }) => name))('the drill %s', (skill) => {
   });
 
   it('fits one screen in ASCII, and keeps its figure beside the feedback', () => {
-    const draw = createRowRenderer(76, { colour: false, ascii: true });
+    const draw = createRowRenderer(74, { colour: false, ascii: true });
     for (const [{ exercise, question }, other] of pairsOf(skill).slice(0, 60)) {
       for (const state of [drillInteraction.initial, { answer: other.answer }]) {
         const rows = renderExercise(drillInteraction.view(exercise, state, 'keyboard'), '', 18, draw);

@@ -25,7 +25,7 @@ export function renderExercise({ title, question, parts, problem }: ExerciseView
     ...renderParts(parts.slice(split)),
     ...(problem === undefined ? [] : draw.wrap([styled(`✗ ${problem.toString()}`, 'error')])),
   ];
-  const typed = parts.some(({ kind }) => kind === 'short-answer') ? draft : text === undefined ? '' : draft || text.answer;
+  const typed = text === undefined ? '' : draft || text.answer;
   const answer = typed === '' ? [] : draw.indent(2, (inner) => inner.wrap([styled(typed, 'strong')]));
   const whole = [...above, ...afterBlankRow(answer)];
   const available = Math.max(2, height - below.length - 1);
@@ -65,6 +65,7 @@ function renderViewPart(part: ViewPart, draw: RowRenderer): Rows {
     case 'text-answer':
       return renderMarkdown(part.reply ?? '', draw);
     case 'short-answer':
+      // The draft stays at the prompt. A copy here could push the question off the screen.
       return afterBlankRow(renderMarkdown(part.reply ?? '', draw));
     case 'commands':
       // The prompt is always on the screen.

@@ -44,7 +44,10 @@ export const crdtCounterMerge: Drill<Cluster> = {
   generate(random, target) {
     const counters = target % 3 === 0 ? 1 : 2;
     let cluster: Cluster = range(NODES).map(() => range(counters).map(() => new DottedCrdt()));
-    for (const _ of range(6 + 5 * counters)) {
+    for (const node of range(NODES)) cluster = increment(cluster, node, 0, random.int(1, 3));
+    const shared = cluster.reduce(merge);
+    cluster = cluster.map(() => shared);
+    for (const _ of range(4 + 4 * counters)) {
       const [node = 0, other = 0] = random.shuffle(range(NODES));
       cluster = random.chance(0.35)
         ? cluster.with(node, merge(replicaOf(cluster, node), replicaOf(cluster, other)))

@@ -84,9 +84,9 @@ export const strongestModel: Drill<History> = {
   generate(random, target) {
     const history = generateHistory(random, random.shuffle(WRITES), random.int(3, 4));
     const reads = readsOf(history);
-    // Whatever the answer, both keys are read, and some read begins after a write and misses it.
+    // Whatever the answer, both keys are read as unwritten, and a read misses a write above it.
     const isRich =
-      new Set(reads.map(({ key }) => key)).size === WRITES.length &&
+      WRITES.every(({ key }) => reads.some((read) => read.key === key && read.value === INITIAL_VALUE)) &&
       reads.some(({ value }) => value !== INITIAL_VALUE) &&
       reads.some((read) => history.some((write) => misses(read, write) && write.id < read.id));
     return isRich && strongestModelOf(history) === target % CHOICES.length ? history : undefined;
