@@ -50,12 +50,12 @@ describe('the bundled book', () => {
     expect(marks.filter(({ id }) => !REQUIRED_CLAIMS.some((mark) => mark.id === id))).toEqual([]);
   });
 
-  it('has every exercise, and all nine kinds', () => {
+  it('has every exercise, and all ten kinds', () => {
     const required = Object.entries(REQUIRED_EXERCISES).flatMap(([number, kinds]) =>
       Object.entries(kinds).flatMap(([kind, slugs]) => slugs.split(' ').map((slug) => `${number} ${kind} ${slug}`)),
     );
     expect(required.filter((entry) => !exercises.includes(entry))).toEqual([]);
-    expect(new Set(exercises.map((entry) => entry.split(' ')[1])).size).toBe(9);
+    expect(new Set(exercises.map((entry) => entry.split(' ')[1])).size).toBe(10);
   });
 
   it('has sources and takeaways in every chapter', () => {

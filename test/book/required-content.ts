@@ -131,5 +131,9 @@ export const REQUIRED_EXERCISES: Readonly<Record<number, Readonly<Record<string,
   9: { predict: 'sleeper new-leader', repair: 'pay-once', break: 'slow-clock' },
   10: { predict: 'all-of-one', break: 'gone-ok', repair: 'two-primaries', design: 'contract' },
   11: { judge: 'guilty-one', do: 'catch-it', design: 'false-alarm', break: 'beat-quorum', drill: 'linearizability-violation' },
-  12: { repair: 'stale-price ghost-order cart-again hanging-kubectl double-payout', design: 'second-hall' },
+  12: {
+    diagnose: 'price-diagnosis order-diagnosis parking-diagnosis kubectl-diagnosis payment-diagnosis',
+    repair: 'stale-price ghost-order cart-again hanging-kubectl double-payout',
+    design: 'second-hall',
+  },
 };

@@ -82,6 +82,11 @@ async function answerInBoth(page: Page, reader: HeadlessReader, part: Interactiv
     case 'order':
       await main.getByRole('button', { name: 'Solution' }).click();
       return reader.type('solution');
+    case 'diagnose':
+      await main.getByRole('button', { name: 'Go to the prompt' }).click();
+      for (const { source } of part.exercise.probes) await typeInBoth(page, reader, source);
+      await main.locator('.choice:enabled').first().click();
+      return reader.press('1');
     case 'do':
       await main.getByRole('button', { name: 'Go to the prompt' }).click();
       for (const { source } of part.exercise.solution) await typeInBoth(page, reader, source);

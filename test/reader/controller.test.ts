@@ -61,6 +61,7 @@ function answerTo(part: InteractivePart): readonly BookAction[] {
   switch (part.kind === 'run' ? 'run' : part.exercise.kind) {
     case 'run':
     case 'timeline':
+    case 'diagnose':
       return [{ type: 'choose', index: 0 }];
     case 'design':
     case 'order':

@@ -92,6 +92,14 @@ async function solve(reader: HeadlessReader): Promise<void> {
     expect.soft(reader.screen.replace(/\s+/g, ' ')).toContain(explanation.slice(-30));
     return;
   }
+  if (part.exercise.kind === 'diagnose') {
+    const { probes, faults, actual } = part.exercise;
+    for (const { source } of probes) await reader.type(source);
+    for (const { text } of faults) expect.soft(reader.screen).toContain(text);
+    await reader.press(String(faults.findIndex(({ text }) => text === actual.text) + 1));
+    expect(reader.screen).toContain(`✓ Correct: ${actual.text}`);
+    return;
+  }
   if (!takesCommands(part)) {
     await reader.type('solution');
     expect(exerciseStateOf(reader.state.reading, part).result?.correct, part.name).toBe(true);

@@ -22,6 +22,15 @@ export const EXERCISE_KINDS: readonly ExerciseKind[] = [
   diagnoseKind,
 ];
 
+/** Published links such as `learn 12.1.1` count only these kinds, so this list must not grow. */
+const KINDS_NUMBERED_FIRST: readonly ExerciseKind[] = [predictKind, commandKind, designKind, orderKind, explainKind];
+
+/** Puts a section's exercises in the order of their numbers: newer kinds follow the others. */
+export function inNumberingOrder(exercises: readonly Exercise[]): readonly Exercise[] {
+  const rank = (exercise: Exercise): number => (KINDS_NUMBERED_FIRST.includes(kindOf(exercise)) ? 0 : 1);
+  return exercises.toSorted((a, b) => rank(a) - rank(b));
+}
+
 export function kindOf({ kind }: Exercise): ExerciseKind {
   return assertDefined(
     EXERCISE_KINDS.find(({ id }) => id === kind),

@@ -9,6 +9,7 @@ import {
   currentInteractivePart,
   isClusterHidden,
   isPartFinished,
+  revealedParts,
   revealNextParts,
   startPlayback,
 } from '../state/reader-state.ts';
@@ -31,6 +32,12 @@ export function activeCommandExercise({ reading }: BookState): ExercisePart | un
   return part !== undefined && reading.exerciseClusters.has(part) ? part : undefined;
 }
 
+/** An exercise whose setup is still running. A line typed meanwhile is queued behind the setup. */
+function startingExercise({ reading }: BookState): ExercisePart | undefined {
+  const part = currentExercise(reading);
+  return takesCommands(part) && part === revealedParts(reading).at(-1) ? part : undefined;
+}
+
 /** Returns the cluster that the prompt currently refers to. */
 export function promptTarget(state: BookState): CommandTarget {
   if (state.link !== undefined) return state.link.target;
@@ -45,7 +52,8 @@ export function routeLine(state: BookState, source: string): ReducerResult {
   const line = source.trim();
   if (line === '') return withoutEffects(state);
   const command = parseBookCommand(line);
-  if (command === undefined) return queueCommand(state, activeCommandExercise(state), normalizeTypedCommand(line));
+  if (command === undefined)
+    return queueCommand(state, activeCommandExercise(state) ?? startingExercise(state), normalizeTypedCommand(line));
   const { verb, argument } = command;
   switch (verb) {
     case 'quit':

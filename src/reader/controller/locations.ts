@@ -1,3 +1,4 @@
+import { inNumberingOrder } from '../../book/exercises/registry.ts';
 import { type Bookmark, chapterProgress, type ReaderProgress, withBookmark } from '../../book/progress.ts';
 import type { Chapter } from '../../book/types.ts';
 import { Problem } from '../../core/problem.ts';
@@ -66,10 +67,11 @@ function listNamedLocations(chapters: readonly Chapter[]): readonly NamedLocatio
     const spellings = (name: string): readonly string[] => [...chapterNames.map((prefix) => `${prefix}/${name}`), name];
     for (const [scene, { slug, number, blocks }] of contentSectionsOf(chapter).entries()) {
       places.push({ chapter: c, scene, names: [...(scene === 0 ? chapterNames : []), ...spellings(slug), ...spellings(number)] });
-      let exercises = 0;
+      const numbered = inNumberingOrder(blocks.flatMap((block) => (block.kind === 'exercise' ? [block.exercise] : [])));
       for (const [part, block] of blocks.entries()) {
         const place = { chapter: c, scene, part };
-        if (block.kind === 'exercise') places.push({ ...place, names: [...spellings(block.exercise.slug), `${number}.${++exercises}`] });
+        if (block.kind === 'exercise')
+          places.push({ ...place, names: [...spellings(block.exercise.slug), `${number}.${numbered.indexOf(block.exercise) + 1}`] });
         else if (block.kind === 'timeline' && block.exercise.slug !== '')
           questions.push({ ...place, names: spellings(block.exercise.slug) });
         else if ('name' in block && block.name !== undefined) questions.push({ ...place, names: spellings(block.name) });

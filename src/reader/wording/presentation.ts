@@ -1,7 +1,7 @@
 import { type Line, styled } from '../../view/block.ts';
 import { stageSnapshot } from '../presentation/selectors.ts';
 import { adjacentPosition, currentScene, currentStep, type Presenting } from '../presentation/state.ts';
-import { runAwaitingAnswer } from '../state/reader-state.ts';
+import { isClusterHidden, runAwaitingAnswer } from '../state/reader-state.ts';
 import { clusterLabel } from './header.ts';
 
 /** The system and the step, for the title row. */
@@ -18,7 +18,8 @@ const hint = (key: string, action: string): Line => [styled(key, 'strong'), ` ${
 export function presentationHint(state: Presenting, hasMore: boolean): Line {
   const { panel } = state;
   if (!panel.open) return [...(hasMore ? hint('→', 'more') : forwardHint(state)), styled('← back   ? keys', 'dim')];
-  return [...(hasMore ? hint('→', 'more') : hint('save FILE', 'keeps it')), styled('Esc', 'strong'), ' back to the script'];
+  const save = isClusterHidden(state.reading) ? [] : hint('save FILE', 'keeps it');
+  return [...(hasMore ? hint('→', 'more') : save), styled('Esc', 'strong'), ' back to the script'];
 }
 
 function forwardHint({ presentation, reading }: Presenting): Line {

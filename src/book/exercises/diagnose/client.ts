@@ -101,8 +101,8 @@ const withCommand = (command: string, [first = [], ...rest]: readonly Line[]): r
 export function describeResult(row: ResultRecord | undefined): readonly Line[] {
   if (row === undefined || row.pending === true) return [[styled('no answer yet; the client keeps waiting', 'unknown')]];
   if (row.kind === 'wait') return [[styled(`${formatRoundedTime(row.tookUs)} later`, 'dim')]];
-  if (row.outcome === 'ok' && row.table !== undefined && row.table.length > 0) return tableLines(row.table);
-  // A read that the server ends with a timeout error did get an answer.
-  const outcome = row.served === true && row.outcome === 'unknown' && (row.kind === 'read' || row.kind === 'get') ? 'fail' : row.outcome;
+  if (row.outcome === 'ok' && row.table !== undefined) return row.table.length === 0 ? [['no rows']] : tableLines(row.table);
+  // "No answer" would be wrong for a timeout that the server reports. The error says who gave up.
+  const outcome = row.outcome === 'unknown' && (row.kind === 'read' || row.kind === 'get') ? 'fail' : row.outcome;
   return [summarizeOutcome({ ...row, outcome, stale: false, notes: [] }, true), ...errorLines(row, true)];
 }

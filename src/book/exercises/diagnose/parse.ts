@@ -13,7 +13,7 @@ export interface DiagnoseExercise extends Exercise {
   readonly kind: 'diagnose';
   /** The choices, in the order shown. */
   readonly faults: readonly Fault[];
-  /** The one of `faults` that is injected. */
+  /** The fault that is injected. Find it among `faults` by its text, because it may be a copy. */
   readonly actual: Fault;
   /** Commands that follow whichever fault is injected. They can check the question's symptom. */
   readonly after: readonly CommandLine[];

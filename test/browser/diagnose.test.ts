@@ -1,0 +1,20 @@
+import { expect, it } from 'vitest';
+import { exportPage, openPage } from './harness.ts';
+
+it('hides the cluster and its link until the fault is named', async () => {
+  const page = await openPage(await exportPage('12', '--scene', 'table-four'));
+  await page.getByRole('button', { name: 'Continue to the exercise' }).click();
+  await page.getByText('The cluster is hidden until you answer').waitFor();
+  const prompt = page.getByRole('textbox', { name: 'Command', exact: true });
+  for (const line of ['read dinner@a', 'why']) {
+    await prompt.fill(line);
+    await prompt.press('Enter');
+  }
+  await page.getByText('why is not available until the fault is named').first().waitFor();
+  const revealing = [page.locator('.cluster-figure'), page.getByRole('button', { name: 'Copy link' })];
+  for (const locator of revealing) expect(await locator.count()).toBe(0);
+
+  await page.getByRole('button', { name: 'b lags behind it' }).click();
+  await page.getByRole('main').getByText('if you were right').waitFor();
+  for (const locator of revealing) expect(await locator.count()).toBe(1);
+});
