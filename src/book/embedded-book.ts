@@ -1,7 +1,8 @@
 import type { DataName } from '../core/shipped-data.ts';
+import { prepareBook } from './exercises/prepare.ts';
 import { parseChapterLazily } from './parse/chapter.ts';
 import { parseLesson } from './parse/lesson.ts';
-import type { Chapter } from './types.ts';
+import type { Chapter, SessionFactory } from './types.ts';
 
 /** The source of a valid chapter, without its folder or speaker notes. */
 export interface ChapterSource {
@@ -24,8 +25,13 @@ export interface EmbeddedBook {
   readonly startScene?: string;
 }
 
-export function parseEmbeddedChapters({ builtIn, sources }: Pick<EmbeddedBook, 'builtIn' | 'sources'>): readonly Chapter[] {
-  return sources.flatMap(
+/** The systems must have been loaded. */
+export function parseEmbeddedChapters(
+  { builtIn, sources }: Pick<EmbeddedBook, 'builtIn' | 'sources'>,
+  open: SessionFactory,
+): readonly Chapter[] {
+  const chapters = sources.flatMap(
     ({ file, text, number }) => (builtIn ? parseChapterLazily(text, file) : parseLesson(text, file, number)).chapter ?? [],
   );
+  return builtIn ? chapters : prepareBook({ chapters, problems: [] }, open).chapters;
 }

@@ -1,3 +1,4 @@
+import { prepareBook } from '../book/exercises/prepare.ts';
 import type { Chapter } from '../book/types.ts';
 import { openSession } from '../commands/index.ts';
 import { isProblem } from '../core/problem.ts';
@@ -28,8 +29,9 @@ interface Topic {
 
 /** Prints any error and returns undefined. */
 function loadTopic({ topic, book: path }: PracticeListing): Topic | undefined {
-  const book = loadBookFolder(path);
-  if (isProblem(book)) return void process.stderr.write(formatErrorMessage(book));
+  const loaded = loadBookFolder(path);
+  if (isProblem(loaded)) return void process.stderr.write(formatErrorMessage(loaded));
+  const book = path === undefined ? loaded : prepareBook(loaded, openSession);
   for (const problem of book.problems) process.stderr.write(formatChapterProblem(problem));
   if (book.problems.length > 0) return undefined;
   const skills = findSkills(book.chapters, topic);

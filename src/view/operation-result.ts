@@ -171,6 +171,25 @@ export function summarizeResult(
   return row.client === undefined ? [] : [summarizeOutcome(row, timed)];
 }
 
+interface CommandOnLine {
+  readonly statement: { readonly verb: string; readonly background: boolean };
+  readonly row?: ResultRecord | undefined;
+}
+
+/**
+ * The commands whose results appear beside a line: a leading `use`, else the last client operation,
+ * else all of them.
+ */
+export function summarizedSteps<Step extends CommandOnLine>(steps: readonly Step[]): readonly Step[] {
+  const answers = steps.filter(({ row, statement }) => row?.client !== undefined || statement.background);
+  const [first] = steps;
+  return first?.statement.verb === 'use' ? [first] : answers.length > 0 ? answers.slice(-1) : steps;
+}
+
+/** True for an operation whose result matters even if the summary of its line leaves it out. */
+export const isReadOrFailure = (row: ResultRecord | undefined): boolean =>
+  row?.client !== undefined && (row.outcome !== 'ok' || row.kind === 'read' || row.kind === 'get');
+
 /**
  * Summarises a counterexample search. Omits the script's `use`, `check` and `expect` lines, because
  * the page already states the system and goal.

@@ -27,6 +27,7 @@ const PROJECT_BY_PREFIX: readonly (readonly [string, ProjectName])[] = [
   ['hunt/', 'random'],
   ['lang/parser-properties.', 'random'],
   ['oracle/', 'random'],
+  ['practice/scenario-skills.', 'random'],
   ['practice/skills.', 'random'],
   ['properties/', 'random'],
   ['seeds/', 'random'],

@@ -36,6 +36,8 @@ export interface ExerciseKind<E extends Exercise = Exercise> {
   hasAssertion(exercise: E): boolean;
   /** Returns undefined unless the exercise can produce new questions. */
   generator(exercise: E): QuestionGenerator | undefined;
+  /** For an exercise that cannot be shown as it was parsed, how to get the one to show. */
+  preparation?(exercise: E): Preparation | undefined;
   /** The task and its answer for paper and for the web page without scripts. */
   print(exercise: E, open: SessionFactory): Worksheet;
 }
@@ -46,6 +48,8 @@ export interface SelfAssessment<E> {
   /** Plays the points that the stored answer left out, in a review. */
   review(exercise: E, stored: WrittenProgress): Interaction<E>;
 }
+
+export type Preparation = (open: SessionFactory) => Exercise | Problem;
 
 /** Returns the exercise that opens at `at`, or all of its errors. */
 export type ExerciseParser<E> = (map: YamlMap, at: SourceSpan) => E | readonly Problem[];

@@ -1,8 +1,10 @@
 import { basename, dirname, join, resolve } from 'node:path';
 import { type ChapterSource, parseEmbeddedChapters } from '../../book/embedded-book.ts';
+import { prepareBook } from '../../book/exercises/prepare.ts';
 import { stripNotes } from '../../book/markdown/document.ts';
 import { isMarkdownLesson } from '../../book/parse/lesson.ts';
 import type { Chapter } from '../../book/types.ts';
+import { openSession } from '../../commands/index.ts';
 import { isProblem, type Problem } from '../../core/problem.ts';
 import { assertDefined } from '../../core/unreachable.ts';
 import { loadBookFolder } from '../io/book-folder.ts';
@@ -28,13 +30,16 @@ export function loadExportInput(nameOrPath: string | undefined): ExportInput | r
   const path = builtIn ? builtInChaptersFolder() : resolveLessonPath(nameOrPath);
   const book = checkLessonExists(path) ?? loadBookFolder(builtIn ? undefined : path);
   if (isProblem(book)) return [book];
-  const problems = book.problems.length > 0 || builtIn ? book.problems : book.chapters.flatMap(findInvalidCommands);
+  const problems =
+    book.problems.length > 0 || builtIn
+      ? book.problems
+      : [...book.chapters.flatMap(findInvalidCommands), ...prepareBook(book, openSession).problems];
   if (problems.length > 0) return problems;
   const sources = book.chapters.map(({ file, number }) => {
     const text = assertDefined(book.texts.get(file), 'every chapter has a source');
     return { file: basename(file), number, text: isMarkdownLesson(text, file) ? stripNotes(text) : text.replaceAll('\r\n', '\n') };
   });
-  const chapters = parseEmbeddedChapters({ builtIn, sources });
+  const chapters = parseEmbeddedChapters({ builtIn, sources }, openSession);
   const onlyChapter = chapters.length === 1 ? chapters[0] : undefined;
   const title = builtIn ? 'cap-tutor' : (onlyChapter?.title ?? basename(resolve(path)));
   const paths = new Map(sources.map(({ file }) => [file, isFile(path) ? path : join(path, file)]));

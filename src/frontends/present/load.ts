@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { resolve, sep } from 'node:path';
+import { needsPreparation, prepareBook } from '../../book/exercises/prepare.ts';
 import type { Chapter, CommandLine, Section } from '../../book/types.ts';
 import { openSession } from '../../commands/index.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
@@ -13,12 +14,17 @@ import { MAX_PARSE_ERRORS } from '../io/script-limits.ts';
 /** Loads a lesson, or returns its errors, including unknown commands and invalid arguments. */
 export async function loadPresentation(path: string): Promise<Chapter | readonly Problem[]> {
   const chapter = loadLesson(path);
+  if (!('sections' in chapter)) return chapter;
+  const needsAllSystems = needsPreparation(chapter);
   // The test suite runs the built-in lessons, so they can open before the systems have loaded.
-  if (!('sections' in chapter) || resolve(path).startsWith(builtInChaptersFolder() + sep)) return chapter;
+  if (!needsAllSystems && resolve(path).startsWith(builtInChaptersFolder() + sep)) return chapter;
   const sources = chapter.sections.flatMap(commandLinesOf).map(({ source }) => source);
-  await loadSystems(sources.join('\n'));
-  const problems = findInvalidCommands(chapter);
-  return problems.length > 0 ? problems : chapter;
+  await loadSystems(needsAllSystems ? undefined : sources.join('\n'));
+  const {
+    chapters: [prepared = chapter],
+    problems,
+  } = prepareBook({ chapters: [chapter], problems: findInvalidCommands(chapter) }, openSession);
+  return problems.length > 0 ? problems : prepared;
 }
 
 /** Returns a Problem if the argument names neither a file nor a built-in lesson. */

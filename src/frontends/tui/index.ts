@@ -1,3 +1,4 @@
+import { needsPreparation, prepareBook } from '../../book/exercises/prepare.ts';
 import { withBookmark } from '../../book/progress.ts';
 import { openSession } from '../../commands/index.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
@@ -11,6 +12,7 @@ import { describePosition, findStartingPoint } from '../../reader/controller/sta
 import { BookStore } from '../../reader/controller/store.ts';
 import type { RoundOptions } from '../../reader/practice/round.ts';
 import { createRound } from '../../reader/practice/round.ts';
+import { loadSystems } from '../../systems/index.ts';
 import { styled, textBlock } from '../../view/block.ts';
 import { formatErrorMessage } from '../diagnostics.ts';
 import { EXIT_CODE } from '../exit-codes.ts';
@@ -48,8 +50,11 @@ export async function openBook(options: BookOptions): Promise<number> {
   };
   const lesson = options.book === undefined && options.chapter !== undefined ? findLessonFile(options.chapter) : undefined;
   const path = lesson ?? options.book;
-  const book = loadBookFolder(path);
-  if (isProblem(book)) return reportUsageError(book);
+  const loaded = loadBookFolder(path);
+  if (isProblem(loaded)) return reportUsageError(loaded);
+  const isReady = path === undefined || !loaded.chapters.some(needsPreparation);
+  if (!isReady) await loadSystems();
+  const book = isReady ? loaded : prepareBook(loaded, openSession);
   const problems = book.problems.map(prefixLocation);
   if (book.chapters.length === 0) {
     problems.forEach(reportUsageError);
@@ -62,7 +67,11 @@ export async function openBook(options: BookOptions): Promise<number> {
   const { resumeAt, ...position } = start;
   const now = readDate();
   const round = options.practice && createRound({ ...position, now }, options.practice);
-  if (isProblem(round)) return reportUsageError(round);
+  if (isProblem(round)) {
+    // An error in the book may be why it lacks the skill.
+    problems.forEach(reportUsageError);
+    return reportUsageError(round);
+  }
 
   let store: TuiStore | undefined;
   const jobs = new JobRunner(openSession, NODE_HOST, (action) => store?.dispatch(action));

@@ -1,3 +1,4 @@
+import { prepareBook } from '../../book/exercises/prepare.ts';
 import { isTranscriptCollection } from '../../book/markdown/document.ts';
 import { isMarkdownLesson, parseLesson } from '../../book/parse/lesson.ts';
 import { type ReplayOptions, type ReplayResult, replayTranscript } from '../../book/transcripts/replay.ts';
@@ -65,7 +66,7 @@ async function replayFile(text: string, file: string, options: ReplayOptions): P
   const { chapter, problems } = parseLesson(text, file);
   const result = await replayTranscript(text, file, chapter === undefined ? options : { ...options, lesson: chapter });
   if (result === undefined) return undefined;
-  for (const { what, remedy, at } of problems) {
+  for (const { what, remedy, at } of prepareBook({ chapters: chapter === undefined ? [] : [chapter], problems }, options.open).problems) {
     const line = at?.line ?? 1;
     if (result.refused.some(({ step }) => step.line === line)) continue;
     process.stderr.write(formatDiagnostic(new Problem(`warning: ${what}`, remedy, at), { file, line, source: lines[line - 1] ?? '' }));

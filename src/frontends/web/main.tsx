@@ -3,7 +3,6 @@ import './styles/theme.css';
 import { flushSync } from 'react-dom';
 import { createRoot } from 'react-dom/client';
 import { assertDefined } from '../../core/unreachable.ts';
-import { loadSystems } from '../../systems/index.ts';
 import { App } from './app.tsx';
 import { ErrorBoundary } from './layout/error-boundary.tsx';
 import { FailureMessage } from './layout/failure-message.tsx';
@@ -18,7 +17,7 @@ import './styles/static-book.css';
 async function mountBook(): Promise<void> {
   const root = createRoot(assertDefined(document.getElementById('app') ?? undefined, 'the page has an #app element'));
   try {
-    const [data] = await Promise.all([readPageData(), loadSystems()]);
+    const data = await readPageData();
     const book = openBook(data);
     syncBrowserHistory(book.store);
     followRunLinks(book.store);

@@ -1,17 +1,20 @@
 import { type EmbeddedBook, parseEmbeddedChapters } from '../../book/embedded-book.ts';
 import type { Chapter } from '../../book/types.ts';
+import { openSession } from '../../commands/index.ts';
 import { DATA_NAMES, provideData } from '../../core/shipped-data.ts';
+import { loadSystems } from '../../systems/index.ts';
 import { decompressElement, elementText } from './embedded-text.ts';
 
 export interface PageData extends Omit<EmbeddedBook, 'sources' | 'data'> {
   readonly chapters: readonly Chapter[];
 }
 
-/** Also provides the shipped data. The hunt worker does without it. */
+/** Also loads the systems and provides the shipped data. The hunt worker does without it. */
 export async function readPageData(): Promise<PageData> {
-  const book: EmbeddedBook = JSON.parse(await decompressElement('page-data'));
+  const [json] = await Promise.all([decompressElement('page-data'), loadSystems()]);
+  const book: EmbeddedBook = JSON.parse(json);
   for (const name of DATA_NAMES) provideData(name, () => book.data[name]);
-  return { ...book, chapters: parseEmbeddedChapters(book) };
+  return { ...book, chapters: parseEmbeddedChapters(book, openSession) };
 }
 
 /** The page's own code, from which a classic worker can be started through a blob URL. */

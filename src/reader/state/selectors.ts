@@ -2,7 +2,7 @@ import { definedTerms } from '../../book/markdown/model.ts';
 import type { Prediction } from '../../book/types.ts';
 import { deepEqual } from '../../core/copy.ts';
 import type { Block, Line } from '../../view/block.ts';
-import { errorLines, summarizeResult } from '../../view/operation-result.ts';
+import { errorLines, isReadOrFailure, summarizedSteps, summarizeResult } from '../../view/operation-result.ts';
 import { formatRoundedTime } from '../../view/rounded-time.ts';
 import type { ClusterOverview } from '../../view/view-model.ts';
 import { renderCounterexample, summarizeCheck } from '../format/check-result.ts';
@@ -79,6 +79,8 @@ function isTimed(run: RunPart): boolean {
   return timed;
 }
 
+export const isGeneratedQuestionOpen = (reading: ReaderState): boolean => runAwaitingAnswer(reading)?.firstHiddenLine !== undefined;
+
 /**
  * Nodes whose values would reveal the answer: those on the same side of the partition as the
  * queried node, or all of them in a generated question.
@@ -86,8 +88,7 @@ function isTimed(run: RunPart): boolean {
 export function hiddenNodes(reading: ReaderState): ReadonlySet<string> {
   const run = runAwaitingAnswer(reading) ?? playingRun(reading);
   const snapshot = visibleSnapshot(reading);
-  if (run?.firstHiddenLine !== undefined && runStateOf(reading, run).state === 'asked')
-    return new Set(snapshot?.overview.nodes.map(({ name }) => name));
+  if (isGeneratedQuestionOpen(reading)) return new Set(snapshot?.overview.nodes.map(({ name }) => name));
   if (
     run?.prediction === undefined ||
     snapshot === undefined ||
@@ -159,21 +160,10 @@ export function commandRowOf(runState: RunState, run: RunPart, line: number, all
   };
 }
 
-/**
- * The commands whose results appear beside a line: a leading `use`, else the last client operation,
- * else all of them.
- */
-function summarizedSteps(steps: readonly RecordedStep[]): readonly RecordedStep[] {
-  const answers = steps.filter(({ row, statement }) => row?.client !== undefined || statement.background);
-  const [first] = steps;
-  return first?.statement.verb === 'use' ? [first] : answers.length > 0 ? answers.slice(-1) : steps;
-}
-
 /** Reports a read or an unsuccessful operation that the summary of its line leaves out. */
 function omittedResult(step: RecordedStep, line: readonly RecordedStep[], latest: ClusterSnapshot | undefined): readonly Block[] {
   const { row, statement } = step;
-  if (row?.client === undefined || summarizedSteps(line).includes(step)) return [];
-  if (row.outcome === 'ok' && row.kind !== 'read' && row.kind !== 'get') return [];
+  if (!isReadOrFailure(row) || summarizedSteps(line).includes(step)) return [];
   const [first, ...rest] = summarizeStep(step, latest);
   return first === undefined ? [] : [{ kind: 'text', lines: [[{ text: `${statement.text}: `, style: 'dim' }, ...first], ...rest] }];
 }

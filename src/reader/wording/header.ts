@@ -10,7 +10,14 @@ import { renderWriteStatus } from '../format/write-status.ts';
 import type { ClusterSnapshot } from '../playback/record-run.ts';
 import { countTasks } from '../progress/score.ts';
 import { isClusterHidden } from '../state/reader-state.ts';
-import { hiddenNodes, introducedTerms, lastVisibleStep, shouldHideVerdict, visibleSnapshot } from '../state/selectors.ts';
+import {
+  hiddenNodes,
+  introducedTerms,
+  isGeneratedQuestionOpen,
+  lastVisibleStep,
+  shouldHideVerdict,
+  visibleSnapshot,
+} from '../state/selectors.ts';
 
 /** Returns the reader's own cluster while the sandbox panel shows one, and otherwise the page's. */
 export function headerSnapshot({ panel, reading, link }: BookState): {
@@ -56,13 +63,19 @@ const isOutsideChapter = ({ link, practice }: BookState): boolean => link !== un
 const trackedWritesOf = (state: BookState): readonly TrackedWrite[] =>
   lastVisibleStep(state.reading).run?.trackedWrites ?? currentChapter(state).trackedWrites;
 
-export const diagramOptions = (state: BookState, snapshot: ClusterSnapshot): DiagramOptions => ({
-  lastKey: lastUsedKey(snapshot),
-  hidden: headerSnapshot(state).isReaderCluster ? new Set() : hiddenNodes(state.reading),
-  knownTerms: introducedTerms(state.reading),
-  roles: isOutsideChapter(state) || currentChapter(state).technical === true,
-  keys: isOutsideChapter(state) ? [] : trackedWritesOf(state).map(({ key }) => key),
-});
+export function diagramOptions(state: BookState, snapshot: ClusterSnapshot): DiagramOptions {
+  const { isReaderCluster } = headerSnapshot(state);
+  const terms = introducedTerms(state.reading);
+  // A newly elected leader would show which side of a partition still works.
+  const hidesRoles = !isReaderCluster && isGeneratedQuestionOpen(state.reading);
+  return {
+    lastKey: lastUsedKey(snapshot),
+    hidden: isReaderCluster ? new Set() : hiddenNodes(state.reading),
+    knownTerms: hidesRoles ? new Set([...terms].filter((term) => term !== 'leader')) : terms,
+    roles: !hidesRoles && (isOutsideChapter(state) || currentChapter(state).technical === true),
+    keys: isOutsideChapter(state) ? [] : trackedWritesOf(state).map(({ key }) => key),
+  };
+}
 
 /** Consistency checks are slow, and the header is rendered on every key press. */
 const verdictCache = new WeakMap<ClusterSnapshot['operations'], { readonly words: number; readonly line: Line }>();

@@ -1,11 +1,12 @@
 import type { Statement } from '../../../lang/statement.ts';
 import { textBlock } from '../../../view/block.ts';
-import { errorLines, summarizeResult } from '../../../view/operation-result.ts';
+import { errorLines, isReadOrFailure, summarizedSteps, summarizeResult } from '../../../view/operation-result.ts';
 import { render } from '../../../view/render.ts';
+import type { ClusterOverview, ResultRecord } from '../../../view/view-model.ts';
 import { parseFragment } from '../../markdown/fragment.ts';
 import { plainText } from '../../markdown/model.ts';
-import { runLines } from '../../run/statements.ts';
-import type { CommandLine, SessionFactory, Task } from '../../types.ts';
+import { runStatement } from '../../run/statements.ts';
+import type { CommandLine, SessionFactory, StatementResult, Task } from '../../types.ts';
 import type { QuestionText } from '../generator.ts';
 import { codeSpan } from '../substitution.ts';
 import { valuesOf } from './parameters.ts';
@@ -38,27 +39,33 @@ export function* describeVariant(exercise: PredictExercise, answer: number, open
   };
 }
 
-/** Each command with the short result that the page shows beside it. */
+interface SetupStep extends StatementResult {
+  /** Undefined for an operation that is still running. */
+  readonly row: ResultRecord | undefined;
+  readonly overview: ClusterOverview;
+}
+
+/** Each command, with its result if the page shows it. */
 function* describeSetup(setup: readonly CommandLine[], open: SessionFactory): Task<readonly string[]> {
   const session = open({});
-  const steps = [];
+  const steps: SetupStep[] = [];
   for (const line of setup) {
     for (const statement of line.statements) {
-      const [result] = yield* runLines(session, [{ ...line, statements: [statement] }]);
-      if (result !== undefined && statement.verb !== 'expect') steps.push({ ...result, overview: session.overview() });
+      const reply = yield* runStatement(session, statement, line.line);
+      const row = reply.rows.find(({ n }) => n === reply.n);
+      if (statement.verb !== 'expect') steps.push({ line, statement, reply, row, overview: session.overview() });
     }
   }
-  const { rows } = session.runHistory();
-  return steps.flatMap(({ statement, reply, overview }) => {
-    const ownRow = reply.rows.find(({ n }) => n === reply.n);
+  return steps.flatMap((step) => {
+    const { line, statement, reply, row } = step;
     // A background operation may have ended during a later command.
-    const row = ownRow ?? rows.find(({ n }) => n === reply.n);
     const summary = summarizeResult(
       { statement, n: reply.n, wording: reply.wording },
-      row,
-      ownRow === undefined ? session.overview() : overview,
+      row ?? session.runHistory().rows.find(({ n }) => n === reply.n),
+      row === undefined ? session.overview() : step.overview,
     );
-    const blocks = summary.length === 0 ? reply.blocks : [...summary, ...errorLines(row, true)].map((line) => textBlock(line));
+    const isShown = isReadOrFailure(row) || summarizedSteps(steps.filter((other) => other.line === line)).includes(step);
+    const blocks = summary.length === 0 ? reply.blocks : [textBlock(...(isShown ? summary : []), ...errorLines(row, true))];
     return [`> ${formatStatement(statement)}`, ...render(blocks, PLAIN_OUTPUT).map((output) => `  ${output}`)];
   });
 }

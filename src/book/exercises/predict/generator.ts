@@ -1,16 +1,16 @@
+import { isProblem } from '../../../core/problem.ts';
 import { SeededRandom } from '../../../core/random.ts';
-import { assertDefined } from '../../../core/unreachable.ts';
 import type { SessionFactory, Task } from '../../types.ts';
 import type { Question, QuestionGenerator } from '../generator.ts';
 import { describeChange, describeVariant } from './describe.ts';
 import type { Combination } from './parameters.ts';
 import type { PredictExercise, Template } from './parse.ts';
-import { type UsableVariant, VariantRunner } from './variants.ts';
+import { findFixedVariant, type UsableVariant, VariantRunner } from './variants.ts';
 
 /** The most variants that a draw runs in search of one answer, which may be rare or impossible. */
 const MAX_TRIES = 60;
 
-/** The template must have a usable variant. `prepare` checks that for a host's lesson. */
+/** The template must have a usable variant. `prepareBook` checks that for a host's lesson. */
 export const scenarioGenerator = (template: Template): QuestionGenerator => ({
   source: 'scenario',
   *draw(seed, open) {
@@ -22,8 +22,9 @@ export const scenarioGenerator = (template: Template): QuestionGenerator => ({
     let found: UsableVariant | undefined;
     for (const wanted of random.shuffle(indexes))
       found ??= yield* runner.find(combinations.slice(0, MAX_TRIES), ({ answer }) => answer === wanted);
-    found ??= assertDefined(yield* runner.find(combinations), 'a skill has a usable variant');
-    return toQuestion(found, random.shuffle(indexes), random.uint32());
+    const usable = found ?? (yield* findFixedVariant(runner));
+    if (isProblem(usable)) throw new Error(`invariant violated: a skill has a usable variant (${usable.what})`);
+    return toQuestion(usable, random.shuffle(indexes), random.uint32());
   },
 });
 

@@ -1,4 +1,4 @@
-import type { Problem } from '../../../core/problem.ts';
+import { isProblem, type Problem } from '../../../core/problem.ts';
 import { runToCompletion } from '../../../core/run-to-completion.ts';
 import { allExpectationsHold, checkExpectations, firstRejection, runLines } from '../../run/statements.ts';
 import type { ExpectationResult, SessionFactory, Task } from '../../types.ts';
@@ -10,6 +10,7 @@ import { parseHistoryExercise } from './judge.ts';
 import type { PredictExercise, Template } from './parse.ts';
 import { parsePredictExercise } from './parse.ts';
 import { validateTemplate } from './validate-template.ts';
+import { findFixedVariant, VariantRunner } from './variants.ts';
 
 export const predictKind: ExerciseKind<PredictExercise> = {
   id: 'predict',
@@ -32,11 +33,17 @@ export const predictKind: ExerciseKind<PredictExercise> = {
     const template = templateOf(exercise);
     return template && scenarioGenerator(template);
   },
+  preparation: (exercise) => (isTemplate(exercise) ? (open) => prepareTemplate(exercise, open) : undefined),
   print: printPredictExercise,
 };
 
 const isTemplate = (exercise: PredictExercise): exercise is Template => exercise.vary !== undefined;
 const templateOf = (exercise: PredictExercise): Template | undefined => (isTemplate(exercise) ? exercise : exercise.template);
+
+function prepareTemplate(template: Template, open: SessionFactory): PredictExercise | Problem {
+  const fixed = runToCompletion(findFixedVariant(new VariantRunner(template, open)));
+  return isProblem(fixed) ? fixed : fixed.variant;
+}
 
 /** The simulated outcome of a multiple-choice prediction. */
 interface PredictionResult {

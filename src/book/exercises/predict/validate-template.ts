@@ -2,11 +2,17 @@ import { isProblem, Problem } from '../../../core/problem.ts';
 import type { SessionFactory, Task } from '../../types.ts';
 import { type Combination, formatCombination, referencesIn } from './parameters.ts';
 import type { Template } from './parse.ts';
-import { findFixedVariant, isUsable, shuffleBySlug, type UsableVariant, VariantRunner, variantProblem } from './variants.ts';
+import {
+  findFixedVariant,
+  isUsable,
+  MAX_BROKEN_VARIANTS,
+  shuffleBySlug,
+  type UsableVariant,
+  VariantRunner,
+  variantProblem,
+} from './variants.ts';
 
 const SAMPLE_SIZE = 200;
-/** One mistake usually breaks many variants. */
-const MAX_PROBLEMS = 3;
 
 /**
  * Runs a sample of the variants, and compares each with its run on the previous seed. `author
@@ -19,7 +25,7 @@ export function* validateTemplate(template: Template, open: SessionFactory, stri
   const examples = new Map<number, UsableVariant>();
   for (const [i, combination] of shuffleBySlug(template).entries()) {
     // Beyond the sample, look only for the answers that have not occurred.
-    if (problems.length === MAX_PROBLEMS || (i >= SAMPLE_SIZE && examples.size === template.choices.length)) break;
+    if (problems.length === MAX_BROKEN_VARIANTS || (i >= SAMPLE_SIZE && examples.size === template.choices.length)) break;
     const result = yield* runner.run(combination);
     const isChecked = i < SAMPLE_SIZE || (isUsable(result) && !examples.has(result.answer));
     const problem = isProblem(result) ? result : isChecked ? yield* compareSeeds(combination, [runner, neighbour]) : undefined;

@@ -1,10 +1,16 @@
 import { isProblem, Problem } from '../../../core/problem.ts';
 import { SeededRandom, seedOf } from '../../../core/random.ts';
+import { EVENTS_PER_SLICE } from '../../../session/time-slice.ts';
 import type { SessionApi } from '../../../session/types.ts';
 import { allExpectationsHold, checkExpectations, runLines, statementProblems } from '../../run/statements.ts';
 import type { CommandLine, ExpectationResult, SessionFactory, Task } from '../../types.ts';
 import { type Combination, formatCombination } from './parameters.ts';
 import { fillTemplate, type Template, type Variant } from './parse.ts';
+
+/** A lesson runs variants before it opens, where nobody can interrupt them. */
+const MAX_EVENTS = 1_000_000;
+/** One mistake usually breaks many variants, so a search or a check ends after this many. */
+export const MAX_BROKEN_VARIANTS = 3;
 
 /** A variant that passes `only:` and has exactly one correct choice. */
 export interface UsableVariant {
@@ -40,21 +46,32 @@ export class VariantRunner {
     const cached = this.results.get(combination);
     if (cached !== undefined) return cached;
     // A practice question is asked outside its chapter, so it cannot rely on `promises:`.
-    const result = yield* runVariant(this.template, combination, this.open({ seed: this.seed, trackedWrites: [] }));
+    const result = yield* withEventLimit(runVariant(this.template, combination, this.open({ seed: this.seed, trackedWrites: [] })));
     this.results.set(combination, result);
     // Short commands never yield, and a search may run many variants.
     yield undefined;
     return result;
   }
 
-  /** Returns the first usable variant that is `wanted`. */
-  *find(combinations: readonly Combination[], wanted: (usable: UsableVariant) => boolean = () => true): Task<UsableVariant | undefined> {
+  /** Returns the first usable variant that is `wanted`. It gives up on a broken template. */
+  *find(combinations: readonly Combination[], wanted: (usable: UsableVariant) => boolean): Task<UsableVariant | undefined> {
+    let broken = 0;
     for (const combination of combinations) {
       const result = yield* this.run(combination);
       if (isUsable(result) && wanted(result)) return result;
+      if (isProblem(result) && ++broken === MAX_BROKEN_VARIANTS) break;
     }
     return undefined;
   }
+}
+
+function* withEventLimit(task: Task<VariantResult>): Task<VariantResult> {
+  for (let events = 0; events < MAX_EVENTS; events += EVENTS_PER_SLICE) {
+    const step = task.next();
+    if (step.done === true) return step.value;
+    yield step.value;
+  }
+  return new Problem('the variant takes too long to simulate', 'shorten its waits, or use fewer nodes or operations');
 }
 
 function* runVariant(template: Template, combination: Combination, session: SessionApi): Task<VariantResult> {
@@ -123,15 +140,12 @@ export const variantProblem = ({ slug, vary, at }: Template, combination: Combin
 export const shuffleBySlug = ({ slug, vary }: Template): readonly Combination[] =>
   new SeededRandom(seedOf(slug), 'question').shuffle(vary.combinations);
 
-/** Returns the variant that a lesson shows, or the reason why there is none. */
+/** Returns the variant that a lesson shows, or the first problem on the way to it. */
 export function* findFixedVariant(runner: VariantRunner): Task<UsableVariant | Problem> {
   const { template } = runner;
-  const combinations = shuffleBySlug(template);
-  const found = yield* runner.find(combinations);
-  if (found !== undefined) return found;
-  for (const combination of combinations) {
+  for (const combination of shuffleBySlug(template)) {
     const result = yield* runner.run(combination);
-    if (isProblem(result)) return variantProblem(template, combination, result);
+    if (result !== 'excluded') return isProblem(result) ? variantProblem(template, combination, result) : result;
   }
   const only = template.vary.source.entries.find(({ key }) => key.text === 'only');
   return new Problem(`exercise ${template.slug}: only: holds for no variant`, 'loosen it, or change the values in vary:', only?.value.at);

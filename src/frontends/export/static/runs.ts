@@ -1,7 +1,7 @@
 import type { Prediction } from '../../../book/types.ts';
 import type { RunRecording } from '../../../reader/playback/record-run.ts';
 import type { RunPart } from '../../../reader/state/page-parts.ts';
-import { type CommandRow, commandRowOf } from '../../../reader/state/selectors.ts';
+import { type CommandRow, commandRowOf, feedbackFor } from '../../../reader/state/selectors.ts';
 import { LABELS } from '../../../reader/wording/labels.ts';
 import { styled } from '../../../view/block.ts';
 import { layOutBlock } from '../../../view/render.ts';
@@ -30,9 +30,11 @@ export function renderRun(run: RunPart, recording: RunRecording, technical: bool
   );
 }
 
-function renderCorrectChoices({ choices }: Prediction, { correctChoices }: RunRecording): string {
-  const answers = choices.flatMap(({ text, feedback }, i) =>
-    correctChoices.includes(i) ? [element('p', element('b', `(${i + 1}) ${escapeText(text)}`)), renderProse(feedback)] : [],
+function renderCorrectChoices(prediction: Prediction, { correctChoices }: RunRecording): string {
+  const answers = prediction.choices.flatMap(({ text }, i) =>
+    correctChoices.includes(i)
+      ? [element('p', element('b', `(${i + 1}) ${escapeText(text)}`)), renderProse(feedbackFor(prediction, i, i))]
+      : [],
   );
   return answers.join('') || element('p', 'None of these.');
 }
