@@ -17,6 +17,7 @@ import { JobRunner } from '../../src/reader/controller/job-runner.ts';
 import type { BookLocation } from '../../src/reader/controller/locations.ts';
 import { bookmarkedLocation, findLocation, openChapterAt, reconcileProgress } from '../../src/reader/controller/locations.ts';
 import type { SceneRunner } from '../../src/reader/playback/scene-runner.ts';
+import type { Moment } from '../../src/reader/practice/schedule.ts';
 import { nextEnterAction } from '../../src/reader/state/navigation.ts';
 import { type Scene, takesCommands } from '../../src/reader/state/page-parts.ts';
 import { currentInteractivePart, playingRun, revealedParts, runStateOf } from '../../src/reader/state/reader-state.ts';
@@ -50,6 +51,7 @@ export interface ReaderOptions {
   /** Saved progress to resume from. */
   readonly progress?: ReaderProgress;
   readonly colour?: boolean;
+  readonly now?: Moment;
   /** Share a cache between readers of one chapter to simulate its examples only once. */
   readonly sceneCache?: SceneCache;
 }
@@ -75,6 +77,7 @@ export class HeadlessReader {
       place,
       progress: stored = EMPTY_PROGRESS,
       colour = false,
+      now,
       sceneCache = new SceneCache(),
     }: ReaderOptions = {},
   ) {
@@ -97,6 +100,7 @@ export class HeadlessReader {
       history: [],
       notes: [],
       notice: undefined,
+      now,
     };
     this.state = createTuiState(opening);
     this.jobs = new JobRunner(openSession, NODE_HOST, (action) => this.dispatch(action), sceneCache.runners);

@@ -1,0 +1,27 @@
+import { expect, test } from 'vitest';
+import { exportPage, openPage, PHONE, waitUntilReady } from './harness.ts';
+
+test('a round starts from the header, leads to the teaching section and back, and is remembered', async () => {
+  const page = await openPage(await exportPage(), { viewport: PHONE });
+  const main = page.getByRole('main');
+  const button = (name: string | RegExp) => main.getByRole('button', { name });
+  await page.getByRole('banner').getByRole('button', { name: 'Practice' }).click();
+  await main.getByText('1 of 10').waitFor();
+  await button('Show the answer').click();
+  await button(/^Read \d/).waitFor();
+  const title = await main.getByRole('heading', { level: 1 }).innerText();
+
+  await button(/^Read \d/).click();
+  await button('Back to practice').waitFor();
+  await page.goBack();
+  await button('The same case with one change').click();
+  await main.getByText('one change · 1 of 10').waitFor();
+  expect(await main.getByRole('heading', { level: 1 }).innerText()).toBe(title);
+  expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(PHONE.width);
+
+  await page.reload();
+  await waitUntilReady(page);
+  await page.getByRole('button', { name: 'Contents' }).click();
+  await page.getByRole('button', { name: 'Progress', exact: true }).click();
+  expect(await page.getByRole('dialog', { name: 'Progress' }).innerText()).toContain('0 strong, 0 due, 1 weak');
+});

@@ -1,0 +1,77 @@
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { CliWorkspace } from '../harness/cli-workspace.ts';
+import { startCapTutor, TemporaryHome, TestTerminal } from '../harness/terminal.ts';
+
+let workspace: CliWorkspace;
+let home: TemporaryHome;
+beforeEach(() => {
+  workspace = new CliWorkspace();
+  home = new TemporaryHome();
+});
+afterEach(() => {
+  TestTerminal.killAll();
+  workspace.remove();
+  home.remove();
+});
+
+const stateFolder = (): string => join(home.path, 'state');
+const progressFile = (): string => join(stateFolder(), 'cap-tutor', 'progress.json');
+const run = (...args: string[]) => workspace.run(args, '', { XDG_STATE_HOME: stateFolder() });
+const rowsOf = ({ stdout }) => stdout.trimEnd().split('\n').map(JSON.parse);
+
+describe('practice --json', () => {
+  it('lists a row per skill', () => {
+    for (const row of rowsOf(run('practice', '--list', '--json'))) {
+      expect(Object.keys(row)).toEqual(['skill', 'title', 'section', 'source']);
+      expect(row.section).toMatch(/^\d+\.\d+$/);
+    }
+  });
+
+  it('prints the same bytes for the same seed, and touches no progress', () => {
+    const questions = (seed: string) => run('practice', '3', '--json', '--seed', seed, '--count', '12');
+    const first = questions('7');
+    expect(rowsOf(first)).toHaveLength(12);
+    expect(questions('7').stdout).toBe(first.stdout);
+    expect(questions('8').stdout).not.toBe(first.stdout);
+    expect(existsSync(stateFolder())).toBe(false);
+  });
+
+  it.each([
+    [['--json', '--count', '0'], /--count: expected a number from 1/],
+    [['--json', '--seed', 'x'], /--seed: "x" is not a whole number/],
+    [['--json', 'qourum'], /nothing to practise for "qourum".*did you mean/s],
+    [[], /needs an interactive terminal; `cap-tutor practice --json`/],
+  ])('refuses %j', (args, message) => {
+    expect(run('practice', ...args)).toMatchObject({ status: 2, stdout: '', stderr: expect.stringMatching(message) });
+  });
+});
+
+describe('practice in a terminal', () => {
+  async function answerOnce(): Promise<TestTerminal> {
+    const term = startCapTutor(['practice', 'quorum-read'], home, { cols: 80, rows: 24, env: { XDG_STATE_HOME: stateFolder() } });
+    await term.waitForText('your guess');
+    term.send('1');
+    await term.waitForText('learn opens');
+    return term;
+  }
+
+  async function quit(term: TestTerminal): Promise<string> {
+    term.send('quit\r');
+    expect((await term.waitForExit()).code).toBe(0);
+    return term.screen();
+  }
+
+  it('saves each answer but no bookmark, and progress shows the result', async () => {
+    expect(await quit(await answerOnce())).toContain('Practice results saved.');
+    expect(Object.keys(JSON.parse(readFileSync(progressFile(), 'utf8')))).toEqual(['version', 'chapters', 'practice']);
+    expect(run('progress').stdout).toMatch(/quorum-read +(strong|weak) +tomorrow/);
+  });
+
+  it('goes on, and does not claim to have saved, if the file cannot be written', async () => {
+    mkdirSync(stateFolder());
+    writeFileSync(join(stateFolder(), 'cap-tutor'), 'not a folder');
+    expect(await quit(await answerOnce())).toContain('Your progress could not be saved.');
+  });
+});

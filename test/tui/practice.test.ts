@@ -1,0 +1,219 @@
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { parseLesson } from '../../src/book/parse/lesson.ts';
+import { EMPTY_PROGRESS, recordExerciseProgress } from '../../src/book/progress.ts';
+import { isProblem } from '../../src/core/problem.ts';
+import { SeededRandom } from '../../src/core/random.ts';
+import { planRound } from '../../src/reader/practice/plan.ts';
+import { recordAnswer, recordOf } from '../../src/reader/practice/schedule.ts';
+import { findSkills, listSkills, teachingSection } from '../../src/reader/practice/skills.ts';
+import { runStateOf } from '../../src/reader/state/reader-state.ts';
+import { book, HeadlessReader, readerAt } from './headless-reader.ts';
+
+const LESSON = `# Talk
+
+## Opening
+
+Hello.
+
+## Quorums
+
+A read can miss a write.
+
+~~~exercise
+kind: predict
+slug: levels
+title: Read levels
+vary: { r: [one, two, quorum], side: [e, d e, c d e] }
+setup: |
+  use cassandra a b c d e rf=5; set x old level=all
+  partition $side; wait 30s
+  set x new @a level=two
+question: What does the read at $r return?
+command: read x@e level=$r
+choices:
+  - { value: old, rule: "The read at $r missed the write." }
+  - { outcome: fail, rule: "There are too few replicas for $r." }
+~~~
+`;
+
+const lesson = [parseLesson(LESSON, 'talk.md').chapter];
+
+async function practising(topic = ''): Promise<HeadlessReader> {
+  vi.setSystemTime(new Date(2027, 0, 10, 12));
+  onTestFinished(() => void vi.useRealTimers());
+  const reader = await readerAt('opening', {}, lesson);
+  await reader.type(`practice ${topic}`);
+  return reader;
+}
+
+async function answer(reader: HeadlessReader, correctly: boolean): Promise<void> {
+  const { part } = reader.state.practice.current;
+  const [right] = runStateOf(reader.state.reading, part).recording.correctChoices;
+  await reader.press(String((correctly ? right : 1 - right) + 1));
+  await reader.finishPlayback();
+}
+
+const resultsOf = ({ state }: HeadlessReader) => recordOf(state.progress, listSkills(lesson)[0]);
+
+describe('a round of practice', () => {
+  it('asks ten questions, shows the results and returns to the book', async () => {
+    const reader = await practising();
+    const { at } = reader.state.progress;
+    for (let n = 1; n <= 10; n++) {
+      expect(reader.screen).toMatch(new RegExp(`Practice Read levels +${n} of 10`));
+      await answer(reader, true);
+      expect(reader.screen).toMatch(/missed the write|too few replicas/);
+      await reader.press('return');
+    }
+    expect(reader.screen).toMatch(/You answered 10 of 10 correctly.*Read levels.*1\.2.*tomorrow/s);
+    expect(resultsOf(reader)).toMatchObject({ level: 1, right: 10, wrong: 0 });
+    expect(reader.state.progress).toMatchObject({ at, chapters: new Map() });
+    await reader.type('back');
+    expect(reader.screen).toContain('Hello.');
+  });
+
+  it('repeats no question while the skill has new ones', async () => {
+    const reader = await practising('levels');
+    const keys = new Set();
+    for (let n = 0; n < 5; n++) {
+      keys.add(reader.state.practice.current.question.key);
+      await answer(reader, true);
+      await reader.press('return');
+    }
+    expect(keys.size).toBe(5);
+  });
+
+  it('follows a miss with one contrast, which is not scored', async () => {
+    const reader = await practising();
+    await answer(reader, false);
+    expect(reader.screen).toContain('Enter → the same case with one change');
+    await reader.press('return');
+    expect(reader.screen).toContain('one change · 1 of 10');
+    await answer(reader, false);
+    await reader.press('return');
+    expect(reader.screen).toMatch(/ {2}2 of 10/);
+    expect(resultsOf(reader)).toMatchObject({ level: 0, right: 0, wrong: 1 });
+  });
+
+  it('counts a passed question as a miss', async () => {
+    const reader = await practising();
+    await reader.press('return', 'return');
+    await reader.finishPlayback();
+    expect(resultsOf(reader)).toMatchObject({ right: 0, wrong: 1 });
+  });
+
+  it("runs commands on the question's cluster only after the answer", async () => {
+    const reader = await practising();
+    await reader.type('show');
+    expect(reader.screen).toContain('Answer first.');
+    expect(reader.state.panel.log).toEqual([]);
+    await answer(reader, true);
+    await reader.type('read x@a level=one');
+    expect(reader.state.panel.snapshot.rows.at(-1).value).toBe('new');
+  });
+
+  it('opens the teaching section and comes back, without moving the bookmark', async () => {
+    const reader = await practising();
+    await answer(reader, false);
+    const { screen } = reader;
+    await reader.type('learn');
+    expect(reader.screen).toContain('A read can miss a write.');
+    expect(reader.state.progress.at.section).toBe('opening');
+    await reader.press('escape');
+    expect(reader.screen).toBe(screen);
+    expect(resultsOf(reader).wrong).toBe(1);
+  });
+
+  it('is announced on the first screen once a skill is due, and listed by progress', async () => {
+    const reader = await practising();
+    await answer(reader, true);
+    const { now, progress } = reader.state;
+    const reopenOn = (day: number) => new HeadlessReader(lesson, { progress, now: { ...now, day } });
+    expect(reopenOn(now.day).screen).not.toContain('due');
+    expect(reopenOn(now.day + 1).screen).toContain('1 skill is due. Type practice for a round.');
+    await reader.type('progress');
+    expect(reader.screen).toMatch(/1\.2 +levels +strong +tomorrow/);
+  });
+});
+
+describe('the plan of a round', () => {
+  const skills = listSkills(book);
+  const now = { day: 100, ms: 0 };
+  const plan = (progress, topic?) => planRound({ chapters: book, progress, now }, topic, 10, new SeededRandom(1, 'round'));
+
+  it('is a placement test across ten chapters for someone who has read nothing', () => {
+    expect(new Set(plan(EMPTY_PROGRESS).map(({ chapter }) => chapter)).size).toBe(10);
+  });
+
+  it('takes due skills, then weak ones, then new ones that were read, then strong ones', () => {
+    const [strong, weak, due, overdue] = skills.slice(-4);
+    const answers = [
+      [strong, true, 100],
+      [weak, false, 100],
+      [due, true, 99],
+      [overdue, true, 90],
+    ];
+    const practised = answers.reduce(
+      (progress, [skill, isCorrect, day]) => recordAnswer(progress, skill, isCorrect, { day, ms: 0 }),
+      EMPTY_PROGRESS,
+    );
+    const progress = recordExerciseProgress(practised, 'one-seat', 'interview-cap', {
+      state: 'solved',
+      attempts: 1,
+      hints: 0,
+      sawSolution: false,
+    });
+    const read = skills.filter(({ chapter }) => chapter === 0);
+    const planned = plan(progress);
+    expect(planned.slice(0, 3)).toEqual([overdue, due, weak]);
+    expect(new Set(planned.slice(3, 3 + read.length))).toEqual(new Set(read));
+    expect(planned[3 + read.length]).toBe(strong);
+  });
+});
+
+describe('the skills of the book', () => {
+  const skills = listSkills(book);
+  const idsFor = (topic: string) => findSkills(book, topic).map(({ id }) => id);
+
+  it('number at least 30, and cover every chapter and source', () => {
+    expect(skills.length).toBeGreaterThanOrEqual(30);
+    expect(new Set(skills.map(({ chapter }) => chapter)).size).toBe(12);
+    expect(new Set(skills.map(({ generator }) => generator.source))).toEqual(new Set(['scenario', 'drill', 'diagnose']));
+  });
+
+  it('are found by name, title, section and chapter', () => {
+    for (const skill of skills) {
+      const { number } = teachingSection(book, skill);
+      expect(idsFor(skill.id)).toEqual([skill.id]);
+      for (const topic of [skill.title.toUpperCase(), number, `chapter ${skill.chapter + 1}`, book[skill.chapter].slug])
+        expect(idsFor(topic)).toContain(skill.id);
+    }
+  });
+
+  it.each([
+    ['vector clocks', /vector/],
+    ['Raft', /raft/],
+    ['quorum', /quorum/],
+    ['linearizability', /lineariz/],
+  ])('are found by the term "%s"', (topic, expected) => {
+    expect(idsFor(topic)).toContainEqual(expect.stringMatching(expected));
+  });
+
+  it.each([
+    ['qourum-raed', /did you mean quorum-read/],
+    ['zzz', /`progress` lists the skills/],
+    ['13', /nothing to practise for "13"/],
+  ])('are suggested for the unknown topic "%s"', (topic, expected) => {
+    const problem = findSkills(book, topic);
+    expect(isProblem(problem) && problem.toString()).toMatch(expected);
+  });
+
+  it('are offered at the end of a chapter, and the last page adds the overall result', async () => {
+    const reader = new HeadlessReader(book, {
+      rows: 60,
+      progress: { ...EMPTY_PROGRESS, at: { chapter: 'on-call', section: book[11].sections.at(-2).slug, open: 99 } },
+    });
+    await reader.waitUntilIdle();
+    expect(reader.screen).toMatch(/practice 12.*The whole book:.*Skills: 0 strong.*Next step: Read chapter 1\./s);
+  });
+});
