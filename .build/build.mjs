@@ -28,7 +28,7 @@ const result = await bundle({
 const web = await buildWebAssets();
 const packages = [...new Set([...bundledPackages(result.metafile), ...web.packages])].sort();
 const files = new Map([...data, ...result.outputFiles.map((file) => [basename(file.path), file.contents])]);
-files.set('web.json.br', web.contents);
+files.set('web.br', web.contents);
 files.set('library.d.ts', await buildDeclarations());
 files.set('THIRD-PARTY-NOTICES.txt', await notices(packages));
 

@@ -4,7 +4,7 @@ import { brotliCompressSync, brotliDecompressSync, constants } from 'node:zlib';
 import { bundledPackages, notices } from './notices.mjs';
 import { bundle, options } from './options.mjs';
 
-/** Returns the content of dist/web.json.br, and the folders of the packages in it. */
+/** Returns the content of dist/web.br, and the folders of the packages in it. */
 export async function buildWebAssets() {
   const { outputFiles, metafile } = await bundle({
     ...options,
@@ -22,7 +22,9 @@ export async function buildWebAssets() {
   const output = (name) => outputFiles.find(({ path }) => path.endsWith(name)).text;
   const packages = bundledPackages(metafile);
   const licences = `${await readFile('LICENSE', 'utf8')}\n${await notices(packages)}`;
-  const assets = JSON.stringify({ loader: output('loader.js'), script: output('main.js'), style: output('main.css'), licences });
+  // NUL occurs in none of the parts, and unlike JSON it needs no escapes, which compress badly.
+  const assets = [output('loader.js'), output('main.js'), output('main.css'), licences].join('\0');
+  if (assets.split('\0').length !== 4) throw new Error('a web asset contains a NUL character');
   return { packages, contents: await compress(assets) };
 }
 
@@ -31,8 +33,8 @@ export async function buildWebAssets() {
  * last build's file is reused if it has the same text.
  */
 async function compress(text) {
-  const previous = await readFile('dist/web.json.br')
+  const previous = await readFile('dist/web.br')
     .then((contents) => (brotliDecompressSync(contents).toString() === text ? contents : undefined))
     .catch(() => undefined);
-  return previous ?? brotliCompressSync(text, { params: { [constants.BROTLI_PARAM_QUALITY]: 10 } });
+  return previous ?? brotliCompressSync(text, { params: { [constants.BROTLI_PARAM_QUALITY]: 11 } });
 }

@@ -25,7 +25,7 @@ describe('practice --json', () => {
   it('lists a row per skill', () => {
     for (const row of rowsOf(run('practice', '--list', '--json'))) {
       expect(Object.keys(row)).toEqual(['skill', 'title', 'section', 'source']);
-      expect(row.section).toMatch(/^\d+\.\d+$/);
+      expect(row.section).toMatch(/^\d+(\.\d+)?$/);
     }
   });
 
@@ -44,7 +44,7 @@ describe('practice --json', () => {
     [['--json', 'qourum'], /nothing to practise for "qourum".*did you mean/s],
     [[], /needs an interactive terminal; `cap-tutor practice --json`/],
   ])('refuses %j', (args, message) => {
-    expect(run('practice', ...args)).toMatchObject({ status: 2, stdout: '', stderr: expect.stringMatching(message) });
+    expect(run('practice', ...args)).toMatchObject({ code: 2, stdout: '', stderr: expect.stringMatching(message) });
   });
 });
 

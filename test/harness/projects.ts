@@ -28,6 +28,7 @@ const PROJECT_BY_PREFIX: readonly (readonly [string, ProjectName])[] = [
   ['lang/parser-properties.', 'random'],
   ['oracle/', 'random'],
   ['practice/scenario-skills.', 'random'],
+  ['practice/scenarios.', 'random'],
   ['practice/skills.', 'random'],
   ['properties/', 'random'],
   ['seeds/', 'random'],

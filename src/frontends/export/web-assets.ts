@@ -13,6 +13,7 @@ export interface WebAssets {
 }
 
 export function readWebAssets(): WebAssets {
-  const path = join(builtInChaptersFolder(), '..', 'dist', 'web.json.br');
-  return JSON.parse(brotliDecompressSync(readFileSync(path)).toString()) as WebAssets;
+  const path = join(builtInChaptersFolder(), '..', 'dist', 'web.br');
+  const [loader = '', script = '', style = '', licences = ''] = brotliDecompressSync(readFileSync(path)).toString().split('\0');
+  return { loader, script, style, licences };
 }
