@@ -52,7 +52,7 @@ afterAll(() => rmSync(temporary, { recursive: true, force: true }));
 describe('the tarball', () => {
   it('contains only the program, the chapters and their documentation', () => {
     const expected =
-      /^(bin\/cap-tutor\.js|dist\/[\w-]+\.js|dist\/THIRD-PARTY-NOTICES\.txt|dist\/library\.d\.ts|dist\/web\.json\.br|chapters\/(?:\d\d-[\w-]+|README|reference\/[\w-]+)\.md|chapters\/workshops\/[\w-]+\.(?:md|cap)|README\.md|LICENSE|package\.json)$/;
+      /^(bin\/cap-tutor\.js|dist\/[\w-]+\.js|dist\/THIRD-PARTY-NOTICES\.txt|dist\/library\.d\.ts|dist\/web\.br|chapters\/(?:\d\d-[\w-]+|README|reference\/[\w-]+)\.md|chapters\/workshops\/[\w-]+\.(?:md|cap)|README\.md|LICENSE|package\.json)$/;
     const paths = packed.files.map(({ path }) => path);
     expect(paths.filter((path) => !expected.test(path))).toEqual([]);
     for (const path of ['bin/cap-tutor.js', 'dist/cli.js', 'dist/THIRD-PARTY-NOTICES.txt', 'README.md', 'LICENSE', 'package.json']) {
