@@ -41,7 +41,11 @@ const lesson = [parseLesson(LESSON, 'talk.md').chapter];
 async function practising(topic = ''): Promise<HeadlessReader> {
   vi.setSystemTime(new Date(2027, 0, 10, 12));
   onTestFinished(() => void vi.useRealTimers());
-  const reader = await readerAt('opening', {}, lesson);
+  const reader = await readerAt(
+    'opening',
+    { progress: { ...EMPTY_PROGRESS, at: { chapter: lesson[0].slug, section: 'opening' } } },
+    lesson,
+  );
   await reader.type(`practice ${topic}`);
   return reader;
 }

@@ -5,7 +5,7 @@ import type { Chapter, SessionFactory, Task } from '../../book/types.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
 import { SeededRandom } from '../../core/random.ts';
 import { shippedData } from '../../core/shipped-data.ts';
-import { didYouMean } from '../../core/suggest.ts';
+import { didYouMean, isMisspelling } from '../../core/suggest.ts';
 import { clipInput } from '../../core/text.ts';
 import { assertDefined } from '../../core/unreachable.ts';
 import { builtInEntries, termAndAliases } from '../../glossary/glossary.ts';
@@ -95,7 +95,9 @@ export function findSkills(chapters: readonly Chapter[], topic: string): readonl
     const found = find(chapters, name);
     if (found.length > 0) return found;
   }
-  const stems = new Set(stemWords(name));
+  const stems = stemWords(name).filter((stem) => stem.length > 3);
+  const likeness = (skill: Skill): number => stems.filter((stem) => stemsOf(skill).some((own) => isMisspelling(stem, own))).length;
+  const similar = skills.filter((skill) => likeness(skill) > 0).sort((a, b) => likeness(b) - likeness(a));
   const near = new Set([
     ...[
       didYouMean(
@@ -103,7 +105,7 @@ export function findSkills(chapters: readonly Chapter[], topic: string): readonl
         skills.map(({ id }) => id),
       ) ?? [],
     ].flat(),
-    ...skills.filter((skill) => stemsOf(skill).some((stem) => stem.length > 3 && stems.has(stem))).map(({ id }) => id),
+    ...similar.map(({ id }) => id),
     ...bookGlossary(chapters)
       .suggest(name)
       .filter((term) => skillsOfTerm(chapters, term).length > 0),
