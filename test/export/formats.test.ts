@@ -50,7 +50,7 @@ describe('the Markdown handout', () => {
   it('asks a prediction in place, and keeps its result and answer for the end', () => {
     const [text = '', answers = ''] = renderHandout('Talk', [TALK]).split('## Hints and answers');
     expect(text).toMatch(
-      /before you read on.*### Question 1.*> partition c.*```cap\nread x@c\n```\n\nWhat does c answer\?\n\n1\. The value/s,
+      /All answers are under.*### Question 1.*> partition c.*```cap\nread x@c\n```\n\nWhat does c answer\?\n\n1\. The value/s,
     );
     expect(text).not.toMatch(/> read x@c|unknown|Answer:/);
     expect(answers).toMatch(/### Question 1.*> read x@c\n.*unknown.*Answer:\*\* Nothing/s);
@@ -65,13 +65,39 @@ describe('the Markdown handout', () => {
         '~~~cap\nuse etcd\nset x 1; expect ok # SPOILER\n~~~',
         guess(4),
         '~~~cap\nset y 2 & wait 1s\nexpect op 4 ok\n~~~',
-        '~~~cap\nread y\nexpect op 7 ok; expect 2\n~~~',
+        '## Later\n~~~cap\nread y\nexpect op 7 ok; expect 2\n~~~',
       ].join('\n'),
     );
     const text = await verifiedHandout([lesson]);
     expect(text).toContain('> expect op 5 ok; expect 2');
     expect(text.match(/Answer:.*/g)).toEqual(['Answer:** Works', 'Answer:** Works']);
     expect(text).not.toContain('SPOILER');
+  });
+
+  it('prints what follows a question with its answer, except the lead-in of the next one', async () => {
+    const guess = '~~~guess\nask: Well?\nchoices: [{ text: Fails, expect: expect fail }, { text: Works, expect: expect ok }]\n~~~';
+    const run = (commands: string): string => `~~~cap\n${commands}\n~~~`;
+    const first = ['Opening.', guess, run('use etcd; set x 1'), 'It worked.', run('set y pear; expect ok'), 'So did that.', 'Now read y.'];
+    const second = [guess, run('read y'), 'Closing.', run('read x'), '## Next', 'New topic.', run('use redis')];
+    const [text = '', answers = ''] = (await verifiedHandout([parse([...first, ...second].join('\n\n'))])).split('## Hints and answers');
+    expect(text).toMatch(/Opening.*Question 1.*```cap\nset y pear\n```\n\nNow read y\.\n\n### Question 2.*New topic/s);
+    expect(text).not.toMatch(/It worked|So did that|Closing|read x/);
+    expect(answers).toMatch(/Question 1.*It worked.*> set y pear.*So did that.*Question 2.*y=pear.*Closing.*> read x/s);
+    expect(answers).not.toContain('Now read y');
+  });
+
+  it("puts a book's answers after its last chapter", async () => {
+    const [text = '', answers = ''] = (await verifiedHandout([TALK, TALK])).split('\n# Hints and answers\n');
+    expect(text).not.toContain('Answer:');
+    expect(answers.match(/^#+ \S+/gm)).toEqual(['## 1.', '### Question', '## 1.', '### Question']);
+  });
+
+  it('keeps a repair, whose setup shows the fault, away from the diagnosis', async () => {
+    const [text, followUps, answers] = (await verifiedHandout([load('12-on-call.md')], 2)).split(/^## (?:Follow-up ex|Hints and).*/m);
+    expect(text).toMatch(/Possible faults.*do exercise 2/s);
+    expect(text).not.toMatch(/promote b|Postmortem/);
+    expect(followUps).toMatch(/### Exercise 2.*promote b/s);
+    expect(answers).toMatch(/### Exercise 1.*### Exercise 2.*Postmortem/s);
   });
 
   it('prints exercises, with the answers at the end', async () => {

@@ -7,6 +7,7 @@ import { contentSectionsOf } from '../../reader/reference/back-matter.ts';
 import type { TrackedWrite } from '../../view/tracked-writes.ts';
 import { printBlock } from './handout/blocks.ts';
 import { ExamplePrinter } from './handout/examples.ts';
+import { type PlacedBlock, placeBlocks } from './handout/placement.ts';
 import { escapeText } from './handout/syntax.ts';
 import { verifiedTranscript } from './handout/transcripts.ts';
 
@@ -21,27 +22,44 @@ interface HandoutOptions {
   readonly trackedWrites: readonly TrackedWrite[];
 }
 
-const INSTRUCTIONS =
-  '*Answer each question before you read on, because the text after it often explains the result. ' +
-  'All answers are under "Hints and answers", at the end.*';
+/** A chapter's Markdown blocks for each part of the handout. */
+interface PrintedChapter {
+  readonly title: string;
+  readonly text: readonly string[];
+  readonly followUps: readonly string[];
+  readonly answers: readonly string[];
+}
 
-/** Writes a worksheet whose transcripts pass `verify`. All answers end their chapter. */
+const INSTRUCTIONS =
+  '*All answers are under "Hints and answers", at the end. ' +
+  'Read each one before you go on, because it includes the text that explains the result.*';
+
+/** Writes a worksheet whose transcripts pass `verify`. All answers come at its end. */
 export function renderHandout(title: string, chapters: readonly Chapter[], scene?: number): string {
   const hasFrontMatter = scene !== undefined || sessionOpeningVerbs(chapters).every((verb, i) => i === 0 || verb === 'use');
   const trackedWrites = hasFrontMatter ? mergeTrackedWrites(chapters) : [];
-  const blocks = chapters.flatMap((chapter) =>
-    printChapter(chapter, { scene, numbered: chapters.length > 1, hasFrontMatter, trackedWrites }),
-  );
+  const numbered = chapters.length > 1;
+  const printed = chapters.map((chapter) => printChapter(chapter, { scene, numbered, hasFrontMatter, trackedWrites }));
+  const blocks = printed.flatMap(({ title, text, answers }) => [`# ${title}`, answers.length === 0 ? '' : INSTRUCTIONS, ...text]);
   // `verify` rejects a file with nothing to run.
   if (!blocks.some((block) => /^`{3,}cap\b/m.test(block))) {
     const example = verifiedTranscript(openSession({}), [parseGeneratedCommand('use etcd')]);
     blocks.push('## Try it', 'Run `cap-tutor repl` and start a cluster:', example);
   }
+  pushAll(blocks, printAppendix('Follow-up exercises', printed, 'followUps'));
+  pushAll(blocks, printAppendix('Hints and answers', printed, 'answers'));
   if (hasFrontMatter) blocks.unshift(printFrontMatter(title, trackedWrites));
   return `${blocks
     .map((block) => block.trimEnd())
     .filter((block) => block !== '')
     .join('\n\n')}\n`;
+}
+
+/** In a book, an appendix ranks as a chapter and has a section for each of the others. */
+function printAppendix(heading: string, chapters: readonly PrintedChapter[], part: 'followUps' | 'answers'): readonly string[] {
+  const isBook = chapters.length > 1;
+  const blocks = chapters.flatMap(({ title, [part]: own }) => (isBook && own.length > 0 ? [`## ${title}`, ...own] : own));
+  return blocks.length === 0 ? [] : [`${isBook ? '#' : '##'} ${heading}`, ...blocks];
 }
 
 const firstVerbOf = (section: Section): string | undefined =>
@@ -76,33 +94,45 @@ function printFrontMatter(title: string, trackedWrites: readonly TrackedWrite[])
   return ['---', `title: ${quote(title)}`, ...entries, '---'].join('\n');
 }
 
-function printChapter(chapter: Chapter, options: HandoutOptions): readonly string[] {
+function printChapter(chapter: Chapter, options: HandoutOptions): PrintedChapter {
   const { scene, numbered, trackedWrites } = options;
   const sections = scene === undefined ? chapter.sections : contentSectionsOf(chapter).slice(scene, scene + 1);
   const open = chapterSessionFactory(chapter, openSession);
-  const blocks = [`# ${numbered ? `${chapter.number}. ` : ''}${escapeText(chapter.title)}`];
-  const answers: (readonly string[])[] = [];
+  const text: string[] = [];
+  const followUps: string[] = [];
+  const answers: string[] = [];
   const printHeading = headingPrinter(chapter, options);
   let examples = new ExamplePrinter(openSession({ trackedWrites }));
   const counts = { Question: 0, Exercise: 0 };
-  for (const section of sections) {
+  for (const [index, section] of sections.entries()) {
     if (!section.continues) examples = new ExamplePrinter(openSession({ trackedWrites }));
-    blocks.push(printHeading(section));
+    text.push(printHeading(section));
     const inherited = scene === undefined ? [] : inheritedCommands(chapter, section);
-    if (inherited.length > 0) blocks.push('This scene follows these commands from earlier scenes:', examples.transcript(inherited));
-    for (const block of section.blocks) {
+    if (inherited.length > 0) text.push('This scene follows these commands from earlier scenes:', examples.transcript(inherited));
+    const placed = placeBlocks(section.blocks);
+    const isContinued = sections.slice(index + 1).find((later) => runBlocksOf(later).length > 0)?.continues === true;
+    for (const [i, { block, place }] of placed.entries()) {
+      if (block.kind === 'run' && place === 'answer') {
+        const { commands, transcript } = examples.withheld(block.lines);
+        if (commands !== '' && (isContinued || placed.slice(i).some(isRunInText))) text.push('These commands run next:', commands);
+        answers.push(transcript);
+        continue;
+      }
       const printed = printBlock(block, examples, open);
       if ('answer' in printed) {
         const { title } = printed;
         const heading =
           title === undefined ? `### Question ${++counts.Question}` : `### Exercise ${++counts.Exercise}: ${escapeText(title)}`;
-        blocks.push(heading, ...printed.question);
-        answers.push([heading, ...printed.answer]);
-      } else pushAll(blocks, printed);
+        if (place === 'follow-ups') text.push(`*After the diagnosis, do exercise ${counts.Exercise} under "Follow-up exercises".*`);
+        (place === 'text' ? text : followUps).push(heading, ...printed.question);
+        answers.push(heading, ...printed.answer);
+      } else pushAll(place === 'text' ? text : answers, printed);
     }
   }
-  return answers.length === 0 ? blocks : [...blocks.toSpliced(1, 0, INSTRUCTIONS), '## Hints and answers', ...answers.flat()];
+  return { title: `${numbered ? `${chapter.number}. ` : ''}${escapeText(chapter.title)}`, text, followUps, answers };
 }
+
+const isRunInText = ({ block, place }: PlacedBlock): boolean => block.kind === 'run' && place === 'text';
 
 /** Headings are `###` where `##` would make `verify` start a new session. */
 function headingPrinter({ sections }: Chapter, { numbered, hasFrontMatter }: HandoutOptions): (section: Section) => string {

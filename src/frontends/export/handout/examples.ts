@@ -1,5 +1,5 @@
 import { parseCommandLine } from '../../../book/parse/fields.ts';
-import { allExpectationsHold, checkExpectations, runLines } from '../../../book/run/statements.ts';
+import { runLines } from '../../../book/run/statements.ts';
 import type { CommandLine, Prediction } from '../../../book/types.ts';
 import { isProblem } from '../../../core/problem.ts';
 import { runToCompletion } from '../../../core/run-to-completion.ts';
@@ -39,20 +39,12 @@ export class ExamplePrinter {
    */
   prediction(lines: readonly CommandLine[], prediction: Prediction): PrintedExercise {
     this.original ??= this.session.fork();
-    const { steps, firstHiddenStep } = runToCompletion(
+    const { steps, firstHiddenStep, correctChoices } = runToCompletion(
       recordRun(this.original.fork(), { kind: 'run', setup: [], lines, prediction, standalone: false }),
     );
     const questionLine = steps[firstHiddenStep]?.line ?? 0;
-    let n = this.original.commands;
-    for (const { verb } of lines.flatMap(({ statements }) => statements)) {
-      n++;
-      if (verb === 'expect') this.omitted.push(n);
-    }
-    const { original } = this;
-    runToCompletion(runLines(original, lines));
-    const correct = prediction.choices.find(({ expects }) =>
-      allExpectationsHold(runToCompletion(checkExpectations(original.fork(), expects))),
-    );
+    const correct = prediction.choices[correctChoices[0] ?? -1];
+    this.omitExpectations(lines);
     const shown = verifiedTranscript(this.session, this.renumber(withoutExpectations(lines.slice(0, questionLine))));
     const hidden = this.renumber(withoutExpectations(lines.slice(questionLine)));
     const sources = hidden.map(({ source }) => source);
@@ -72,6 +64,25 @@ export class ExamplePrinter {
         prose(correct?.feedback ?? ''),
       ],
     };
+  }
+
+  /** An example whose results go in an answer. Later examples need its `commands` to have run. */
+  withheld(lines: readonly CommandLine[]): { readonly commands: string; readonly transcript: string } {
+    this.omitExpectations(lines);
+    const hidden = this.renumber(withoutExpectations(lines));
+    const sources = hidden.map(({ source }) => source);
+    return { commands: hidden.length === 0 ? '' : fence('cap', sources), transcript: exerciseTranscript(this.session, hidden) };
+  }
+
+  /** Runs the lesson's own lines, and notes the numbers of their `expect` statements. */
+  private omitExpectations(lines: readonly CommandLine[]): void {
+    this.original ??= this.session.fork();
+    let n = this.original.commands;
+    for (const { verb } of lines.flatMap(({ statements }) => statements)) {
+      n++;
+      if (verb === 'expect') this.omitted.push(n);
+    }
+    runToCompletion(runLines(this.original, lines));
   }
 
   private renumber(lines: readonly CommandLine[]): readonly CommandLine[] {
