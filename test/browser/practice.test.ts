@@ -24,4 +24,19 @@ test('a round starts from the header, leads to the teaching section and back, an
   await page.getByRole('button', { name: 'Contents' }).click();
   await page.getByRole('button', { name: 'Progress', exact: true }).click();
   expect(await page.getByRole('dialog', { name: 'Progress' }).innerText()).toContain('0 strong, 0 due, 1 weak');
+  const chapters = page.getByRole('dialog', { name: 'Progress' }).locator('.output-scroll').first();
+  expect(await chapters.evaluate((table) => table.scrollWidth - table.clientWidth)).toBe(0);
+});
+
+test('a drill has its title once, and commands are suggested only after the answer', async () => {
+  const page = await openPage(await exportPage());
+  const prompt = page.getByRole('textbox', { name: 'Command', exact: true });
+  await prompt.fill('practice vector-timestamps');
+  await prompt.press('Enter');
+  await page.getByRole('button', { name: 'Check answer' }).waitFor();
+  expect(await page.getByRole('main').getByRole('heading').count()).toBe(1);
+  const suggestions = page.getByRole('group', { name: 'Commands to try' }).getByRole('button');
+  expect(await suggestions.count()).toBe(0);
+  await page.getByRole('button', { name: 'Show the answer' }).click();
+  await suggestions.first().waitFor();
 });

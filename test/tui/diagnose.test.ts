@@ -10,9 +10,10 @@ import { openSession } from '../../src/commands/index.ts';
 import { runToCompletion } from '../../src/core/run-to-completion.ts';
 import { printExercise } from '../../src/frontends/export/handout/exercises.ts';
 import { findLocation } from '../../src/reader/controller/locations.ts';
+import { buildPresentationScenes } from '../../src/reader/presentation/steps.ts';
 import { contentSectionsOf } from '../../src/reader/reference/back-matter.ts';
 import { render } from '../../src/view/render.ts';
-import { book, HeadlessReader, reopen } from './headless-reader.ts';
+import { book, HeadlessReader, readerAt, reopen } from './headless-reader.ts';
 
 const FAULTS = { crashed: 'crash c', partitioned: 'wait 1h; set y 1; partition c', paused: 'pause c' };
 
@@ -178,6 +179,21 @@ describe('resuming', () => {
     expect(again.state.panel.log.map(({ command }) => command)).toEqual(['read x@c']);
     await again.press('tab');
     expect(again.screen).toMatch(/╳[\s\S]*✗ Your answer: c is paused[\s\S]*if you were right: failed, after 16 s/);
+  });
+});
+
+describe('in chapter 12', () => {
+  it('keeps its answer from a reader who jumps to the repair below it', async () => {
+    const reader = await readerAt('stale-price');
+    expect(reader.screen).toMatch(/Type `?learn price-diagnosis`? to try this diagnosis[\s\S]*Fix the price/);
+    expect(reader.screen).not.toContain('missed the write');
+    await reader.type('learn price-diagnosis');
+    expect(reader.screen).toContain('names the fault');
+  });
+
+  it('is replayed under its own title in a presentation', () => {
+    const titles = buildPresentationScenes(book[11])[1].parts.flatMap((part) => (part.kind === 'run' ? [part.title] : []));
+    expect(titles).toEqual(['The fault and the probes', 'One solution']);
   });
 });
 

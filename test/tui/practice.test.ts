@@ -221,3 +221,12 @@ describe('the skills of the book', () => {
     expect(reader.screen).toMatch(/practice 12.*The whole book:.*Skills: 0 strong.*Next step: Read chapter 1\./s);
   });
 });
+
+it.each([
+  ['vector-timestamps', 'Vector clock timestamps'],
+  ['diagnose-etcd', 'Diagnose an etcd member'],
+])('shows the title of %s once', async (skill, title) => {
+  const reader = await readerAt('1');
+  await reader.type(`practice ${skill}`);
+  expect(reader.screen.split(title)).toHaveLength(2);
+});

@@ -237,3 +237,17 @@ describe('a written answer', () => {
     });
   });
 });
+
+it('moves every choice of a diagnosis whose fault is fixed', () => {
+  const [item] = listReviewItems(book, missing('on-call/order-diagnosis'));
+  const [original, repeated] = [item.section.blocks[item.index].exercise, repeatQuestion(item)[1].exercise];
+  expect(new Set(repeated.faults)).toEqual(new Set(original.faults));
+  expect(repeated.faults.filter((fault, i) => fault === original.faults[i])).toEqual([]);
+  expect(repeated.actual).toBe(original.actual);
+});
+
+it('opens a review at a question that fills the screen', async () => {
+  const reader = await readerAt('1', { progress: missing(`${book[10].slug}/guilty-one`) });
+  await reader.type('review');
+  expect(reader.screen).toMatch(/Find the violation.*stop being linearizable.* 6 /s);
+});

@@ -79,8 +79,8 @@ export interface SimulationResult<S> {
 export interface ClusterSupport<E, S> {
   /** `saved` restores earlier attempts, such as the hints already shown. */
   open(exercise: E, open: SessionFactory, saved: ExerciseProgress): ExerciseCluster<S>;
-  /** The commands that a presentation runs after the exercise, to show a solution. */
-  demonstration(exercise: E): readonly CommandLine[];
+  /** The commands that a presentation runs after the exercise, such as a solution. */
+  demonstration(exercise: E): { readonly title: string; readonly lines: readonly CommandLine[] };
   /** The verbs to suggest to the reader. */
   usefulVerbs(exercise: E): readonly string[];
   /** Set if the cluster can be hidden. Its `ExerciseCluster` must then have a `client`. */

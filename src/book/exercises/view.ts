@@ -4,7 +4,8 @@ import type { Block, Line, StyledSpan } from '../../view/block.ts';
 
 /** What an exercise shows in one state, in terms that any front end can draw. */
 export interface ExerciseView {
-  readonly title: string;
+  /** Undefined if the page has the title already. */
+  readonly title: string | undefined;
   /** Markdown. */
   readonly question: string;
   readonly parts: readonly ViewPart[];

@@ -51,8 +51,8 @@ function presentedParts(part: PagePart): readonly PagePart[] {
   if (part.kind === 'score') return [];
   if (part.kind !== 'exercise' || part.interaction.cluster === undefined) return [part];
   const { setup, lesson } = part.exercise;
-  const lines = part.interaction.cluster.demonstration(part.exercise);
-  return [part, { kind: 'run', title: 'One solution', standalone: true, setup, lines, ...(lesson === undefined ? {} : { lesson }) }];
+  const { title, lines } = part.interaction.cluster.demonstration(part.exercise);
+  return [part, { kind: 'run', title, standalone: true, setup, lines, ...(lesson === undefined ? {} : { lesson }) }];
 }
 
 /** Indexes of the lines that take a key press. Comments and `expect` lines do not. */

@@ -3,7 +3,7 @@ import { boldText, paragraphOf } from '../../book/markdown/model.ts';
 import type { ReaderProgress } from '../../book/progress.ts';
 import { exerciseProgress } from '../../book/progress.ts';
 import { inheritedCommands } from '../../book/run/section-setup.ts';
-import type { Chapter, Prediction } from '../../book/types.ts';
+import type { Chapter } from '../../book/types.ts';
 import { SeededRandom, seedOf } from '../../core/random.ts';
 import { assertDefined } from '../../core/unreachable.ts';
 import type { PagePart, ReviewItem, Scene } from '../state/page-parts.ts';
@@ -15,12 +15,11 @@ import { describeOutstanding, exerciseOf, writtenAnswers } from './items.ts';
  * Moves every choice along one random cycle, by a distance that depends on the number of attempts.
  * So no choice has its original place or, if there are more than two, that of the last attempt.
  */
-function reorderChoices(prediction: Prediction, { name, record }: ReviewItem): Prediction {
-  const { choices } = prediction;
+function reorderChoices<T>(choices: readonly T[], { name, record }: ReviewItem): readonly T[] {
   const cycle = new SeededRandom(seedOf(name), 'review').shuffle([...choices.keys()]);
   const distance = 1 + (record.attempts % (choices.length - 1));
   const sourceOf = (place: number): number => cycle[(cycle.indexOf(place) + distance) % cycle.length] ?? place;
-  return { ...prediction, choices: choices.map((choice, place) => choices[sourceOf(place)] ?? choice) };
+  return choices.map((choice, place) => choices[sourceOf(place)] ?? choice);
 }
 
 /** The parts that ask a missed question again. The section's earlier runs become hidden setup. */
@@ -36,14 +35,16 @@ export function repeatQuestion(repeats: ReviewItem): readonly PagePart[] {
     replacement === undefined
       ? [paragraphOf(boldText(`A question that you missed in ${place}:`)), ...leadInOf(section.blocks, index)]
       : [paragraphOf(boldText(`Like a question that you missed in ${place}:`))];
-  if (part.kind === 'exercise')
+  if (part.kind === 'exercise') {
+    const exercise = kindOf(part.exercise).reorderChoices?.(part.exercise, (choices) => reorderChoices(choices, repeats));
     return [
       { kind: 'text', nodes: intro },
-      { ...part, repeats },
+      { ...part, ...(exercise && { exercise }), repeats },
     ];
+  }
   const earlier = section.blocks.slice(0, index).flatMap((block) => (block.kind === 'run' ? block.lines : []));
   const setup = part.standalone ? [] : [...inheritedCommands(chapter, section), ...earlier];
-  const prediction = part.prediction && reorderChoices(part.prediction, repeats);
+  const prediction = part.prediction && { ...part.prediction, choices: reorderChoices(part.prediction.choices, repeats) };
   return [
     { kind: 'text', nodes: [...intro, ...describeSetup(setup, part.lines)] },
     { ...part, ...(prediction && { prediction }), repeats, setup, standalone: true, trackedWrites: chapter.trackedWrites },

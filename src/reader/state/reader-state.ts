@@ -76,8 +76,12 @@ export const runStateOf = (reading: ReaderState, run: RunPart): RunState => read
 export const exerciseStateOf = (reading: ReaderState, part: ExercisePart): unknown =>
   reading.exercises.get(part) ?? part.interaction.initial;
 
-export const exerciseViewOf = (reading: ReaderState, part: ExercisePart, device: InputDevice): ExerciseView =>
-  part.interaction.view(part.exercise, exerciseStateOf(reading, part), device);
+/** A question that is a whole scene, as in a round of practice, does not repeat the scene's title. */
+export function exerciseViewOf(reading: ReaderState, part: ExercisePart, device: InputDevice): ExerciseView {
+  const view = part.interaction.view(part.exercise, exerciseStateOf(reading, part), device);
+  const scene = reading.scenes[reading.scene];
+  return part.scoring === 'question' && scene?.parts.length === 1 && scene.title === view.title ? { ...view, title: undefined } : view;
+}
 
 export const revealedParts = ({ scenes, scene, revealedCounts }: ReaderState): readonly PagePart[] =>
   scenes[scene]?.parts.slice(0, revealedCounts[scene]) ?? [];

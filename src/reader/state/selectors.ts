@@ -40,11 +40,18 @@ export function lastVisibleStep(reading: ReaderState): { readonly run: RunPart |
   return { run: undefined, steps: 0 };
 }
 
+/** True if the page ends in a task that states its own case, such as a drill. */
+function endsInSeparateTask(reading: ReaderState): boolean {
+  const part = currentExercise(reading);
+  // A written answer is usually about the example above it.
+  return part !== undefined && part === revealedParts(reading).at(-1) && part.scoring !== 'ungraded' && !takesCommands(part);
+}
+
 /** The cluster state to show in the header. */
 export function visibleSnapshot(reading: ReaderState): ClusterSnapshot | undefined {
   const exercise = currentExercise(reading);
   const cluster = exercise && reading.exerciseClusters.get(exercise);
-  if (cluster !== undefined) return cluster;
+  if (cluster !== undefined || endsInSeparateTask(reading)) return cluster;
   const { run, steps } = lastVisibleStep(reading);
   const recording = run && runStateOf(reading, run).recording;
   const snapshot = recording?.steps[steps - 1]?.after ?? recording?.start;

@@ -8,7 +8,7 @@ import { validateChapter } from '../../../src/book/validate/chapter.ts';
 import { openSession } from '../../../src/commands/index.ts';
 import { printExercise } from '../../../src/frontends/export/handout/exercises.ts';
 import { renderExercise } from '../../../src/frontends/export/static/exercises.ts';
-import { HeadlessReader, reopen } from '../../tui/headless-reader.ts';
+import { HeadlessReader, readerAt, reopen } from '../../tui/headless-reader.ts';
 
 const FORMS = {
   number: numberForm,
@@ -87,8 +87,8 @@ describe("a drill in a host's file", () => {
 });
 
 describe('answering a drill', () => {
-  async function open(skill = 'vector-timestamps') {
-    const { chapter } = parse(`skill: ${skill}`, 'seed: 2');
+  async function open(skill = 'vector-timestamps', ...fields: string[]) {
+    const { chapter } = parse(`skill: ${skill}`, 'seed: 2', ...fields);
     const reader = new HeadlessReader([chapter]);
     await reader.waitUntilIdle();
     return { reader, result: () => exerciseProgress(reader.state.progress, chapter.slug, skill) };
@@ -124,6 +124,24 @@ describe('answering a drill', () => {
     const { screen } = await reopen(reader);
     expect(screen).toContain('What is the timestamp of P?');
     expect(screen).not.toContain('2, 3, 3');
+  });
+
+  it("gives the author's hints one at a time, and counts them", async () => {
+    const { reader, result } = await open('vector-timestamps', 'hints: [Follow the arrows., Take the maximum.]');
+    await reader.type('hint');
+    expect(reader.screen).toMatch(/▼.*Hint: Follow the arrows/s);
+    expect(reader.screen).not.toContain('Take the maximum');
+    await reader.type('hint');
+    await reader.type('hint');
+    expect(reader.screen).toMatch(/Take the maximum.*That was the last hint/s);
+    await reader.type('2 3 3');
+    expect(result()).toMatchObject({ state: 'solved', hints: 2 });
+  });
+
+  it("does not show the cluster of the section's examples in the header", async () => {
+    const { screen } = await readerAt('smallest-quorum');
+    expect(screen).toContain('smallest R');
+    expect(screen).not.toMatch(/\[a |cassandra/);
   });
 
   it('says what is wrong with an order', async () => {

@@ -19,6 +19,7 @@ export const diagnoseKind: ExerciseKind<DiagnoseExercise> = {
   validate: validateDiagnoseExercise,
   hasAssertion: () => true,
   generator: diagnosisGenerator,
+  reorderChoices: (exercise, reorder) => ({ ...exercise, faults: reorder(exercise.faults) }),
   print: printDiagnoseExercise,
 };
 

@@ -12,6 +12,8 @@ export interface DiagnosisState {
   readonly chosen?: string;
   /** Set if the fault is shown without an answer. */
   readonly revealedBy?: 'reader' | 'presentation' | undefined;
+  /** True if the reader has jumped past it without an answer, so that the fault stays untold. */
+  readonly isBypassed?: boolean;
   readonly hints: number;
   readonly sawSolution: boolean;
   /** After a wrong answer, the probe that refutes it. */
@@ -24,7 +26,8 @@ const INITIAL_STATE: DiagnosisState = { hints: 0, sawSolution: false };
 /** Saved in place of an answer. No fault has an empty text. */
 const PASSED = '';
 
-const isFinished = ({ chosen, revealedBy }: DiagnosisState): boolean => chosen !== undefined || revealedBy !== undefined;
+const isFinished = ({ chosen, revealedBy, isBypassed }: DiagnosisState): boolean =>
+  chosen !== undefined || revealedBy !== undefined || isBypassed === true;
 
 export const diagnosisInteraction: Interaction<DiagnoseExercise, DiagnosisState> = {
   initial: INITIAL_STATE,
@@ -40,7 +43,7 @@ export const diagnosisInteraction: Interaction<DiagnoseExercise, DiagnosisState>
   takesText: () => false,
   cluster: {
     open: (exercise, open) => new FaultyCluster(exercise, open),
-    demonstration: ({ actual, after, probes }) => [...actual.commands, ...after, ...probes],
+    demonstration: ({ actual, after, probes }) => ({ title: 'The fault and the probes', lines: [...actual.commands, ...after, ...probes] }),
     usefulVerbs: () => [],
     hiding: {
       isHidden: (state) => !isFinished(state),
@@ -54,7 +57,8 @@ export const diagnosisInteraction: Interaction<DiagnoseExercise, DiagnosisState>
   // The feedback replaces the choices and the suggested commands.
   reservedLines: () => 0,
   save: ({ chosen, revealedBy }) => (chosen === undefined && revealedBy === undefined ? {} : { picks: [chosen ?? PASSED] }),
-  restore(saved) {
+  restore(saved, isDone) {
+    if (saved === undefined && !isDone) return { ...INITIAL_STATE, isBypassed: true };
     const chosen = saved === undefined ? PASSED : saved.picks?.[0];
     if (chosen === undefined) return INITIAL_STATE;
     return chosen === PASSED ? { ...INITIAL_STATE, revealedBy: 'reader' } : { ...INITIAL_STATE, chosen };
@@ -121,11 +125,15 @@ function showHint({ hints, probes }: DiagnoseExercise, state: DiagnosisState): U
 }
 
 function viewDiagnosis(exercise: DiagnoseExercise, state: DiagnosisState): ExerciseView {
-  const { title, question, faults, actual, lesson } = exercise;
+  const { slug, title, question, faults, actual, lesson } = exercise;
+  if (state.isBypassed === true)
+    return { title, question: `Type \`learn ${slug}\` to try this diagnosis.`, parts: [], actions: [], announcement: [] };
   if (!isFinished(state)) {
     const options = faults.map(({ text }) => ({ text, enabled: true }));
     const parts: readonly ViewPart[] = [{ kind: 'choices', label: 'Possible faults', options }];
-    return { title, question, parts, actions: [{ label: 'Start over', input: 'reset' }, ...HELP_ACTIONS], announcement: [] };
+    // The page's own button that shows the answer does what `skip` does.
+    const help = HELP_ACTIONS.filter(({ input }) => input !== 'skip');
+    return { title, question, parts, actions: [{ label: 'Start over', input: 'reset' }, ...help], announcement: [] };
   }
   const chosen = chosenFault(exercise, state);
   const verdict = describeVerdict(chosen, actual);

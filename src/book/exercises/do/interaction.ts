@@ -34,7 +34,7 @@ export const commandInteraction: Interaction<CommandExercise, CommandExerciseSta
     open: (exercise, open, saved) => clusterOf(new ExerciseRun(exercise, open, saved)),
     demonstration({ solution, again }) {
       const heading = again.slice(0, 1).map(({ line, column }) => ({ source: '# Testing the solution', statements: [], line, column }));
-      return [...solution, ...heading, ...again];
+      return { title: 'One solution', lines: [...solution, ...heading, ...again] };
     },
     usefulVerbs: ({ solution, also }) => [solution, ...also].flat().flatMap(({ statements }) => statements.map(({ verb }) => verb)),
   },

@@ -21,10 +21,10 @@ export const drillKind: ExerciseKind<DrillExercise> = {
   hasAssertion: () => false,
   generator: (exercise) => ({
     source: 'drill',
-    // The author's introduction and lesson may refer to the numbers of the fixed question.
+    // The author's introduction, hints and lesson may refer to the numbers of the fixed question.
     draw(seed) {
       const { lesson: _, ...general } = exercise;
-      return completed(toQuestion({ ...general, question: '', seed }));
+      return completed(toQuestion({ ...general, question: '', hints: [], seed }));
     },
   }),
   print: printDrill,

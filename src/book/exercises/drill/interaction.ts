@@ -15,6 +15,8 @@ export interface DrillState {
   readonly revealed: boolean;
   /** True if the last text that the reader typed was not in the expected form. */
   readonly wasUnreadable?: boolean;
+  /** The number of hints shown. */
+  readonly hints?: number;
 }
 
 const isFinished = ({ answer, revealed }: DrillState): boolean => answer !== undefined || revealed;
@@ -24,7 +26,7 @@ export const drillInteraction: Interaction<DrillExercise, DrillState> = {
   instructions: (exercise) => instructionsFor(questionOf(exercise)),
   takesText: (exercise, state) => questionOf(exercise).form.choices === undefined && !isFinished(state),
   load: () => undefined,
-  update: (exercise, state, input) => (isFinished(state) ? undefined : updateDrill(questionOf(exercise), state, input)),
+  update: (exercise, state, input) => (isFinished(state) ? undefined : updateDrill(exercise, state, input)),
   isFinished,
   view: viewDrill,
   // The length of the explanation could reveal the answer, so the space kept free is fixed.
@@ -54,8 +56,12 @@ function instructionsFor({ form: { choices, description } }: DrillQuestion): Ins
   };
 }
 
-function updateDrill(question: DrillQuestion, state: DrillState, input: ExerciseInput): ExerciseUpdate<DrillState> | undefined {
+function updateDrill(exercise: DrillExercise, state: DrillState, input: ExerciseInput): ExerciseUpdate<DrillState> | undefined {
+  const question = questionOf(exercise);
   const { form } = question;
+  const { hints = 0 } = state;
+  if (input.type === 'hint' && exercise.hints.length > 0)
+    return hints < exercise.hints.length ? { state: { ...state, hints: hints + 1 } } : { notice: 'That was the last hint.' };
   if (input.type === 'pass') return { state: { revealed: true } };
   if (input.type !== 'answer' && input.type !== 'choose') return undefined;
   const answer = input.type === 'answer' ? form.read(input.text) : form.choices?.[input.index];
@@ -63,7 +69,7 @@ function updateDrill(question: DrillQuestion, state: DrillState, input: Exercise
     return form.choices === undefined ? { state: { ...state, wasUnreadable: true } } : { notice: `Press ${form.description}.` };
   return {
     state: { answer, revealed: false },
-    record: { ...EMPTY_EXERCISE_PROGRESS, state: isCorrect(question, answer) ? 'solved' : 'missed', attempts: 1 },
+    record: { ...EMPTY_EXERCISE_PROGRESS, state: isCorrect(question, answer) ? 'solved' : 'missed', attempts: 1, hints },
   };
 }
 
@@ -82,7 +88,13 @@ function viewDrill(exercise: DrillExercise, state: DrillState): ExerciseView {
     form.choices === undefined
       ? { kind: 'short-answer', form: form.description, reply }
       : { kind: 'choices', label: 'Answers', options: form.choices.map((text) => ({ text, enabled: true })) };
-  return { ...view, parts: [...figures, input], announcement: reply === undefined ? [] : [reply] };
+  const hints = exercise.hints.slice(0, state.hints ?? 0).map((hint) => `*Hint:* ${hint}`);
+  return {
+    ...view,
+    parts: [...figures, ...hints.flatMap(textParts), input],
+    actions: hints.length < exercise.hints.length ? [{ label: 'Hint', input: 'hint' }] : [],
+    announcement: [...hints.slice(-1), ...(reply === undefined ? [] : [reply])],
+  };
 }
 
 /** `given` is undefined if the question was passed. */

@@ -21,7 +21,7 @@ export interface DrillExercise extends Exercise {
   readonly isContrast: boolean;
 }
 
-const DRILL_KEYS = ['kind', 'skill', 'seed', 'slug', 'title', 'question', 'lesson', ...SKILL_KEYS];
+const DRILL_KEYS = ['kind', 'skill', 'seed', 'slug', 'title', 'question', 'hints', 'lesson', ...SKILL_KEYS];
 const MAX_SEED = 999_999;
 
 const findDrill = (skill: string): Drill | undefined => DRILLS.find(({ name }) => name === skill);

@@ -42,7 +42,14 @@ function scrollOffsetForRow(state: TuiState, row: number): number {
 /** The scroll offset that shows the most recently revealed parts of the page. */
 export function scrollOffsetForNewParts(state: TuiState): number {
   const { firstNewParts, scene } = state.reading;
-  return scrollOffsetForRow(state, renderPage(state).partStarts[firstNewParts[scene] ?? 0] ?? 0);
+  return skipLoneHeading(state, scrollOffsetForRow(state, renderPage(state).partStarts[firstNewParts[scene] ?? 0] ?? 0));
+}
+
+/** A review opens at a question that needs the whole screen, if only a heading precedes it. */
+function skipLoneHeading(state: TuiState, top: number): number {
+  const [intro, question] = revealedParts(state.reading);
+  const isHeading = intro?.kind === 'text' && isInteractivePart(question) && question.repeats !== undefined && intro.nodes.length === 1;
+  return isHeading && isBelowScreen({ ...state, top }, question) ? (renderPage(state).partStarts[1] ?? top) : top;
 }
 
 /**
@@ -86,7 +93,8 @@ export function updateScroll(state: TuiState, before: TuiState, isLoading: boole
   const playing = playingRun(reading);
   if (playing !== undefined && isBelowScreen(before, playing))
     return { ...state, top: scrollOffsetForRow(state, page.partStarts[revealedParts(reading).indexOf(playing)] ?? 0) };
-  return { ...state, top: followGrowth(state, before, isLoading) };
+  const top = followGrowth(state, before, isLoading);
+  return { ...state, top: isLoading ? skipLoneHeading(state, top) : top };
 }
 
 /**

@@ -17,7 +17,8 @@ export function renderExercise({ title, question, parts, problem }: ExerciseView
   const text = parts.find((part) => part.kind === 'text-answer');
   const limit = parts.find((part) => part.kind === 'commands')?.limit;
   const note: Line = limit === undefined ? [] : [styled(`   ${limit}`, 'dim')];
-  const heading = draw.line([styled(text === undefined ? '◆ ' : '✎ ', 'accent'), styled(title, 'strong'), ...note]);
+  const mark = styled(text === undefined ? '◆ ' : '✎ ', 'accent');
+  const heading = title === undefined ? [] : [draw.line([mark, styled(title, 'strong'), ...note])];
   const renderParts = (shown: readonly ViewPart[]): Rows => shown.flatMap((part) => renderViewPart(part, draw));
   const split = text === undefined ? parts.length : parts.indexOf(text);
   const above = [...renderMarkdown(question, draw), ...renderParts(parts.slice(0, split))];
@@ -28,12 +29,12 @@ export function renderExercise({ title, question, parts, problem }: ExerciseView
   const typed = text === undefined ? '' : draft || text.answer;
   const answer = typed === '' ? [] : draw.indent(2, (inner) => inner.wrap([styled(typed, 'strong')]));
   const whole = [...above, ...afterBlankRow(answer)];
-  const available = Math.max(2, height - below.length - 1);
+  const available = Math.max(2, height - below.length - heading.length);
   const explainsFigure = parts[0]?.kind === 'figure' && parts[1]?.kind === 'feedback';
-  if (explainsFigure && whole.length > available) return [heading, ...renderParts(parts).slice(1)];
-  if (text === undefined || below.length === 0 || whole.length <= available) return [heading, ...whole, ...below];
+  if (explainsFigure && whole.length > available) return [...heading, ...renderParts(parts).slice(1)];
+  if (text === undefined || below.length === 0 || whole.length <= available) return [...heading, ...whole, ...below];
   const visible = answer.length === 0 ? above : answer;
-  return [heading, ...(visible.length <= available ? visible : [...visible.slice(0, available - 1), '  …']), ...below];
+  return [...heading, ...(visible.length <= available ? visible : [...visible.slice(0, available - 1), '  …']), ...below];
 }
 
 const afterBlankRow = (rows: Rows): Rows => (rows.length === 0 ? [] : ['', ...rows]);

@@ -18,7 +18,7 @@ export function ExerciseCard({ part, isOpen }: { readonly part: ExercisePart; re
   const status = { isOpen, isCurrent: currentInteractivePart(reading) === part, isLast: revealedParts(reading).at(-1) === part };
   return (
     <section className="card exercise-card part-stack">
-      <h2 className="part-title">{title}</h2>
+      {title !== undefined && <h2 className="part-title">{title}</h2>}
       <Markdown source={question} />
       {parts.map((shown, i) => (
         <ExercisePartView key={i} part={shown} {...status} />
