@@ -16,7 +16,12 @@ export interface DrillQuestion {
   readonly findMistake?: (answer: string) => string | undefined;
   /** The rule, worked through on this question's numbers. */
   readonly explanation: string;
+  /** For a contrast, how it differs from the question before it. */
+  readonly change?: string;
 }
+
+/** A case that differs from another in one thing, and a clause that says in what. */
+export type Variation<Case> = readonly [changed: Case, change: string];
 
 /** Generates questions about one rule. A `Case` is the data that a question shows. */
 export interface Drill<Case = unknown> {
@@ -29,7 +34,7 @@ export interface Drill<Case = unknown> {
    */
   generate(random: SeededRandom, target: number): Case | undefined;
   /** The possible cases that differ from this one in one thing. */
-  vary(original: Case): readonly Case[];
+  vary(original: Case): readonly Variation<Case>[];
   pose(drawn: Case): DrillQuestion;
 }
 
@@ -47,9 +52,9 @@ export function drawPair(drill: Drill, seed: number): readonly [DrillQuestion, D
     const drawn = drill.generate(random, target);
     if (drawn === undefined) continue;
     const question = drill.pose(drawn);
-    for (const variant of random.shuffle(drill.vary(drawn))) {
+    for (const [variant, change] of random.shuffle(drill.vary(drawn))) {
       const contrast = drill.pose(variant);
-      if (!isCorrect(contrast, question.answer)) return [question, contrast];
+      if (!isCorrect(contrast, question.answer)) return [question, { ...contrast, change }];
     }
   }
   throw new Error(`the drill ${drill.name} found no question for seed ${seed}`);

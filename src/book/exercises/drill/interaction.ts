@@ -75,8 +75,9 @@ function updateDrill(exercise: DrillExercise, state: DrillState, input: Exercise
 
 function viewDrill(exercise: DrillExercise, state: DrillState): ExerciseView {
   const question = questionOf(exercise);
-  const { prompt, figure, form } = question;
-  const view = { title: exercise.title, question: `${exercise.question}\n\n${prompt}`.trim(), actions: [] };
+  const { prompt, figure, form, change } = question;
+  const lead = change === undefined ? exercise.question : `**One change:** ${change}.`;
+  const view = { title: exercise.title, question: `${lead}\n\n${prompt}`.trim(), actions: [] };
   const figures: readonly ViewPart[] = figure === undefined ? [] : [{ kind: 'figure', block: figure }];
   if (isFinished(state)) {
     // A saved answer may belong to a question that the author has since replaced.

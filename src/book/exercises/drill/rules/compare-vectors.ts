@@ -39,7 +39,7 @@ export const compareVectors: Drill<Comparison> = {
     const isRich = common.filter((count) => count > 0).length >= 2 && formatEntries(drawn.y, drawn.order) !== formatEntries(drawn.y);
     return isRich && relationOf(drawn) === RELATIONS[target % RELATIONS.length] ? drawn : undefined;
   },
-  vary: (original) => changeOneCounter(original.y).map((y) => ({ ...original, y })),
+  vary: (original) => changeOneCounter(original.y, 'Y').map(([y, change]) => [{ ...original, y }, change]),
   pose(drawn) {
     const { x, y, order } = drawn;
     const answer = relationOf(drawn);

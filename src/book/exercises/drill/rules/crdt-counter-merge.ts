@@ -58,7 +58,12 @@ export const crdtCounterMerge: Drill<Cluster> = {
     const [first, second, merged] = [readCounter(ours), readCounter(theirs), readCounter(merge(ours, theirs))];
     return [first, second, first + second].includes(merged) ? undefined : cluster;
   },
-  vary: (cluster) => MERGED.flatMap((node) => replicaOf(cluster, node).map((_, which) => increment(cluster, node, which, 2))),
+  vary: (cluster) =>
+    MERGED.flatMap((node) =>
+      replicaOf(cluster, node).map(
+        (_, which) => [increment(cluster, node, which, 2), `${nodeName(node)} has also ${which === 0 ? 'added' : 'subtracted'} 2`] as const,
+      ),
+    ),
   pose(cluster) {
     const merged = merge(replicaOf(cluster, MERGED[0]), replicaOf(cluster, MERGED[1]));
     const [p, n] = merged.map((counter) => `${entriesOf(counter).join(' + ')} = ${counterValue(counter)}`);

@@ -2,7 +2,7 @@ import { NO_OP } from '../../../../core/ids.ts';
 import { joinWithAnd } from '../../../../core/text.ts';
 import { addSetElement, DottedCrdt, hasElement, removeSetElement } from '../../../../protocols/crdt.ts';
 import { formatList, setForm } from '../answer-forms.ts';
-import type { Drill } from '../drill.ts';
+import type { Drill, Variation } from '../drill.ts';
 import { nodeName } from '../shared/nodes.ts';
 import { textTable } from '../shared/table.ts';
 import { nextDot } from '../shared/vectors.ts';
@@ -69,9 +69,10 @@ export const crdtSetMerge: Drill<Pair> = {
     return fits(pair) && !isUnion && addWins === (target % 4 !== 0) ? pair : undefined;
   },
   vary: ([a, b]) =>
-    [...itemsIn(a.state).map((item): Pair => [remove(a, item), b]), ...itemsIn(b.state).map((item): Pair => [a, remove(b, item)])].filter(
-      fits,
-    ),
+    [
+      ...itemsIn(a.state).map((item): Variation<Pair> => [[remove(a, item), b], `${nodeName(a.node)} has also removed ${item}`]),
+      ...itemsIn(b.state).map((item): Variation<Pair> => [[a, remove(b, item)], `${nodeName(b.node)} has also removed ${item}`]),
+    ].filter(([pair]) => fits(pair)),
   pose([a, b]) {
     const added = [...new Set([...a.added, ...b.added])].sort();
     const removed = [...new Set([...a.removed, ...b.removed])].sort();

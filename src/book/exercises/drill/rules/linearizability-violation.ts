@@ -24,10 +24,10 @@ const firstViolation = (history: History): Access | undefined =>
 
 const nameOf = ({ effect, id }: Access): string => `${effect} ${id}`;
 
-/** Finds a value that came after the one that `read` returns, and was in place before it began. */
-function explainViolation(history: History, read: Access): string {
+/** Finds the values that came after the one that `read` returns, and were in place before it began. */
+function reasonsAgainst(history: History, read: Access): readonly string[] {
   const others = withReadsUpTo(history, read.id - 1);
-  const reasons = others
+  return others
     .filter((newer) => newer.value !== read.value && endsBefore(newer, read))
     .flatMap((newer) => {
       const inPlace = `${nameOf(newer)} had ${newer.effect === 'read' ? 'returned' : 'stored'} ${newer.value}`;
@@ -44,7 +44,6 @@ function explainViolation(history: History, read: Access): string {
             ),
         );
     });
-  return assertDefined(reasons[0], 'a violation has two values that must each follow the other');
 }
 
 export const linearizabilityViolation: Drill<History> = {
@@ -59,11 +58,13 @@ export const linearizabilityViolation: Drill<History> = {
     // A read of the initial value is the easiest violation to spot, so most questions have another.
     if (wanted?.value === INITIAL_VALUE && target % 4 !== 0 && wanted !== reads[1]) return undefined;
     const rest = history.filter((access) => access !== wanted);
+    // This rejects most histories at a fraction of the checker's cost.
+    if (wanted === undefined || reads.find((read) => reasonsAgainst(history, read).length > 0) !== wanted) return undefined;
     // Only one read is at fault, and it overlaps another operation.
-    const overlaps = wanted !== undefined && rest.some((other) => !endsBefore(other, wanted) && !endsBefore(wanted, other));
+    const overlaps = rest.some((other) => !endsBefore(other, wanted) && !endsBefore(wanted, other));
     return overlaps && satisfies('linearizable', rest) && firstViolation(history) === wanted ? history : undefined;
   },
-  vary: (history) => changeOneRead(history).filter((changed) => !satisfies('linearizable', changed)),
+  vary: (history) => changeOneRead(history).filter(([changed]) => !satisfies('linearizable', changed)),
   pose(history) {
     const read = assertDefined(firstViolation(history), 'the history is not linearizable');
     const before = legalOrder('linearizable', withReadsUpTo(history, read.id - 1));
@@ -76,7 +77,8 @@ export const linearizabilityViolation: Drill<History> = {
       ),
       answer: String(read.id),
       explanation:
-        explainViolation(history, read) + (readsOf(before).length === 0 ? '' : ` The reads above it fit the order ${formatOrder(before)}.`),
+        assertDefined(reasonsAgainst(history, read)[0], 'a violation has two values that must each follow the other') +
+        (readsOf(before).length === 0 ? '' : ` The reads above it fit the order ${formatOrder(before)}.`),
     };
   },
 };

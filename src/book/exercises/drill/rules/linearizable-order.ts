@@ -48,7 +48,7 @@ export const linearizableOrder: Drill<History> = {
     const isTrivial = [history, history.toSorted((a, b) => a.end - b.end)].some((order) => findMistake(order) === undefined);
     return !isTrivial && isLinearizable(history) ? history : undefined;
   },
-  vary: (history) => changeOneRead(history).filter(isLinearizable),
+  vary: (history) => changeOneRead(history).filter(([changed]) => isLinearizable(changed)),
   pose(history) {
     const order = legalOrder('linearizable', history);
     const swaps = order.flatMap((access, i) =>

@@ -15,7 +15,11 @@ export const majorityArithmetic: Drill<MajorityCase> = {
   title: 'Majorities and fault tolerance',
   generate: (random) =>
     random.chance(0.5) ? { given: 'failures', count: random.int(2, 6) } : { given: 'nodes', count: random.int(4, 12) },
-  vary: (original) => [-1, 1].map((change) => ({ ...original, count: original.count + change })),
+  vary: (original) =>
+    [original.count - 1, original.count + 1].map((count) => [
+      { ...original, count },
+      `${formatCount(count, 'node')}${original.given === 'failures' ? ' down' : ''} instead of ${original.count}`,
+    ]),
   pose: ({ given, count }) => (given === 'failures' ? askForNodes(count) : askForFailures(count)),
 };
 

@@ -27,9 +27,9 @@ export const mergeVectors: Drill<Merge> = {
     return areSiblings(drawn) && sharesNode ? drawn : undefined;
   },
   vary: (original) =>
-    changeOneCounter(original.y)
-      .map((y) => ({ ...original, y }))
-      .filter(areSiblings),
+    changeOneCounter(original.y, 'Y')
+      .filter(([y]) => areSiblings({ ...original, y }))
+      .map(([y, change]) => [{ ...original, y }, change]),
   pose({ x, y, writer }) {
     const joined = joinVectors(toVector(x), toVector(y));
     const maxima = toCounters(joined, NODES);

@@ -37,7 +37,8 @@ export const raftLogRepair: Drill<Repair> = {
   vary: ({ cluster }) =>
     range(NODES)
       .map((follower) => ({ cluster, follower }))
-      .filter(isRich),
+      .filter(isRich)
+      .map((repair) => [repair, `the leader repairs follower ${nodeName(repair.follower)}`]),
   pose(repair) {
     const { cluster, follower } = repair;
     const [own, log] = [logOf(cluster, cluster.leader), logOf(cluster, follower)];

@@ -36,7 +36,7 @@ export const raftVotes: Drill<Election> = {
     const isRich = new Set(cluster.logs.map(String)).size >= 3 && winners.length < runningNodes(election).length;
     return isRich && termDecides === (target % 3 !== 0) ? election : undefined;
   },
-  vary: ({ cluster, down }) => replicateOnce(cluster).map((changed) => ({ cluster: changed, down })),
+  vary: ({ cluster, down }) => replicateOnce(cluster).map(([changed, change]) => [{ cluster: changed, down }, change]),
   pose(election) {
     const { cluster, down } = election;
     const size = cluster.logs.length;

@@ -17,9 +17,9 @@ export const smallestQuorum: Drill<QuorumCase> = {
     return { n, given: random.chance(0.7) ? 'W' : 'R', size: random.int(2, n - 1) };
   },
   vary: (original) => [
-    { ...original, size: original.size - 1 },
-    { ...original, size: original.size + 1 },
-    { ...original, n: original.n + 1 },
+    [{ ...original, size: original.size - 1 }, `${original.given} is ${original.size - 1} instead of ${original.size}`],
+    [{ ...original, size: original.size + 1 }, `${original.given} is ${original.size + 1} instead of ${original.size}`],
+    [{ ...original, n: original.n + 1 }, `N is ${original.n + 1} instead of ${original.n}`],
   ],
   pose({ n, given, size }) {
     const [known, asked, letter] = given === 'W' ? ['write', 'read', 'R'] : ['read', 'write', 'W'];

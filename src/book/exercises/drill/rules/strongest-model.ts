@@ -78,6 +78,18 @@ function explain(history: History, model: (typeof MODELS)[number] | undefined): 
   }
 }
 
+/**
+ * Rejects most histories at a fraction of the checkers' cost. To violate causal consistency, a
+ * client must see a write and then miss one. To violate only sequential consistency, that must
+ * happen to both writes.
+ */
+function mayHaveAnswer(history: History, wanted: number): boolean {
+  const hasSeenWrite = (read: Access): boolean =>
+    history.some(({ client, id, value }) => client === read.client && id < read.id && value !== INITIAL_VALUE);
+  const missed = WRITES.filter(({ key }) => history.some((read) => read.key === key && read.value === INITIAL_VALUE && hasSeenWrite(read)));
+  return MODELS[wanted] === 'causal' ? missed.length === WRITES.length : wanted < MODELS.length || missed.length > 0;
+}
+
 export const strongestModel: Drill<History> = {
   name: 'strongest-model',
   title: 'The strongest consistency model',
@@ -89,7 +101,8 @@ export const strongestModel: Drill<History> = {
       WRITES.every(({ key }) => reads.some((read) => read.key === key && read.value === INITIAL_VALUE)) &&
       reads.some(({ value }) => value !== INITIAL_VALUE) &&
       reads.some((read) => history.some((write) => misses(read, write) && write.id < read.id));
-    return isRich && strongestModelOf(history) === target % CHOICES.length ? history : undefined;
+    const wanted = target % CHOICES.length;
+    return isRich && mayHaveAnswer(history, wanted) && strongestModelOf(history) === wanted ? history : undefined;
   },
   vary: changeOneRead,
   pose(history) {

@@ -6,6 +6,7 @@ import type { Block } from '../../../../view/block.ts';
 import { figureBlock } from '../../../../view/diagram/figure.ts';
 import type { TimelineData } from '../../../../view/diagram/timeline.ts';
 import { drawTimeline } from '../../../../view/diagram/timeline.ts';
+import type { Variation } from '../drill.ts';
 
 /** A successful read or write. No two writes of a key have the same value. */
 export interface Access {
@@ -67,9 +68,16 @@ export function generateHistory(random: SeededRandom, writes: readonly Write[], 
 }
 
 /** The histories in which one read returns another value. */
-export const changeOneRead = (history: History): readonly History[] =>
+export const changeOneRead = (history: History): readonly Variation<History>[] =>
   readsOf(history).flatMap((read) =>
-    readableValues(history, read).flatMap((value) => (value === read.value ? [] : [history.with(read.id - 1, { ...read, value })])),
+    readableValues(history, read)
+      .filter((value) => value !== read.value)
+      .map(
+        (value): Variation<History> => [
+          history.with(read.id - 1, { ...read, value }),
+          `read ${read.id} returns ${value} instead of ${read.value}`,
+        ],
+      ),
   );
 
 const toOperation = ({ id, client, effect, key, value, start, end }: Access): Operation => ({

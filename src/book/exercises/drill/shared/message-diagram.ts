@@ -2,6 +2,7 @@ import type { SeededRandom } from '../../../../core/random.ts';
 import { assertDefined } from '../../../../core/unreachable.ts';
 import type { Block } from '../../../../view/block.ts';
 import { Canvas } from '../../../../view/canvas.ts';
+import type { Variation } from '../drill.ts';
 import { nodeName, range } from './nodes.ts';
 
 export const DIAGRAM_NODES = 3;
@@ -45,10 +46,16 @@ export function generateDiagram(random: SeededRandom): MessageDiagram | undefine
 }
 
 /** Reverses one earlier message, or moves one local event to another node. */
-export const varyDiagram = (diagram: MessageDiagram): readonly MessageDiagram[] =>
-  diagram.slice(0, -1).flatMap(([first, second], i) => {
-    if (second !== undefined) return [diagram.with(i, [second, first])];
-    return range(DIAGRAM_NODES).flatMap((node) => (node === first.node ? [] : [diagram.with(i, [{ ...first, node }])]));
+export const varyDiagram = (diagram: MessageDiagram): readonly Variation<MessageDiagram>[] =>
+  diagram.slice(0, -1).flatMap(([first, second], i): readonly Variation<MessageDiagram>[] => {
+    if (second !== undefined)
+      return [[diagram.with(i, [second, first]), `the message between ${first.name} and ${second.name} goes the other way`]];
+    return range(DIAGRAM_NODES)
+      .filter((node) => node !== first.node)
+      .map((node) => [
+        diagram.with(i, [{ ...first, node }]),
+        `${first.name} happens on ${nodeName(node)} instead of ${nodeName(first.node)}`,
+      ]);
   });
 
 /** The last event, and the events that happen before it in the order of the diagram. */

@@ -6,6 +6,7 @@ import { emptyLog, findConflict } from '../../../../protocols/raft/log.ts';
 import { isLogUpToDate, mayCommitByCounting } from '../../../../protocols/raft/safety-rules.ts';
 import type { RaftLog } from '../../../../protocols/raft/types.ts';
 import type { Block } from '../../../../view/block.ts';
+import type { Variation } from '../drill.ts';
 import { nodeName, range } from './nodes.ts';
 import { textTable } from './table.ts';
 
@@ -82,10 +83,17 @@ export function generateCluster(random: SeededRandom, size: number): RaftCluster
 }
 
 /** The clusters in which one follower has received more of the leader's log. */
-export const replicateOnce = (cluster: RaftCluster): readonly RaftCluster[] =>
+export const replicateOnce = (cluster: RaftCluster): readonly Variation<RaftCluster>[] =>
   range(cluster.logs.length)
-    .flatMap((follower) => logOf(cluster, cluster.leader).map((_, i) => replicate(cluster, follower, i + 1)))
-    .filter((changed) => changed !== cluster);
+    .flatMap((follower) =>
+      logOf(cluster, cluster.leader).map(
+        (_, i): Variation<RaftCluster> => [
+          replicate(cluster, follower, i + 1),
+          `${nodeName(follower)} has received the log of ${nodeName(cluster.leader)} up to index ${i + 1}`,
+        ],
+      ),
+    )
+    .filter(([changed]) => changed !== cluster);
 
 /** Shows the logs of `nodes`. The node `marked` has `mark` after its name. */
 export function drawLogs(cluster: RaftCluster, nodes: readonly number[], marked: number | undefined, mark: string): Block {

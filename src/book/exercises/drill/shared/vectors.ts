@@ -1,5 +1,6 @@
 import type { Dot, VersionVector } from '../../../../protocols/version-vector.ts';
 import { advanceVector, vectorCountOf } from '../../../../protocols/version-vector.ts';
+import type { Variation } from '../drill.ts';
 import { nodeName, range } from './nodes.ts';
 
 /** A vector as one counter per node. */
@@ -21,7 +22,16 @@ export const formatEntries = (counters: Counters, order: readonly number[] = ran
 export const MAX_COUNTER = 6;
 
 /** The vectors that differ in one counter. None of them is empty. */
-export const changeOneCounter = (counters: Counters): readonly Counters[] =>
+export const changeOneCounter = (counters: Counters, name: string): readonly Variation<Counters>[] =>
   counters
-    .flatMap((old, node) => range(MAX_COUNTER + 1).flatMap((count) => (count === old ? [] : [counters.with(node, count)])))
-    .filter((changed) => changed.some((count) => count > 0));
+    .flatMap((old, node) =>
+      range(MAX_COUNTER + 1)
+        .filter((count) => count !== old)
+        .map(
+          (count): Variation<Counters> => [
+            counters.with(node, count),
+            `${name}'s counter for ${nodeName(node)} is ${count} instead of ${old}`,
+          ],
+        ),
+    )
+    .filter(([changed]) => changed.some((count) => count > 0));
