@@ -27,6 +27,7 @@ const PROJECT_BY_PREFIX: readonly (readonly [string, ProjectName])[] = [
   ['hunt/', 'random'],
   ['lang/parser-properties.', 'random'],
   ['oracle/', 'random'],
+  ['practice/guessing.', 'random'],
   ['practice/scenario-skills.', 'random'],
   ['practice/scenarios.', 'random'],
   ['practice/skills.', 'random'],
