@@ -1,6 +1,7 @@
 // Compiles the data files in chapters/ to dist/NAME.js, so that the program needs no YAML parser
 // for them. To ship another data set, add it here and to DATA_NAMES in src/core/shipped-data.ts.
 import { readdirSync, readFileSync } from 'node:fs';
+import { basename } from 'node:path';
 import { writeToDist } from './dist.mjs';
 import { requireBuildTools } from './tools.mjs';
 
@@ -9,9 +10,18 @@ const { load } = await import('js-yaml');
 
 const DATA_SETS = {
   glossary: () => listFiles('chapters/glossary', '.yaml').flatMap(readYaml),
-  practice: () => listFiles('chapters/practice', '.md').map((file) => ({ file, text: readFileSync(file, 'utf8') })),
+  practice: readSkills,
   'released-layout': () => readYaml('chapters/released-layout.yaml'),
 };
+
+function readSkills() {
+  const answers = readYaml('chapters/practice/answers.yaml');
+  return listFiles('chapters/practice', '.md').map((file) => ({
+    file,
+    text: readFileSync(file, 'utf8'),
+    answers: answers[basename(file, '.md')],
+  }));
+}
 
 /** Writes the files and returns their contents by name. Must run before a bundle embeds them. */
 export async function buildData() {

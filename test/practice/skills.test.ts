@@ -1,12 +1,13 @@
 import '../harness/systems.ts';
 import { readdirSync, readFileSync } from 'node:fs';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
+import { drillInteraction } from '../../src/book/exercises/drill/interaction.ts';
 import { kindOf } from '../../src/book/exercises/registry.ts';
 import { parseLesson } from '../../src/book/parse/lesson.ts';
 import { validateChapter } from '../../src/book/validate/chapter.ts';
 import { openSession } from '../../src/commands/index.ts';
 import { runToCompletion } from '../../src/core/run-to-completion.ts';
-import { listSkills } from '../../src/reader/practice/skills.ts';
+import { hasSkills, listSkills } from '../../src/reader/practice/skills.ts';
 import { book } from '../tui/headless-reader.ts';
 
 const folder = new URL('../../chapters/practice/', import.meta.url);
@@ -42,9 +43,30 @@ describe.each(readdirSync(folder).filter((name) => name.endsWith('.md')))('the s
   });
 
   it('contrasts each question with one that has another answer', () => {
-    for (const question of seeds.slice(0, 8).map(draw))
-      expect(textOf(runToCompletion(question.contrast(openSession))).answer).not.toBe(textOf(question).answer);
+    for (const question of seeds.slice(0, 8).map(draw)) {
+      const contrast = runToCompletion(question.contrast(openSession));
+      expect(textOf(contrast).answer).not.toBe(textOf(question).answer);
+      if (skill.generator.source === 'scenario') expect(contrast.exercise.question).toMatch(/^\*\*One change:/);
+      if (skill.generator.source === 'drill')
+        expect(drillInteraction.view(contrast.exercise, drillInteraction.initial).question).toMatch(/^\*\*One change:\*\* \S.*\.\n/);
+    }
   });
+});
+
+it('knows without parsing whether a chapter has skills', () => {
+  expect(book.map((chapter) => hasSkills([chapter]))).toEqual(book.map((_, i) => skills.some(({ chapter }) => chapter === i)));
+});
+
+it('runs one variant to draw a scenario', () => {
+  for (const { id, generator } of listSkills([...book]).filter((skill) => skill.generator.source === 'scenario')) {
+    // Only a variant's session is opened with a seed.
+    const open = vi.fn(openSession);
+    runToCompletion(generator.draw(1, open));
+    expect(
+      open.mock.calls.filter(([options]) => options.seed !== undefined),
+      id,
+    ).toHaveLength(1);
+  }
 });
 
 it('lists every file of the folder as one skill', () => {

@@ -3,6 +3,8 @@ import { parseLesson } from '../../src/book/parse/lesson.ts';
 import { EMPTY_PROGRESS, recordExerciseProgress } from '../../src/book/progress.ts';
 import { isProblem } from '../../src/core/problem.ts';
 import { SeededRandom } from '../../src/core/random.ts';
+import { choose } from '../../src/reader/controller/answers.ts';
+import { startPractice } from '../../src/reader/controller/practice.ts';
 import { planRound } from '../../src/reader/practice/plan.ts';
 import { recordAnswer, recordOf } from '../../src/reader/practice/schedule.ts';
 import { findSkills, listSkills, teachingSection } from '../../src/reader/practice/skills.ts';
@@ -37,14 +39,15 @@ choices:
 `;
 
 const lesson = [parseLesson(LESSON, 'talk.md').chapter];
+const lessonWith = (vary: string) => [parseLesson(LESSON.replace(/^vary: .*/m, vary), 'talk.md').chapter];
 
-async function practising(topic = ''): Promise<HeadlessReader> {
+async function practising(topic = '', chapters = lesson): Promise<HeadlessReader> {
   vi.setSystemTime(new Date(2027, 0, 10, 12));
   onTestFinished(() => void vi.useRealTimers());
   const reader = await readerAt(
     'opening',
     { progress: { ...EMPTY_PROGRESS, at: { chapter: lesson[0].slug, section: 'opening' } } },
-    lesson,
+    chapters,
   );
   await reader.type(`practice ${topic}`);
   return reader;
@@ -88,7 +91,7 @@ describe('a round of practice', () => {
   });
 
   it('follows a miss with one contrast, which is not scored', async () => {
-    const reader = await practising();
+    const reader = await practising('', lessonWith('vary: { r: [one, quorum], side: [e, d e] }'));
     await answer(reader, false);
     expect(reader.screen).toContain('Enter → the same case with one change');
     await reader.press('return');
@@ -97,6 +100,20 @@ describe('a round of practice', () => {
     await reader.press('return');
     expect(reader.screen).toMatch(/ {2}2 of 10/);
     expect(resultsOf(reader)).toMatchObject({ level: 0, right: 0, wrong: 1 });
+  });
+
+  it('calls a contrast that changes several values a similar case', async () => {
+    const vary = 'vary: { r: [one, quorum], side: [e, d e] }\nexcept: [{ r: one, side: d e }, { r: quorum, side: e }]';
+    const reader = await practising('', lessonWith(vary));
+    await answer(reader, false);
+    expect(reader.screen).toContain('Enter → a similar case');
+    await reader.press('return');
+    expect(reader.screen).toContain('similar case · 1 of 10');
+  });
+
+  it('ignores a digit while the first question is being drawn', async () => {
+    const { state } = startPractice((await practising()).state, { topic: '' });
+    expect(choose(state, 0)).toEqual({ state, effects: [] });
   });
 
   it('counts a passed question as a miss', async () => {

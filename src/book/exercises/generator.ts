@@ -7,6 +7,12 @@ export interface QuestionGenerator {
   draw(seed: number, open: SessionFactory): Task<Question>;
 }
 
+/**
+ * For each variant of a scenario, the index of the choice that was right in an earlier run, or null
+ * if it was excluded. It only says which variants to try first: a new run decides the answer.
+ */
+export type RecordedAnswers = readonly (number | null)[];
+
 export interface Question {
   /** Equal for two questions of a skill that differ at most in the order of their choices. */
   readonly key: string;
@@ -17,6 +23,8 @@ export interface Question {
    * question of the skill with another answer.
    */
   contrast(open: SessionFactory): Task<Question>;
+  /** True if no single change gives another answer. */
+  readonly hasLooseContrast?: boolean;
   describe(open: SessionFactory): Task<QuestionText>;
 }
 

@@ -2,7 +2,7 @@ import type { Problem, SourceSpan } from '../../core/problem.ts';
 import type { YamlMap } from '../parse/yaml.ts';
 import type { CommandLine, Exercise, Prediction, SessionFactory } from '../types.ts';
 import type { WrittenProgress } from '../written-progress.ts';
-import type { QuestionGenerator } from './generator.ts';
+import type { QuestionGenerator, RecordedAnswers } from './generator.ts';
 import type { Interaction } from './interaction.ts';
 import type { Worksheet } from './worksheet.ts';
 
@@ -35,7 +35,7 @@ export interface ExerciseKind<E extends Exercise = Exercise> {
   /** True if `validate` would notice a change in the simulated outcome, so it can back a claim. */
   hasAssertion(exercise: E): boolean;
   /** Returns undefined unless the exercise can produce new questions. */
-  generator(exercise: E): QuestionGenerator | undefined;
+  generator(exercise: E, recorded?: RecordedAnswers): QuestionGenerator | undefined;
   /** Set if an exercise that is not played as a prediction has choices that a review must move. */
   reorderChoices?(exercise: E, reorder: <T>(choices: readonly T[]) => readonly T[]): E;
   /** For an exercise that cannot be shown as it was parsed, how to get the one to show. */

@@ -4,9 +4,11 @@ import { routeLine } from './book-commands.ts';
 import type { BookState, ReducerResult } from './book-state.ts';
 import { resetSandboxPanel, withoutEffects } from './book-state.ts';
 import { applyExerciseUpdate, sendToExercise } from './exercises.ts';
+import { awaitsFirstQuestion } from './practice.ts';
 
 /** Answers the open prediction, or chooses an option of the current exercise. */
 export function choose(state: BookState, index: number): ReducerResult {
+  if (awaitsFirstQuestion(state)) return withoutEffects(state);
   const { reading, panel } = state;
   const run = runAwaitingAnswer(reading);
   if (run === undefined)

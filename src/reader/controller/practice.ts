@@ -76,6 +76,10 @@ export function gradePractice(state: BookState): ReducerResult {
   return { state: { ...state, practice: round, progress: recorded }, effects: round.next === practice.next ? [] : prefetch(round) };
 }
 
+/** True while a round's first question is being drawn. */
+export const awaitsFirstQuestion = ({ practice }: BookState): boolean =>
+  practice !== undefined && practice.current === undefined && !isRoundOver(practice);
+
 /** True while a practice question is open. A sandbox would give its answer away. */
 export const awaitsPracticeAnswer = ({ practice }: BookState): boolean =>
   practice?.current !== undefined && practice.current.isCorrect === undefined;

@@ -40,6 +40,8 @@ export interface QuestionRequest {
   readonly skill: Skill;
   /** True if it follows a miss, as the same case with one change. */
   readonly isContrast: boolean;
+  /** True for a contrast that has to change more than one thing. */
+  readonly isLoose?: boolean | undefined;
   readonly draw: (open: SessionFactory) => Task<Question>;
 }
 
@@ -88,7 +90,12 @@ export function withQuestion(
 export function withAnswer(round: PracticeRound, current: AskedQuestion, isCorrect: boolean): PracticeRound {
   const answered = { ...round, current: { ...current, isCorrect } };
   if (current.request.isContrast) return answered;
-  const contrast = { skill: current.request.skill, isContrast: true, draw: (open: SessionFactory) => current.question.contrast(open) };
+  const contrast = {
+    skill: current.request.skill,
+    isContrast: true,
+    isLoose: current.question.hasLooseContrast,
+    draw: (open: SessionFactory) => current.question.contrast(open),
+  };
   return { ...answered, results: [...round.results, isCorrect], next: isCorrect ? round.next : contrast };
 }
 

@@ -1,4 +1,4 @@
-import type { Question, QuestionGenerator } from '../../book/exercises/generator.ts';
+import type { Question, QuestionGenerator, RecordedAnswers } from '../../book/exercises/generator.ts';
 import { kindOf } from '../../book/exercises/registry.ts';
 import { parseLesson } from '../../book/parse/lesson.ts';
 import type { Chapter, SessionFactory, Task } from '../../book/types.ts';
@@ -28,8 +28,22 @@ export interface Skill {
   readonly sectionSlug: string;
 }
 
-/** The files of chapters/practice/, which hold the skills of the built-in book. */
-const practiceFiles = shippedData<readonly { readonly file: string; readonly text: string }[]>('practice');
+/** A file of chapters/practice/, which holds one skill of the built-in book. */
+interface PracticeFile {
+  readonly file: string;
+  readonly text: string;
+  readonly answers?: RecordedAnswers;
+}
+
+const practiceFiles = shippedData<readonly PracticeFile[]>('practice');
+
+const filesFor = (chapters: readonly Chapter[]): readonly PracticeFile[] =>
+  chapters.some(isBuiltInChapter)
+    ? practiceFiles().filter(({ text }) => chapters.some(({ slug }) => text.includes(`\nsee: ${slug}/`)))
+    : [];
+
+/** Parses no built-in skill, so that the first screen can ask. */
+export const hasSkills = (chapters: readonly Chapter[]): boolean => filesFor(chapters).length > 0 || listSkills(chapters).length > 0;
 
 const skillLists = new WeakMap<readonly Chapter[], readonly Skill[]>();
 
@@ -40,20 +54,22 @@ const skillLists = new WeakMap<readonly Chapter[], readonly Skill[]>();
 export function listSkills(chapters: readonly Chapter[]): readonly Skill[] {
   const cached = skillLists.get(chapters);
   if (cached !== undefined) return cached;
-  const shipped = chapters.some(isBuiltInChapter) ? practiceFiles().flatMap(({ file, text }) => parseLesson(text, file).chapter ?? []) : [];
-  const skills = [...shipped, ...chapters.filter((chapter) => !isBuiltInChapter(chapter))]
-    .flatMap((lesson) => skillsIn(lesson, chapters))
-    .sort((a, b) => a.chapter - b.chapter);
+  const shipped = filesFor(chapters).flatMap(({ file, text, answers }) => {
+    const lesson = parseLesson(text, file).chapter;
+    return lesson === undefined ? [] : skillsIn(lesson, chapters, answers);
+  });
+  const own = chapters.filter((chapter) => !isBuiltInChapter(chapter)).flatMap((lesson) => skillsIn(lesson, chapters));
+  const skills = [...shipped, ...own].sort((a, b) => a.chapter - b.chapter);
   skillLists.set(chapters, skills);
   return skills;
 }
 
-function skillsIn(lesson: Chapter, chapters: readonly Chapter[]): readonly Skill[] {
+function skillsIn(lesson: Chapter, chapters: readonly Chapter[], answers?: RecordedAnswers): readonly Skill[] {
   // Folders of lessons share a progress file, and a slug is unique only within its lesson.
   const keyOf = (slug: string): string => (chapters.includes(lesson) ? `${lesson.slug}/${slug}` : slug);
   return lesson.sections.flatMap((section) =>
     section.blocks.flatMap((block): readonly Skill[] => {
-      const generator = block.kind === 'exercise' ? kindOf(block.exercise).generator(block.exercise) : undefined;
+      const generator = block.kind === 'exercise' ? kindOf(block.exercise).generator(block.exercise, answers) : undefined;
       if (block.kind !== 'exercise' || generator === undefined) return [];
       const { slug, title, see = '', formerly } = block.exercise;
       const [chapterSlug, seenSlug = ''] = see.split('/');

@@ -102,7 +102,10 @@ export function headerWriteStatusLines(state: BookState): readonly Line[] {
 export function formatChapterProgress(state: BookState): string {
   if (state.practice !== undefined) {
     const { current, plan } = state.practice;
-    return current === undefined ? '' : `${current.request.isContrast ? 'one change · ' : ''}${current.number} of ${plan.length}`;
+    if (current === undefined) return '';
+    const { isContrast, isLoose } = current.request;
+    const contrast = isLoose === true ? 'similar case · ' : 'one change · ';
+    return `${isContrast ? contrast : ''}${current.number} of ${plan.length}`;
   }
   const { sections, slug, number } = currentChapter(state);
   if (state.reviewing) return `chapter ${number}`;

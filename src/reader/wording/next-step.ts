@@ -44,7 +44,8 @@ export function nextStepHint(state: BookState): Line {
 
 /** Where Enter leads from the end of a practice page. */
 function describeNextPracticePage(round: PracticeRound): string {
-  if (round.next !== undefined) return round.next.isContrast ? 'the same case with one change' : 'next question';
+  if (round.next?.isContrast === true) return round.next.isLoose === true ? 'a similar case' : 'the same case with one change';
+  if (round.next !== undefined) return 'next question';
   return isRoundOver(round) ? 'another round' : 'your results';
 }
 

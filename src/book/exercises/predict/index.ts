@@ -29,9 +29,9 @@ export const predictKind: ExerciseKind<PredictExercise> = {
   readingText: ({ choices }) => choices.map(({ text }) => text),
   validate: validatePredictExercise,
   hasAssertion: () => true,
-  generator: (exercise) => {
+  generator: (exercise, recorded) => {
     const template = templateOf(exercise);
-    return template && scenarioGenerator(template);
+    return template && scenarioGenerator(template, recorded);
   },
   preparation: (exercise) => (isTemplate(exercise) ? (open) => prepareTemplate(exercise, open) : undefined),
   print: printPredictExercise,

@@ -85,7 +85,8 @@ function* runVariant(template: Template, combination: Combination, session: Sess
   if (conditions.some(({ held }) => !held)) return 'excluded';
   const [commandProblem] = (yield* runLines(session, variant.command)).flatMap(statementProblems);
   if (commandProblem !== undefined) return commandProblem;
-  const answer = yield* findAnswer(variant, session);
+  // Unlike its parent, a fork does not replay the run to explain each wrong choice.
+  const answer = yield* findAnswer(variant, session.fork());
   if (isProblem(answer)) return answer;
   // Feedback explains why a choice is wrong, which it is not in this variant.
   const choices = variant.choices.map(({ feedback, ...choice }, i) =>

@@ -1,6 +1,6 @@
 import type { ReactElement } from 'react';
 import type { Overlay } from '../../../reader/controller/book-state.ts';
-import { listSkills } from '../../../reader/practice/skills.ts';
+import { hasSkills } from '../../../reader/practice/skills.ts';
 import { formatChapterProgress } from '../../../reader/wording/header.ts';
 import { useBook } from '../book-context.ts';
 import { currentHash } from '../state/scene-links.ts';
@@ -24,7 +24,7 @@ export function BookHeader({ title, hasSidebar }: { readonly title: string; read
       {!hasSidebar && <IconButton icon="menu" label="Contents" onClick={open({ kind: 'chapters', selected: 0 })} />}
       <span className="book-title">{title}</span>
       <span className="book-progress">{formatChapterProgress(state)}</span>
-      {listSkills(state.chapters).length > 0 && (
+      {hasSkills(state.chapters) && (
         <IconButton icon="target" label="Practice" showLabel onClick={() => dispatch({ type: 'run-command', line: 'practice' })} />
       )}
       <IconButton icon="search" label="Search" showLabel onClick={open({ kind: 'search', query: '', hits: [], selected: 0 })} />
