@@ -60,7 +60,7 @@ describe('the tarball', () => {
     }
     expect(paths.filter((path) => path.startsWith('chapters/'))).not.toEqual([]);
     for (const file of ['cap-60.md', 'tour.cap', 'split.cap']) expect(paths).toContain(`chapters/workshops/${file}`);
-    expect(packed.size).toBeLessThan(1_700_000);
+    expect(packed.size).toBeLessThan(2_000_000);
   });
 
   it('installs offline into an empty folder, and runs there', () => {

@@ -26,6 +26,7 @@ import { glossaryCommand } from './help/glossary.ts';
 import { helpCommand, optionsCommand, systemsCommand } from './help/help.ts';
 import { huntCommand } from './hunt/hunt.ts';
 import { inspectionCommands } from './inspect/cluster-state.ts';
+import { playCommand } from './inspect/play.ts';
 import { cancelCommand } from './operations/blocked-operations.ts';
 import { operationCommands } from './operations/client-operations.ts';
 import { pacelcCommand } from './pacelc/index.ts';
@@ -66,6 +67,7 @@ const COMMANDS: readonly Command[] = [
   switchCommand,
   branchesCommand,
   ...inspectionCommands,
+  playCommand,
   whyCommand,
   checkCommand,
   compareCommand,

@@ -60,7 +60,7 @@ const BY_COMMAND: readonly (readonly [command: RegExp, spellings: readonly Synta
   [/^(?:wait|slow|skew|drift|check|config|hunt(?! +expect)) /i, [...NAMES, ...QUANTITIES]],
   [/^rewind /i, [spelling(raw`(?<= )t +(?=\d)`, ''), ...QUANTITIES]],
   [/^(?:use|compare|pacelc|history|state|log|member|as|fork|switch) /i, NAMES],
-  [/^(?:why|diagram|cancel) /i, COMMAND_NUMBERS],
+  [/^(?:why|diagram|play|cancel) /i, COMMAND_NUMBERS],
   [/^expect +(?:not +)?#/i, [spelling(`#(?<=^expect${GAP}(?:not${GAP})?#)`, 'op ')]],
   [/^expect +(?:not +)?op /i, [spelling(raw`(?<= op${GAP})[#[](?=\d)|\](?<= op${GAP}\[\d{1,10}\])`, '')]],
   [/^expect /i, [spelling(raw`[✓✗?](?<=^expect (?:op \d{1,10} )?(?:not )?.) (?=(?:ok|fail|unknown) *$)`, '')]],

@@ -104,7 +104,7 @@ export function nodeConditionOf(node: Machine): NodeOverview['condition'] {
   return node.paused ? 'paused' : 'up';
 }
 
-function nodeOverview(state: SessionState, name: string, machineId: MachineId): NodeOverview {
+export function nodeOverview(state: SessionState, name: string, machineId: MachineId): NodeOverview {
   const node = machineOf(state, machineId);
   const nodeState = inspectNode(state, machineId);
   const unread = nodeState.entries.filter((held) => held.notYetVisible === true);
@@ -123,6 +123,9 @@ function nodeOverview(state: SessionState, name: string, machineId: MachineId): 
     ...(node.offsetUs === 0 && node.rate === 1 ? {} : { clock: { offsetUs: node.offsetUs, rate: node.rate } }),
     ...(nodeState.part === undefined ? {} : { part: nodeState.part }),
     ...(nodeState.programs === undefined ? {} : { programs: nodeState.programs }),
+    ...(nodeState.protocolLines === undefined
+      ? {}
+      : { protocolLines: nodeState.protocolLines.map((line) => substituteNodeNames(state, line)) }),
     ...(nodeState.note === undefined ? {} : { note: nodeState.note }),
     ...(machineId >= state.servers.length ? { auxiliary: true } : {}),
   };

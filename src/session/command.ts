@@ -177,6 +177,8 @@ export interface TraceOptions {
   readonly last?: TimelineEntry | undefined;
   /** Limit on the total number of events traced for all other commands. */
   readonly maxEvents: number;
+  /** Called just before the last command is replayed. */
+  readonly beforeLast?: (state: SessionState, trace: Trace) => void;
 }
 
 /** The result of replaying a run with tracing enabled. */

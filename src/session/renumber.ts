@@ -19,7 +19,7 @@ export function renumberCommandReference(statement: Statement, map: (n: number) 
 }
 
 function findReference({ verb, words, at }: Statement): WordToken | undefined {
-  if (verb === 'cancel' || verb === 'why' || verb === 'diagram') return words.find(isNumber);
+  if (verb === 'cancel' || verb === 'why' || verb === 'diagram' || verb === 'play') return words.find(isNumber);
   if (verb !== 'expect' || at !== undefined) return undefined;
   const claim = isKeyword(words[0], 'not') ? words.slice(1) : words;
   if (isKeyword(claim[0], 'op')) return claim[1];

@@ -49,6 +49,7 @@ export function* replayWithTrace(
   let gaps = false;
   for (const next of path.slice(first)) {
     state.world.trace = trace;
+    if (next === path.at(-1)) options.beforeLast?.(state, trace);
     const maxEvents = options.traceInFull.includes(next) ? Number.POSITIVE_INFINITY : perCommand;
     const end = yield* traceCommand(session, state, next, maxEvents, slice);
     state = end.state;

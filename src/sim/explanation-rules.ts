@@ -13,6 +13,8 @@ export interface ExplanationRule {
    * it first.
    */
   readonly summary?: string;
+  /** Replaces `template` in the captions of `play`. Null if the decision is only noise there. */
+  readonly caption?: string | null;
   /** Replaces `summary` if the operation never received a response. */
   readonly unansweredSummary?: string;
   /** Explains why a replica that has applied this write can still return a different result. */

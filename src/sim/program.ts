@@ -37,6 +37,8 @@ export interface ProcessSpec {
    * its machine count as up. Its `runsOn` must return false.
    */
   readonly exitHookOf?: string;
+  /** Marks a layer that the system is built on, which `play` leaves out while it works normally. */
+  readonly isLowerLayer?: true;
   /** Selects this process's part of the cluster configuration. Defaults to all of it. */
   config?(whole: unknown): unknown;
 }

@@ -77,6 +77,19 @@ export interface ResultRow {
   readonly cluster?: ClusterState;
   /** The result of `why`. */
   readonly explanation?: ResultExplanation;
+  /** The result of `play`. */
+  readonly steps?: readonly ResultStep[];
+}
+
+/** One step of `play`. Its wording, and the choice of steps, may change between versions. */
+export interface ResultStep {
+  /** The virtual time in milliseconds. */
+  readonly at: number;
+  readonly caption: string;
+  /** The messages that led to the step. */
+  readonly messages: readonly { readonly from: string; readonly to: string; readonly label: string; readonly lost: boolean }[];
+  /** The cluster after the step. */
+  readonly cluster: ClusterState;
 }
 
 /** Outcome counts for a group of operations, and the latencies of the successful ones. */

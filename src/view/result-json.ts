@@ -1,11 +1,21 @@
 import { toMs } from '../core/units.ts';
-import type { Cause, ClusterNode, ClusterState, ComparisonRow, ResultExplanation, ResultRow, Suggestion } from './json-types.ts';
+import type {
+  Cause,
+  ClusterNode,
+  ClusterState,
+  ComparisonRow,
+  ResultExplanation,
+  ResultRow,
+  ResultStep,
+  Suggestion,
+} from './json-types.ts';
 import type {
   CauseRecord,
   ClusterOverview,
   CommandComparison,
   ExplanationRecord,
   NodeOverview,
+  PlayStep,
   ResultRecord,
   SuggestionRecord,
 } from './view-model.ts';
@@ -70,6 +80,7 @@ export function resultToJson(row: ResultRecord, file: string | undefined): Unser
     backup: row.backup,
     cluster: row.overview && clusterToJson(row.overview),
     explanation: row.explanation && explanationToJson(row.explanation),
+    steps: row.play?.steps.map(stepToJson),
   };
 }
 
@@ -107,6 +118,15 @@ function nodeToJson(node: NodeOverview): Unserialized<ClusterNode> {
     processes: node.programs && Object.fromEntries(node.programs),
     note: node.note,
     auxiliary: node.auxiliary,
+  };
+}
+
+function stepToJson({ atUs, caption, messages, cluster }: PlayStep): Unserialized<ResultStep> {
+  return {
+    at: toMs(atUs),
+    caption,
+    messages: messages.map(({ from, to, label, lostAt }) => ({ from, to, label, lost: lostAt !== undefined })),
+    cluster: clusterToJson(cluster),
   };
 }
 

@@ -19,6 +19,7 @@ type ConvertedField =
   | 'comparison'
   | 'note'
   | 'cluster'
+  | 'steps'
   | 'explanation';
 
 /**
@@ -67,6 +68,37 @@ export interface ResultRecord extends Omit<ResultRow, ConvertedField> {
   readonly overview?: ClusterOverview;
   /** The result of `why`. */
   readonly explanation?: ExplanationRecord;
+  /** The result of `play`. */
+  readonly play?: Play;
+}
+
+/** One command, presented as steps. Every front end draws the same list. */
+export interface Play {
+  /** The command's number and text. */
+  readonly n: number;
+  readonly command: string;
+  /** The cluster before the first step. */
+  readonly before: ClusterOverview;
+  /** At least one step. The last one has the cluster as the command left it. */
+  readonly steps: readonly PlayStep[];
+}
+
+export interface PlayStep {
+  readonly atUs: number;
+  /** Full sentences in plain text. Backticks enclose commands. */
+  readonly caption: string;
+  /** The messages that led to the step, in the order in which they were sent. */
+  readonly messages: readonly PlayMessage[];
+  readonly cluster: ClusterOverview;
+}
+
+/** `from` and `to` are different nodes or clients. */
+export interface PlayMessage {
+  readonly from: string;
+  readonly to: string;
+  readonly label: string;
+  /** Set if the message never arrived: the link dropped it, or its receiver was down. */
+  readonly lostAt?: 'link' | 'receiver';
 }
 
 /** The explanation of command `n`, as plain text. */
@@ -191,6 +223,8 @@ export interface NodeOverview {
   readonly part?: string;
   /** A one-word status for each process, if the machine runs several. */
   readonly programs?: readonly (readonly [name: string, state: string])[];
+  /** The protocol state that `play` shows under the role, such as `term 3, voted c`. */
+  readonly protocolLines?: readonly string[];
   readonly note?: string;
   /** True for an auxiliary machine, which is not a member of the cluster. */
   readonly auxiliary?: true;

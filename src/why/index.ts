@@ -4,7 +4,9 @@ export { explainCommand } from './explain-command.ts';
 export { explainOperation } from './explain-operation.ts';
 export { redirectToNode } from './suggest-remedies.ts';
 export { describeSimulationStep } from './text/event-descriptions.ts';
-export { fillTemplate } from './text/explanation-templates.ts';
+export { fillTemplate, formatExplanationRule } from './text/explanation-templates.ts';
+export { formatNameList } from './text/format.ts';
+export { TraceIndex } from './trace/trace-index.ts';
 export type {
   ActiveFault,
   Explanation,

@@ -28,6 +28,7 @@ const PROJECT_BY_PREFIX: readonly (readonly [string, ProjectName])[] = [
   ['lang/parser-properties.', 'random'],
   ['oracle/', 'random'],
   ['practice/guessing.', 'random'],
+  ['play/properties.', 'random'],
   ['practice/scenario-skills.', 'random'],
   ['practice/scenarios.', 'random'],
   ['practice/skills.', 'random'],

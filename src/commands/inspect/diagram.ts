@@ -11,7 +11,7 @@ import { compactDiagram } from './diagram-compact.ts';
 import { traceSession } from './trace-context.ts';
 
 /** Limit on the number of events traced for one diagram. */
-const MAX_TRACED_EVENTS = 600_000;
+export const MAX_TRACED_EVENTS = 600_000;
 
 interface DiagramArgs {
   readonly n: number | null;
@@ -73,7 +73,7 @@ function recentEntries(path: readonly TimelineEntry[]): readonly TimelineEntry[]
   return path.slice(first);
 }
 
-function countEvents(entries: readonly TimelineEntry[]): number {
+export function countEvents(entries: readonly TimelineEntry[]): number {
   return (entries.at(-1)?.events ?? 0) - (entries[0]?.prev?.events ?? 0);
 }
 

@@ -44,6 +44,7 @@ const READ_ONLY_COMMANDS = [
   'state',
   'log',
   'diagram',
+  'play',
   'history',
   'stats',
   'why',

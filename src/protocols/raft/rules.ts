@@ -2,7 +2,12 @@ import { defineRules } from '../../sim/explanation-rules.ts';
 
 /** Explanation templates for Raft's decisions. */
 export const raftRules = defineRules({
-  voteGranted: { effect: 'noted', template: '{voter:node} granted {candidate:node} a {kind} for term {term}' },
+  voteGranted: {
+    effect: 'noted',
+    template: '{voter:node} granted {candidate:node} a {kind} for term {term}',
+    caption:
+      '{voter:node} granted {candidate:node} a {kind} for term {term}, because the log of {candidate:node} is at least as up to date as its own',
+  },
   alreadyVoted: {
     effect: 'refused',
     template: "{voter:node} rejected {candidate:node}'s {kind} request, having already voted for {votedFor:node} in term {term}",
@@ -58,7 +63,7 @@ export const raftRules = defineRules({
     template: '{leader:node} appended the request as entry {index} of term {term} and sent it to {others:nodes}',
     unansweredSummary: '{leader:node} could not replicate the write to a majority',
   },
-  stored: { effect: 'stored', template: '{node:node} flushed the log to disk up to entry {index}' },
+  stored: { effect: 'stored', template: '{node:node} flushed the log to disk up to entry {index}', caption: null },
   committed: {
     effect: 'stored',
     template: 'entry {index} is committed: it is on disk on {have:nodes} (quorum: {need})',

@@ -31,7 +31,9 @@ const hasEmphasis = (nodes: readonly ProseNode[]): boolean => descendantsOf(node
 const startsCluster = (lines: readonly CommandLine[]): boolean => lines.flatMap(({ statements }) => statements)[0]?.verb === 'use';
 
 /** Commands that only inspect the cluster. `read` is not one, because it may repair a replica. */
-const VIEW_VERBS: ReadonlySet<string> = new Set('expect show state log history diagram why check compare get nslookup curl'.split(' '));
+const VIEW_VERBS: ReadonlySet<string> = new Set(
+  'expect show state log history diagram play why check compare get nslookup curl'.split(' '),
+);
 
 /** Lists the commands of `setup` that built the cluster on which `lines` run, if there are any. */
 export function describeSetup(setup: readonly CommandLine[], lines: readonly CommandLine[]): readonly ProseNode[] {

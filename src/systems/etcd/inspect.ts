@@ -31,12 +31,16 @@ function inspectMemory(memory: EtcdState, disk: Disk<unknown>): NodeState {
   const campaigning = raft.role === 'pre-candidate' || raft.role === 'candidate';
   const quorum = majoritySize(raft.voters.length);
   const state: NodeState = {
-    role: raft.lead < 0 ? 'no leader' : raft.role,
+    role: raft.lead < 0 && raft.role !== 'candidate' ? 'no leader' : raft.role,
     stats: [
       ['term', String(raft.term)],
       ['rev', String(store.rev)],
     ],
     entries: [...storedValues(store), ...unappliedWrites(memory, disk)],
+    protocolLines: [
+      `term ${raft.term}${campaigning ? `, ${granted}/${quorum} ${voteKind}` : raft.vote < 0 || raft.role === 'leader' ? '' : `, voted {node:${raft.vote}}`}`,
+      formatLogEnd(raft.log.entries.items, raft.commit),
+    ],
     details: detailRows(memory),
     json: toJson(memory),
   };
@@ -45,6 +49,14 @@ function inspectMemory(memory: EtcdState, disk: Disk<unknown>): NodeState {
     ...(raft.role === 'leader' ? { leaderTerm: raft.term } : {}),
     ...(campaigning ? { note: `has ${granted} of ${quorum} ${voteKind} needed` } : {}),
   };
+}
+
+const SHOWN_ENTRIES = 5;
+
+/** The terms of the last entries. Those in parentheses are not known to be committed. */
+function formatLogEnd(entries: readonly RaftEntry[], commit: number): string {
+  const terms = entries.slice(-SHOWN_ENTRIES).map(({ index, term }) => (index <= commit ? String(term) : `(${term})`));
+  return `log ${entries.length > SHOWN_ENTRIES ? '…' : ''}${terms.join(' ').replaceAll(') (', ' ')}`;
 }
 
 const ROLES: readonly RaftState['role'][] = ['follower', 'pre-candidate', 'candidate', 'leader'];
@@ -136,6 +148,7 @@ function inspectDisk(disk: Disk<RaftRecord>): NodeState {
       ['rev', String(store.rev)],
     ],
     entries: storedValues(store),
+    protocolLines: [`term ${state.term}`, formatLogEnd(entries, state.commit)],
     details: [
       ['role', 'down'],
       ['term on disk', String(state.term)],

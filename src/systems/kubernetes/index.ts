@@ -67,6 +67,7 @@ export const kubernetes: System = {
     processes: [
       {
         name: 'etcd',
+        isLowerLayer: true,
         process: storeProcess,
         timers: etcdTimers,
         silenceUs: PEER_KEEPALIVE_TIMEOUT_US,

@@ -27,13 +27,14 @@ const ALLOWED_IMPORTS: Readonly<Record<string, Readonly<Record<string, ImportAcc
   view: { core: 'values', sim: 'types' },
   session: { core: 'values', sim: 'values', systems: 'values', contract: 'values', history: 'values', lang: 'values', view: 'types' },
   why: { core: 'values', sim: 'values', contract: 'types', history: 'values', view: 'types' },
+  play: { core: 'values', sim: 'values', view: 'values', session: 'values', why: 'values' },
   hunt: {
     ...{ core: 'values', sim: 'values', contract: 'values', systems: 'values', history: 'values', checkers: 'values' },
     ...{ lang: 'values', view: 'types', session: 'values' },
   },
   commands: {
     ...{ core: 'values', sim: 'values', contract: 'values', systems: 'values', history: 'values', checkers: 'values' },
-    ...{ lang: 'values', view: 'values', session: 'values', why: 'values', hunt: 'values', glossary: 'values' },
+    ...{ lang: 'values', view: 'values', session: 'values', why: 'values', hunt: 'values', play: 'values', glossary: 'values' },
   },
   book: {
     ...{ core: 'values', sim: 'values', contract: 'values', systems: 'values', history: 'values', checkers: 'values' },

@@ -17,6 +17,7 @@ const INSPECTION_COMMANDS = [
   'state',
   'log',
   'diagram',
+  'play',
   'history',
   'stats',
   'check all',

@@ -5,8 +5,9 @@ import { sequenceChart, spaceTimeChart } from '../../../view/diagram/lane-chart.
 import { LaneFigure } from './lane-figure.tsx';
 import { TimelineFigure } from './timeline-figure.tsx';
 
-function figureOf(block: Block): Figure | undefined {
+function figureOf(block: Block): Exclude<Figure, { kind: 'play' }> | undefined {
   const figure = isFigureBlock(block) ? block.figure : undefined;
+  if (figure?.kind === 'play') return undefined;
   return figure?.kind === 'timeline' && figure.data.operations.length === 0 ? undefined : figure;
 }
 

@@ -1,0 +1,71 @@
+import { isProblem, Problem } from '../../core/problem.ts';
+import { assertDefined } from '../../core/unreachable.ts';
+import { ArgumentReader } from '../../lang/argument-reader.ts';
+import { buildPlay, Recorder } from '../../play/index.ts';
+import type { Command, CommandContext, CommandResult, TimelineEntry, TraceOptions } from '../../session/command.ts';
+import { playBlock } from '../../view/play/captions.ts';
+import type { Play } from '../../view/view-model.ts';
+import { rejectExtraArguments } from '../arguments.ts';
+import { countEvents, MAX_TRACED_EVENTS } from './diagram.ts';
+import { traceSession } from './trace-context.ts';
+
+/** Earlier commands are traced only for the messages that they left in flight. */
+const MAX_EARLIER_EVENTS = 50_000;
+/** A bare `play` looks this far back for a command that did something. */
+const MAX_IDLE_COMMANDS = 8;
+
+export const playCommand: Command<number | null> = {
+  verb: 'play',
+  usage: ['play', 'play 3'],
+  help: 'watch a command step by step, with its messages and decisions; by default the last one that did something',
+  example: 'set x apple; play',
+  group: 'look',
+  changes: 'view',
+  parse: (statement) => {
+    const reader = new ArgumentReader(statement, 'play 3');
+    const n = reader.remaining === 0 ? null : reader.integer('the number of a command', 1, 1_000_000_000);
+    return isProblem(n) ? n : (rejectExtraArguments(reader) ?? n);
+  },
+  *run(context, n): Generator<void, CommandResult | Problem> {
+    const { place } = context.statement;
+    const path = context.session.path();
+    const entries = n === null ? path.slice(-MAX_IDLE_COMMANDS).reverse() : path.filter((entry) => entry.n === n);
+    if (n !== null && entries.length === 0)
+      return new Problem(
+        `command ${n} is not an operation, fault or wait in the current run`,
+        'use play without a number for the last one',
+        place,
+      );
+    for (const entry of entries) {
+      if (countEvents([entry]) > MAX_TRACED_EVENTS)
+        return new Problem(
+          `command ${entry.n} has too many events to play`,
+          { before: 'play a shorter wait, for example ', example: 'wait 1m; play' },
+          place,
+        );
+      const play = yield* playEntry(context, entry);
+      if (play !== undefined) return { blocks: [playBlock(play)], row: { play } };
+    }
+    const what = n === null ? 'there is nothing to play yet' : `nothing changed during command ${n}`;
+    return new Problem(what, { before: 'make something happen first, for example ', example: 'set x apple; play' });
+  },
+};
+
+function* playEntry(context: CommandContext, entry: TimelineEntry): Generator<void, Play | undefined> {
+  const texts = context.session.commandTexts;
+  let started: Recorder | undefined;
+  const beforeLast: TraceOptions['beforeLast'] = (state, trace) => {
+    const recorder = new Recorder(state, trace, texts);
+    trace.observer = (process) => recorder.observe(process);
+    started = recorder;
+  };
+  const { traceContext, state } = yield* traceSession(context, {
+    traceInFull: [entry],
+    last: entry,
+    maxEvents: MAX_EARLIER_EVENTS,
+    beforeLast,
+  });
+  const recorder = assertDefined(started, 'the last command is always replayed');
+  recorder.observe();
+  return buildPlay({ entry, context: traceContext, recorder, state, texts });
+}

@@ -1,0 +1,73 @@
+import type { MachineId, OpId } from '../core/ids.ts';
+import { formatCount } from '../core/text.ts';
+import { formatDuration } from '../core/units.ts';
+import { TRACE_AWAITS, TRACE_HEARTBEAT, TRACE_INVOKED } from '../sim/trace.ts';
+import { displayValue } from '../view/operation-result.ts';
+import type { ClusterOverview, ResultRecord } from '../view/view-model.ts';
+import { fillTemplate, formatNameList, type TraceContext, type TraceIndex } from '../why/index.ts';
+import { type Sentence, sentenceFrom } from './sentence.ts';
+
+// Captions about a client's request and its result.
+
+const MAX_VALUE_WIDTH = 40;
+
+export function describeRequest({ trace, commandText }: TraceContext, index: TraceIndex, op: OpId): Sentence {
+  const invoked = index.lastRowOfKind(op, TRACE_INVOKED);
+  const receivers = new Set(index.effectsOf(invoked).flatMap((row) => (index.isMessage(row) ? [trace.peer[row] as MachineId] : [])));
+  const [client, command] = [[trace.machine[invoked] as MachineId], `\`${withoutClient(commandText(op))}\``];
+  return receivers.size === 0 ? [client, ` started ${command}`] : [client, ` sent ${command} to `, [...receivers]];
+}
+
+const withoutClient = (text: string): string => text.replace(/^[\w@-]+: | ?&$/g, '');
+
+/** `namesCommand` is false for the command that is being played. */
+export function describeResult(client: MachineId, row: ResultRecord, namesCommand: boolean): Sentence {
+  const after = ` after ${formatDuration(row.tookUs)}`;
+  const subject = namesCommand ? ` for \`${withoutClient(row.command)}\`` : '';
+  const error = row.error === undefined ? '' : ` "${row.error}"`;
+  if (row.outcome === 'fail') return [[client], ` received the error${error}${subject}${after}`];
+  if (row.outcome !== 'ok') {
+    const isRead = row.kind === 'read' || row.kind === 'get';
+    return [[client], ` got no result${subject}${after}, only the error${error}${isRead ? '' : ', so the outcome is unknown'}`];
+  }
+  if (row.table !== undefined) return [[client], ` received ${formatCount(row.table.length, 'row')}${subject}${after}`];
+  if (row.answered === undefined || row.value === undefined) return [[client], ` received the acknowledgement${subject}${after}`];
+  const value = row.value === null ? 'an empty result' : `the value ${displayValue(row.value, MAX_VALUE_WIDTH)}`;
+  const latest = row.latest === undefined || row.latest === null ? 'a deletion' : displayValue(row.latest, MAX_VALUE_WIDTH);
+  return [
+    [client],
+    ` received ${value}${subject}${after}${row.stale === true ? `, which is stale: ${latest} had already been acknowledged` : ''}`,
+  ];
+}
+
+/** Says who was still waiting for whom, if the operation's last wait did not end. */
+export function describeUnmetWait({ trace }: TraceContext, index: TraceIndex, op: OpId): readonly Sentence[] {
+  const row = index.lastRowOfKind(op, TRACE_AWAITS);
+  if (row === 0) return [];
+  const { need, of, have, what, facts = {} } = trace.need(row);
+  const missing = of.filter((node) => !have.includes(node));
+  if (have.length >= need || missing.length === 0) return [];
+  return [
+    sentenceFrom((names) => {
+      const waiting = `${names(trace.machine[row] as MachineId)} was still waiting for ${fillTemplate(what, facts, names)}`;
+      if (of.length === 1) return waiting;
+      const list = formatNameList(missing.map(names));
+      return `${waiting}: it needed ${need - have.length < missing.length ? `${need - have.length} more of ${list}` : list}`;
+    }),
+  ];
+}
+
+/** Names the nodes that an operation's messages have not reached by the end of the trace. */
+export function describeUndelivered({ trace }: TraceContext, index: TraceIndex, op: OpId, { nodes }: ClusterOverview): readonly Sentence[] {
+  const pending = index.rowsOfOperation(op).filter((row) => {
+    const isData = index.isMessage(row) && trace.kind[row] !== TRACE_HEARTBEAT;
+    return isData && trace.machine[row] !== trace.peer[row] && index.deliveryOf(row) === 0;
+  });
+  const receivers = [...new Set(pending.map((row) => trace.peer[row] as MachineId))];
+  const inCondition = (condition: string): readonly MachineId[] => receivers.filter((node) => nodes[node]?.condition === condition);
+  const [paused, running] = [inCondition('paused'), inCondition('up')];
+  return [
+    ...(paused.length === 0 ? [] : [[paused, ' did not handle any message during the pause']]),
+    ...(running.length === 0 ? [] : [['a message about this request was still on its way to ', running]]),
+  ];
+}

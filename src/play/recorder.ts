@@ -1,0 +1,134 @@
+import type { MachineId } from '../core/ids.ts';
+import { buildClusterOverview, nodeOverview } from '../session/cluster-overview.ts';
+import type { SessionState } from '../session/state.ts';
+import { TRACE_FAULT, TRACE_LOST, TRACE_TIMER, type Trace } from '../sim/trace.ts';
+import type { ClusterOverview } from '../view/view-model.ts';
+import { describeEvent, type EventDescription } from './describe-event.ts';
+import { type Moment, RANKS } from './moment.ts';
+import { describeChanges, pictureOf } from './picture-changes.ts';
+import { retryKeyOf } from './sentence.ts';
+
+/** Later moments are only counted, which bounds the memory that a long run takes. */
+const MAX_MOMENTS = 500;
+/** In a larger cluster, a moment inspects only its own node. */
+const MAX_NODES_TO_REFRESH = 12;
+/** A kind of event that has changed nothing this many times is then only sampled. */
+const ROUTINE_AFTER = 8;
+
+/** Watches the replay of one command, and keeps the events that may become steps. */
+export class Recorder {
+  readonly before: ClusterOverview;
+  /** The first trace row of the command. */
+  readonly firstRow: number;
+  readonly moments: Moment[] = [];
+  /** The number of moments after the first `MAX_MOMENTS`. */
+  omitted = 0;
+  /** The trace rows of the handlers that ran in a lower layer. */
+  readonly lowerLayerRows = new Set<number>();
+  private readonly state: SessionState;
+  private readonly trace: Trace;
+  private readonly texts: ReadonlyMap<number, string>;
+  private readonly lowerLayers: ReadonlySet<string>;
+  private cluster: ClusterOverview;
+  private pictures: readonly string[];
+  private lastRow: number;
+  /** The moments since the picture last changed, into which their retries are folded. */
+  private readonly retried = new Map<string, Moment>();
+  /** How often each kind of event has occurred since the picture last changed. */
+  private readonly routine = new Map<string, number>();
+
+  constructor(state: SessionState, trace: Trace, texts: ReadonlyMap<number, string>) {
+    this.state = state;
+    this.trace = trace;
+    this.texts = texts;
+    this.lowerLayers = new Set(state.system.program.processes.flatMap(({ name, isLowerLayer }) => (isLowerLayer ? [name] : [])));
+    this.before = buildClusterOverview(state, texts);
+    this.cluster = this.before;
+    this.pictures = this.before.nodes.map(pictureOf);
+    this.lastRow = trace.length;
+    this.firstRow = trace.length + 1;
+  }
+
+  /** Handles the trace rows since the last call. `process` is the one that received the event. */
+  observe(process?: string): void {
+    const { trace } = this;
+    const row = this.lastRow + 1;
+    if (row > trace.length) return;
+    this.lastRow = trace.length;
+    const isLowerLayer = process !== undefined && this.lowerLayers.has(process);
+    if (isLowerLayer) this.lowerLayerRows.add(row);
+    const event = describeEvent(trace, row, (n) => this.texts.get(n) ?? '', isLowerLayer);
+    const machine = trace.machine[row] as MachineId;
+    const isChanged = (event !== undefined || this.isWorthInspecting(row, process)) && this.hasChanged(machine);
+    if (event === undefined && !isChanged) return;
+    if (isChanged || event?.rank === RANKS.essential) {
+      this.retried.clear();
+      this.routine.clear();
+    }
+    this.add(row, machine, event, isChanged);
+  }
+
+  /**
+   * Inspecting a node costs far more than an event does. Heartbeats and other routine events are
+   * therefore inspected less and less often, which can only make a change appear late.
+   */
+  private isWorthInspecting(row: number, process: string | undefined): boolean {
+    const { kind, machine, ref, data } = this.trace;
+    if (kind[row] === TRACE_LOST) return false;
+    const subtype = kind[row] === TRACE_TIMER ? ref[row] : (data[row] as { readonly kind?: unknown } | undefined)?.kind;
+    const key = `${machine[row]} ${process} ${kind[row]} ${subtype}`;
+    const count = (this.routine.get(key) ?? 0) + 1;
+    this.routine.set(key, count);
+    return count <= ROUTINE_AFTER || (count & (count - 1)) === 0;
+  }
+
+  private hasChanged(machine: MachineId): boolean {
+    const name = this.state.nodes[machine];
+    return name !== undefined && pictureOf(nodeOverview(this.state, name, machine)) !== this.pictures[machine];
+  }
+
+  private add(row: number, machine: MachineId, event: EventDescription | undefined, isChanged: boolean): void {
+    const key = event === undefined || event.rank === RANKS.essential ? undefined : `${machine} ${retryKeyOf(event.sentences)}`;
+    const original = key === undefined || isChanged ? undefined : this.retried.get(key);
+    if (original !== undefined) {
+      original.times++;
+      return;
+    }
+    const previous = this.cluster;
+    this.refresh(machine, this.trace.kind[row] === TRACE_FAULT);
+    const { roles, data } = describeChanges(previous, this.cluster);
+    const stated = event?.sentences ?? [];
+    // A decision or fault explains a new role better than the name of the role does.
+    const sentences = [...stated, ...(stated.length === 0 ? roles : []), ...data];
+    const rank = roles.length + data.length > 0 ? RANKS.essential : event?.rank;
+    if (rank === undefined) return;
+    const moment: Moment = {
+      ...event,
+      rows: [row],
+      machines: [machine],
+      atUs: this.cluster.nowUs,
+      rank,
+      sentences,
+      cluster: this.cluster,
+      times: 1,
+    };
+    if (key !== undefined) this.retried.set(key, moment);
+    if (this.moments.length < MAX_MOMENTS || moment.result !== undefined) this.moments.push(moment);
+    else this.omitted++;
+  }
+
+  private refresh(machine: MachineId, isFault: boolean): void {
+    const { state, cluster, pictures } = this;
+    const name = state.nodes[machine];
+    const nowUs = this.trace.atUs[this.lastRow] as number;
+    if (isFault || state.nodes.length <= MAX_NODES_TO_REFRESH || state.nodes.length !== pictures.length) {
+      this.cluster = { ...buildClusterOverview(state, this.texts), nowUs };
+      this.pictures = this.cluster.nodes.map(pictureOf);
+    } else if (name === undefined) this.cluster = { ...cluster, nowUs };
+    else {
+      const node = nodeOverview(state, name, machine);
+      this.cluster = { ...cluster, nowUs, nodes: cluster.nodes.with(machine, node) };
+      this.pictures = pictures.with(machine, pictureOf(node));
+    }
+  }
+}

@@ -1,0 +1,125 @@
+import { type MachineId, NO_OP } from '../core/ids.ts';
+import { TRACE_HEARTBEAT, TRACE_LOST, TRACE_TIMER } from '../sim/trace.ts';
+import type { PlayMessage } from '../view/view-model.ts';
+import type { TraceContext, TraceIndex } from '../why/index.ts';
+import type { Moment } from './moment.ts';
+import type { Recorder } from './recorder.ts';
+
+/** A step goes back at most this many messages along its causal path. */
+const MAX_HOPS = 4;
+const MAX_MESSAGES = 12;
+/** How far back to look for the other replies that made up a quorum. */
+const MAX_SCANNED_ROWS = 400;
+/** Messages of one broadcast that arrive this soon after the step are drawn with it. */
+const SIMULTANEOUS_US = 2000;
+
+/** Chooses the messages of each step. A message is a row of the trace, and is shown only once. */
+export class StepMessages {
+  private readonly context: TraceContext;
+  private readonly index: TraceIndex;
+  private readonly lowerLayerRows: ReadonlySet<number>;
+  private readonly firstRow: number;
+  private readonly shown = new Set<number>();
+
+  constructor(context: TraceContext, index: TraceIndex, { lowerLayerRows, firstRow }: Recorder) {
+    this.context = context;
+    this.index = index;
+    this.lowerLayerRows = lowerLayerRows;
+    this.firstRow = firstRow;
+  }
+
+  assign(moments: readonly Moment[]): readonly (readonly number[])[] {
+    const incoming = moments.map((moment) => this.claim(this.leadingTo(moment)));
+    // No later step shows a message that had no effect, so it stays with its sender.
+    return moments.map((moment, i) =>
+      [...(incoming[i] ?? []), ...this.claim(this.sentBy(moment).filter((message) => this.isLost(message)))]
+        .slice(0, MAX_MESSAGES)
+        .sort((a, b) => a - b),
+    );
+  }
+
+  isLost = (message: number): boolean => this.index.deliveryOf(message) < 0;
+
+  describe(message: number): PlayMessage {
+    const { trace, names } = this.context;
+    const [from, to] = [names(trace.machine[message] as MachineId), names(trace.peer[message] as MachineId)];
+    const shown = { from, to, label: this.labelOf(message) };
+    if (!this.isLost(message)) return shown;
+    const { why } = trace.loss(-this.index.deliveryOf(message));
+    return { ...shown, lostAt: why === 'cut' || why === 'loss' ? 'link' : 'receiver' };
+  }
+
+  private labelOf(message: number): string {
+    return this.context.describe(this.context.trace.data[message]);
+  }
+
+  private claim(messages: readonly number[]): readonly number[] {
+    // A causal path may lead back to messages that arrived during an earlier command.
+    const fresh = [...new Set(messages)].filter((row) => !this.shown.has(row) && !this.endedEarlier(row));
+    for (const message of fresh) this.shown.add(message);
+    return fresh;
+  }
+
+  private endedEarlier(message: number): boolean {
+    const end = Math.abs(this.index.deliveryOf(message));
+    return end !== 0 && end < this.firstRow;
+  }
+
+  private isBetweenMachines(row: number): boolean {
+    const { machine, peer } = this.context.trace;
+    return this.index.isMessage(row) && machine[row] !== peer[row];
+  }
+
+  private sentBy({ rows }: Moment): readonly number[] {
+    const { trace } = this.context;
+    // A loss is an event of its own if it happened on arrival.
+    const sent = rows.flatMap((row) => (trace.kind[row] === TRACE_LOST ? [trace.cause[row] as number] : this.index.effectsOf(row)));
+    return sent.filter((row) => this.isBetweenMachines(row) && trace.kind[row] !== TRACE_HEARTBEAT);
+  }
+
+  private leadingTo(moment: Moment): readonly number[] {
+    if (moment.request !== undefined) return this.sentBy(moment);
+    const paths = moment.rows.map((row) => this.causalPath(row));
+    const replies = paths.flatMap(([last]) => (last === undefined ? [] : this.otherReplies(last)));
+    return [...paths.flat(), ...replies, ...paths.flat().flatMap((message) => this.restOfBroadcast(message, moment.atUs))];
+  }
+
+  /** The messages that led to a row, latest first. A timer ends the path. */
+  private causalPath(start: number): readonly number[] {
+    const { kind, cause } = this.context.trace;
+    const showsLowerLayer = this.lowerLayerRows.has(start);
+    const path: number[] = [];
+    for (
+      let row = start;
+      row !== 0 && kind[row] !== TRACE_TIMER && !this.shown.has(row) && path.length < MAX_HOPS;
+      row = cause[row] as number
+    )
+      if (this.isBetweenMachines(row) && (showsLowerLayer || !this.lowerLayerRows.has(this.index.handlerOf(row)))) path.push(row);
+    return path;
+  }
+
+  /** Like `message`, these reached its receiver from other senders, but earlier. */
+  private otherReplies(message: number): readonly number[] {
+    const { machine, peer, op, kind } = this.context.trace;
+    const arrival = this.index.deliveryOf(message);
+    const bySender = new Map<number, number>();
+    for (let row = Math.max(1, arrival - MAX_SCANNED_ROWS); row < arrival; row++) {
+      if (peer[row] !== peer[message] || machine[row] === machine[message] || !this.isBetweenMachines(row)) continue;
+      const delivery = this.index.deliveryOf(row);
+      if (delivery <= 0 || delivery > arrival || kind[row] === TRACE_HEARTBEAT || op[row] !== op[message]) continue;
+      if (op[row] !== NO_OP || this.labelOf(row) === this.labelOf(message)) bySender.set(machine[row] as number, row);
+    }
+    return [...bySender.values()];
+  }
+
+  /** The messages that were sent along with one, and that were lost or had arrived by `atUs`. */
+  private restOfBroadcast(message: number, atUs: number): readonly number[] {
+    const { trace } = this.context;
+    const kindOf = (row: number): unknown => (trace.data[row] as { readonly kind?: unknown } | undefined)?.kind;
+    return this.index.effectsOf(this.index.handlerOf(message)).filter((row) => {
+      const delivery = this.index.deliveryOf(row);
+      const isOver = delivery < 0 || (delivery > 0 && (trace.atUs[delivery] as number) <= atUs + SIMULTANEOUS_US);
+      return this.isBetweenMachines(row) && isOver && kindOf(row) === kindOf(message) && trace.atUs[row] === trace.atUs[message];
+    });
+  }
+}

@@ -1,0 +1,28 @@
+import { formatDuration } from '../../core/units.ts';
+import { type Block, type Line, styled } from '../block.ts';
+import { figureBlock, isFigureBlock } from '../diagram/figure.ts';
+import { wrapLine } from '../line-layout.ts';
+import type { Play } from '../view-model.ts';
+
+/** The output of `play`: numbered captions, and the steps for a front end that has a player. */
+export const playBlock = (play: Play): Block => figureBlock({ kind: 'play', data: play }, (width) => drawCaptions(play, width));
+
+/** The steps of the last `play` among a command's output. */
+export const findPlay = (blocks: readonly Block[]): Play | undefined =>
+  blocks.flatMap((block) => (isFigureBlock(block) && block.figure.kind === 'play' ? [block.figure.data] : [])).at(-1);
+
+/** Times count from the start of the command, because its steps may be microseconds apart. */
+export const formatStepTime = ({ before }: Play, atUs: number): string => `+${formatDuration(Math.max(0, atUs - before.nowUs))}`;
+
+function drawCaptions(play: Play, width: number): readonly Line[] {
+  const { steps } = play;
+  const times = steps.map(({ atUs }) => formatStepTime(play, atUs));
+  const [numberWidth, timeWidth] = [String(steps.length).length, Math.max(...times.map(({ length }) => length))];
+  return [
+    ...wrapLine([styled(play.command, 'command'), styled(` (command ${play.n})`, 'dim')], width, 0),
+    ...steps.flatMap(({ caption }, i) => {
+      const label = `${String(i + 1).padStart(numberWidth)}. ${times[i]?.padStart(timeWidth)}  `;
+      return wrapLine([styled(label, 'dim'), caption], width, label.length);
+    }),
+  ];
+}

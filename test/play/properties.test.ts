@@ -1,0 +1,64 @@
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { runToCompletion } from '../../src/core/run-to-completion.ts';
+import { TRACE_HEARTBEAT, TRACE_LOST, TRACE_REPLIED, TRACE_SENT } from '../../src/sim/trace.ts';
+import { clusterToJson } from '../../src/view/result-json.ts';
+import { propertyRunsPerCase } from '../harness/run-counts.ts';
+import { anyScript, anySeed, executeLine, openSeededSession, sessionFingerprint } from '../harness/session-scripts.ts';
+import { systems } from '../harness/systems.ts';
+
+/** Every message of the run as `from to label`, and those among them that were lost at least once. */
+function tracedMessages(session) {
+  const unlimited = Number.POSITIVE_INFINITY;
+  const { trace, state } = runToCompletion(session.record({ traceInFull: [], maxEvents: unlimited }, { budget: unlimited }));
+  const keyOf = (row) =>
+    `${state.name(trace.machine[row])} ${state.name(trace.peer[row])} ${state.system.program.describe(trace.data[row])}`;
+  const isMessage = (row) => [TRACE_SENT, TRACE_HEARTBEAT, TRACE_REPLIED].includes(trace.kind[row]);
+  const [sent, lost] = [new Set(), new Set()];
+  for (let row = 1; row <= trace.length; row++) {
+    if (isMessage(row)) sent.add(keyOf(row));
+    if (trace.kind[row] === TRACE_LOST && isMessage(trace.cause[row])) lost.add(keyOf(trace.cause[row]));
+  }
+  return { sent, lost };
+}
+
+describe.each(systems.map(({ name }) => name))('play on %s', (system) => {
+  it('changes nothing, shows only real messages, and ends in the real state', () => {
+    let played = 0;
+    fc.assert(
+      fc.property(anySeed, anyScript, (seed, script) => {
+        const [session, untouched] = [openSeededSession(system, seed), openSeededSession(system, seed)];
+        const realStates = new Map();
+        for (const line of script) {
+          executeLine(untouched, line);
+          for (const { n } of executeLine(session, line)) realStates.set(n, clusterToJson(session.overview()));
+        }
+        const { sent, lost } = tracedMessages(session);
+        for (const { n } of session.path().slice(-4)) {
+          const [reply] = executeLine(session, `play ${n}`);
+          const play = reply.rows.at(-1).play;
+          if (play === undefined) {
+            expect(reply.problem.what).toBe(`nothing changed during command ${n}`);
+            continue;
+          }
+          played++;
+          expect(clusterToJson(play.steps.at(-1).cluster)).toEqual(realStates.get(n));
+          const times = play.steps.map(({ atUs }) => atUs);
+          expect(times).toEqual(times.toSorted((a, b) => a - b));
+          for (const { caption, messages } of play.steps) {
+            expect(caption).toMatch(/^\S+ .+\.$/);
+            expect(caption).not.toMatch(/undefined|NaN|\{\w+:?\w*\}|\0/);
+            for (const { from, to, label, lostAt } of messages) {
+              expect(from).not.toBe(to);
+              expect(lostAt === undefined ? sent : lost).toContain(`${from} ${to} ${label}`);
+            }
+          }
+        }
+        for (const each of [session, untouched]) executeLine(each, 'wait 2s');
+        expect(sessionFingerprint(session)).toBe(sessionFingerprint(untouched));
+      }),
+      propertyRunsPerCase(60, systems.length, 8),
+    );
+    expect(played).toBeGreaterThan(0);
+  });
+});
