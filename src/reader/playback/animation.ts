@@ -14,6 +14,8 @@ export interface AnimationFrame {
 const MIN_TIME_LAPSE_US = 60_000_000;
 /** Sampling interval, in events. It is a fraction of the events in one virtual second. */
 const EVENTS_PER_SAMPLE = 10;
+/** A sample costs more than simulating that many events. In a time-lapse, this is at most 25 ms. */
+const MIN_SAMPLE_GAP_US = 500_000;
 
 /** Runs a statement and, if it is a `wait`, captures a frame at each visible change. */
 export function* runAndCaptureFrames(
@@ -24,7 +26,9 @@ export function* runAndCaptureFrames(
   const startUs = session.nowUs;
   const frames: AnimationFrame[] = [];
   let previous = fingerprint(session.overview());
+  let sampledUs = startUs - MIN_SAMPLE_GAP_US;
   const sample = (): void => {
+    sampledUs = session.nowUs;
     const overview = session.overview();
     const current = fingerprint(overview);
     if (current === previous) return;
@@ -35,7 +39,7 @@ export function* runAndCaptureFrames(
   try {
     for (;;) {
       const step = waiting.next();
-      sample();
+      if (step.done === true || session.nowUs - sampledUs >= MIN_SAMPLE_GAP_US) sample();
       if (step.done === true) return { reply: step.value, frames };
       yield step.value;
     }
