@@ -7,7 +7,9 @@ import type { Problem } from '../../core/problem.ts';
 import type { ExerciseVerb } from '../../lang/book-commands.ts';
 import type { JobProgress } from '../../session/types.ts';
 import type { Block } from '../../view/block.ts';
+import type { Play } from '../../view/view-model.ts';
 import type { NodeComparison } from '../playback/compare-scenarios.ts';
+import type { PlayerAction, PlayerState } from '../playback/player.ts';
 import type { ClusterSnapshot, RunRecording } from '../playback/record-run.ts';
 import type { PracticeRound, QuestionRequest, RoundOptions } from '../practice/round.ts';
 import type { Moment } from '../practice/schedule.ts';
@@ -43,6 +45,8 @@ export interface BookState {
   readonly link?: LinkSandbox;
   /** A list or reference page that covers the chapter until it is dismissed. */
   readonly overlay: Overlay | undefined;
+  /** Set while the steps of `play` are shown. It takes `advance`, `dismiss` and `tick` first. */
+  readonly player: PlayerState | undefined;
   readonly progress: ReaderProgress;
   /** The command that is currently running, if any. */
   readonly running: { readonly what: string; readonly progress?: JobProgress } | undefined;
@@ -225,6 +229,9 @@ export type UserAction =
   | { readonly type: 'move-overlay-selection'; readonly by: number }
   | { readonly type: 'open-overlay-item'; readonly index: number }
   | { readonly type: 'close-overlay' }
+  /** Shows the steps of an earlier `play` again. */
+  | { readonly type: 'open-player'; readonly play: Play }
+  | PlayerAction
   /** Closes the topmost open view, such as an overlay or the sandbox panel. */
   | { readonly type: 'dismiss' };
 
@@ -258,6 +265,8 @@ export type BookAction =
       readonly entry: CommandLogEntry;
       readonly snapshot?: ClusterSnapshot;
       readonly target?: CommandTarget | undefined;
+      /** True if the command comes from a bookmark. */
+      readonly isReplayed?: boolean;
     }
   | { readonly type: 'date-read'; readonly now: Moment }
   | { readonly type: 'start-practice'; readonly options: RoundOptions }
@@ -303,6 +312,7 @@ export function createInitialState({ notes, now = { day: 0, ms: 0 }, ...rest }: 
     now,
     panel: { ...EMPTY_PANEL, open: notes.length > 0, log: notes },
     overlay: undefined,
+    player: undefined,
     running: undefined,
     exitCode: undefined,
   };

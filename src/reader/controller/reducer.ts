@@ -1,5 +1,6 @@
 import { EMPTY_EXERCISE_PROGRESS, exerciseProgress, recordExerciseProgress, withBookmark } from '../../book/progress.ts';
 import { assertDefined, unreachable } from '../../core/unreachable.ts';
+import { openPlayer } from '../playback/player.ts';
 import { reducePresentation } from '../presentation/reducer.ts';
 import { isPresenting } from '../presentation/state.ts';
 import { choiceId } from '../progress/anchors.ts';
@@ -28,12 +29,17 @@ import { closeLink, closeLinkOnReturn, openLink } from './link-sandbox.ts';
 import { effectsForNewParts } from './load-parts.ts';
 import { dismiss, followLink, tryExample } from './navigation.ts';
 import { moveOverlaySelection, openOverlayItem } from './overlays.ts';
+import { applyPlayerAction, closePlayerFor, openPlayerOnOutput } from './player.ts';
 import { announceDueSkills, gradePractice, isLookingUp, showQuestion, startPractice } from './practice.ts';
 import { showProgress, showSearch } from './reference-pages.ts';
 import { followReviewChapter, showReview } from './review.ts';
 
 /** The pure reducer: returns the next state and the effects to perform. */
 export function reduceBook(state: BookState, action: BookAction): ReducerResult {
+  return (state.player && applyPlayerAction(state, state.player, action)) ?? reducePage(closePlayerFor(state, action), action);
+}
+
+function reducePage(state: BookState, action: BookAction): ReducerResult {
   if (isPresenting(state)) return reducePresentation(state, action, applyAction);
   const applied = applyAction(state, action);
   const { state: next, effects: prefetches } = gradePractice(followReviewChapter(applied.state));
@@ -73,7 +79,10 @@ function applyAction(state: BookState, action: BookAction): ReducerResult {
       return applyClusterUpdate(state, action);
     case 'output':
       return withoutEffects(
-        action.target?.kind === 'link' ? appendToLinkLog(state, action) : appendToLog(state, action.entry, action.snapshot),
+        openPlayerOnOutput(
+          action.target?.kind === 'link' ? appendToLinkLog(state, action) : appendToLog(state, action.entry, action.snapshot),
+          action,
+        ),
       );
     case 'command-started':
       return withoutEffects({ ...state, running: { what: action.what } });
@@ -139,6 +148,13 @@ function applyUserAction(state: BookState, action: UserAction): ReducerResult {
       return withoutEffects(openOverlayItem(state, action.index));
     case 'close-overlay':
       return withoutEffects({ ...state, overlay: undefined });
+    case 'open-player':
+      return withoutEffects({ ...state, player: openPlayer(action.play) });
+    case 'step-player':
+    case 'seek-player':
+    case 'toggle-player':
+    case 'close-player':
+      return withoutEffects(state);
     case 'dismiss':
       return withoutEffects(dismiss(state));
     default:
