@@ -137,8 +137,9 @@ export class HeadlessReader {
   /** Presses Enter until a question, an exercise or the end of the chapter. */
   async advanceToQuestion(): Promise<void> {
     while (
+      this.state.player !== undefined ||
       hasMoreBelow(this.state) ||
-      ['reveal-text', 'run', 'reveal-exercise', 'scene'].includes(nextEnterAction(this.state.reading).action)
+      ['reveal-text', 'run', 'play', 'reveal-exercise', 'scene'].includes(nextEnterAction(this.state.reading).action)
     ) {
       await this.press('return');
       await this.finishPlayback();
@@ -178,4 +179,4 @@ export class HeadlessReader {
   }
 }
 
-const NAMED_KEYS = new Set(['return', 'escape', 'tab', 'up', 'down', 'pageup', 'pagedown', 'backspace', 'home', 'end']);
+const NAMED_KEYS = new Set(['return', 'escape', 'tab', 'up', 'down', 'left', 'right', 'pageup', 'pagedown', 'backspace', 'home', 'end']);

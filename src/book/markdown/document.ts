@@ -217,7 +217,9 @@ function frontMatterLength(lines: readonly string[]): number {
 
 /** True for fences that hold commands together with their recorded output. */
 export const isTranscriptFence = (info: string): boolean => info === 'cap transcript' || info === 'cap picture';
-export const isCommandFence = (info: string): boolean => /^cap(?: name=\S+)?$/.test(info);
+/** Matches `play` or `play=COMMAND` in a fence's info string. */
+export const PLAY_OPTION = / play(?:=(\S+))?(?= |$)/;
+export const isCommandFence = (info: string): boolean => /^cap(?: name=\S+)?$/.test(info.replace(PLAY_OPTION, ''));
 
 /**
  * True for Markdown with recorded transcripts but no front matter or other book fences. Each of its

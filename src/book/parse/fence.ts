@@ -2,9 +2,9 @@ import { pushAll } from '../../core/arrays.ts';
 import { isProblem, Problem, type SourceSpan } from '../../core/problem.ts';
 import { clipInput } from '../../core/text.ts';
 import { parseTimeline } from '../exercises/timeline/parse.ts';
-import { type CodeFence, isCommandFence, isTranscriptFence } from '../markdown/document.ts';
+import { type CodeFence, isCommandFence, isTranscriptFence, PLAY_OPTION } from '../markdown/document.ts';
 import { parseTranscriptFence } from '../transcripts/transcript.ts';
-import type { CommandLine, PageBlock, Scenario } from '../types.ts';
+import type { CommandLine, PageBlock, PlayedCommand, Scenario } from '../types.ts';
 import { parseExercise } from './exercise.ts';
 import { parseCommandLine } from './fields.ts';
 
@@ -25,7 +25,8 @@ export function parseFence(fence: CodeFence, at: SourceSpan, taken: Set<string>)
   }
   const recorded = isTranscriptFence(fence.info);
   if (!recorded && !isCommandFence(fence.info)) {
-    const remedy = 'write cap, cap name=…, cap transcript, cap picture, cap twins NODE, cap timeline, guess or exercise after the ```';
+    const remedy =
+      'write cap, cap name=…, cap play, cap transcript, cap picture, cap twins NODE, cap timeline, guess or exercise after the ```';
     return [new Problem(`unknown block type "${clipInput(fence.info)}"`, remedy, at)];
   }
   const parsed = recorded ? parseTranscriptFence(fence.body, fence.line + 1) : parseLines(fence.body, fence.line + 1);
@@ -35,8 +36,22 @@ export function parseFence(fence: CodeFence, at: SourceSpan, taken: Set<string>)
     return [new Problem('there is no command in this block', 'add a command or remove the block', at)];
   }
   if (fence.info === 'cap picture') return { kind: 'picture', lines, at };
-  if (name === undefined) return { kind: 'run', lines, recorded, at };
-  return reserveName(name, at, taken) ?? { kind: 'run', lines, recorded, name, at };
+  const play = parsePlayOption(fence.info, lines, at);
+  if (isProblem(play)) return [play];
+  const block = { kind: 'run', lines, recorded, ...(play === undefined ? {} : { play }), at } as const;
+  return name === undefined ? block : (reserveName(name, at, taken) ?? { ...block, name });
+}
+
+/** `play=wait` names the block's last `wait`, and `play=3` its third command. */
+function parsePlayOption(info: string, lines: readonly CommandLine[], at: SourceSpan): PlayedCommand | Problem | undefined {
+  const option = PLAY_OPTION.exec(info);
+  if (option === null) return undefined;
+  const [, wanted] = option;
+  if (wanted === undefined) return 'last';
+  const verbs = lines.flatMap(({ statements }) => statements.map(({ verb }) => verb)).filter((verb) => verb !== 'expect');
+  const index = verbs.findLastIndex((verb, i) => verb === wanted || String(i + 1) === wanted);
+  const remedy = 'name a verb, as in play=wait, or count the commands from 1 without expects, as in play=3';
+  return index < 0 ? new Problem(`this block has no command ${clipInput(wanted)} to play`, remedy, at) : index;
 }
 
 /** Names must be unique within a chapter because progress is keyed by them. */

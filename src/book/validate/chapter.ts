@@ -2,8 +2,9 @@ import { isProblem, Problem } from '../../core/problem.ts';
 import { runToCompletion } from '../../core/run-to-completion.ts';
 import type { SessionApi } from '../../session/types.ts';
 import { kindOf } from '../exercises/registry.ts';
+import { playBlockCommand } from '../run/play.ts';
 import { chapterSessionFactory, inheritedCommands, runBlocksOf } from '../run/section-setup.ts';
-import { checkExpectations, findRunProblems, runLines } from '../run/statements.ts';
+import { checkExpectations, findRunProblems, runLines, statementProblems } from '../run/statements.ts';
 import type { Chapter, CommandLine, PageBlock, RunBlock, Section, SessionFactory } from '../types.ts';
 import { validateChoices } from './choices.ts';
 
@@ -38,7 +39,14 @@ function validateStandaloneBlock(block: PageBlock, open: SessionFactory, strict:
 function validateRunBlocks(section: Section, open: SessionFactory, before: readonly CommandLine[], strict: boolean): readonly Problem[] {
   const session = open({});
   runToCompletion(runLines(session, before));
-  return runBlocksOf(section).flatMap((block) => [...findRunProblems(session, block.lines), ...validatePrediction(block, session, strict)]);
+  return runBlocksOf(section).flatMap((block) => [...validateCommands(block, session), ...validatePrediction(block, session, strict)]);
+}
+
+function validateCommands({ lines, play, at }: RunBlock, session: SessionApi): readonly Problem[] {
+  const results = runToCompletion(runLines(session, lines));
+  const ran = results.map(({ statement, reply }) => ({ statement, n: reply.n }));
+  const played = play === undefined ? undefined : runToCompletion(playBlockCommand(session, ran, play));
+  return [...results.flatMap(statementProblems), ...(isProblem(played) ? [new Problem(played.what, played.remedy, at)] : [])];
 }
 
 /**

@@ -1,3 +1,4 @@
+import { openPlayer } from '../playback/player.ts';
 import { applyEnter } from '../state/navigation.ts';
 import { currentInteractivePart, isPartFinished } from '../state/reader-state.ts';
 import { reminderFor } from '../wording/next-step.ts';
@@ -8,7 +9,8 @@ import { continuePractice } from './practice.ts';
 
 /** Handles the `advance` action and the `next` command. */
 export function advancePage(state: BookState): ReducerResult {
-  const { reading, needsAnswer, leavesChapter } = applyEnter(state.reading);
+  const { reading, needsAnswer, leavesChapter, play } = applyEnter(state.reading);
+  if (play !== undefined) return withoutEffects({ ...state, reading, panel: resetSandboxPanel(state.panel), player: openPlayer(play) });
   if (leavesChapter === true)
     return state.practice === undefined ? withoutEffects(leaveChapter(state)) : continuePractice(state, state.practice);
   const part = currentInteractivePart(state.reading);

@@ -1,25 +1,20 @@
 import { findPlay } from '../../view/play/captions.ts';
-import { forwardAction, openPlayer, type PlayerState, reducePlayer, tickPlayer } from '../playback/player.ts';
-import type { BookAction, BookState, ReducerResult } from './book-state.ts';
-import { withoutEffects } from './book-state.ts';
+import { forwardAction, openPlayer, type PlayerAction, reducePlayer } from '../playback/player.ts';
+import { revealAfterPlay } from '../state/reader-state.ts';
+import type { BookAction, BookState } from './book-state.ts';
 
-/** Handles the actions that an open player takes before the page does. */
-export function applyPlayerAction(state: BookState, player: PlayerState, action: BookAction): ReducerResult | undefined {
-  switch (action.type) {
-    case 'step-player':
-    case 'seek-player':
-    case 'toggle-player':
-    case 'close-player':
-      return withoutEffects({ ...state, player: reducePlayer(player, action) });
-    case 'advance':
-      return applyPlayerAction(state, player, forwardAction(player));
-    case 'dismiss':
-      return state.overlay === undefined ? applyPlayerAction(state, player, { type: 'close-player' }) : undefined;
-    case 'tick':
-      return withoutEffects({ ...state, player: tickPlayer(player, action.ms) });
-    default:
-      return undefined;
-  }
+/** While the player is open, the actions that would move through the page move through its steps. */
+export function redirectToPlayer({ player, overlay }: BookState, action: BookAction): BookAction {
+  if (player === undefined) return action;
+  if (action.type === 'advance') return forwardAction(player);
+  if (action.type === 'step-back' && player.step > 0) return { type: 'step-player', by: -1 };
+  return action.type === 'dismiss' && overlay === undefined ? { type: 'close-player' } : action;
+}
+
+export function applyPlayerAction(state: BookState, action: PlayerAction): BookState {
+  if (state.player === undefined) return state;
+  const player = reducePlayer(state.player, action);
+  return { ...state, player, reading: player === undefined ? revealAfterPlay(state.reading, state.player.play) : state.reading };
 }
 
 /** The actions with which the reader turns to something else. */

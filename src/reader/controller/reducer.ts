@@ -1,6 +1,6 @@
 import { EMPTY_EXERCISE_PROGRESS, exerciseProgress, recordExerciseProgress, withBookmark } from '../../book/progress.ts';
 import { assertDefined, unreachable } from '../../core/unreachable.ts';
-import { openPlayer } from '../playback/player.ts';
+import { openPlayer, tickPlayer } from '../playback/player.ts';
 import { reducePresentation } from '../presentation/reducer.ts';
 import { isPresenting } from '../presentation/state.ts';
 import { choiceId } from '../progress/anchors.ts';
@@ -29,14 +29,16 @@ import { closeLink, closeLinkOnReturn, openLink } from './link-sandbox.ts';
 import { effectsForNewParts } from './load-parts.ts';
 import { dismiss, followLink, tryExample } from './navigation.ts';
 import { moveOverlaySelection, openOverlayItem } from './overlays.ts';
-import { applyPlayerAction, closePlayerFor, openPlayerOnOutput } from './player.ts';
+import { applyPlayerAction, closePlayerFor, openPlayerOnOutput, redirectToPlayer } from './player.ts';
 import { announceDueSkills, gradePractice, isLookingUp, showQuestion, startPractice } from './practice.ts';
 import { showProgress, showSearch } from './reference-pages.ts';
 import { followReviewChapter, showReview } from './review.ts';
 
 /** The pure reducer: returns the next state and the effects to perform. */
 export function reduceBook(state: BookState, action: BookAction): ReducerResult {
-  return (state.player && applyPlayerAction(state, state.player, action)) ?? reducePage(closePlayerFor(state, action), action);
+  if (action.type === 'tick' && state.player !== undefined)
+    return withoutEffects({ ...state, player: tickPlayer(state.player, action.ms) });
+  return reducePage(closePlayerFor(state, action), redirectToPlayer(state, action));
 }
 
 function reducePage(state: BookState, action: BookAction): ReducerResult {
@@ -154,7 +156,7 @@ function applyUserAction(state: BookState, action: UserAction): ReducerResult {
     case 'seek-player':
     case 'toggle-player':
     case 'close-player':
-      return withoutEffects(state);
+      return withoutEffects(applyPlayerAction(state, action));
     case 'dismiss':
       return withoutEffects(dismiss(state));
     default:

@@ -1,12 +1,13 @@
+import { playBlockCommand } from '../../book/run/play.ts';
 import { allExpectationsHold, checkExpectations } from '../../book/run/statements.ts';
 import type { Task } from '../../book/types.ts';
-import type { Problem } from '../../core/problem.ts';
+import { isProblem, type Problem } from '../../core/problem.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Statement } from '../../lang/statement.ts';
 import type { RunHistory, SessionApi } from '../../session/types.ts';
 import type { Block } from '../../view/block.ts';
 import type { CommandWording } from '../../view/operation-result.ts';
-import type { ClusterOverview, ResultRecord } from '../../view/view-model.ts';
+import type { ClusterOverview, Play, ResultRecord } from '../../view/view-model.ts';
 import type { RunPart } from '../state/page-parts.ts';
 import { choiceExpectationsOf } from '../state/page-parts.ts';
 import { type AnimationFrame, runAndCaptureFrames, type StepAnimation } from './animation.ts';
@@ -55,6 +56,8 @@ export interface RunRecording {
   readonly firstHiddenStep: number;
   /** Indexes of the choices that the run confirmed. A valid prediction has exactly one. */
   readonly correctChoices: readonly number[];
+  /** The steps of a `cap play` block, unless it has nothing to play. */
+  readonly play?: Play;
 }
 
 /**
@@ -94,8 +97,10 @@ export function* recordRun(session: SessionApi, run: RunPart, continues: boolean
   const correctChoices: number[] = [];
   for (const [i, { expects }] of (run.prediction?.choices ?? []).entries())
     if (allExpectationsHold(yield* checkExpectations(session.fork(), expects))) correctChoices.push(i);
+  const play = run.play === undefined ? undefined : yield* playBlockCommand(session, steps, run.play);
   return {
     ...start,
+    ...(play === undefined || isProblem(play) ? {} : { play }),
     steps,
     firstHiddenStep: findFirstHiddenStep(steps, run),
     correctChoices,

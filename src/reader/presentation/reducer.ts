@@ -1,11 +1,13 @@
 import type { Chapter } from '../../book/types.ts';
 import { parseBookCommand } from '../../lang/book-commands.ts';
+import type { Play } from '../../view/view-model.ts';
 import { isTextAnswer } from '../controller/answers.ts';
 import { activeCommandExercise } from '../controller/book-commands.ts';
 import type { BookAction, BookEffect, BookState, ReducerResult } from '../controller/book-state.ts';
 import { resetSandboxPanel, withoutEffects } from '../controller/book-state.ts';
 import { effectsForNewParts } from '../controller/load-parts.ts';
-import { playingRun, runAwaitingAnswer, runStateOf, withRunState } from '../state/reader-state.ts';
+import { openPlayer, reducePlayer } from '../playback/player.ts';
+import { playingRun, playOf, runAtPlay, runAwaitingAnswer, runStateOf, withRunState } from '../state/reader-state.ts';
 import { startPresentation } from './start.ts';
 import type { PresentationPosition, PresentationState, Presenting } from './state.ts';
 import { adjacentPosition, currentStep, positionOf, resolvePosition } from './state.ts';
@@ -34,6 +36,8 @@ function applyAction(state: Presenting, action: BookAction): Result | undefined 
       return withoutEffects(stepForward(state));
     case 'step-back':
       return withoutEffects(stepBack(state));
+    case 'close-player':
+      return withoutEffects(closePlayer(state));
     case 'go-to-position':
       return withoutEffects(moveTo(state, action.position));
     case 'replace-chapter':
@@ -82,13 +86,30 @@ function isAnimating({ reading }: Presenting): boolean {
 
 function stepForward(state: Presenting): Presenting {
   if (isAnimating(state)) return update(state, { animationMs: undefined });
+  const play = playAtStep(state);
+  return play === undefined ? nextStep(state) : { ...state, player: openPlayer(play) };
+}
+
+function nextStep(state: Presenting): Presenting {
   const next = adjacentPosition(state.presentation, 1);
   return next === undefined ? state : moveTo(state, next, { animationMs: 0 });
 }
 
+/** The steps of a `cap play` block come between the step that shows its results and the next one. */
+const playAtStep = ({ reading }: Presenting): Play | undefined => playOf(reading, runAtPlay(reading));
+
+function closePlayer(state: Presenting): Presenting {
+  const closed = { ...state, player: undefined };
+  return state.player !== undefined && state.player.play === playAtStep(state) ? nextStep(closed) : closed;
+}
+
 function stepBack(state: Presenting): Presenting {
+  if (state.player !== undefined) return { ...state, player: undefined };
   const previous = adjacentPosition(state.presentation, -1);
-  return previous === undefined ? state : moveTo(state, previous, { screen: Infinity });
+  if (previous === undefined) return state;
+  const moved = moveTo(state, previous, { screen: Infinity });
+  const play = state.running === undefined ? playAtStep(moved) : undefined;
+  return { ...moved, player: play && reducePlayer(openPlayer(play), { type: 'seek-player', step: play.steps.length - 1 }) };
 }
 
 function moveTo(state: Presenting, position: PresentationPosition, change: Partial<PresentationState> = {}): Presenting {

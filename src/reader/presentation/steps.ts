@@ -68,6 +68,9 @@ function stopsOf(part: PagePart): readonly number[] {
   return part.showsHistory === true ? [...commandLineIndexes(part), part.lines.length] : commandLineIndexes(part);
 }
 
+/** A `cap play` block ends in a step of its own, from which the player opens. */
+const isPlayed = (part: PagePart | undefined): boolean => part?.kind === 'run' && part.play !== undefined;
+
 function listSteps(parts: readonly SourcePart[]): readonly PresentationStep[] {
   const steps: PresentationStep[] = [];
   let from: PageLocation = { part: 0, line: 0 };
@@ -80,7 +83,7 @@ function listSteps(parts: readonly SourcePart[]): readonly PresentationStep[] {
     const isPlainRun = part.kind === 'run' && part.prediction === undefined && !part.standalone;
     const isSolution = takesCommands(parts[index - 1]?.part);
     if (stops.length > 0 && !isPlainRun && (steps.length > 0 || (index > 0 && part.kind !== 'run'))) {
-      if (!isSolution) addStep(index);
+      if (!isSolution && !isPlayed(parts[index - 1]?.part)) addStep(index);
       from = { part: index, line: 0 };
       runsLine = false;
     }
@@ -90,7 +93,11 @@ function listSteps(parts: readonly SourcePart[]): readonly PresentationStep[] {
       from = { part: index, line };
       runsLine = command !== undefined;
     }
+    if (!isPlayed(part)) continue;
+    addStep(index + 1);
+    from = { part: index + 1, line: 0 };
+    runsLine = false;
   }
-  addStep(parts.length);
+  if (!isPlayed(parts.at(-1)?.part)) addStep(parts.length);
   return steps;
 }

@@ -47,7 +47,7 @@ export function repeatQuestion(repeats: ReviewItem): readonly PagePart[] {
   const prediction = part.prediction && { ...part.prediction, choices: reorderChoices(part.prediction.choices, repeats) };
   return [
     { kind: 'text', nodes: [...intro, ...describeSetup(setup, part.lines)] },
-    { ...part, ...(prediction && { prediction }), repeats, setup, standalone: true, trackedWrites: chapter.trackedWrites },
+    { ...part, ...(prediction && { prediction }), play: undefined, repeats, setup, standalone: true, trackedWrites: chapter.trackedWrites },
   ];
 }
 

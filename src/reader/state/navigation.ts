@@ -1,3 +1,4 @@
+import type { Play } from '../../view/view-model.ts';
 import type { ExercisePart, RunPart } from './page-parts.ts';
 import { isFullExercise } from './page-parts.ts';
 import {
@@ -7,15 +8,18 @@ import {
   goToScene,
   isPartFinished,
   playingRun,
+  playOf,
   type ReaderState,
   revealedParts,
   revealNextParts,
+  runAtPlay,
   runAwaitingAnswer,
   runStateOf,
   skipAnimation,
   startPlayback,
   takesText,
   withExerciseState,
+  withRunState,
 } from './reader-state.ts';
 
 /**
@@ -23,7 +27,7 @@ import {
  * name a part that needs an answer.
  */
 export type EnterAction =
-  | { readonly action: 'skip-animation' | 'run' | 'replay' | 'prediction' | 'reveal-text' | 'reveal-exercise' | 'chapter' }
+  | { readonly action: 'skip-animation' | 'run' | 'replay' | 'play' | 'prediction' | 'reveal-text' | 'reveal-exercise' | 'chapter' }
   | { readonly action: 'exercise'; readonly part: ExercisePart }
   | { readonly action: 'scene'; readonly number: string; readonly title: string };
 
@@ -35,6 +39,8 @@ export function nextEnterAction(reading: ReaderState): EnterAction {
     if (part.kind === 'exercise') return { action: 'exercise', part };
     return { action: runStateOf(reading, part).state === 'asked' ? 'prediction' : 'run' };
   }
+  const atPlay = runAtPlay(reading);
+  if (atPlay !== undefined && runStateOf(reading, atPlay).isPlayed !== true) return { action: 'play' };
   const { scenes, scene, revealedCounts } = reading;
   const rest = scenes[scene]?.parts.slice(revealedCounts[scene]) ?? [];
   if (rest.length > 0) return { action: isFullExercise(rest[0]) ? 'reveal-exercise' : 'reveal-text' };
@@ -50,14 +56,24 @@ export function applyEnter(reading: ReaderState): {
   readonly reading: ReaderState;
   readonly needsAnswer?: true;
   readonly leavesChapter?: true;
+  /** The steps with which the player opens. */
+  readonly play?: Play;
 } {
   const next = nextEnterAction(reading);
   const part = currentInteractivePart(reading);
   switch (next.action) {
     case 'skip-animation':
       return { reading: skipAnimation(reading) };
-    case 'replay':
+    case 'replay': {
+      const play = playOf(reading, reading.selectedRun);
+      if (play !== undefined) return { reading, play };
       return { reading: reading.selectedRun === undefined ? reading : startPlayback(reading, reading.selectedRun) };
+    }
+    case 'play': {
+      const run = runAtPlay(reading);
+      const play = playOf(reading, run);
+      return run === undefined || play === undefined ? { reading } : { reading: withRunState(reading, run, { isPlayed: true }), play };
+    }
     case 'run':
       return { reading: part?.kind === 'run' ? startPlayback(reading, part) : reading };
     case 'prediction':

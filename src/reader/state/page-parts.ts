@@ -4,7 +4,7 @@ import { kindOf } from '../../book/exercises/registry.ts';
 import type { ProseNode } from '../../book/markdown/model.ts';
 import type { ExerciseProgress } from '../../book/progress.ts';
 import { inheritedCommands } from '../../book/run/section-setup.ts';
-import type { Chapter, CommandLine, ComparisonBlock, Exercise, PageBlock, Prediction, Section } from '../../book/types.ts';
+import type { Chapter, CommandLine, ComparisonBlock, Exercise, PageBlock, PlayedCommand, Prediction, Section } from '../../book/types.ts';
 import type { Problem } from '../../core/problem.ts';
 import type { Statement } from '../../lang/statement.ts';
 import { contentSectionsOf } from '../reference/back-matter.ts';
@@ -56,6 +56,8 @@ export interface RunPart {
   readonly setup: readonly CommandLine[];
   readonly lines: readonly CommandLine[];
   readonly prediction?: Prediction;
+  /** The command that the player shows once the run has finished. */
+  readonly play?: PlayedCommand | undefined;
   /** Set if the whole history is shown before the question is asked. */
   readonly showsHistory?: true;
   /**
@@ -177,7 +179,7 @@ export function partOf(block: PageBlock): PagePart {
     case 'comparison':
       return { kind: 'comparison', block };
     case 'run': {
-      const { name, prediction, lines } = block;
+      const { name, prediction, play, lines } = block;
       return {
         kind: 'run',
         setup: [],
@@ -185,6 +187,7 @@ export function partOf(block: PageBlock): PagePart {
         standalone: false,
         ...(name === undefined ? {} : { name }),
         ...(prediction === undefined ? {} : { prediction }),
+        ...(play === undefined ? {} : { play }),
       };
     }
     case 'timeline':

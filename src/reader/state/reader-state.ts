@@ -1,5 +1,6 @@
 import type { ExerciseView, InputDevice } from '../../book/exercises/view.ts';
 import type { Bookmark, ExerciseProgress } from '../../book/progress.ts';
+import type { Play } from '../../view/view-model.ts';
 import { animationDurationMs } from '../playback/animation.ts';
 import type { NodeComparison } from '../playback/compare-scenarios.ts';
 import { animationOf, type ClusterSnapshot, type RunRecording } from '../playback/record-run.ts';
@@ -49,6 +50,8 @@ export interface RunState {
   readonly recording?: RunRecording;
   readonly shownSteps: number;
   readonly chosen?: number;
+  /** True once the player has shown the run's steps. */
+  readonly isPlayed?: boolean;
   /** During playback, the real time spent animating the next step. */
   readonly elapsedMs: number;
 }
@@ -117,6 +120,16 @@ export function playingRun(reading: ReaderState): RunPart | undefined {
   return undefined;
 }
 
+/** The finished `cap play` block at which the page has stopped, if any. */
+export function runAtPlay(reading: ReaderState): RunPart | undefined {
+  const part = revealedParts(reading).at(-1);
+  if (part?.kind !== 'run' || part.play === undefined) return undefined;
+  const { state, recording } = runStateOf(reading, part);
+  return state === 'done' && (recording === undefined || recording.play !== undefined) ? part : undefined;
+}
+
+export const playOf = (reading: ReaderState, run: RunPart | undefined): Play | undefined => run && runStateOf(reading, run).recording?.play;
+
 export const withRunState = (reading: ReaderState, run: RunPart, change: Partial<RunState>): ReaderState => ({
   ...reading,
   runs: new Map(reading.runs).set(run, { ...runStateOf(reading, run), ...change }),
@@ -169,6 +182,15 @@ function revealAfterRun(reading: ReaderState, run: RunPart): ReaderState {
   return { ...reading, revealedCounts: replaceAt(revealedCounts, scene, to) };
 }
 
+/** Goes on with the page after the player, if `play` is that of the block at which it stopped. */
+export function revealAfterPlay(reading: ReaderState, play: Play): ReaderState {
+  const run = runAtPlay(reading);
+  if (run === undefined || playOf(reading, run) !== play || reading.selectedRun !== undefined) return reading;
+  const next = revealAfterRun(withRunState(reading, run, { isPlayed: true }), run);
+  const from = revealedParts(reading).length;
+  return revealedParts(next).length === from ? next : { ...next, firstNewParts: replaceAt(next.firstNewParts, next.scene, from) };
+}
+
 /** Switches scene, revealing its first parts on the first visit. */
 export function goToScene(reading: ReaderState, scene: number): ReaderState {
   const { selectedRun: _, remindedPart: __, ...rest } = reading;
@@ -214,7 +236,9 @@ export function skipAnimation(reading: ReaderState): ReaderState {
 
 function finishPlayback(reading: ReaderState, run: RunPart): ReaderState {
   const shownSteps = runStateOf(reading, run).recording?.steps.length ?? 0;
-  return revealAfterRun(withRunState(reading, run, { state: 'done', shownSteps, elapsedMs: 0 }), run);
+  const done = withRunState(reading, run, { state: 'done', shownSteps, elapsedMs: 0 });
+  // The text after a `cap play` block explains its steps, so it waits for them.
+  return runAtPlay(done) === run ? done : revealAfterRun(done, run);
 }
 
 /** Returns undefined if the run has not finished or the question was skipped. */

@@ -29,6 +29,8 @@ export function nextStepHint(state: BookState): Line {
       return next.part.interaction.instructions(next.part.exercise).keys;
     case 'run':
       return enterHint('runs it');
+    case 'play':
+      return enterHint('plays it step by step');
     case 'reveal-exercise':
       return enterHint('→ your turn');
     case 'scene':
@@ -86,6 +88,8 @@ export function nextStepButton({ reading, chapters, chapter, reviewing, practice
       return { label: next.part.scoring === 'exercise' ? 'Do this later' : 'Show the answer', passes: true };
     case 'run':
       return { label: 'Run', passes: false };
+    case 'play':
+      return { label: 'Watch it step by step', passes: false };
     case 'replay':
       return { label: 'Replay', passes: false };
     case 'skip-animation':

@@ -1,7 +1,7 @@
 import { type Line, styled } from '../../view/block.ts';
 import { stageSnapshot } from '../presentation/selectors.ts';
 import { adjacentPosition, currentScene, currentStep, type Presenting } from '../presentation/state.ts';
-import { isClusterHidden, runAwaitingAnswer } from '../state/reader-state.ts';
+import { isClusterHidden, runAtPlay, runAwaitingAnswer } from '../state/reader-state.ts';
 import { clusterLabel } from './header.ts';
 
 /** The system and the step, for the title row. */
@@ -25,6 +25,7 @@ export function presentationHint(state: Presenting, hasMore: boolean): Line {
 function forwardHint({ presentation, reading }: Presenting): Line {
   const prediction = runAwaitingAnswer(reading)?.prediction;
   if (prediction !== undefined) return [...hint(`1-${prediction.choices.length}`, 'guess'), ...hint('→', 'reveals')];
+  if (runAtPlay(reading) !== undefined) return hint('→', 'plays it step by step');
   const next = adjacentPosition(presentation, 1);
   if (next === undefined) return ['The end.   ', ...hint('quit', 'exits')];
   const pending = currentScene(presentation).parts[currentStep(presentation).pending?.part ?? -1];
