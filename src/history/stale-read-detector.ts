@@ -1,5 +1,5 @@
 import type { Copyable } from '../core/copy.ts';
-import { SharedMap } from '../core/copy.ts';
+import { deepEqual, SharedMap } from '../core/copy.ts';
 import { type LinkedList, linkedListToArray } from '../core/linked-list.ts';
 import type { Operation } from './operation.ts';
 import type { ReadStaleness } from './stale-read.ts';
@@ -18,6 +18,8 @@ interface KeyWrites {
   /** False for counters, sets and lists, which have no single latest value for a read to miss. */
   readonly register: boolean;
 }
+
+type KeyValue = Pick<Operation, 'key' | 'value'>;
 
 /**
  * An incremental version of `checkReadStaleness`, whose cost depends on concurrency rather than on
@@ -52,12 +54,20 @@ export class StaleReadDetector implements Copyable {
     return { stale, latest: latest.value, agoUs: read.returnUs - latest.returnUs, latestOp: latest.id };
   }
 
+  /** True if a read that began now and returned this value would be stale. */
+  isStale(held: KeyValue, open: readonly Operation[]): boolean {
+    const key = this.keys.get(held.key);
+    const latest = key?.register === true ? key.returned?.item : undefined;
+    if (key === undefined || latest === undefined || latest.write.value === held.value) return false;
+    return this.isOverwritten(key, held, open, latest.newestCall);
+  }
+
   /**
    * True if every write of the value read returned before the newest acknowledged write was
    * invoked.
    */
-  private isOverwritten({ returned, unknown }: KeyWrites, read: Operation, open: readonly Operation[], newestCall: number): boolean {
-    const wrote = (op: Operation): boolean => op.value === read.value;
+  private isOverwritten({ returned, unknown }: KeyWrites, read: KeyValue, open: readonly Operation[], newestCall: number): boolean {
+    const wrote = (op: Operation): boolean => op.value === read.value || (Array.isArray(op.value) && deepEqual(op.value, read.value));
     if (open.some((op) => op.key === read.key && op.effect !== 'read' && wrote(op))) return false;
     for (let link = returned; link !== undefined; link = link.previous) {
       const { write } = link.item;

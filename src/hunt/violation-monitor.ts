@@ -2,7 +2,7 @@ import { checkOperations } from '../checkers/index.ts';
 import { maxOf } from '../core/arrays.ts';
 import { isProblem } from '../core/problem.ts';
 import { unreachable } from '../core/unreachable.ts';
-import { operationHistoryOf } from '../session/result-records.ts';
+import { operationHistoryOf } from '../session/history-operations.ts';
 import { findPendingWork } from '../sim/idle-skip.ts';
 import type { ResultRecord } from '../view/view-model.ts';
 import type { ExpectationChecker, HuntGoal, HuntProperty } from './target-violation.ts';

@@ -1,5 +1,6 @@
 import type { MachineId } from '../core/ids.ts';
 import { buildClusterOverview, nodeOverview } from '../session/cluster-overview.ts';
+import { findStaleValues } from '../session/stale-values.ts';
 import type { SessionState } from '../session/state.ts';
 import { TRACE_FAULT, TRACE_LOST, TRACE_TIMER, type Trace } from '../sim/trace.ts';
 import type { ClusterOverview } from '../view/view-model.ts';
@@ -124,10 +125,11 @@ export class Recorder {
     if (isFault || state.nodes.length <= MAX_NODES_TO_REFRESH || state.nodes.length !== pictures.length) {
       this.cluster = { ...buildClusterOverview(state, this.texts), nowUs };
       this.pictures = this.cluster.nodes.map(pictureOf);
-    } else if (name === undefined) this.cluster = { ...cluster, nowUs };
+    } else if (name === undefined) this.cluster = { ...cluster, nowUs, staleValues: findStaleValues(state, cluster.nodes) };
     else {
       const node = nodeOverview(state, name, machine);
-      this.cluster = { ...cluster, nowUs, nodes: cluster.nodes.with(machine, node) };
+      const nodes = cluster.nodes.with(machine, node);
+      this.cluster = { ...cluster, nowUs, nodes, staleValues: findStaleValues(state, nodes) };
       this.pictures = pictures.with(machine, pictureOf(node));
     }
   }

@@ -5,12 +5,14 @@ import type { Machine } from '../sim/entities.ts';
 import type { NetworkFaultRule } from '../sim/network/network.ts';
 import type { NodeState } from '../systems/index.ts';
 import type { ClusterOverview, CutLink, NodeOverview } from '../view/view-model.ts';
+import { findStaleValues } from './stale-values.ts';
 import type { SessionState } from './state.ts';
 
 /** Summarizes the cluster for display. `texts` maps command numbers to their text. */
 export function buildClusterOverview(state: SessionState, texts: ReadonlyMap<number, string>): ClusterOverview {
   const sides = partitionSidesOf(state);
   const cutBy = sides.length > 1 ? latestPartitionCommand(state) : 0;
+  const nodes = state.nodes.map((name, i) => nodeOverview(state, name, i));
   return {
     system: state.system.name,
     title: state.system.title,
@@ -18,7 +20,8 @@ export function buildClusterOverview(state: SessionState, texts: ReadonlyMap<num
     nowUs: state.world.nowUs,
     client: state.currentClient,
     settings: state.options,
-    nodes: state.nodes.map((name, i) => nodeOverview(state, name, i)),
+    nodes,
+    staleValues: findStaleValues(state, nodes),
     clients: [...state.clients.values()].map((client) => ({ name: client.name, home: state.name(client.home) })),
     waits: [...state.open.values()].flatMap(({ op, client, waitsFor: what, sinceUs }) =>
       what === undefined ? [] : [{ op, client, what, sinceUs }],
@@ -126,6 +129,8 @@ export function nodeOverview(state: SessionState, name: string, machineId: Machi
     ...(nodeState.protocolLines === undefined
       ? {}
       : { protocolLines: nodeState.protocolLines.map((line) => substituteNodeNames(state, line)) }),
+    ...(nodeState.pods === undefined ? {} : { pods: nodeState.pods }),
+    ...(!node.removed && state.system.isVoter?.(machineId, state.world.config as object) === true ? { votes: true } : {}),
     ...(nodeState.note === undefined ? {} : { note: nodeState.note }),
     ...(machineId >= state.servers.length ? { auxiliary: true } : {}),
   };

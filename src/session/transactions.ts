@@ -7,7 +7,7 @@ import type { PendingOperation, SessionClient, SessionState } from './state.ts';
 // A transaction is a single operation in the history. It is invoked at `begin` and returns at
 // `commit`, whose outcome applies to all its statements.
 
-function roleOf(state: SessionState, { verb }: OperationCall): OperationSpec['transaction'] {
+export function roleOf(state: SessionState, { verb }: OperationCall): OperationSpec['transaction'] {
   return state.system.operations.find((spec) => spec.verb === verb)?.transaction;
 }
 

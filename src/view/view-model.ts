@@ -191,6 +191,8 @@ export interface ClusterOverview {
   }[];
   /** Blocked links that `sides` does not imply: those within a side, and all one-way cuts. */
   readonly cutLinks?: readonly CutLink[];
+  /** The stored values that an acknowledged write has replaced. A read of one would be stale. */
+  readonly staleValues?: readonly { readonly node: string; readonly key: string }[];
 }
 
 /** A link that drops messages from `from` to `to` and, unless it is `oneWay`, also back. */
@@ -225,9 +227,20 @@ export interface NodeOverview {
   readonly programs?: readonly (readonly [name: string, state: string])[];
   /** The protocol state that `play` shows under the role, such as `term 3, voted c`. */
   readonly protocolLines?: readonly string[];
+  /** The pods on a worker. `values` counts those that have started. */
+  readonly pods?: readonly Pod[];
+  /** True if the node counts towards the cluster's majority. */
+  readonly votes?: true;
   readonly note?: string;
   /** True for an auxiliary machine, which is not a member of the cluster. */
   readonly auxiliary?: true;
+}
+
+export interface Pod {
+  readonly name: string;
+  /** The name of the pod's workload. */
+  readonly key: string;
+  readonly status: 'starting' | 'running' | 'terminating';
 }
 
 /** True if the node has crashed, lost power or been removed. */

@@ -8,7 +8,7 @@ import { isProblem, Problem } from '../../core/problem.ts';
 import { runToCompletion } from '../../core/run-to-completion.ts';
 import type { Operation } from '../../history/operation.ts';
 import { operationsToColumns } from '../../history/operations-to-columns.ts';
-import { operationHistoryOf } from '../../session/result-records.ts';
+import { operationHistoryOf } from '../../session/history-operations.ts';
 import type { SessionState } from '../../session/state.ts';
 
 /**

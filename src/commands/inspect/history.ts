@@ -6,7 +6,7 @@ import { formatEdnHistory, formatJsonHistory } from '../../history/serialize.ts'
 import { ArgumentReader } from '../../lang/argument-reader.ts';
 import type { Command, CommandContext } from '../../session/command.ts';
 import { faultIntervalsOf } from '../../session/fault-intervals.ts';
-import { operationHistoryOf, SYSTEM_CLIENT } from '../../session/result-records.ts';
+import { operationHistoryOf, SYSTEM_CLIENT } from '../../session/history-operations.ts';
 import type { SessionState } from '../../session/state.ts';
 import type { Block } from '../../view/block.ts';
 import { figureBlock } from '../../view/diagram/figure.ts';

@@ -4,7 +4,7 @@ import type { Operation } from '../../history/operation.ts';
 import { checkReadStaleness } from '../../history/stale-read.ts';
 import { formatValue } from '../../lang/format.ts';
 import type { CommandContext, CommandResult, SessionInternals, TimelineEntry } from '../../session/command.ts';
-import { operationHistoryOf } from '../../session/result-records.ts';
+import { operationHistoryOf } from '../../session/history-operations.ts';
 import type { SessionState } from '../../session/state.ts';
 import type { Outcome } from '../../sim/process.ts';
 import type { AlternativeCommand, OperationCall } from '../../systems/index.ts';

@@ -2,7 +2,7 @@ import { deepEqual } from '../../core/copy.ts';
 import type { Operation } from '../../history/operation.ts';
 import { inspectNode } from '../../session/cluster-overview.ts';
 import type { SessionInternals } from '../../session/command.ts';
-import { operationHistoryOf } from '../../session/result-records.ts';
+import { operationHistoryOf } from '../../session/history-operations.ts';
 import type { Value } from '../../sim/process.ts';
 import type { ReplicaValue } from '../../why/index.ts';
 

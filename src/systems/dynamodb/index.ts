@@ -24,6 +24,7 @@ export const dynamodb: System = {
     'Not modelled: throughput limits, indexes, transactions, DynamoDB Streams, log replicas, partition splits.',
   ],
   hasLeader: true,
+  isVoter: (_node, config) => (config as DdbConfig).global !== 'MREC',
   options,
   operations,
   guarantees: [

@@ -27,6 +27,7 @@ export const kafka: System = {
     'Not modelled: multiple partitions, consumer groups, transactions, follower reads, retention, batching (`linger.ms` adds 5 ms to a real producer’s latency), controlled shutdown, preferred leader election every five minutes. `config unclean.leader.election.enable=true` takes effect immediately, as if you had also run `kafka-leader-election.sh`.',
   ],
   hasLeader: true,
+  isVoter: (node, config) => !isBroker(node, config),
   auxiliaryNodes: CONTROLLER_NAMES,
   options,
   operations,

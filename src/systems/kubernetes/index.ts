@@ -46,6 +46,7 @@ export const kubernetes: System = {
     'Not modelled: namespaces, labels, probes, resources, autoscaling, volumes, ReplicaSets and events as objects, static pods, kubelets on control plane nodes, authentication and authorisation.',
   ],
   hasLeader: true,
+  isVoter: (node, config) => isControlPlane(node, config) && !(config as KubeConfig).etcd.eventual,
   caveat: (config) => ((config as KubeConfig).etcd.eventual ? 'hypothetical last-write-wins store' : undefined),
   nodes: ['cp1', 'cp2', 'cp3', 'n1', 'n2'],
   options,

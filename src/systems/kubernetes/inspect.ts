@@ -128,6 +128,7 @@ function inspectWorker(machine: Machine, workloadNames: readonly string[]): Node
     ],
     stats: [],
     entries: counts,
+    pods: host === undefined ? [] : podsOf(host),
     details: [
       ['role', role],
       ['running', pods.length === 0 ? 'none' : pods.join(', ')],
@@ -143,6 +144,16 @@ function inspectWorker(machine: Machine, workloadNames: readonly string[]): Node
     ],
     json: { role, runs: pods },
   };
+}
+
+function podsOf({ containers, stopping }: WorkerHostState): NonNullable<NodeState['pods']> {
+  return [...containers.map.values()]
+    .sort((x, y) => compareCodeUnits(x.pod, y.pod))
+    .map(({ pod, app, uid, running }) => ({
+      name: pod,
+      key: app,
+      status: stopping.has(uid) ? 'terminating' : running ? 'running' : 'starting',
+    }));
 }
 
 /** Lists the writes in the etcd member's log, omitting lease renewals. */

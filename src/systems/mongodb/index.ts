@@ -21,6 +21,7 @@ export const mongodb: System = {
     'Not modelled: sharding, transactions, priorities, tags, non-voting members, initial sync, the duration of a rollback. An idle primary writes no periodic no-ops; instead, a member in contact with a primary votes no in a dry run. A `set` or `delete` that changes nothing is still logged. Only a power loss drops the last 100 ms of the journal; in real MongoDB, `kill -9` can too.',
   ],
   hasLeader: true,
+  isVoter: () => true,
   options,
   operations,
   tools,

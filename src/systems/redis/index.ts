@@ -31,6 +31,7 @@ export const redis: System = {
     'Not modelled: slot migration, `CLUSTER FAILOVER` without `TAKEOVER`, Sentinel’s exclusion of long-disconnected replicas, transactions, scripts, expiry, eviction, `save` snapshots, replica priorities, Sentinels that monitor several masters.',
   ],
   hasLeader: true,
+  isVoter: (_node, config) => (config as RedisConfig).sentinel && !(config as RedisConfig).cluster,
   options,
   operations,
   tools,

@@ -4,18 +4,15 @@ import type { ClusterOverview, NodeOverview } from '../view-model.ts';
 /** Links with at least this round-trip time are labelled with it. */
 export const SLOW_LINK_US = 10_000;
 
-const PRIMARY_ROLES: ReadonlySet<string> = new Set(['primary', 'source', 'master']);
-
-/** True if the node considers itself leader but cannot reach a majority. */
-export function isMinorityLeader(node: NodeOverview, { nodes, sides }: ClusterOverview): boolean {
-  // A primary is appointed rather than elected, so it needs no majority.
-  if (PRIMARY_ROLES.has(node.role)) return false;
-  const side = sides.find((group) => group.includes(node.name)) ?? [];
-  const peers = nodes.filter(
-    ({ part, auxiliary: isAuxiliary, condition }) => condition !== 'removed' && part === node.part && isAuxiliary !== true,
-  );
-  return peers.filter(({ name }) => side.includes(name)).length * 2 <= peers.length;
+/** True if more than half of the voters are in `side`. */
+export function hasMajority(side: readonly string[], nodes: readonly NodeOverview[]): boolean {
+  const voters = nodes.filter(({ votes }) => votes === true);
+  return voters.filter(({ name }) => side.includes(name)).length * 2 > voters.length;
 }
+
+/** True if the system needs a majority, and the node's side of the partition has none. */
+export const isMinorityLeader = ({ name }: NodeOverview, { nodes, sides }: ClusterOverview): boolean =>
+  nodes.some(({ votes }) => votes === true) && !hasMajority(sides.find((side) => side.includes(name)) ?? [], nodes);
 
 /** True if the node considers itself leader, but a running node leads a later term. */
 export const isDeposedLeader = (node: NodeOverview, { nodes }: ClusterOverview): boolean =>

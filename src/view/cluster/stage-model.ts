@@ -1,27 +1,37 @@
 import { formatDuration } from '../../core/units.ts';
-import type { ClusterOverview, CutLink, NodeOverview } from '../view-model.ts';
-import { formatStoredValue, isDeposedLeader, isMinorityLeader } from './node-state.ts';
+import { type ClusterOverview, type CutLink, isDown, type NodeOverview, type Pod } from '../view-model.ts';
+import { formatStoredValue, hasMajority, isDeposedLeader, isMinorityLeader } from './node-state.ts';
 
-// What the cluster diagram of a presentation shows, as plain data without any layout.
+// What every picture of the cluster shows, as plain data without any layout.
 
 export interface StageContent {
-  /** Nodes whose values are omitted because they would reveal the answer to an open question. */
+  /** Nodes with a value that would reveal the answer to an open question. */
   readonly hidden?: ReadonlySet<string>;
+  /** The key in question. If absent, all values of the `hidden` nodes are masked. */
+  readonly hiddenKey?: string | undefined;
   /** The key of the latest operation, which is listed first. */
   readonly lastKey?: string | undefined;
   /** Keys to list directly after `lastKey`, ahead of the remaining keys. */
   readonly keys?: readonly string[];
+  /** True to keep long values whole, and to include the disks of nodes that are down. */
+  readonly complete?: boolean;
 }
 
 export interface StageValue {
   readonly key: string;
   readonly text: string;
-  /** A `pending` value is not yet readable. A `hint` is held on behalf of another replica. */
-  readonly kind: 'stored' | 'pending' | 'hint' | 'desired' | 'pods';
+  /**
+   * A `pending` value is not yet readable. A `hint` is held on behalf of another replica. A
+   * `masked` value has the text `?`, whether or not the node stores the key.
+   */
+  readonly kind: 'stored' | 'pending' | 'hint' | 'desired' | 'pods' | 'masked';
+  /** True if an acknowledged write has replaced the value. */
+  readonly stale: boolean;
 }
 
 export interface StageNode {
   readonly name: string;
+  /** In a cluster with workers, the members are its control plane. */
   readonly group: 'member' | 'worker' | 'auxiliary';
   readonly condition: NodeOverview['condition'];
   /**
@@ -33,19 +43,33 @@ export interface StageNode {
   readonly leadership: 'none' | 'leader' | 'minority';
   /** The node's side of the partition, as an index into `StageModel.sides`. */
   readonly side: number;
+  /** True if all of the node's values are masked. `values` and `pods` are then empty. */
   readonly hidden: boolean;
   /**
-   * The node's stored values, in the order of `StageModel.keys`. Empty unless the node is running
-   * or paused.
+   * The node's stored values, in the order of `StageModel.keys`. Empty if the node is down, unless
+   * the model is `complete`.
    */
   readonly values: readonly StageValue[];
+  readonly pods: readonly Pod[];
   /** The clock's offset and rate, such as `+5 s`. Empty if the clock is correct. */
   readonly skew: string;
+  /** Such as `term 3, voted c`. This and the fields below are empty while a question is open. */
+  readonly protocolLines: readonly string[];
+  /** Such as `term 3`. */
+  readonly metrics: readonly string[];
+  /** Such as `scheduler active`, if the machine runs several processes. */
+  readonly processes: readonly string[];
+  readonly note: string;
 }
 
 export interface StageModel extends Pick<ClusterOverview, 'sides' | 'slowLinks' | 'roundTripUs'> {
   /** The cluster's nodes, in the order in which they were declared. */
   readonly nodes: readonly StageNode[];
+  /**
+   * The index of the side on which a majority of the voters is running. Undefined if there is no
+   * partition or no such side, if the system needs no majority, and while a question is open.
+   */
+  readonly majoritySide: number | undefined;
   /** The keys of all visible values, most relevant first. */
   readonly keys: readonly string[];
   readonly cutLinks: readonly CutLink[];
@@ -53,17 +77,22 @@ export interface StageModel extends Pick<ClusterOverview, 'sides' | 'slowLinks' 
   readonly faults: readonly string[];
 }
 
-export function buildStageModel(overview: ClusterOverview, { hidden, lastKey, keys: preferred = [] }: StageContent = {}): StageModel {
-  const { sides, slowLinks, roundTripUs, cutLinks = [] } = overview;
-  const nodes = overview.nodes.map((node) => buildNode(node, overview, hidden?.has(node.name) === true));
+export function buildStageModel(overview: ClusterOverview, content: StageContent = {}): StageModel {
+  const { sides, slowLinks, roundTripUs, cutLinks = [], staleValues = [] } = overview;
+  const { lastKey, keys: preferred = [], hiddenKey } = content;
+  // A stale mark on one replica would say something about the masked ones.
+  const marked = staleValues.filter(({ key }) => !isQuestionOpen(content) || (hiddenKey !== undefined && key !== hiddenKey));
+  const stale = new Set(marked.map(({ node, key }) => `${node} ${key}`));
+  const nodes = overview.nodes.map((node) => buildNode(node, overview, content, stale));
   const stored = new Set(nodes.flatMap(({ values }) => values.map(({ key }) => key)));
-  const keys = [...new Set([...(lastKey === undefined ? [] : [lastKey]), ...preferred, ...stored])].filter((key) => stored.has(key));
+  const keys = [...new Set([hiddenKey ?? [], lastKey ?? [], preferred, [...stored]].flat())].filter((key) => stored.has(key));
   const rank = new Map(keys.map((key, i) => [key, i]));
   const byKey = (a: StageValue, b: StageValue): number => (rank.get(a.key) ?? 0) - (rank.get(b.key) ?? 0);
   return {
     nodes: nodes.map((node) => ({ ...node, values: node.values.toSorted(byKey) })),
     keys,
     sides,
+    majoritySide: isQuestionOpen(content) ? undefined : findMajoritySide(overview),
     cutLinks,
     slowLinks,
     roundTripUs,
@@ -71,9 +100,26 @@ export function buildStageModel(overview: ClusterOverview, { hidden, lastKey, ke
   };
 }
 
-function buildNode(node: NodeOverview, overview: ClusterOverview, hidden: boolean): StageNode {
+const isQuestionOpen = ({ hidden }: StageContent): boolean => hidden !== undefined && hidden.size > 0;
+
+function findMajoritySide({ nodes, sides }: ClusterOverview): number | undefined {
+  if (sides.length < 2) return undefined;
+  const down = new Set(nodes.filter(isDown).map(({ name }) => name));
+  const running = sides.map((side) => side.filter((name) => !down.has(name)));
+  const index = running.findIndex((side) => hasMajority(side, nodes));
+  return index < 0 ? undefined : index;
+}
+
+function buildNode(node: NodeOverview, overview: ClusterOverview, content: StageContent, stale: ReadonlySet<string>): StageNode {
   const { name, condition } = node;
-  const showsRole = condition === 'up' && !(hidden && isDeposedLeader(node, overview));
+  const { hiddenKey, complete = false } = content;
+  const isMasked = content.hidden?.has(name) === true;
+  const showsRole = condition === 'up' && !(isMasked && isDeposedLeader(node, overview));
+  const isVisible = ({ key }: { readonly key: string }): boolean => !isMasked || (hiddenKey !== undefined && key !== hiddenKey);
+  const holdsData = node.auxiliary !== true || node.values.length > 0;
+  const mask: readonly StageValue[] =
+    isMasked && holdsData && hiddenKey !== undefined ? [{ key: hiddenKey, text: '?', kind: 'masked', stale: false }] : [];
+  const { protocolLines = [], metrics = [], programs = [], note = '' }: Partial<NodeOverview> = isQuestionOpen(content) ? {} : node;
   return {
     name,
     group: node.auxiliary === true ? 'auxiliary' : node.part === 'running' ? 'worker' : 'member',
@@ -81,18 +127,33 @@ function buildNode(node: NodeOverview, overview: ClusterOverview, hidden: boolea
     role: showsRole ? node.role : '',
     leadership: showsRole && node.leads ? (isMinorityLeader(node, overview) ? 'minority' : 'leader') : 'none',
     side: overview.sides.findIndex((side) => side.includes(name)),
-    hidden,
-    values: hidden || (condition !== 'up' && condition !== 'paused') ? [] : valuesOf(node),
+    hidden: isMasked && holdsData && hiddenKey === undefined,
+    values: isDown(node) && !complete ? [] : [...mask, ...valuesOf(node, stale, complete).filter(isVisible)],
+    pods: (node.pods ?? []).filter(isVisible),
     skew: formatSkew(node),
+    protocolLines,
+    metrics: metrics.map((metric) => metric.join(' ')),
+    processes: programs.map((program) => program.join(' ')),
+    note,
   };
 }
 
-/** Longer values are truncated. */
+/** Longer values are truncated. No terminal is wider than the limit of a complete model. */
 const MAX_VALUE_WIDTH = 40;
+const MAX_COMPLETE_VALUE_WIDTH = 1000;
 
-function valuesOf({ values, unread = [], hints = [], part }: NodeOverview): readonly StageValue[] {
+function valuesOf(
+  { name, values, unread = [], hints = [], part }: NodeOverview,
+  stale: ReadonlySet<string>,
+  complete: boolean,
+): readonly StageValue[] {
   const convert = (entries: NodeOverview['values'], kind: StageValue['kind']): readonly StageValue[] =>
-    entries.map((entry) => ({ key: entry.key, text: formatStoredValue(entry, MAX_VALUE_WIDTH), kind }));
+    entries.map((entry) => ({
+      key: entry.key,
+      text: formatStoredValue(entry, complete ? MAX_COMPLETE_VALUE_WIDTH : MAX_VALUE_WIDTH),
+      kind,
+      stale: entries === values && stale.has(`${name} ${entry.key}`),
+    }));
   const latestUnread = [...new Map(unread.map((entry) => [entry.key, entry])).values()];
   return [
     ...convert(values, part === 'running' ? 'pods' : part === 'desired' ? 'desired' : 'stored'),

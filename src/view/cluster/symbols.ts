@@ -1,0 +1,28 @@
+export interface PictureSymbol {
+  readonly symbol: string;
+  readonly meaning: string;
+  /** True if the web page draws the same thing with shapes instead. */
+  readonly terminalOnly?: true;
+}
+
+/** Every symbol and label in a picture of the cluster. */
+export const PICTURE_SYMBOLS: readonly PictureSymbol[] = [
+  { symbol: '[a b: x=1]', meaning: 'nodes a and b, which both store 1 under the key x', terminalOnly: true },
+  { symbol: 'a…f', meaning: 'all nodes from a to f', terminalOnly: true },
+  { symbol: '★', meaning: 'the leader or primary' },
+  { symbol: '☆', meaning: 'a node that acts as leader but is cut off from a majority' },
+  { symbol: '✗', meaning: 'a node that has crashed, lost power or been removed' },
+  { symbol: '║', meaning: 'a paused node', terminalOnly: true },
+  { symbol: '──', meaning: 'nodes that can reach each other', terminalOnly: true },
+  { symbol: '══', meaning: 'a slow link, with its round-trip time', terminalOnly: true },
+  { symbol: '╳', meaning: 'a partition: no message crosses it', terminalOnly: true },
+  { symbol: 'a ─╳─ c', meaning: 'one cut link; ─╳▶ is cut only in the direction of the arrow', terminalOnly: true },
+  { symbol: 'majority', meaning: 'the side on which most of the voting nodes are running' },
+  { symbol: '(stale)', meaning: 'a newer write has been acknowledged' },
+  { symbol: '(pending)', meaning: 'stored on the node, but not yet visible to reads' },
+  { symbol: '(hint)', meaning: 'held for a replica that cannot be reached' },
+  { symbol: '1 | 2', meaning: 'siblings: concurrent versions of one value' },
+  { symbol: '?', meaning: 'hidden until you have answered the question' },
+  { symbol: 'desired', meaning: 'the number of pods that a control-plane node wants' },
+  { symbol: '■ □', meaning: 'a running pod; a pod that is starting or terminating', terminalOnly: true },
+];
