@@ -17,7 +17,7 @@ import type { ExplanationRule, RuleFacts, WaitCondition } from './explanation-ru
 import type { Kernel } from './kernel.ts';
 import { closeCall, openNetworkCall, sendCallMessage } from './network/calls.ts';
 import { sendToPeer } from './network/delivery.ts';
-import type { CallTimeouts, Effects, Env, Outcome, Value } from './process.ts';
+import type { CallTimeouts, Effects, Env, Milestone, Outcome, Value } from './process.ts';
 import { isBackgroundTimer } from './program.ts';
 import { TRACE_AWAITS, TRACE_REASON } from './trace.ts';
 
@@ -36,6 +36,7 @@ export class HandlerContext implements Env<unknown, unknown>, Effects<unknown> {
   op: OpId = NO_OP;
   because: ((rule: ExplanationRule, facts: RuleFacts) => void) | undefined;
   awaits: ((op: OpId, need: WaitCondition) => void) | undefined;
+  announce: ((kind: Milestone['kind'], text: string) => void) | undefined;
   /** When the current message was sent. */
   sentUs = 0;
   private readonly world: Kernel;
@@ -55,6 +56,13 @@ export class HandlerContext implements Env<unknown, unknown>, Effects<unknown> {
   setTracing(on: boolean): void {
     this.because = on ? (rule, facts) => this.addTraceRow(TRACE_REASON, this.op, { rule, facts }) : undefined;
     this.awaits = on ? (op, need) => this.addTraceRow(TRACE_AWAITS, op, need) : undefined;
+  }
+
+  setListener(listener: ((milestone: Milestone) => void) | undefined): void {
+    this.announce =
+      listener &&
+      ((kind, text) =>
+        listener({ kind, atUs: this.world.nowUs, text: text.replace('{leader}', this.process.kind.spec.leaderTitle ?? 'leader') }));
   }
 
   private addTraceRow(kind: number, op: OpId, data: unknown): void {

@@ -38,8 +38,11 @@ export type Line = readonly (string | StyledSpan)[];
  * without colour, in Unicode or ASCII.
  */
 export type Block =
-  /** Word-wrapped text, with an optional hanging indent for continuation lines. */
-  | { readonly kind: 'text'; readonly lines: readonly Line[]; readonly hangingIndent?: number }
+  /**
+   * Word-wrapped text, with an optional hanging indent for continuation lines. `isMilestones` marks
+   * the events during a wait, which may give away the answer to a question.
+   */
+  | { readonly kind: 'text'; readonly lines: readonly Line[]; readonly hangingIndent?: number; readonly isMilestones?: true }
   /** Preformatted lines, which are truncated with `…` and never wrapped. */
   | { readonly kind: 'picture'; readonly lines: readonly Line[] }
   /** Machine-readable lines, which are never wrapped or truncated. */

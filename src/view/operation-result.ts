@@ -4,7 +4,7 @@ import { sanitizeForTerminal } from '../core/text.ts';
 import { formatDuration } from '../core/units.ts';
 import { unreachable } from '../core/unreachable.ts';
 import type { ResultTable, Value } from '../sim/process.ts';
-import type { Line, StyledSpan, TextStyle } from './block.ts';
+import type { Block, Line, StyledSpan, TextStyle } from './block.ts';
 import { clipToWidth } from './line-layout.ts';
 import { formatRoundedTime } from './rounded-time.ts';
 import { type ClusterOverview, isConverged, type ResultRecord } from './view-model.ts';
@@ -240,6 +240,12 @@ export function summarizeOutcome(row: ResultRecord, timed: boolean = false): Lin
   if (row.stale === true) return [value, { text: ', stale', style: 'stale' }, ...(timed ? [after] : [])];
   return timed || row.tookUs > NOTICEABLE_US ? [value, after] : [value];
 }
+
+/** A line for each election, failover or eviction during a wait. */
+export const milestoneBlocks = (row: Pick<ResultRecord, 'milestones'> | undefined): readonly Block[] =>
+  row?.milestones === undefined
+    ? []
+    : [{ kind: 'text', lines: row.milestones.map((text) => [{ text, style: 'accent' }]), hangingIndent: 2, isMilestones: true }];
 
 /** The system's own error text, which says how an operation failed. `all` includes timeouts. */
 export const errorLines = (row: ResultRecord | undefined, all: boolean = false): readonly Line[] =>

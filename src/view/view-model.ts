@@ -64,6 +64,8 @@ export interface ResultRecord extends Omit<ResultRow, ConvertedField> {
    * only in text output.
    */
   readonly staleAgoUs?: number;
+  /** The elections, failovers and evictions during a wait. Used only in text output. */
+  readonly milestones?: readonly string[];
   /** The result of `show`. */
   readonly overview?: ClusterOverview;
   /** The result of `why`. */

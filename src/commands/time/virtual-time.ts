@@ -7,6 +7,7 @@ import { textBlock } from '../../view/block.ts';
 import { formatRoundedTime } from '../../view/rounded-time.ts';
 import { isConverged } from '../../view/view-model.ts';
 import { noArgumentsParser, rejectExtraArguments } from '../arguments.ts';
+import { reportMilestones } from './milestones.ts';
 
 // Commands that advance virtual time or move along the timeline.
 
@@ -28,30 +29,23 @@ export const waitCommand: Command<number | null> = {
     const us = reader.duration();
     return isProblem(us) ? us : (rejectExtraArguments(reader) ?? us);
   },
-  *run(context, us) {
-    if (us !== null) {
-      yield* context.advanceTo(context.state.world.nowUs + us);
-      return { blocks: [textBlock([formatCurrentTime(context)])] };
-    }
-    return yield* waitForAll(context);
-  },
+  run: (context, us) => reportMilestones(context, us === null ? waitForAll(context) : waitFor(context, us)),
 };
 
-function* waitForAll(context: CommandContext): Generator<void, CommandResult> {
+function* waitFor(context: CommandContext, us: number): Generator<void, string> {
+  yield* context.advanceTo(context.state.world.nowUs + us);
+  return formatCurrentTime(context);
+}
+
+function* waitForAll(context: CommandContext): Generator<void, string> {
   const { state } = context;
   const untilUs = state.world.nowUs + MAX_WAIT_US;
   while (state.open.size > 0 && state.world.nowUs < Math.min(untilUs, context.timeLimitUs))
     yield* context.run(untilUs, state.open.keys().next().value as number);
   const remaining = state.open.size;
-  return {
-    blocks: [
-      textBlock([
-        remaining === 0
-          ? formatCurrentTime(context)
-          : `${formatCurrentTime(context)} · ${remaining} operation${remaining === 1 ? '' : 's'} still open after ${formatDuration(MAX_WAIT_US)}`,
-      ]),
-    ],
-  };
+  return remaining === 0
+    ? formatCurrentTime(context)
+    : `${formatCurrentTime(context)} · ${remaining} operation${remaining === 1 ? '' : 's'} still open after ${formatDuration(MAX_WAIT_US)}`;
 }
 
 export const settleCommand: Command<null> = {
@@ -63,19 +57,15 @@ export const settleCommand: Command<null> = {
   group: 'time',
   changes: 'world',
   parse: noArgumentsParser('settle'),
-  *run(context) {
-    const pendingWork = yield* context.settle();
-    return {
-      blocks: [
-        textBlock([
-          pendingWork === undefined
-            ? `settled at ${formatCurrentTime(context)}`
-            : `not settled after ${formatDuration(MAX_WAIT_US)}: still pending: ${pendingWork}`,
-        ]),
-      ],
-    };
-  },
+  run: (context) => reportMilestones(context, settle(context)),
 };
+
+function* settle(context: CommandContext): Generator<void, string> {
+  const pendingWork = yield* context.settle();
+  return pendingWork === undefined
+    ? `settled at ${formatCurrentTime(context)}`
+    : `not settled after ${formatDuration(MAX_WAIT_US)}: still pending: ${pendingWork}`;
+}
 
 export const undoCommand: Command<number> = {
   verb: 'undo',

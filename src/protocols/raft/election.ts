@@ -42,6 +42,7 @@ function becomeLeader(env: RaftEnv, raft: RaftState, effects: RaftEffects): void
   reset(env, raft, effects, raft.term);
   raft.role = 'leader';
   raft.lead = env.self;
+  effects.announce?.('election', `{node:${env.self}} was elected {leader} for term ${raft.term}`);
   initLeaderProgress(env, raft);
   effects.because?.(rules.elected, { node: env.self, term: raft.term, votes, need: majoritySize(raft.voters.length) });
   // The empty entry lets the leader commit entries of earlier terms (section 5.4.2 of the paper,

@@ -174,6 +174,7 @@ function nodesWithTxn(env: ZkEnv, { loggedZxid, learners }: LeaderState, zxid: Z
 function establishLeadership(env: ZkEnv, zk: ZkState, effects: ZkEffects, leading: LeaderState): void {
   const have = nodesWithTxn(env, leading, lastZxid(zk));
   if (leading.serving || !leading.syncStarted || !have.includes(env.self) || have.length < quorumSize(env.size)) return;
+  effects.announce?.('election', `{node:${env.self}} was elected {leader} for epoch ${leading.epoch}`);
   leading.serving = true;
   zk.serving = true;
   zk.committed = lastZxid(zk);

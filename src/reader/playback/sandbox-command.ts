@@ -6,7 +6,7 @@ import { isProblem, type Problem } from '../../core/problem.ts';
 import type { CommandReply, FileAccess, SessionApi } from '../../session/types.ts';
 import { type Block, type Line, textBlock } from '../../view/block.ts';
 import { problemBlocks } from '../../view/error-display.ts';
-import { errorLines, summarizeOutcome, summarizeResult } from '../../view/operation-result.ts';
+import { errorLines, milestoneBlocks, summarizeOutcome, summarizeResult } from '../../view/operation-result.ts';
 import { checkTrackedWrites, type TrackedWriteStatus } from '../../view/tracked-writes.ts';
 import { exampleWithKey } from '../format/command-line.ts';
 import { renderSystemComparison } from '../format/system-comparison.ts';
@@ -65,7 +65,8 @@ function renderReply(session: SessionApi, reply: CommandReply, several: boolean,
   const name: Line = several ? [{ text: `${reply.statement.text}  `, style: 'dim' }] : [];
   const note = reply.statement.tool?.note;
   const notes: readonly Line[] = note === undefined ? [] : [[{ text: note, style: 'dim' }]];
-  return [...ended, [...name, ...summary, ...from], ...more, ...errorLines(row, allErrors), ...notes].map((line) => textBlock(line));
+  const result = [[...name, ...summary, ...from], ...more, ...errorLines(row, allErrors), ...notes];
+  return [...ended.map((line) => textBlock(line)), ...milestoneBlocks(row), ...result.map((line) => textBlock(line))];
 }
 
 /**

@@ -2,7 +2,7 @@ import { definedTerms } from '../../book/markdown/model.ts';
 import type { Prediction } from '../../book/types.ts';
 import { deepEqual } from '../../core/copy.ts';
 import type { Block, Line } from '../../view/block.ts';
-import { errorLines, isReadOrFailure, summarizedSteps, summarizeResult } from '../../view/operation-result.ts';
+import { errorLines, isReadOrFailure, milestoneBlocks, summarizedSteps, summarizeResult } from '../../view/operation-result.ts';
 import { formatRoundedTime } from '../../view/rounded-time.ts';
 import type { ClusterOverview } from '../../view/view-model.ts';
 import { renderCounterexample, summarizeCheck } from '../format/check-result.ts';
@@ -158,11 +158,17 @@ export function commandRowOf(runState: RunState, run: RunPart, line: number, all
   const playingStep = state === 'playing' ? recording?.steps[shownSteps] : undefined;
   const latest = recording?.steps[shownSteps - 1]?.after;
   const seen = steps.length === commands.length;
+  // Who won an election may be the answer to the question.
+  const isQuestionOpen = run.prediction !== undefined && (state === 'new' || state === 'asked');
   return {
     ...formatCommandLine(commands.length === 0 ? statements : commands),
     seen,
     result: playingStep?.line === line ? renderElapsedTime(playingStep, elapsedMs) : seen ? summarizeLine(steps, latest, isTimed(run)) : [],
-    output: steps.flatMap((step) => [...(allErrors && seen ? omittedResult(step, steps, latest) : []), ...outputOf(step, allErrors)]),
+    output: steps.flatMap((step) => [
+      ...(allErrors && seen ? omittedResult(step, steps, latest) : []),
+      ...outputOf(step, allErrors),
+      ...(isQuestionOpen ? [] : milestoneBlocks(step.row)),
+    ]),
     ...(failedExpectation === undefined ? {} : { failedExpectation }),
   };
 }

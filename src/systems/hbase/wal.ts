@@ -118,6 +118,7 @@ function advanceStage(env: ServerEnv, server: RegionServerState, effects: HBaseE
     if (!wal.online) {
       effects.because?.(rules.opened, { server: env.self, edits: wal.edits.length });
       if (effects.because !== undefined) traceLostEdits(env, server, effects, wal);
+      effects.announce?.('failover', `{node:${env.self}} took over the region`);
       server.region = regionFromEdits([]);
     }
     wal.online = true;

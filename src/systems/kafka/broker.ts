@@ -191,6 +191,7 @@ function beginEpoch(env: BrokerEnv, state: BrokerState, effects: KafkaEffects, {
   logShipping.follow(env, state, effects, leader === env.self ? NO_MACHINE : leader);
   if (leader !== env.self) return;
   logShipping.becomePrimary(env, state, effects, epoch);
+  effects.announce?.('failover', `{node:${leader}} became the partition leader for epoch ${epoch}`);
   const highestRecordId = log.items.reduce((most, { change }) => Math.max(most, change.id), NO_OP);
   state.leaderState = {
     epochStartOffset: log.length,

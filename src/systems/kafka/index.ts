@@ -39,7 +39,13 @@ export const kafka: System = {
   program: {
     processes: [
       { name: 'broker', process: broker, timers: brokerTimers, runsOn: isBroker },
-      { name: 'controller', process: controller, timers: controllerTimers, runsOn: (machine, config) => !isBroker(machine, config) },
+      {
+        name: 'controller',
+        process: controller,
+        timers: controllerTimers,
+        leaderTitle: 'active controller',
+        runsOn: (machine, config) => !isBroker(machine, config),
+      },
     ],
     client: { name: 'client', process: kafkaClient, timers: ownerClientTimers },
     periodUs: 2_000_000,

@@ -68,6 +68,7 @@ export const kubernetes: System = {
     processes: [
       {
         name: 'etcd',
+        leaderTitle: 'etcd leader',
         isLowerLayer: true,
         process: storeProcess,
         timers: etcdTimers,

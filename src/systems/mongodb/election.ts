@@ -203,6 +203,7 @@ function countVote(env: MongoEnv, member: MemberState, effects: MongoEffects, fr
     unreachable: unreachablePeers(env, member),
   });
   member.role = 'elected';
+  effects.announce?.('election', `{node:${env.self}} was elected primary for term ${member.term}`);
   resetElectionTimer(env, member, effects);
   if (findPeerAhead(env, member) === NO_MACHINE) becomePrimaryIfCaughtUp(env, member, effects);
   else broadcastHeartbeat(env, member, effects);

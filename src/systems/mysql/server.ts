@@ -222,6 +222,7 @@ function promote(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, caused
     encodeTerm(termNumberOf(Math.max(state.term, state.log.items.at(-1)?.term ?? 0)) + 1, env.self),
   );
   effects.because?.(rules.promoted, { node: env.self, causedBy });
+  effects.announce?.('failover', `{node:${env.self}} was promoted to source`);
   const { errants } = state;
   if (errants.length === 0) return {};
   // Errant transactions are in this server's binlog, and with GTIDs its replicas fetch every

@@ -14,6 +14,7 @@ export function setReplicationSource(env: RedisEnv, state: RedisState, effects: 
     const { term, log } = state;
     const last = log.items.at(-1)?.term ?? term;
     logShipping.becomePrimary(env, state, effects, makeReplicationId(replicationIdEpoch(Math.max(term, last)) + 1, state.runId));
+    effects.announce?.('failover', `{node:${self}} was promoted to master`);
     state.needsFullResync = false;
     // Keep the old replication id (replid2), so that the old master's replicas can resync
     // partially.

@@ -50,10 +50,10 @@ function describeTrigger(context: StepContext, row: number): Line | undefined {
     case TRACE_MESSAGE:
     case TRACE_RESPONSE:
       return trace.machine[row] === trace.peer[row]
-        ? line(subject, ' continued')
+        ? line(subject, ` handled a message to itself (${context.describe(trace.data[row])})`)
         : line(subject, ` received ${context.describe(trace.data[row])} from ${peer}`);
     case TRACE_TIMER:
-      return line(subject, `, timer ${context.timers[trace.ref[row] as number]?.name ?? 'unnamed'}`);
+      return line(subject, `'s ${context.timers[trace.ref[row] as number]?.name ?? 'unnamed'} timer fired`);
     case TRACE_INVOKED:
       return line(subject, ' started ', quoteCommand(context.commandText(trace.op[row] as OpId)));
     case TRACE_CALL_CLOSED:

@@ -45,7 +45,7 @@ export class ExamplePrinter {
     const questionLine = steps[firstHiddenStep]?.line ?? 0;
     const correct = prediction.choices[correctChoices[0] ?? -1];
     this.omitExpectations(lines);
-    const shown = verifiedTranscript(this.session, this.renumber(withoutExpectations(lines.slice(0, questionLine))));
+    const shown = verifiedTranscript(this.session, this.renumber(withoutExpectations(lines.slice(0, questionLine))), true);
     const hidden = this.renumber(withoutExpectations(lines.slice(questionLine)));
     const sources = hidden.map(({ source }) => source);
     return {

@@ -21,7 +21,7 @@ export function printExercise(exercise: Exercise, open: SessionFactory): Printed
   const { task, answer } = kindOf(exercise).print(exercise, open);
   const session = open({});
   const print = (part: WorksheetPart): readonly string[] => {
-    const block = printWorksheetPart(part, session);
+    const block = printWorksheetPart(part, session, task.includes(part));
     return block === '' || part.label === undefined ? [block] : [part.label, block];
   };
   return {
@@ -31,7 +31,7 @@ export function printExercise(exercise: Exercise, open: SessionFactory): Printed
   };
 }
 
-function printWorksheetPart(part: WorksheetPart, session: SessionApi): string {
+function printWorksheetPart(part: WorksheetPart, session: SessionApi, isQuestion: boolean): string {
   switch (part.kind) {
     case 'text':
       return prose(part.markdown);
@@ -48,7 +48,7 @@ function printWorksheetPart(part: WorksheetPart, session: SessionApi): string {
     case 'figure':
       return fence('text', render([part.block], { width: FIGURE_WIDTH, colour: false, ascii: false }));
     case 'transcript':
-      return exerciseTranscript(session, part.lines);
+      return exerciseTranscript(session, part.lines, isQuestion);
     case 'listing':
       return commandListing(part.lines);
     case 'check':

@@ -13,12 +13,12 @@ const OUTPUT_WIDTH = 76;
 
 /** Renders a run. Results that would give away its prediction appear only with the answer. */
 export function renderRun(run: RunPart, recording: RunRecording, technical: boolean): string {
-  const rowsAfter = (shownSteps: number): readonly string[] =>
-    run.lines.map((_, line) => renderRow(commandRowOf({ state: 'done', recording, shownSteps, elapsedMs: 0 }, run, line, technical)));
-  const rows = rowsAfter(recording.steps.length);
+  const rowsAfter = (shownSteps: number, state: 'asked' | 'done'): readonly string[] =>
+    run.lines.map((_, line) => renderRow(commandRowOf({ state, recording, shownSteps, elapsedMs: 0 }, run, line, technical)));
+  const rows = rowsAfter(recording.steps.length, 'done');
   const { prediction, title, lesson } = run;
   if (prediction === undefined) return commandList(rows);
-  const asked = rowsAfter(recording.firstHiddenStep);
+  const asked = rowsAfter(recording.firstHiddenStep, 'asked');
   const choices = list(
     'ol',
     prediction.choices.map(({ text }) => escapeText(text)),

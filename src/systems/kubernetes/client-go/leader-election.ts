@@ -109,6 +109,7 @@ export function onLeaseResponse(env: KubeEnv, effects: KubeEffects, candidate: L
   if (reply.kind !== 'written') return false;
   candidate.renewedUs = env.activeUs();
   if (candidate.isLeader) return false;
+  effects.announce?.('election', `{node:${env.self}} was elected the active ${candidate.process}`);
   candidate.isLeader = true;
   effects.because?.(rules.leaseWon, { node: env.self, lease: candidate.key });
   return true;

@@ -159,6 +159,8 @@ export function evictPods(env: KubeEnv, manager: ControllerManagerState, effects
   const limit = manager.health.evictionScheduled.get(worker);
   if (limit === undefined) return;
   if (podsOnNode(manager, worker).length > 0) effects.because?.(rules.evicted, { node: env.self, worker, limit });
+  const pods = podsOnNode(manager, worker).length;
+  if (pods > 0) effects.announce?.('eviction', `${pods === 1 ? '1 pod was' : `${pods} pods were`} evicted from {node:${worker}}`);
   manager.health.evictionDue.add(worker);
   reconcileTaints(env, manager, effects);
 }

@@ -178,6 +178,7 @@ function onAdmin(env: PgEnv, state: PgState, effects: PgEffects, call: OpId, adm
     const timeline = currentTimeline(state) + 1;
     wal.becomePrimary(env, state, effects, encodeTerm(timeline, env.self));
     effects.because?.(rules.promoted, { node: env.self, timeline });
+    effects.announce?.('failover', `{node:${env.self}} was promoted to primary`);
     // Write the end-of-recovery record, which starts the new timeline.
     wal.append(env, state, effects, { writes: [] });
   }
