@@ -1,7 +1,7 @@
 import { stripVTControlCharacters } from 'node:util';
 import type { Chapter } from '../../book/types.ts';
 import { adjacentPosition, currentScene, currentStep } from '../../reader/presentation/state.ts';
-import { playingRun, runAwaitingAnswer } from '../../reader/state/reader-state.ts';
+import { playingRun, playOf, runAtPlay, runAwaitingAnswer } from '../../reader/state/reader-state.ts';
 import { keyEvent } from '../terminal/keys.ts';
 import type { HeadlessPresentation } from '../tui/headless-presentation.ts';
 import { withForcedColour } from '../tui/markdown/force-colour.ts';
@@ -50,9 +50,19 @@ function recordScene(show: HeadlessPresentation, cast: CastWriter): void {
     const newWords = page.filter((row) => !previous.includes(row)).flatMap((row) => row.match(/[\p{L}\p{N}]\S*/gu) ?? []);
     previous = page;
     cast.show(audienceRows(show), (isAsking(show) ? QUESTION_PAUSE_MS : MIN_PAUSE_MS) + newWords.length * WORD_MS);
+    if (!hasMoreBelow(show.state)) recordPlayer(show, cast);
     const { presentation } = show.state;
     if (!hasMoreBelow(show.state) && adjacentPosition(presentation, 1)?.scene !== presentation.scene) return;
     show.dispatch({ type: 'input', event: keyEvent('pagedown') });
+  }
+}
+
+/** Records the steps of the `cap play` block that has just finished, and stays at the last one. */
+function recordPlayer(show: HeadlessPresentation, cast: CastWriter): void {
+  const { reading } = show.state;
+  for (const { caption } of playOf(reading, runAtPlay(reading))?.steps ?? []) {
+    show.press('pagedown');
+    cast.show(audienceRows(show), MIN_PAUSE_MS + caption.split(' ').length * WORD_MS);
   }
 }
 

@@ -113,9 +113,10 @@ function printChapter(chapter: Chapter, options: HandoutOptions): PrintedChapter
     const isContinued = sections.slice(index + 1).find((later) => runBlocksOf(later).length > 0)?.continues === true;
     for (const [i, { block, place }] of placed.entries()) {
       if (block.kind === 'run' && place === 'answer') {
+        const steps = examples.steps(block);
         const { commands, transcript } = examples.withheld(block.lines);
         if (commands !== '' && (isContinued || placed.slice(i).some(isRunInText))) text.push('These commands run next:', commands);
-        answers.push(transcript);
+        answers.push(transcript, steps);
         continue;
       }
       const printed = printBlock(block, examples, open);

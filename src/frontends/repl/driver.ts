@@ -4,7 +4,9 @@ import { formatDuration } from '../../core/units.ts';
 import type { SessionApi, SessionOptions } from '../../session/types.ts';
 import { type Block, styled, textBlock } from '../../view/block.ts';
 import { problemBlocks } from '../../view/error-display.ts';
+import { findPlay } from '../../view/play/captions.ts';
 import { render } from '../../view/render.ts';
+import type { Play } from '../../view/view-model.ts';
 import { formatErrorMessage } from '../diagnostics.ts';
 import { DiskFiles } from '../io/disk-files.ts';
 import { type JobObserver, JobProgressMeter, runJob } from '../io/job-runner.ts';
@@ -21,10 +23,12 @@ export class ReplDriver {
   /** Set by Ctrl-C to cancel and roll back the running command. */
   interrupted = false;
   running = false;
+  /** The steps of the last line's `play`, if it had one. */
+  play: Play | undefined;
+  readonly ascii: boolean;
   private hasWarned = false;
   private memory: MemoryGuard | undefined;
   private readonly session: SessionApi;
-  private readonly ascii: boolean;
   private readonly progress = new JobProgressMeter(process.stdout);
   private readonly observer: JobObserver;
 
@@ -76,6 +80,7 @@ export class ReplDriver {
   /** Runs one input line. Returns true if the user asked to quit. */
   async runLine(source: string): Promise<boolean> {
     this.interrupted = false;
+    this.play = undefined;
     const statements = this.session.parse(source);
     if (isProblem(statements)) {
       this.print(problemBlocks(statements, source));
@@ -94,6 +99,7 @@ export class ReplDriver {
           return false;
         }
         this.print(reply.blocks);
+        this.play = findPlay(reply.blocks) ?? this.play;
         if (reply.problem !== undefined) this.print(problemBlocks(reply.problem, source));
         if (reply.quit === true) return true;
       }

@@ -5,6 +5,7 @@ import { type InputEvent, keyId } from '../terminal/keys.ts';
 import { createEditor, handleEditorInput, type LineEditor } from '../terminal/line-editor.ts';
 import { PasteDetector } from '../terminal/paste-detector.ts';
 import type { ReplDriver } from './driver.ts';
+import { PlayerScreen } from './player-screen.ts';
 import { renderCompletions, renderPromptRow, renderSubmittedLine } from './render-prompt.ts';
 
 const BRACKETED_PASTE_ON = '\u001b[?2004h';
@@ -19,6 +20,7 @@ export class InteractivePrompt {
   private readonly decoder = new InputDecoder();
   private readonly toText = keyboardDecoder();
   private readonly pasteDetector = new PasteDetector();
+  private readonly player: PlayerScreen;
   private editor: LineEditor;
   private queue: InputEvent[] = [];
   private timer: NodeJS.Timeout | undefined;
@@ -29,6 +31,7 @@ export class InteractivePrompt {
 
   constructor(driver: ReplDriver, history: readonly string[]) {
     this.driver = driver;
+    this.player = new PlayerScreen(driver.ascii);
     this.editor = createEditor(history);
   }
 
@@ -82,6 +85,7 @@ export class InteractivePrompt {
   }
 
   private leaveRawMode(): void {
+    this.player.close();
     process.stdout.write(BRACKETED_PASTE_OFF);
     process.stdin.setRawMode(false);
   }
@@ -109,7 +113,8 @@ export class InteractivePrompt {
     this.busy = true;
     try {
       for (let event = this.queue.shift(); event !== undefined && this.exit !== undefined; event = this.queue.shift()) {
-        await this.handleEvent(event);
+        const forPrompt = this.player.handle(event);
+        if (forPrompt !== undefined) await this.handleEvent(forPrompt);
       }
     } finally {
       this.busy = false;
@@ -155,6 +160,7 @@ export class InteractivePrompt {
       }
       if (this.driver.interrupted) return;
     }
+    if (this.driver.play !== undefined && this.exit !== undefined) this.player.open(this.driver.play);
   }
 
   /** Handles Ctrl-Z: restores the terminal and suspends the process until `fg`. */
@@ -170,6 +176,7 @@ export class InteractivePrompt {
   }
 
   private draw(): void {
-    if (!this.busy && this.exit !== undefined) process.stdout.write(renderPromptRow(this.editor, this.driver.prompt, this.columns));
+    if (this.player.isOpen) this.player.draw();
+    else if (!this.busy && this.exit !== undefined) process.stdout.write(renderPromptRow(this.editor, this.driver.prompt, this.columns));
   }
 }

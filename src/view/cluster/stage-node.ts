@@ -31,7 +31,7 @@ const separatorOf = ({ group }: StageNode): string => (group === 'worker' ? '' :
 
 const firstThatFits = (lines: readonly Line[], width: number): Line | undefined => lines.find((line) => lineWidth(line) <= width);
 
-function roleSpan({ condition, role, leadership }: StageNode): StyledSpan | string {
+export function roleSpan({ condition, role, leadership }: StageNode): StyledSpan | string {
   if (condition !== 'up') return styled(condition, condition === 'paused' ? 'unknown' : 'fail');
   return leadership === 'none' ? role : styled(role, 'leader');
 }
@@ -76,8 +76,8 @@ export function drawBrackets({ node, width }: Slot, key: string | undefined, det
   return [open, ...title, ...fitLine(firstThatFits([...pods, content], room) ?? (isUp ? content.slice(1) : []), room), close];
 }
 
-/** Draws a node as a box, with its clock skew and partition side in the borders. */
-export function drawBox({ node, width }: Slot, height: number, model: StageModel): readonly Line[] {
+/** Draws a node's borders around `body`. `suffix` follows its name. */
+export function drawFrame(node: StageNode, width: number, body: readonly Line[], suffix: Line = [], footer: Line = []): readonly Line[] {
   const isUp = node.condition === 'up';
   const style: TextStyle = isUp ? (node.leadership === 'none' ? 'strong' : 'leader') : 'down';
   const [horizontal, vertical] = isUp ? ['─', '│'] : ['╌', '╎'];
@@ -88,19 +88,25 @@ export function drawBox({ node, width }: Slot, height: number, model: StageModel
   };
   const mark = nodeMark(node);
   const name: Line = [styled(clipToWidth(node.name, inner - 2), 'strong'), ...(mark === undefined ? [] : [' ', mark])];
-  const hasRoleLine = height > 3 || !isUp;
-  const title = hasRoleLine ? name : [...name, ' ', roleSpan(node)];
+  const edge = styled(vertical, style);
+  return [
+    border('┌', [...name, ...suffix], '┐'),
+    ...body.map((line): Line => [edge, ' ', ...fitLine(line, inner), ' ', edge]),
+    border('└', footer, '┘'),
+  ];
+}
+
+/** Draws a node as a box, with its clock skew and partition side in the borders. */
+export function drawBox({ node, width }: Slot, height: number, model: StageModel): readonly Line[] {
+  const inner = width - 4;
+  const hasRoleLine = height > 3 || node.condition !== 'up';
   const header: readonly Line[] = [...(height > 6 ? [[]] : []), ...(hasRoleLine ? [[roleSpan(node)]] : [])];
-  const body = [...header, ...valueLines(node, model.keys, inner, height - 2 - header.length)];
+  const lines = [...header, ...valueLines(node, model.keys, inner, height - 2 - header.length)];
+  const body = Array.from({ length: height - 2 }, (_, i) => lines[i] ?? []);
   const side: Line = model.nodes.some((other) => other.side !== node.side) ? [styled(`side ${node.side + 1}`, 'cut')] : [];
   const clocks = node.skew === '' ? [] : [`clock ${node.skew}`, node.skew];
   const footers = clocks.map((text): Line => [...side, side.length > 0 ? ' · ' : '', styled(text, 'stale')]);
-  const edge = styled(vertical, style);
-  return [
-    border('┌', title, '┐'),
-    ...Array.from({ length: height - 2 }, (_, i): Line => [edge, ' ', ...fitLine(body[i] ?? [], inner), ' ', edge]),
-    border('└', firstThatFits(footers, inner) ?? side, '┘'),
-  ];
+  return drawFrame(node, width, body, hasRoleLine ? [] : [' ', roleSpan(node)], firstThatFits(footers, inner) ?? side);
 }
 
 /** A key is on the same line in every box. The last line counts the node's remaining keys. */
@@ -118,7 +124,7 @@ function valueLines(node: StageNode, keys: readonly string[], width: number, hei
   });
 }
 
-function keyValueLine(node: StageNode, key: string, width: number): Line {
+export function keyValueLine(node: StageNode, key: string, width: number): Line {
   const [short, long] = [valueText(node, key), valueText(node, key, true)];
   if (short === '') return [];
   const spacious: Line = [styled(key, 'key'), short === long ? ' = ' : ': ', styled(long, 'value')];

@@ -14,7 +14,7 @@ export const findPlay = (blocks: readonly Block[]): Play | undefined =>
 /** Times count from the start of the command, because its steps may be microseconds apart. */
 export const formatStepTime = ({ before }: Play, atUs: number): string => `+${formatDuration(Math.max(0, atUs - before.nowUs))}`;
 
-function drawCaptions(play: Play, width: number): readonly Line[] {
+export function drawCaptions(play: Play, width: number): readonly Line[] {
   const { steps } = play;
   const times = steps.map(({ atUs }) => formatStepTime(play, atUs));
   const [numberWidth, timeWidth] = [String(steps.length).length, Math.max(...times.map(({ length }) => length))];

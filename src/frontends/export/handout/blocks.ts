@@ -11,8 +11,12 @@ export function printBlock(block: PageBlock, examples: ExamplePrinter, open: Ses
   switch (block.kind) {
     case 'prose':
       return [printProse(block.nodes)];
-    case 'run':
-      return block.prediction === undefined ? [examples.transcript(block.lines)] : examples.prediction(block.lines, block.prediction);
+    case 'run': {
+      const steps = examples.steps(block);
+      if (block.prediction === undefined) return [examples.transcript(block.lines), steps];
+      const printed = examples.prediction(block.lines, block.prediction);
+      return { ...printed, answer: [...printed.answer, steps] };
+    }
     case 'picture':
       return [
         fence(

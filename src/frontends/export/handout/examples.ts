@@ -1,6 +1,6 @@
 import { parseCommandLine } from '../../../book/parse/fields.ts';
 import { runLines } from '../../../book/run/statements.ts';
-import type { CommandLine, Prediction } from '../../../book/types.ts';
+import type { CommandLine, Prediction, RunBlock } from '../../../book/types.ts';
 import { isProblem } from '../../../core/problem.ts';
 import { runToCompletion } from '../../../core/run-to-completion.ts';
 import type { Statement } from '../../../lang/statement.ts';
@@ -8,6 +8,8 @@ import { originalTextOf } from '../../../lang/statement.ts';
 import { recordRun } from '../../../reader/playback/record-run.ts';
 import { renumberCommandReference } from '../../../session/renumber.ts';
 import type { SessionApi } from '../../../session/types.ts';
+import { drawWholePlay } from '../../../view/play/lane-diagram.ts';
+import { render } from '../../../view/render.ts';
 import { type PrintedExercise, printAnswer } from './exercises.ts';
 import { fence, numberedList, prose } from './syntax.ts';
 import { exerciseTranscript, verifiedTranscript } from './transcripts.ts';
@@ -26,6 +28,18 @@ export class ExamplePrinter {
 
   constructor(session: SessionApi) {
     this.session = session;
+  }
+
+  /** The diagram and captions of a `cap play` block. Call it before the block is printed. */
+  steps({ lines, play }: RunBlock): string {
+    if (play === undefined) return '';
+    const session = (this.original ?? this.session).fork();
+    const steps = runToCompletion(recordRun(session, { kind: 'run', setup: [], lines, play, standalone: false })).play;
+    if (steps === undefined) return '';
+    return fence(
+      'text',
+      render([{ kind: 'drawing', draw: (width) => drawWholePlay(steps, width) }], { width: 80, colour: false, ascii: false }),
+    );
   }
 
   transcript(lines: readonly CommandLine[]): string {

@@ -4,6 +4,7 @@ import type { RunPart } from '../../../reader/state/page-parts.ts';
 import { type CommandRow, commandRowOf, feedbackFor } from '../../../reader/state/selectors.ts';
 import { LABELS } from '../../../reader/wording/labels.ts';
 import { styled } from '../../../view/block.ts';
+import { drawWholePlay } from '../../../view/play/lane-diagram.ts';
 import { layOutBlock } from '../../../view/render.ts';
 import { box, element, escapeText, list, renderStyledLine, SCROLLABLE } from './markup.ts';
 import { renderProse } from './prose.ts';
@@ -17,7 +18,11 @@ export function renderRun(run: RunPart, recording: RunRecording, technical: bool
     run.lines.map((_, line) => renderRow(commandRowOf({ state, recording, shownSteps, elapsedMs: 0 }, run, line, technical)));
   const rows = rowsAfter(recording.steps.length, 'done');
   const { prediction, title, lesson } = run;
-  if (prediction === undefined) return commandList(rows);
+  const steps =
+    recording.play === undefined
+      ? ''
+      : element('pre', drawWholePlay(recording.play, OUTPUT_WIDTH).map(renderStyledLine).join('\n'), SCROLLABLE);
+  if (prediction === undefined) return commandList(rows) + steps;
   const asked = rowsAfter(recording.firstHiddenStep, 'asked');
   const choices = list(
     'ol',
@@ -26,7 +31,7 @@ export function renderRun(run: RunPart, recording: RunRecording, technical: bool
   const revealed = commandList(rows.filter((row, i) => row !== asked[i]));
   return (
     box('ask', title === undefined ? 'Predict' : `Predict: ${title}`, [commandList(asked), renderProse(prediction.ask), choices]) +
-    box('key', 'Answer', [renderCorrectChoices(prediction, recording), revealed, renderProse(lesson)])
+    box('key', 'Answer', [renderCorrectChoices(prediction, recording), revealed, steps, renderProse(lesson)])
   );
 }
 

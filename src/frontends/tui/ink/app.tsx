@@ -34,7 +34,7 @@ function BookApp({ store }: { readonly store: TuiStore }): ReactElement {
   const field = useSyncExternalStore(controller.subscribe, () => controller.state);
   useKeys((event) => routeInput(store, controller, event));
   useEffect(() => store.dispatch({ type: 'resized', size }), [store, size]);
-  const isPlaying = playingRun(state.reading) !== undefined;
+  const isPlaying = playingRun(state.reading) !== undefined || state.player?.isPlaying === true;
   useEffect(() => (isPlaying ? startAnimationTimer(store) : undefined), [store, isPlaying]);
   useEffect(() => {
     if (state.exitCode !== undefined) exit();

@@ -1,13 +1,15 @@
 import { parseBookCommand } from '../../../lang/book-commands.ts';
 import { isTextAnswer } from '../../../reader/controller/answers.ts';
 import { withoutEffects } from '../../../reader/controller/book-state.ts';
+import type { PlayerState } from '../../../reader/playback/player.ts';
 import { isPresenting } from '../../../reader/presentation/state.ts';
 import { awaitsText } from '../../../reader/state/navigation.ts';
 import { currentExercise, currentInteractivePart, exerciseViewOf, isPartFinished, playingRun } from '../../../reader/state/reader-state.ts';
 import type { Completer } from '../../terminal/completion.ts';
 import { CTRL, type InputEvent, keyEvent, keyId, withoutAlt } from '../../terminal/keys.ts';
 import { handleEditorInput, replaceEditorText } from '../../terminal/line-editor.ts';
-import { keyHelpPage } from '../views/key-help.ts';
+import { playerActionForKey } from '../../terminal/player-keys.ts';
+import { keyHelpPage, playerHelpPage } from '../views/key-help.ts';
 import { andThen, applyBookAction } from './book-actions.ts';
 import { handleOverlayKey } from './overlay-keys.ts';
 import { goForward, handlePresentationKey } from './presentation-keys.ts';
@@ -72,12 +74,13 @@ function handleKeyPress(before: TuiState, event: InputEvent, completer?: Complet
 }
 
 /**
- * Ctrl-C cancels a running command, else clears the line, else skips the animation. Otherwise a
- * second press quits.
+ * Ctrl-C cancels a running command, else clears the line, else closes the player or skips the
+ * animation. Otherwise a second press quits.
  */
 function handleInterrupt(state: TuiState, isSecondPress: boolean): TuiResult {
   if (state.running !== undefined) return applyBookAction(state, { type: 'cancel-command' });
   if (state.editor.line.text !== '') return handlePromptKey(state, CLEAR_LINE);
+  if (state.player !== undefined) return applyBookAction(state, { type: 'close-player' });
   if (playingRun(state.reading) !== undefined) return applyBookAction(state, { type: 'skip-animation' });
   return isSecondPress
     ? withoutEffects({ ...state, exitCode: 0 })
@@ -86,6 +89,7 @@ function handleInterrupt(state: TuiState, isSecondPress: boolean): TuiResult {
 
 /** Returns undefined if the key should go to the prompt instead. */
 function handlePageKey(state: TuiState, id: string): TuiResult | undefined {
+  if (state.player !== undefined && id !== 'C-z') return handlePlayerKey(state, state.player, id);
   const presented = isPresenting(state) ? handlePresentationKey(state, id) : undefined;
   if (presented !== undefined) return presented;
   switch (id) {
@@ -122,6 +126,18 @@ function handlePageKey(state: TuiState, id: string): TuiResult | undefined {
     default:
       return /^[1-9]$/.test(id) && !awaitsText(state.reading) ? handleDigit(state, Number(id) - 1) : undefined;
   }
+}
+
+function handlePlayerKey(state: TuiState, player: PlayerState, id: string): TuiResult | undefined {
+  if (id === '?')
+    return applyBookAction(state, { type: 'open-overlay', overlay: { kind: 'page', content: playerHelpPage(), scrollOffset: 0 } });
+  // A question behind the player must not be answered by accident.
+  if (/^[1-9]$/.test(id)) return withoutEffects(state);
+  const action = playerActionForKey(player, id);
+  // A clicker has only two keys, so they also leave the player at either end.
+  if (isPresenting(state) && action?.type === 'step-player')
+    return applyBookAction(state, { type: action.by > 0 ? 'advance' : 'step-back' });
+  return action && applyBookAction(state, action);
 }
 
 function canUndoChoice({ reading }: TuiState): boolean {

@@ -165,6 +165,7 @@ export function visibleRowsEnd(state: TuiState): number {
  * True if the page or the panel has text below the screen. Enter then scrolls instead of advancing.
  */
 export function hasMoreBelow(state: TuiState): boolean {
+  if (state.player !== undefined) return false;
   if (hasMoreInPanel(state)) return true;
   if (isPresenting(state)) return !state.panel.open && renderPresentationPage(state).hasMore;
   if (state.reading.selectedRun !== undefined || (sandboxPanelHeight(state) > 0 && takesCommands(revealedParts(state.reading).at(-1))))

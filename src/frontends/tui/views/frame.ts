@@ -5,6 +5,7 @@ import { LABELS } from '../../../reader/wording/labels.ts';
 import { toAscii } from '../../../view/ascii-fallback.ts';
 import type { Line } from '../../../view/block.ts';
 import { clipLine, lineWidth } from '../../../view/line-layout.ts';
+import { drawPlayer } from '../../../view/play/player-screen.ts';
 import { renderLine } from '../../../view/render.ts';
 import { promptLabelOf, visibleInputOf } from '../../terminal/visible-input.ts';
 import { fitToWidth, styledWidth } from '../markdown/ansi-width.ts';
@@ -57,17 +58,23 @@ function cachedRows(state: TuiState): readonly string[] {
 
 function renderRows(state: TuiState): readonly string[] {
   const layout = computeLayout(state);
-  const { columns, rows, wide } = layout;
-  const above = isPresenting(state)
-    ? renderPresentation(state, layout)
-    : wide
-      ? renderTwoColumns(state, layout)
-      : [...renderHeader(state, layout), ...renderBody(state, columns - 2).map((row) => ` ${row}`)];
+  const { columns, rows } = layout;
+  const above = renderAboveDivider(state, layout);
   const divider =
     rows >= 5 ? [renderDivider(state, renderNotice(state), hasMoreBelow(state) && state.overlay === undefined ? MORE : [], columns)] : [];
   return [...above, ...divider]
     .slice(0, Math.max(0, rows - 1))
     .map((row) => fitToWidth(state.look.ascii ? toAsciiLine(row) : row, columns));
+}
+
+function renderAboveDivider(state: TuiState, layout: ScreenLayout): readonly string[] {
+  const { player, overlay, look } = state;
+  const { columns, headerHeight, bodyHeight } = layout;
+  if (player !== undefined && overlay === undefined)
+    return drawPlayer(player.play, player.step, columns, headerHeight + bodyHeight).map((line) => renderLine(line, look));
+  if (isPresenting(state)) return renderPresentation(state, layout);
+  if (layout.wide) return renderTwoColumns(state, layout);
+  return [...renderHeader(state, layout), ...renderBody(state, columns - 2).map((row) => ` ${row}`)];
 }
 
 /** Renders the whole screen as a string, for the first frame before Ink has loaded. */

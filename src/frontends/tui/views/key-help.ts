@@ -1,6 +1,7 @@
 import { BOOK_COMMANDS, bookUsage } from '../../../lang/book-commands.ts';
 import type { Block, Line } from '../../../view/block.ts';
 import { styled } from '../../../view/block.ts';
+import { PLAYER_HELP } from '../../terminal/player-keys.ts';
 
 const KEYS: readonly (readonly [string, string])[] = [
   ['Enter, Space', 'continue, or skip to the end of an animation'],
@@ -29,8 +30,14 @@ const PRESENTATION_KEYS: typeof KEYS = [
 
 const NAME_WIDTH = 18;
 
+const row = (name: string, help: string): Line => [styled(name.padEnd(NAME_WIDTH), 'key'), help];
+
+export function playerHelpPage(): readonly Block[] {
+  const lines = [[styled('Keys and symbols of the player', 'strong')], ...PLAYER_HELP.map(([key, help]) => row(key, help))];
+  return [{ kind: 'text', lines, hangingIndent: NAME_WIDTH }];
+}
+
 export function keyHelpPage(isPresentation: boolean = false): readonly Block[] {
-  const row = (name: string, help: string): Line => [styled(name.padEnd(NAME_WIDTH), 'key'), help];
   const lines = isPresentation
     ? [[styled('Keys', 'strong')], ...PRESENTATION_KEYS.map(([key, help]) => row(key, help))]
     : [

@@ -6,6 +6,7 @@ import { presentationHint } from '../../../reader/wording/presentation.ts';
 import type { Line } from '../../../view/block.ts';
 import { styled } from '../../../view/block.ts';
 import { formatJobProgress } from '../../../view/job-progress.ts';
+import { playerKeyHint } from '../../terminal/player-keys.ts';
 import { hasMoreBelow } from '../state/scroll.ts';
 import type { TuiState } from '../state/tui-state.ts';
 import { maxOverlayScroll } from './overlay.ts';
@@ -28,6 +29,7 @@ export function renderKeyHint(state: TuiState): Line {
       : overlay.scrollOffset < maxOverlayScroll(state, overlay)
         ? [styled('Enter', 'strong'), ' ▼ more   ', styled('Esc', 'strong'), ' back']
         : [styled('Enter', 'strong'), ' back'];
+  if (state.player !== undefined) return playerKeyHint(state.player);
   if (playingRun(reading) !== undefined) return [styled('…', 'dim')];
   if (isPresenting(state)) return presentationHint(state, hasMoreBelow(state));
   if (hasMoreBelow(state)) return enterHint('▼ more');

@@ -1,0 +1,77 @@
+import { openPlayer, type PlayerState, reducePlayer, STEP_MS, tickPlayer } from '../../reader/playback/player.ts';
+import { type Line, styled } from '../../view/block.ts';
+import { clipLine } from '../../view/line-layout.ts';
+import { drawPlayer } from '../../view/play/player-screen.ts';
+import { renderLine } from '../../view/render.ts';
+import type { Play } from '../../view/view-model.ts';
+import { renderOptionsFor } from '../io/output.ts';
+import { type InputEvent, keyId } from '../terminal/keys.ts';
+import { PLAYER_HELP, playerActionForKey, playerKeyHint } from '../terminal/player-keys.ts';
+
+const ENTER_SCREEN = '\u001b[?1049h\u001b[?25l';
+const LEAVE_SCREEN = '\u001b[?25h\u001b[?1049l';
+const HELP_KEY_WIDTH = 14;
+
+/** The REPL's player. It uses the alternate screen, so the scrollback keeps only the captions. */
+export class PlayerScreen {
+  private readonly ascii: boolean;
+  private player: PlayerState | undefined;
+  private showsHelp = false;
+  private timer: NodeJS.Timeout | undefined;
+
+  constructor(ascii: boolean) {
+    this.ascii = ascii;
+  }
+
+  get isOpen(): boolean {
+    return this.player !== undefined;
+  }
+
+  open(play: Play): void {
+    if (!this.isOpen) process.stdout.write(ENTER_SCREEN);
+    this.showsHelp = false;
+    this.show(openPlayer(play));
+  }
+
+  close(): void {
+    if (this.isOpen) this.show(undefined);
+  }
+
+  /** Returns the part of the event that is for the prompt. Such input closes the player. */
+  handle(event: InputEvent): InputEvent | undefined {
+    const { player } = this;
+    if (player === undefined) return event;
+    const id = event.type === 'key' ? keyId(event) : event.type === 'text' ? event.text.charAt(0) : '';
+    const action = playerActionForKey(player, id);
+    if (action === undefined && id !== '?') {
+      this.close();
+      return event;
+    }
+    const next = action === undefined || this.showsHelp ? player : reducePlayer(player, action);
+    this.showsHelp = id === '?' && !this.showsHelp;
+    this.show(next);
+    return event.type === 'text' && event.text.length > 1 ? this.handle({ ...event, text: event.text.slice(1) }) : undefined;
+  }
+
+  draw(): void {
+    const { player } = this;
+    if (player === undefined) return;
+    const options = renderOptionsFor(process.stdout, this.ascii);
+    const [width, height] = [options.width - 1, Math.max(1, (process.stdout.rows || 24) - 2)];
+    const help = PLAYER_HELP.map(([key, text]): Line => [' ', styled(key.padEnd(HELP_KEY_WIDTH), 'key'), text]);
+    const body = this.showsHelp
+      ? Array.from({ length: height }, (_, i) => help[i] ?? [])
+      : drawPlayer(player.play, player.step, width, height);
+    const hint: Line = this.showsHelp ? [styled('Enter', 'strong'), ' back'] : playerKeyHint(player);
+    const rows = [...body, [styled('─'.repeat(width), 'dim')], [' ', ...hint]].map((line) => renderLine(clipLine(line, width), options));
+    process.stdout.write(rows.map((row, i) => `\u001b[${i + 1};1H${row}\u001b[K`).join(''));
+  }
+
+  private show(player: PlayerState | undefined): void {
+    clearTimeout(this.timer);
+    this.player = player;
+    if (player === undefined) process.stdout.write(LEAVE_SCREEN);
+    else if (player.isPlaying) this.timer = setTimeout(() => this.show(tickPlayer(player, STEP_MS)), STEP_MS - player.elapsedMs);
+    this.draw();
+  }
+}

@@ -1,0 +1,133 @@
+import { type Line, styled, toPlainText } from '../block.ts';
+import { Canvas } from '../canvas.ts';
+import { buildStageModel, type StageModel } from '../cluster/stage-model.ts';
+import { drawFrame } from '../cluster/stage-node.ts';
+import { clipLine, clipToWidth, lineWidth } from '../line-layout.ts';
+import type { Play } from '../view-model.ts';
+import { type Arrow, arrowHeight, drawArrow, NUMBER_WIDTH, toArrows } from './arrows.ts';
+import { drawCaptions } from './captions.ts';
+import { dividerColumns, type Lane, layOutLanes } from './lanes.ts';
+import { NodeContents } from './node-rows.ts';
+
+/** Boxes narrower than this have no space between their borders and their text. */
+const PADDED_WIDTH = 17;
+
+/**
+ * The nodes of a play as boxes, and its messages as arrows between the lanes below them. Step -1 is
+ * the cluster before the first step.
+ */
+export class LaneDiagram {
+  private readonly play: Play;
+  private readonly width: number;
+  private readonly models: readonly StageModel[];
+  private readonly contents: NodeContents;
+  private readonly lanes: readonly Lane[];
+  private readonly padding: number;
+  private readonly textWidth: number;
+  private readonly topicHeights: ReadonlyMap<string, number>;
+
+  constructor(play: Play, width: number) {
+    this.play = play;
+    this.width = width;
+    this.models = [play.before, ...play.steps.map(({ cluster }) => cluster)].map((cluster) => buildStageModel(cluster));
+    this.contents = new NodeContents(this.models, play.command);
+    const changes = new Map<string, number>();
+    for (const name of this.models.flatMap((_, i) => this.contents.changedNodes(i))) changes.set(name, (changes.get(name) ?? 0) + 1);
+    this.lanes = layOutLanes(play, this.models, changes, width);
+    const boxWidth = this.lanes.find(({ kind }) => kind === 'node')?.width ?? 0;
+    this.padding = boxWidth < PADDED_WIDTH ? 0 : 1;
+    this.textWidth = Math.max(2, boxWidth - 2 - 2 * this.padding);
+    this.topicHeights = this.contents.measure(
+      this.lanes.map(({ name }) => name),
+      this.textWidth,
+    );
+  }
+
+  /** The rows of text that the fullest box needs. */
+  get textHeight(): number {
+    return [...this.topicHeights.values()].reduce((sum, height) => sum + height, 0);
+  }
+
+  /** The column at which the step numbers begin. */
+  get left(): number {
+    return Math.max(0, Math.min(this.lanes[0]?.left ?? 0, (this.lanes[0]?.column ?? 0) - NUMBER_WIDTH - 1));
+  }
+
+  modelAt(step: number): StageModel {
+    return this.models[step + 1] as StageModel;
+  }
+
+  /** The most rows that the messages of one step need. */
+  maxMessageHeight(merge: boolean): number {
+    const heightOf = (step: number): number => this.arrowsAt(step, merge).reduce((sum, arrow) => sum + arrowHeight(arrow, this.width), 0);
+    return Math.max(1, ...this.play.steps.map((_, step) => heightOf(step)));
+  }
+
+  /** Draws the boxes. A mark in the left border points at each row that the step changed. */
+  drawHeads(step: number, textHeight: number): readonly Line[] {
+    const canvas = new Canvas(this.width);
+    const model = this.modelAt(step);
+    const bottom = textHeight + 1;
+    for (const column of dividerColumns(this.lanes, model)) for (let row = 0; row <= bottom; row++) canvas.put(row, column, '░', 'cut');
+    for (const { name, kind, left, width, column } of this.lanes) {
+      const node = kind === 'node' ? model.nodes.find((candidate) => candidate.name === name) : undefined;
+      if (node === undefined) {
+        const label = clipToWidth(name, width - 1);
+        canvas.put(bottom - 1, column - Math.floor(lineWidth([label]) / 2), label, kind === 'client' ? 'strong' : 'dim');
+        canvas.put(bottom, column, '│', 'dim');
+        continue;
+      }
+      for (const [row, line] of drawFrame(node, width, Array(textHeight).fill([])).entries()) canvas.put(row, left, line);
+      canvas.put(bottom, column, '┬', 'dim');
+      for (const [i, { line, isChanged }] of this.contents.rows(step + 1, name, this.textWidth, this.topicHeights, textHeight).entries()) {
+        canvas.put(i + 1, left + 1 + this.padding, clipLine(isChanged ? [styled(toPlainText(line), 'accent')] : line, this.textWidth));
+        if (isChanged) canvas.put(i + 1, left, '▶', 'accent');
+      }
+    }
+    return canvas.lines();
+  }
+
+  /** Draws a step's number and messages. Without messages, it marks the nodes that changed. */
+  drawMessages(step: number, isCurrent: boolean, merge: boolean): readonly Line[] {
+    const canvas = new Canvas(this.width);
+    let row = 0;
+    for (const arrow of this.arrowsAt(step, merge)) {
+      const top = row;
+      for (const end = top + arrowHeight(arrow, this.width); row < end; row++) canvas.put(row, 0, this.drawLanes(step));
+      drawArrow(canvas, top, arrow, isCurrent);
+    }
+    const style = isCurrent ? 'accent' : 'dim';
+    if (row === 0) {
+      canvas.put(0, 0, this.drawLanes(step));
+      const changed = this.contents.changedNodes(step + 1);
+      for (const { name, column } of this.lanes) if (changed.includes(name)) canvas.put(0, column, isCurrent ? '◆' : '◇', style);
+    }
+    canvas.put(0, this.left, String(step + 1).padEnd(NUMBER_WIDTH), style);
+    return canvas.lines();
+  }
+
+  /** Draws a row without messages. */
+  drawLanes(step: number): Line {
+    const canvas = new Canvas(this.width);
+    const model = this.modelAt(step);
+    const stopped = new Set(model.nodes.flatMap(({ name, condition }) => (condition === 'up' ? [] : [name])));
+    for (const { name, column } of this.lanes) canvas.put(0, column, stopped.has(name) ? '╎' : '│', 'dim');
+    for (const column of dividerColumns(this.lanes, model)) canvas.put(0, column, '░', 'cut');
+    return canvas.lines()[0] ?? [];
+  }
+
+  private arrowsAt(step: number, merge: boolean): readonly Arrow[] {
+    return toArrows(this.play.steps[step]?.messages ?? [], this.lanes, dividerColumns(this.lanes, this.modelAt(step)), merge);
+  }
+}
+
+/** Draws a whole play for print: the cluster before it, each step's messages, and the captions. */
+export function drawWholePlay(play: Play, width: number): readonly Line[] {
+  const diagram = new LaneDiagram(play, width);
+  return [
+    ...diagram.drawHeads(-1, diagram.textHeight),
+    ...play.steps.flatMap((_, step) => diagram.drawMessages(step, false, false)),
+    [],
+    ...drawCaptions(play, width),
+  ];
+}

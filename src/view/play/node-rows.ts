@@ -1,0 +1,104 @@
+import { type Line, styled, toPlainText } from '../block.ts';
+import type { StageModel, StageNode } from '../cluster/stage-model.ts';
+import { keyValueLine, roleSpan } from '../cluster/stage-node.ts';
+import { lineWidth, wrapLine } from '../line-layout.ts';
+
+/** One row of text in a node's box. */
+export interface NodeRow {
+  readonly line: Line;
+  readonly isChanged: boolean;
+}
+
+/** A node's facts by topic. A topic has the same rows in every box and step. */
+type Topics = ReadonlyMap<string, Line>;
+
+const MAX_KEYS = 3;
+const MAX_ROWS_PER_TOPIC = 3;
+/** Wide enough that nothing is shortened before it is wrapped. */
+const UNLIMITED = 200;
+
+function topicsOf(node: StageNode | undefined, keys: readonly string[]): Topics {
+  if (node === undefined) return new Map();
+  return new Map<string, Line>([
+    ['role', [roleSpan(node)]],
+    ...node.protocolLines.map((text, i): [string, Line] => [`protocol ${i}`, [text]]),
+    ...keys.map((key): [string, Line] => [`key ${key}`, keyValueLine(node, key, UNLIMITED)]),
+    ['skew', node.skew === '' ? [] : [styled(`clock ${node.skew}`, 'stale')]],
+  ]);
+}
+
+const TOPIC_ORDER = ['role', 'protocol', 'key', 'skew'];
+
+/** The contents of all boxes in all steps. `models` starts with the cluster before the first step. */
+export class NodeContents {
+  /** For each model, the topics of each node. */
+  private readonly topics: readonly ReadonlyMap<string, Topics>[];
+
+  constructor(models: readonly StageModel[], command: string) {
+    const keys = chooseKeys(models, command);
+    this.topics = models.map(({ nodes }) => new Map(nodes.map((node) => [node.name, topicsOf(node, keys)])));
+  }
+
+  /** The nodes that look different in the model at `index` than in the one before it. */
+  changedNodes(index: number): readonly string[] {
+    const textOf = (topics: Topics | undefined): string => [...(topics?.values() ?? [])].map(toPlainText).join('\n');
+    return [...(this.topics[index] ?? [])].flatMap(([name, topics]) =>
+      index > 0 && textOf(topics) !== textOf(this.topics[index - 1]?.get(name)) ? [name] : [],
+    );
+  }
+
+  /** The rows that each topic needs in the boxes of the given nodes, in display order. */
+  measure(names: readonly string[], width: number): ReadonlyMap<string, number> {
+    const heights = new Map<string, number>();
+    for (const [topic, line] of this.topics.flatMap((nodes) => names.flatMap((name) => [...(nodes.get(name) ?? [])])))
+      heights.set(topic, Math.max(heights.get(topic) ?? 0, wrapTopic(line, width).length));
+    const rank = (topic: string): number => TOPIC_ORDER.findIndex((prefix) => topic.startsWith(prefix));
+    return new Map([...heights].sort(([a], [b]) => rank(a) - rank(b)));
+  }
+
+  /** If the rows exceed `height`, the role and the changes are kept first. */
+  rows(index: number, name: string, width: number, heights: ReadonlyMap<string, number>, height: number): readonly NodeRow[] {
+    const all = [...heights].flatMap(([topic, count]) => {
+      const [now = [], before = []] = [index, Math.max(0, index - 1)].map((i) =>
+        wrapTopic(this.topics[i]?.get(name)?.get(topic) ?? [], width),
+      );
+      return Array.from({ length: count }, (_, i): NodeRow => {
+        const line = now[i] ?? [];
+        return { line, isChanged: line.length > 0 && toPlainText(line) !== toPlainText(before[i] ?? []) };
+      });
+    });
+    const rank = ({ line, isChanged }: NodeRow): number =>
+      line === all[0]?.line && height > 1 ? 0 : isChanged ? 1 : line.length > 0 ? 2 : 3;
+    const kept = new Set(all.toSorted((a, b) => rank(a) - rank(b)).slice(0, height));
+    return all.filter((row) => kept.has(row));
+  }
+}
+
+/** The keys that change or that the command names, or else the first one. */
+function chooseKeys(models: readonly StageModel[], command: string): readonly string[] {
+  const keys = [...new Set(models.flatMap((model) => model.keys))];
+  const seen = new Map<string, string>();
+  const changed = new Set<string>();
+  for (const [i, { nodes }] of models.entries())
+    for (const { name, values } of nodes.filter(({ condition }) => condition === 'up'))
+      for (const { key, kind, text } of values) {
+        const id = `${name} ${kind} ${key}`;
+        if (i > 0 && seen.get(id) !== text) changed.add(key);
+        seen.set(id, text);
+      }
+  const words = command.split(/[\s@=]+/);
+  const chosen = new Set([...keys.filter((key) => words.includes(key)), ...changed]);
+  return chosen.size === 0 ? keys.slice(0, 1) : [...chosen].slice(0, MAX_KEYS);
+}
+
+/** A line such as `term 3, voted c` breaks at its commas first. */
+function wrapTopic(line: Line, width: number): readonly Line[] {
+  if (lineWidth(line) === 0) return [];
+  const [only] = line;
+  const parts = lineWidth(line) > width && line.length === 1 && typeof only === 'string' ? only.split(', ').map((part) => [part]) : [line];
+  const rows = parts.flatMap((part) => wrapLine(part, width, 1));
+  // The overlong last row is clipped when it is drawn.
+  return rows.length <= MAX_ROWS_PER_TOPIC
+    ? rows
+    : [...rows.slice(0, MAX_ROWS_PER_TOPIC - 1), rows.slice(MAX_ROWS_PER_TOPIC - 1).flatMap((row) => [...row, ' '])];
+}
