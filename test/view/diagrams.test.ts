@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { runToCompletion } from '../../src/core/run-to-completion.ts';
-import type { Line } from '../../src/view/block.ts';
+import { type Line, toPlainText } from '../../src/view/block.ts';
 import { drawClusterMap } from '../../src/view/cluster/cluster-map.ts';
 import { foldDiagram } from '../../src/view/diagram/fold-repeats.ts';
 import { drawSpaceTimeDiagram } from '../../src/view/diagram/space-time-diagram.ts';
@@ -11,6 +11,7 @@ import { lineWidth } from '../../src/view/line-layout.ts';
 import { render } from '../../src/view/render.ts';
 import type { ClusterOverview, NodeOverview } from '../../src/view/view-model.ts';
 import { propertyRuns } from '../harness/run-counts.ts';
+import { executeVerbatim, openSeededSession } from '../harness/session-scripts.ts';
 import { anyText, anyWidth } from './arbitraries.ts';
 
 const value = fc.oneof(anyText, fc.constantFrom(null, 7, ['apple', 'banana']), fc.constant('apple'));
@@ -201,6 +202,9 @@ function drawnLaneOrder(steps: readonly DiagramStep[], lane: number): string[] {
   });
 }
 
+const outputOf = (script: string, width = 80): readonly string[] =>
+  render(executeVerbatim(openSeededSession('etcd', 1), script).at(-1)?.blocks ?? [], { width, colour: false, ascii: false });
+
 describe('the space-time diagram', () => {
   it('preserves the order of events in each lane', () => {
     fc.assert(
@@ -227,6 +231,29 @@ describe('the space-time diagram', () => {
       fc.property(diagram, anyWidth, (data, width) => expectToFit(drawSpaceTimeDiagram(runToCompletion(foldDiagram(data)), width), width)),
       propertyRuns(150),
     );
+  });
+
+  it('cuts no label at any usable width', () => {
+    const words = fc.array(fc.stringMatching(/^[A-Z]{1,14}$/), { minLength: 1, maxLength: 6 });
+    fc.assert(
+      fc.property(diagram, words, fc.integer({ min: 50, max: 140 }), (data, label, width) => {
+        const rows = data.rows.map((row) => ('label' in row ? { ...row, label: label.join(' ') } : row));
+        const folded = runToCompletion(foldDiagram({ ...data, rows }));
+        const labelled = folded.steps.filter((step) => 'send' in step || (step.kind === 'other' && step.row.kind !== 'state'));
+        const drawn = drawSpaceTimeDiagram(folded, width).map(toPlainText).join('\n');
+        expect(drawn.match(/[A-Z]+/g) ?? []).toEqual(labelled.flatMap(() => label));
+      }),
+      propertyRuns(150),
+    );
+  });
+
+  it.each([
+    ['set x 1', /a ★/],
+    ['set x 1; crash a; wait 3s', /^[^★]+$/],
+    ['crash a; wait 3s; set x 1', /c ★/],
+  ])('marks only a node that led throughout: %s', (script, heading) => {
+    const command = script.startsWith('crash') ? 'diagram 3' : 'diagram';
+    expect(outputOf(`${script}; ${command}`)[0]).toMatch(heading);
   });
 
   it('shows crossing messages, losses and idle periods', () => {
@@ -286,4 +313,23 @@ it('the timeline fits any screen', () => {
     }),
     propertyRuns(150),
   );
+});
+
+describe('history', () => {
+  it('draws a timeout as the longest operation, and a later fault after it', () => {
+    expect(outputOf('set x 1; partition c; set x 2; read x@c; crash b; history')).toEqual([
+      '         0 s        2.7 ms     5.1 ms                7 s',
+      '1 you@a  ├────┤ W x=1 ✓ ok',
+      '3 you@a             ├────┤ W x=2 ✓ ok',
+      '4 you@c                        ├R x──────────────────╌▶ ? unknown after 7 s',
+      'fault    ···········░░░░░░░░░░░░░░░░░░░░░░░░░░░░░░░░░░ partition c',
+      'fault    ············································░░crash b',
+      'in time order, not to scale',
+    ]);
+  });
+
+  it.each([40, 60, 80])('names the node of a client that moved, and cuts no result at %i columns', (width) => {
+    const script = 'set x strawberry; settle; partition c; ana@a: set x 2; ana@c: read x level=serializable; history';
+    expect(outputOf(script, width).join('\n')).toMatch(/4 ana@a.*5 ana@c.*strawberry\s+STALE/s);
+  });
 });

@@ -106,7 +106,7 @@ function chartOf(script: string, command: string): LaneChart {
 
 describe('figures', () => {
   it('describe lost messages', () => {
-    expect(describeChart(chartOf('partition c; set x 1', 'diagram'))).toContain('a to c: AppendEntries, lost, cut (1)');
+    expect(describeChart(chartOf('partition c; set x 1', 'diagram'))).toContain('a to c: AppendEntries, lost, link cut (command 1)');
     expect(describeChart(chartOf('partition c; set x 1', 'diagram compact'))).toContain('a to c: AppendEntries, lost');
   });
 

@@ -242,7 +242,8 @@ describe('under random faults', () => {
           expect(text).not.toMatch(/undefined|NaN|\[object/);
           if (![TRACE_REQUEST, TRACE_MESSAGE, TRACE_RESPONSE].includes(trace.kind[row] as number)) continue;
           const [to, from] = [trace.machine[row] as number, trace.peer[row] as number];
-          const action = to === from ? 'continued' : `received ${context.describe(trace.data[row])} from ${names(from)}`;
+          const label = context.describe(trace.data[row]);
+          const action = to === from ? `handled a message to itself (${label})` : `received ${label} from ${names(from)}`;
           expect(text.split(': ')[0]).toBe(`${names(to)} ${action}`);
         }
       }),

@@ -48,7 +48,7 @@ export const historyCommand: Command<ExportFormat | undefined> = {
     }
     const mark = yield* findViolationMark(context.state);
     const data = {
-      operations: operations.map((op) => toInterval(context.state, op, mark)),
+      operations: toIntervals(context.state, operations, () => mark),
       faults: faultIntervalsOf(context.session),
       nowUs: context.state.world.nowUs,
     };
@@ -85,21 +85,35 @@ export function renderCounterexample(context: CommandContext, verdict: SessionVe
   const marks = (op: Operation): ViolationMark | undefined =>
     misplaced.has(op.id) || (misplaced.size === 0 && op.id === last) ? { op: op.id, why: `violates ${requested.model.name}` } : undefined;
   const data = {
-    operations: shown.map((op) => toInterval(context.state, op, marks(op))),
+    operations: toIntervals(context.state, shown, marks),
     faults: faultIntervalsOf(context.session),
     nowUs: context.state.world.nowUs,
   };
   return figureBlock({ kind: 'timeline', data }, (width) => drawTimeline(data, width));
 }
 
-function toInterval(state: SessionState, op: Operation, mark: ViolationMark | undefined): OperationInterval {
+/** A client that used a node other than its own has the node in the label of every operation. */
+function toIntervals(
+  state: SessionState,
+  operations: readonly Operation[],
+  markOf: (op: Operation) => ViolationMark | undefined,
+): readonly OperationInterval[] {
+  const roaming = new Set(
+    operations.filter(({ client, node }) => client === SYSTEM_CLIENT || node !== state.client(client).home).map(({ client }) => client),
+  );
+  return operations.map((op) => toInterval(state, op, markOf(op), roaming.has(op.client)));
+}
+
+function toInterval(state: SessionState, op: Operation, mark: ViolationMark | undefined, showsNode: boolean): OperationInterval {
   const row = state.results.get(op.id);
+  const waitedUntilUs = state.open.has(op.id) ? state.world.nowUs : row && row.atUs + row.tookUs;
   return {
     n: op.id,
-    client: op.client !== SYSTEM_CLIENT && op.node === state.client(op.client).home ? op.process : `${op.process}@${state.name(op.node)}`,
+    client: showsNode ? `${op.process}@${state.name(op.node)}` : op.process,
     label: formatOperationLabel(op, true),
     callUs: op.callUs,
     returnUs: op.returnUs,
+    ...(Number.isFinite(op.returnUs) || waitedUntilUs === undefined ? {} : { waitedUntilUs }),
     status: op.status,
     result: formatOperationResult(op),
     ...(row?.stale === true ? { stale: true } : {}),

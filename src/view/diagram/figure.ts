@@ -17,3 +17,7 @@ type FigureBlock = Extract<Block, { kind: 'drawing' }> & { readonly figure: Figu
 export const figureBlock = (figure: Figure, draw: FigureBlock['draw']): FigureBlock => ({ kind: 'drawing', draw, figure });
 
 export const isFigureBlock = (block: Block): block is FigureBlock => 'figure' in block;
+
+/** True if the block's first row names its lanes, and should be repeated on each page. */
+export const hasLaneHeadings = (block: Block): boolean =>
+  isFigureBlock(block) && (block.figure.kind === 'space-time' || block.figure.kind === 'sequence');

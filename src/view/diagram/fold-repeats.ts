@@ -26,7 +26,11 @@ export function* foldDiagram(data: DiagramData): Generator<void, FoldedDiagram> 
   const earlier = Math.max(0, all.length - MAX_STEPS);
   const states = data.lanes.map((): LaneState => 'up');
   for (const step of all.slice(0, earlier)) if (step.kind === 'other' && step.row.kind === 'state') states[step.row.lane] = step.row.state;
-  return { lanes: data.lanes, steps: all.slice(earlier), earlier, states, undrawn };
+  const shown = all.slice(earlier);
+  // A heading applies to the whole lane, so it marks no leader if the leader may have changed.
+  const hasElection = shown.some((step) => step.kind === 'other' && step.row.kind === 'event' && step.row.style === 'leader');
+  const lanes = hasElection ? data.lanes.map(({ name, kind }) => ({ name, kind })) : data.lanes;
+  return { lanes, steps: shown, earlier, states, undrawn };
 }
 
 /**

@@ -1,8 +1,9 @@
 import { formatCount, sanitizeForTerminal } from '../../core/text.ts';
 import type { Line, TextStyle } from '../block.ts';
 import { Canvas } from '../canvas.ts';
-import { clipToWidth, wrapLine } from '../line-layout.ts';
+import { lineWidth, wrapLine } from '../line-layout.ts';
 import { textWidth } from '../text-width.ts';
+import { type PlacedLabel, placeLabel } from './place-label.ts';
 
 export interface Participant {
   readonly id: number;
@@ -62,17 +63,24 @@ export function drawSequenceDiagram({ participants, rows, ending }: SequenceDiag
     const x = columns.get(participant.id) as number;
     canvas.put(0, x, heading(participant), participant.role === 'leader' ? 'leader' : i === 0 ? 'strong' : 'node');
   }
-  for (const [i, row] of visible.entries()) {
-    for (const x of columns.values()) canvas.put(i + 1, x, '│', 'dim');
-    if (row.kind === 'arrow') drawArrow(canvas, i + 1, row, columns);
-    else drawMark(canvas, i + 1, row, columns);
-  }
   const dimLines = (text: string): readonly Line[] => wrapLine([{ text, style: 'dim' }], width);
-  const lines = canvas.lines();
-  if (omitted > 0) lines.splice(MAX_ROWS / 2 + 1, 0, ...dimLines(`… ${omitted} rows omitted …`));
+  let y = 1;
+  const drawLifelines = (): void => {
+    for (const x of columns.values()) canvas.put(y, x, '│', 'dim');
+  };
+  for (const [i, row] of visible.entries()) {
+    if (omitted > 0 && i === MAX_ROWS / 2) for (const line of dimLines(`… ${omitted} rows omitted …`)) canvas.put(y++, 0, line);
+    drawLifelines();
+    const note = row.kind === 'arrow' ? drawArrow(canvas, y, row, columns) : drawMark(canvas, y, row, columns);
+    for (const [j, line] of note.lines.entries()) {
+      if (j > 0) drawLifelines();
+      if (line.length > 0) canvas.put(y, note.column - 1, [' ', ...line]);
+      y++;
+    }
+  }
   const hidden = participants.length - shown.length;
   return [
-    ...lines,
+    ...canvas.lines(),
     ...(ending === undefined ? [] : wrapLine(ending, width)),
     ...(hidden === 0 ? [] : dimLines(`${formatCount(hidden, 'more node')} not shown`)),
   ];
@@ -85,7 +93,7 @@ export function condenseRows(rows: readonly SequenceRow[]): readonly SequenceRow
 }
 
 function heading({ name, role }: Participant): string {
-  return clipToWidth(name, 12) + (role === undefined ? '' : ` (${role})`);
+  return name + (role === undefined ? '' : ` (${role})`);
 }
 
 function idsOf(row: SequenceRow): readonly number[] {
@@ -177,7 +185,8 @@ function layOut(shown: readonly Participant[], rows: readonly SequenceRow[], wid
   return new Map(gaps.map(({ id }, i) => [id, gaps.slice(0, i).reduce((x, gap) => x + gap.size, 0)]));
 }
 
-function drawArrow(canvas: Canvas, y: number, arrow: MessageArrow, columns: ReadonlyMap<number, number>): void {
+/** Returns the text that goes beside the arrow: its note, and its label if that is too long. */
+function drawArrow(canvas: Canvas, y: number, arrow: MessageArrow, columns: ReadonlyMap<number, number>): PlacedLabel {
   const column = (id: number): number => columns.get(id) as number;
   const [from, to] = [arrow.from.map(column), arrow.to.map(column)];
   const [left, right] = [Math.min(...from, ...to), Math.max(...from, ...to)];
@@ -191,16 +200,19 @@ function drawArrow(canvas: Canvas, y: number, arrow: MessageArrow, columns: Read
     if (Math.max(...from) > x) canvas.put(y, x + 1, leftHead, style);
   }
   const [start, end] = labelSpan(arrow, column);
-  if (end - start > ARROW_PADDING) {
-    const label = clipToWidth(arrow.label, end - start - ARROW_PADDING);
+  const size = lineWidth([arrow.label]);
+  const fits = size <= end - start - ARROW_PADDING;
+  if (fits) {
     const firstGap = Math.min(...[...columns.values()].filter((x) => x > start)) - start;
-    canvas.put(y, start + Math.max(2, Math.floor((firstGap - textWidth(label) - 1) / 2)), ` ${label} `, style);
+    canvas.put(y, start + Math.max(2, Math.floor((firstGap - size - 1) / 2)), ` ${arrow.label} `, style);
   }
-  if (arrow.note !== '') canvas.put(y, Math.max(...columns.values()) + 2, arrow.note, style ?? 'dim');
+  const text = [fits ? '' : arrow.label, arrow.note].filter((part) => part !== '').join(', ');
+  if (text === '') return { column: 0, lines: [[]] };
+  return placeLabel([{ text, style: style ?? 'dim' }], [left, fits ? Math.max(...columns.values()) : right], [1, canvas.width - 1]);
 }
 
-function drawMark(canvas: Canvas, y: number, mark: EventMark, columns: ReadonlyMap<number, number>): void {
+function drawMark(canvas: Canvas, y: number, mark: EventMark, columns: ReadonlyMap<number, number>): PlacedLabel {
   const xs = mark.at.map((id) => columns.get(id) as number);
   for (const x of xs) canvas.put(y, x, '●', 'accent');
-  canvas.put(y, Math.max(...xs) + 1, ` ${mark.label}`, 'accent');
+  return placeLabel([{ text: mark.label, style: 'accent' }], [Math.min(...xs), Math.max(...xs)], [1, canvas.width - 1]);
 }

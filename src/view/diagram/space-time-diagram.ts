@@ -1,17 +1,17 @@
+import { maxOf } from '../../core/arrays.ts';
 import { sanitizeForTerminal } from '../../core/text.ts';
-import type { Line, TextStyle } from '../block.ts';
+import { type Line, styled, type TextStyle } from '../block.ts';
 import { Canvas } from '../canvas.ts';
-import { clipLine, clipToWidth, lineWidth, wrapLine } from '../line-layout.ts';
+import { lineWidth, wrapLine } from '../line-layout.ts';
 import { textWidth } from '../text-width.ts';
 import type { FoldedDiagram, RepeatMarker } from './fold-repeats.ts';
+import { placeLabel } from './place-label.ts';
 import { createTimeFormatter, describeGap, formatPeriodicCount } from './step-labels.ts';
-import type { DiagramEvent, DiagramStep, LaneState, SendEvent } from './steps.ts';
+import type { DiagramStep, LaneState, SendEvent } from './steps.ts';
 
 const TIME_COLUMN_WIDTH = 13;
 const MIN_LANE_WIDTH = 9;
 const MAX_LANE_WIDTH = 16;
-/** With fewer columns than this, a note is truncated instead of wrapped. */
-const MIN_WRAP_WIDTH = 12;
 const LANE_GLYPHS: Readonly<Record<LaneState, readonly [string, TextStyle | undefined]>> = {
   up: ['│', 'dim'],
   cut: ['╎', 'cut'],
@@ -40,6 +40,8 @@ class DiagramRenderer {
   private readonly margin: number;
   private readonly states: LaneState[];
   private readonly footnotes: Line[] = [];
+  /** The cause last given for each kind of loss. */
+  private readonly lossCauses = new Map<string, string>();
   private row = 0;
   private readonly formatTime = createTimeFormatter();
 
@@ -47,13 +49,16 @@ class DiagramRenderer {
     const { lanes, undrawn } = diagram;
     this.diagram = diagram;
     this.canvas = new Canvas(width);
-    const noteWidth = width >= 100 ? 24 : width >= 60 ? 12 : 4;
-    const fitting = Math.max(1, Math.floor((width - TIME_COLUMN_WIDTH - noteWidth) / MIN_LANE_WIDTH) + 1);
-    this.laneCount = Math.min(lanes.length, fitting);
-    this.laneWidth = Math.max(
-      MIN_LANE_WIDTH,
-      Math.min(MAX_LANE_WIDTH, Math.floor((width - TIME_COLUMN_WIDTH - noteWidth) / Math.max(1, this.laneCount - 1))),
-    );
+    // A heading needs room for a star and a space.
+    const headingWidth =
+      maxOf(
+        lanes.map(({ name }) => textWidth(name)),
+        0,
+      ) + 3;
+    const minLaneWidth = Math.max(MIN_LANE_WIDTH, headingWidth);
+    const available = width - TIME_COLUMN_WIDTH - Math.max(headingWidth - 1, width >= 100 ? 24 : width >= 60 ? 12 : 4);
+    this.laneCount = Math.min(lanes.length, Math.max(1, Math.floor(available / minLaneWidth) + 1));
+    this.laneWidth = Math.max(minLaneWidth, Math.min(MAX_LANE_WIDTH, Math.floor(available / Math.max(1, this.laneCount - 1))));
     this.margin = this.laneColumn(this.laneCount - 1) + 3;
     this.states = [...diagram.states];
     const hidden = lanes.slice(this.laneCount);
@@ -68,21 +73,20 @@ class DiagramRenderer {
 
   drawHeader(): void {
     this.diagram.lanes.slice(0, this.laneCount).forEach((lane, i) => {
-      const name = clipToWidth(lane.name, this.laneWidth - 3);
       this.canvas.put(0, this.laneColumn(i), [
-        { text: name, style: lane.kind === 'node' ? 'node' : 'strong' },
+        { text: lane.name, style: lane.kind === 'node' ? 'node' : 'strong' },
         ...(lane.leads === true ? [{ text: ' ★', style: 'leader' as const }] : []),
       ]);
     });
     this.row = 1;
-    if (this.diagram.earlier > 0) this.canvas.put(this.row++, 0, `… ${this.diagram.earlier} earlier lines are not shown`, 'dim');
+    if (this.diagram.earlier > 0) this.drawRemark(`… ${this.diagram.earlier} earlier lines are not shown`);
   }
 
   draw(step: DiagramStep | RepeatMarker): void {
     switch (step.kind) {
       case 'quiet':
       case 'again':
-        this.canvas.put(this.row++, 2, `… ${describeGap(step)} …`, 'dim');
+        this.drawRemark(`  … ${describeGap(step)} …`);
         return;
       case 'other':
         this.drawNonMessage(step.row);
@@ -92,33 +96,37 @@ class DiagramRenderer {
     }
   }
 
+  private drawRemark(text: string): void {
+    for (const line of wrapLine([styled(text, 'dim')], this.canvas.width, 2)) this.canvas.put(this.row++, 0, line);
+  }
+
   private drawNonMessage(row: Extract<DiagramStep, { kind: 'other' }>['row']): void {
     if (row.kind === 'state') this.states[row.lane] = row.state;
     else if (row.kind === 'fault') {
       this.drawTime(row.atUs);
-      const end = this.canvas.put(this.row, TIME_COLUMN_WIDTH - 1, `╌╌ ${sanitizeForTerminal(row.label)} `, 'cut');
-      this.canvas.fill(this.row, end, this.laneColumn(this.laneCount - 1) + 2, '╌', 'cut');
-      this.row += 1;
-    } else if (row.kind === 'event' && row.lane < this.laneCount) this.drawEvent(row);
+      for (const line of wrapLine(
+        [styled(`╌╌ ${sanitizeForTerminal(row.label)}`, 'cut')],
+        Math.max(2, this.canvas.width - TIME_COLUMN_WIDTH + 1),
+        3,
+      )) {
+        const end = this.canvas.put(this.row, TIME_COLUMN_WIDTH - 1, [...line, ' ']);
+        this.canvas.fill(this.row++, end, this.laneColumn(this.laneCount - 1) + 2, '╌', 'cut');
+      }
+    } else if (row.lane < this.laneCount) {
+      this.startRow(row.atUs);
+      const x = this.laneColumn(row.lane);
+      this.canvas.put(this.row, x, row.sign ?? '●', row.style);
+      this.drawNote(row.label, row.style, x, x);
+    }
   }
 
-  private drawEvent(row: Extract<DiagramEvent, { kind: 'event' }>): void {
-    this.startRow(row.atUs);
-    const x = this.laneColumn(row.lane);
-    this.canvas.put(this.row, x, row.sign ?? '●', row.style);
-    const available = this.canvas.width - x - 2;
-    // Near the right edge, put the label to the left of its lane if there is more space there.
-    const left = textWidth(sanitizeForTerminal(row.label)) > available && x - TIME_COLUMN_WIDTH - 2 > available;
-    const text = wrapNote(row.label, left ? x - TIME_COLUMN_WIDTH - 2 : available, row.style);
-    const from = left ? x - 1 - Math.max(...text.map(lineWidth)) : x + 2;
-    this.drawNote(from, text);
-  }
-
-  /** Draws lines of text from the current row down, with one column of padding on each side. */
-  private drawNote(from: number, text: readonly Line[]): void {
-    text.forEach((line, i) => {
+  /** Labels what the current row has between two columns, and moves on to the next free row. */
+  private drawNote(text: string, style: TextStyle | undefined, from: number, to: number): void {
+    const label = [style === undefined ? text : styled(text, style)];
+    const { column, lines } = placeLabel(label, [from, to], [TIME_COLUMN_WIDTH + 1, this.canvas.width - 1]);
+    lines.forEach((line, i) => {
       if (i > 0) this.drawLanes();
-      this.canvas.put(this.row, from - 1, [' ', ...line, ' ']);
+      if (line.length > 0) this.canvas.put(this.row, column - 1, [' ', ...line, ' ']);
       this.row += 1;
     });
   }
@@ -139,33 +147,33 @@ class DiagramRenderer {
     if (step.kind !== 'arrive') this.canvas.put(this.row, from, right ? '├' : '┤', style);
     if (lost !== undefined) this.canvas.put(this.row, right ? hi : lo, '✗', 'lost');
     else if (step.kind !== 'leave') this.canvas.put(this.row, right ? hi : lo, right ? '▶' : '◀');
-    const clipped = this.drawLabel(send, lo, hi, right, step.kind === 'arrive', style);
-    const noteColumn = this.margin + (this.laneCount < this.diagram.lanes.length ? 1 : 0);
-    const notes = [
-      ...(lost === undefined ? [] : [lost]),
-      ...(clipped ? [send.label] : []),
-      ...(send.to >= this.laneCount || send.from >= this.laneCount
-        ? [`${right ? 'to' : 'from'} ${this.diagram.lanes[right ? send.to : send.from]?.name}`]
-        : []),
-    ];
-    const available = this.canvas.width - noteColumn;
-    if (notes.length > 0 && available >= 4) this.drawNote(noteColumn, wrapNote(notes.join(', '), available, style ?? 'dim'));
-    else this.row += 1;
+    const size = lineWidth([send.label]);
+    // One column of arrow stays visible at each end.
+    const fits = size <= hi - lo - 1;
+    // The label is near the sender or, for a delivery, near the receiver.
+    if (fits) this.canvas.put(this.row, right !== (step.kind === 'arrive') ? lo + 1 : hi - size, send.label, style);
+    const isHidden = Math.max(send.from, send.to) >= this.laneCount;
+    const note = [
+      ...(fits ? [] : [send.label]),
+      ...(isHidden ? [`${right ? 'to' : 'from'} ${this.diagram.lanes[right ? send.to : send.from]?.name}`] : []),
+      ...(lost === undefined ? [] : [this.abbreviateLoss(lost)]),
+    ].join(', ');
+    if (note === '') this.row += 1;
+    else
+      this.drawNote(
+        note,
+        fits ? (style ?? 'dim') : style,
+        lo - 1,
+        fits && this.margin + lineWidth([note]) <= this.canvas.width ? Math.max(hi + 1, this.margin - 2) : hi + 1,
+      );
   }
 
-  /**
-   * Draws a label on its arrow, near the sender or, for a delivery, near the receiver. Returns true
-   * if it did not fit.
-   */
-  private drawLabel(send: SendEvent, lo: number, hi: number, right: boolean, arriving: boolean, style: TextStyle | undefined): boolean {
-    const available = hi - lo - 1;
-    const label = clipToWidth(send.label, available);
-    const size = textWidth(label);
-    if (available < 2) return true;
-    const nearLeft = right !== arriving;
-    // One column of arrow stays visible at each end.
-    this.canvas.put(this.row, nearLeft ? lo + 1 : hi - size, label, style);
-    return textWidth(sanitizeForTerminal(send.label)) > available;
+  /** Leaves out the cause in `link cut (command 5)` if it has not changed. */
+  private abbreviateLoss(text: string): string {
+    const [kind = text] = text.split(' (');
+    const isKnown = this.lossCauses.get(kind) === text;
+    this.lossCauses.set(kind, text);
+    return isKnown ? kind : text;
   }
 
   /** Draws a row's timestamp and lane lines, as the background for its content. */
@@ -187,12 +195,6 @@ class DiagramRenderer {
   }
 
   finish(): readonly Line[] {
-    return [...this.canvas.lines(), ...this.footnotes.map((line) => clipLine(line, this.canvas.width))];
+    return [...this.canvas.lines(), ...this.footnotes.flatMap((line) => wrapLine(line, this.canvas.width))];
   }
-}
-
-/** Wraps a note if there is enough space, because truncation would lose part of the explanation. */
-function wrapNote(text: string, available: number, style: TextStyle | undefined): readonly Line[] {
-  const line: Line = style === undefined ? [text] : [{ text, style }];
-  return available < MIN_WRAP_WIDTH ? [clipLine(line, Math.max(1, available))] : wrapLine(line, available);
 }

@@ -25,7 +25,7 @@ export type DiagramEvent =
       readonly label: string;
     }
   | { readonly kind: 'deliver'; readonly atUs: number; readonly id: number }
-  /** A dropped message, labelled with the fault and its command number, such as `cut (2)`. */
+  /** A dropped message, labelled with the fault, such as `link cut (command 2)`. */
   | { readonly kind: 'lost'; readonly atUs: number; readonly id: number; readonly why: string }
   /**
    * Counts the periodic messages sent between two other events. The last was sent or ended at

@@ -4,6 +4,7 @@ import type { Line, TextStyle } from '../block.ts';
 import { Canvas } from '../canvas.ts';
 import { clipLine, clipToWidth } from '../line-layout.ts';
 import { textWidth } from '../text-width.ts';
+import { placeLabel } from './place-label.ts';
 
 /** One client operation as an interval. */
 export interface OperationInterval {
@@ -15,6 +16,8 @@ export interface OperationInterval {
   readonly callUs: number;
   /** `Infinity` if the operation is pending or its completion time is unknown. */
   readonly returnUs: number;
+  /** If `returnUs` is infinite: when the client stopped waiting, or now if it still waits. */
+  readonly waitedUntilUs?: number;
   readonly status: 'ok' | 'fail' | 'unknown';
   /** The returned value or error, such as `apple` or `timed out`; empty if there is none. */
   readonly result: string;
@@ -56,8 +59,8 @@ export interface Axis {
 
 /**
  * Draws client operations as intervals on a time axis, with faults as bands below. The axis is to
- * scale if every operation is then wide enough to see. Otherwise start and end times are evenly
- * spaced, and a note says so.
+ * scale if every operation is then wide enough to see. Otherwise it only keeps times in order, with
+ * more room for slow operations, and a note says so.
  */
 export function drawTimeline(data: TimelineData, width: number): readonly Line[] {
   if (data.operations.length === 0) return [clipLine([{ text: 'no client operations yet', style: 'dim' }], width)];
@@ -75,7 +78,7 @@ export function drawTimeline(data: TimelineData, width: number): readonly Line[]
   if (data.ordered !== true) drawTicks(canvas, axis, right);
   let row = data.ordered === true ? 0 : 1;
   if (hidden > 0) canvas.put(row++, 0, `… ${hidden} earlier operations`, 'dim');
-  for (const op of shown) drawOperation(canvas, row++, op, axis, left, right);
+  for (const op of shown) row += drawOperation(canvas, row, op, axis, left, right);
   for (const band of data.faults) {
     const from = axis.column(Math.max(band.fromUs, shown[0]?.callUs ?? 0));
     const to = Math.max(from + 1, axis.column(Math.min(band.toUs, data.nowUs)));
@@ -98,18 +101,19 @@ export function axisOf(shown: readonly OperationInterval[], data: TimelineData, 
   const times = new Set<number>();
   for (const op of shown) {
     times.add(op.callUs);
-    if (op.returnUs !== Number.POSITIVE_INFINITY) times.add(op.returnUs);
+    if (endOf(op) !== Number.POSITIVE_INFINITY) times.add(endOf(op));
   }
   const first = minOf([...times], data.nowUs);
-  for (const band of data.faults) for (const us of [band.fromUs, band.toUs]) if (us > first && us < data.nowUs) times.add(us);
+  for (const band of data.faults) for (const us of [band.fromUs, band.toUs]) if (us > first && us <= data.nowUs) times.add(us);
   const sorted = [...times].sort((a, b) => a - b);
   const last = Math.max(sorted.at(-1) ?? first + 1, first + 1);
   const columns = right - left - 1;
   const perUs = columns / (last - first);
-  const shortest = shown.reduce((min, op) => Math.min(min, Math.min(op.returnUs, last) - op.callUs), last - first);
+  const shortest = shown.reduce((min, op) => Math.min(min, Math.min(endOf(op), last) - op.callUs), last - first);
   const linear = data.ordered !== true && (shortest * perUs >= 2 * charWidth || shown.length < 2);
   const rank = new Map(sorted.map((us, i) => [us, i]));
-  const steps = Math.max(1, sorted.length - 1);
+  const offsets = data.ordered === true ? sorted.map((_, i) => i) : spaceTicks(sorted, shown);
+  const steps = Math.max(1, offsets.at(-1) ?? 0);
   const position = (us: number): number => {
     if (linear) return (us - first) * perUs;
     // A time between two ticks is placed at the earlier one.
@@ -119,11 +123,42 @@ export function axisOf(shown: readonly OperationInterval[], data: TimelineData, 
         0,
         sorted.findLastIndex((time) => time <= us),
       );
-    return (i * columns) / steps;
+    return ((offsets[i] ?? 0) * columns) / steps;
   };
   const column = (us: number): number => left + Math.max(0, Math.min(columns, Math.floor(position(us))));
   return { column, ticks: linear ? roundTicks(first, last, columns / charWidth) : sorted, toScale: linear };
 }
+
+/** The end of the time for which a client waited. */
+export const endOf = ({ waitedUntilUs, returnUs }: OperationInterval): number => waitedUntilUs ?? returnUs;
+
+/**
+ * The position of each time on an axis that is not to scale. Neighbours are one unit apart. If a
+ * client waited between them, they get another unit for each factor of ten by which that wait
+ * exceeds the fastest operation, or a millisecond.
+ */
+function spaceTicks(times: readonly number[], operations: readonly OperationInterval[]): readonly number[] {
+  const ended = operations.filter((op) => Number.isFinite(endOf(op)));
+  const unitUs = Math.max(
+    1000,
+    minOf(
+      ended.map((op) => endOf(op) - op.callUs),
+      Number.POSITIVE_INFINITY,
+    ),
+  );
+  let offset = 0;
+  return times.map((us, i) => {
+    const fromUs = times[i - 1];
+    if (fromUs === undefined) return 0;
+    const isWaiting = ended.some((op) => op.callUs <= fromUs && endOf(op) >= us);
+    offset += isWaiting ? String(Math.floor((us - fromUs) / unitUs)).length : 1;
+    return offset;
+  });
+}
+
+/** The time that a client spent on an operation with no known result, such as ` after 7 s`. */
+export const describeTimeWaited = ({ waitedUntilUs, callUs }: OperationInterval): string =>
+  waitedUntilUs === undefined || waitedUntilUs === callUs ? '' : ` after ${formatDuration(waitedUntilUs - callUs)}`;
 
 /** Returns ticks at round intervals from `first`, at least 14 columns apart. */
 function roundTicks(first: number, last: number, columns: number): readonly number[] {
@@ -171,7 +206,8 @@ function drawTicks(canvas: Canvas, axis: Axis, right: number): void {
 const STATUS_STYLES: Readonly<Record<OperationInterval['status'], TextStyle>> = { ok: 'ok', fail: 'fail', unknown: 'unknown' };
 export const STATUS_SYMBOLS: Readonly<Record<OperationInterval['status'], string>> = { ok: '✓', fail: '✗', unknown: '?' };
 
-function drawOperation(canvas: Canvas, row: number, op: OperationInterval, axis: Axis, left: number, right: number): void {
+/** Returns the number of rows used. */
+function drawOperation(canvas: Canvas, row: number, op: OperationInterval, axis: Axis, left: number, right: number): number {
   const open = op.returnUs === Number.POSITIVE_INFINITY;
   const marked = op.mark !== undefined;
   // A write made by the system itself has no command number.
@@ -183,16 +219,19 @@ function drawOperation(canvas: Canvas, row: number, op: OperationInterval, axis:
   const to = open ? right : Math.max(from + 1, axis.column(op.returnUs));
   const style: TextStyle = marked ? 'stale' : STATUS_STYLES[op.status];
   canvas.fill(row, from, to + 1, open ? '╌' : '─', style);
+  if (op.waitedUntilUs !== undefined) canvas.fill(row, from, axis.column(op.waitedUntilUs), '─', style);
   canvas.put(row, from, '├', style);
   canvas.put(row, to, open ? '▶' : '┤', style);
   const inside = to - from - 1;
   const fits = textWidth(op.label) <= inside;
   if (fits) canvas.put(row, from + 1, op.label);
-  const outcome = `${STATUS_SYMBOLS[op.status]} ${op.status}${op.result === '' ? '' : ` ${op.result}`}`;
+  const outcome = `${STATUS_SYMBOLS[op.status]} ${op.status}${describeTimeWaited(op)}${op.result === '' ? '' : ` ${op.result}`}`;
   const suffix = [
     ...(fits ? [] : [op.label, ' ']),
     { text: outcome, style: STATUS_STYLES[op.status] },
     ...(op.stale === true ? ['  ', { text: 'STALE', style: 'stale' as const }] : []),
   ];
-  canvas.put(row, to + 2, clipLine(suffix, canvas.width - to - 2));
+  const { column, lines } = placeLabel(suffix, [from, to], [left, canvas.width - 1]);
+  for (const [i, line] of lines.entries()) canvas.put(row + i, column, line);
+  return lines.length;
 }

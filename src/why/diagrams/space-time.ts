@@ -245,10 +245,10 @@ class DiagramBuilder {
     this.addEvent(row, formatExplanationRule(rule, facts, this.context.names), as);
   }
 
-  /** Marks the point at which a quorum is reached: `2 of 2`. */
+  /** Marks the point at which a quorum is reached. */
   private addQuorum(row: number): void {
     const { need, have } = this.context.trace.need(row);
-    if (need > 1 && have.length === need) this.addEvent(row, `${have.length} of ${need}`, 'accent');
+    if (need > 1 && have.length === need) this.addEvent(row, `has the ${need} responses it needs`, 'accent');
   }
 
   private addFault(row: number): void {

@@ -133,15 +133,15 @@ function describeLoss({ trace, names, describe }: StepContext, row: number): Lin
 }
 
 const LOSS_LABELS = {
-  cut: 'cut',
-  loss: 'loss',
-  down: 'down',
+  cut: 'link cut',
+  loss: 'packet loss',
+  down: 'node down',
   off: 'no power',
   'old-connection': 'connection broken',
 } as const;
 
-/** A short label for the cause of a message loss, with the command number: `cut (2)`. */
+/** A short label for the cause of a message loss, such as `link cut (command 2)`. */
 export function formatLossReason(trace: Trace, row: number): string {
   const { why, command } = trace.loss(row);
-  return command === 0 ? LOSS_LABELS[why] : `${LOSS_LABELS[why]} (${command})`;
+  return command === 0 ? LOSS_LABELS[why] : `${LOSS_LABELS[why]} (command ${command})`;
 }

@@ -4,6 +4,7 @@ import { type ReaderState, runStateOf } from '../../../reader/state/reader-state
 import { type CommandRow, commandRows, type QuestionView, questionViewOf } from '../../../reader/state/selectors.ts';
 import { LABELS, predictionVerdict } from '../../../reader/wording/labels.ts';
 import type { Line } from '../../../view/block.ts';
+import { hasLaneHeadings } from '../../../view/diagram/figure.ts';
 import { lineWidth, wrapLine } from '../../../view/line-layout.ts';
 import { render } from '../../../view/render.ts';
 import type { RowRenderer } from './renderer.ts';
@@ -14,7 +15,7 @@ import type { RowRenderer } from './renderer.ts';
 const RESULT_GAP = 3;
 
 /** Renders each command with its result, followed by the question or the feedback. */
-export function renderExampleRun(reading: ReaderState, run: RunPart, draw: RowRenderer): readonly string[] {
+export function renderExampleRun(reading: ReaderState, run: RunPart, draw: RowRenderer, pageHeight: number): readonly string[] {
   const { state } = runStateOf(reading, run);
   const isSelected = reading.selectedRun === run || (reading.selectedRun === undefined && state === 'new');
   const bar: Line = [{ text: isSelected ? '▶ ' : '▌ ', style: isSelected || state !== 'done' ? 'accent' : 'dim' }];
@@ -23,7 +24,7 @@ export function renderExampleRun(reading: ReaderState, run: RunPart, draw: RowRe
   const view = questionViewOf(reading, run);
   return [
     ...(run.title === undefined ? [] : [draw.line([{ text: run.title, style: 'strong' }])]),
-    ...rows.flatMap((row) => renderCommand(row, bar, column, draw)),
+    ...rows.flatMap((row) => renderCommand(row, bar, column, draw, pageHeight)),
     ...(view === undefined ? [] : ['', ...renderQuestion(view, draw)]),
     ...(run.lesson === undefined || state !== 'done' ? [] : ['', ...draw.markdown(run.lesson)]),
   ];
@@ -53,6 +54,7 @@ export function renderCommand(
   bar: Line,
   column: number,
   draw: RowRenderer,
+  pageHeight: number,
   marker: Line = bar,
 ): readonly string[] {
   const command: Line = [...marker, { text: source, style: 'command' }];
@@ -71,8 +73,18 @@ export function renderCommand(
     ...more.map((line) => draw.line([...bar, ' '.repeat(fits ? column : 2), ...line])),
     ...settings.map((setting) => draw.line([...bar, '  ', { text: setting, style: 'command' }])),
     ...(failedExpectation === undefined ? [] : draw.wrap([...bar, { text: LABELS.unexpectedResult(failedExpectation), style: 'lost' }], 2)),
-    ...render(output, { ...draw.look, width: available }).map((row) => `  ${row}`),
+    ...output.flatMap((block) => {
+      const rows = render([block], { ...draw.look, width: available }).map((row) => `  ${row}`);
+      // The first page also has the command.
+      return hasLaneHeadings(block) ? repeatHeading(rows, pageHeight - 1) : rows;
+    }),
   ];
+}
+
+/** Splits a diagram into parts of at most `height` rows. Pages break at the blank rows between. */
+function repeatHeading([heading = '', ...rows]: readonly string[], height: number): readonly string[] {
+  const size = Math.max(2, height - 1);
+  return [heading, ...rows.flatMap((row, i) => (i > 0 && i % size === 0 ? ['', heading, row] : row))];
 }
 
 /** The question, followed by its choices or by the verdict on the reader's answer. */

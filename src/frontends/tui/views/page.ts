@@ -80,7 +80,7 @@ export function renderPart(state: TuiState, part: PagePart, draw: RowRenderer): 
     case 'comparison':
       return renderNodeComparison(part, reading.comparisons.get(part), draw);
     case 'run':
-      return renderExampleRun(reading, part, draw);
+      return renderExampleRun(reading, part, draw, computeLayout(state).bodyHeight);
     case 'exercise': {
       const draft = state.presentation === undefined && revealedParts(reading).at(-1) === part ? editor.line.text : '';
       return renderExercise(exerciseViewOf(reading, part, 'keyboard'), draft, computeLayout(state).bodyHeight, draw);

@@ -9,7 +9,7 @@ import { type Line, styled } from '../../../view/block.ts';
 import type { RenderedMarkdown } from '../markdown/render.ts';
 import type { TuiState } from '../state/tui-state.ts';
 import { renderCommand, renderQuestion, resultColumn } from './example-run.ts';
-import { computeLayout } from './layout.ts';
+import { computeLayout, type ScreenLayout } from './layout.ts';
 import { renderPart } from './page.ts';
 import { findPageBreaks } from './page-breaks.ts';
 import { createRowRenderer, type RowRenderer } from './renderer.ts';
@@ -42,14 +42,16 @@ export function renderPresentationPage(state: State): PresentationPage {
  */
 const lastPieceOf = (part: PagePart | undefined): number => (part?.kind === 'run' ? part.lines.length : 0);
 
+/** The layout without any overlay or command panel, so that opening one moves no page break. */
+const pageLayoutOf = (state: State): ScreenLayout =>
+  computeLayout({ ...state, overlay: undefined, panel: { ...state.panel, open: false } });
+
 /** Renders what the step adds, after at most one screen of earlier content. */
 function renderScreens(state: State): Screens {
   const { presentation, reading } = state;
   const { parts } = currentScene(presentation);
   const { from } = currentStep(presentation);
-  // Compute the layout without any overlay or command panel, so that opening one does not move the
-  // page breaks.
-  const { width, bodyHeight } = computeLayout({ ...state, overlay: undefined, panel: { ...state.panel, open: false } });
+  const { width, bodyHeight } = pageLayoutOf(state);
   const draw = createRowRenderer(width, state.look);
   const pieces: RenderedMarkdown[] = [];
   let firstNewRow = 0;
@@ -102,13 +104,19 @@ function asPiece(rows: readonly string[]): RenderedMarkdown {
 function renderPiece(state: State, at: PageLocation, draw: RowRenderer): RenderedMarkdown {
   const part = currentScene(state.presentation).parts[at.part];
   if (part === undefined) return EMPTY_PIECE;
-  if (part.kind === 'run') return renderRunPiece(state, part, at, draw);
+  if (part.kind === 'run') return renderRunPiece(state, part, at, draw, pageLayoutOf(state).bodyHeight);
   const { rows, blocks } = part.kind === 'text' ? draw.prose(part.nodes) : asPiece(renderPart(state, part, draw));
   return { rows: [...rows, ''], blocks };
 }
 
 /** Lines after the next command are hidden, unless an open question is about them. */
-function renderRunPiece({ presentation, reading }: State, run: RunPart, { part, line }: PageLocation, draw: RowRenderer): RenderedMarkdown {
+function renderRunPiece(
+  { presentation, reading }: State,
+  run: RunPart,
+  { part, line }: PageLocation,
+  draw: RowRenderer,
+  pageHeight: number,
+): RenderedMarkdown {
   const { state, recording } = runStateOf(reading, run);
   const step = currentStep(presentation);
   const cursor = state === 'playing' ? step.from : step.pending;
@@ -131,7 +139,7 @@ function renderRunPiece({ presentation, reading }: State, run: RunPart, { part, 
   const comment = source.statements.length === 0 ? source.source.trim() : row?.seen === true && source.remark ? `  # ${source.remark}` : '';
   return asPiece([
     ...(line === 0 && run.title !== undefined ? [draw.line([styled(run.title, 'strong')])] : []),
-    ...(row === undefined ? [] : renderCommand(row, bar, resultColumn(reading, draw.width), draw, marker)),
+    ...(row === undefined ? [] : renderCommand(row, bar, resultColumn(reading, draw.width), draw, pageHeight, marker)),
     ...(comment === '' || line > nextLine ? [] : draw.wrap([...bar, styled(comment, 'dim')], 4)),
   ]);
 }

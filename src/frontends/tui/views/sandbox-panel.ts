@@ -4,6 +4,7 @@ import { revealedParts } from '../../../reader/state/reader-state.ts';
 import { LABELS } from '../../../reader/wording/labels.ts';
 import { commandsToTry } from '../../../reader/wording/suggestions.ts';
 import type { Line } from '../../../view/block.ts';
+import { hasLaneHeadings } from '../../../view/diagram/figure.ts';
 import { render } from '../../../view/render.ts';
 import type { TuiState } from '../state/tui-state.ts';
 import { computeLayout } from './layout.ts';
@@ -39,10 +40,15 @@ export function renderSandboxPanel(state: TuiState): RenderedPanel {
     return { rows, height: Math.min(maxHeight, rows.length), top: 0 };
   }
   const entries = panel.log.map((entry) => renderEntryCached(entry, draw));
-  const rows = entries.flat();
+  const all = entries.flat();
+  const rows = all.map(({ text }) => text);
   const newest = entries.at(-1)?.length ?? 0;
   const height = Math.min(maxHeight, rows.length);
-  return { rows, height, top: Math.min(Math.max(0, rows.length - Math.max(newest, height) + panel.scrollOffset), rows.length - height) };
+  const top = Math.min(Math.max(0, rows.length - Math.max(newest, height) + panel.scrollOffset), rows.length - height);
+  // Pages overlap, so a diagram's heading can cover the first row.
+  const heading = height > 2 ? all[top]?.heading : undefined;
+  if (heading !== undefined) rows[top] = heading;
+  return { rows, height, top };
 }
 
 /** Keeps a whole exercise visible, provided that a command and its output still fit below it. */
@@ -54,17 +60,23 @@ function reservedPageRows(state: TuiState, body: number): number {
   return Math.max(minimum, Math.min(rows.length - (partStarts.at(-1) ?? 0), body - MIN_PANEL_ROWS));
 }
 
-/** Log entries are immutable, and the panel is measured several times per key press. */
-const entryCache = new WeakMap<CommandLogEntry, { readonly width: number; readonly rows: readonly string[] }>();
+interface LogRow {
+  readonly text: string;
+  /** The lane headings of the diagram that the row belongs to. */
+  readonly heading?: string | undefined;
+}
 
-function renderEntryCached(entry: CommandLogEntry, draw: RowRenderer): readonly string[] {
+/** Log entries are immutable, and the panel is measured several times per key press. */
+const entryCache = new WeakMap<CommandLogEntry, { readonly width: number; readonly rows: readonly LogRow[] }>();
+
+function renderEntryCached(entry: CommandLogEntry, draw: RowRenderer): readonly LogRow[] {
   const cached = entryCache.get(entry);
   const rows = cached?.width === draw.width ? cached.rows : renderEntry(entry, draw);
   entryCache.set(entry, { width: draw.width, rows });
   return rows;
 }
 
-function renderEntry({ command, blocks, remark }: CommandLogEntry, draw: RowRenderer): readonly string[] {
+function renderEntry({ command, blocks, remark }: CommandLogEntry, draw: RowRenderer): readonly LogRow[] {
   const typed =
     command === undefined
       ? []
@@ -75,12 +87,16 @@ function renderEntry({ command, blocks, remark }: CommandLogEntry, draw: RowRend
           ],
           2,
         );
-  const output = render(blocks, { ...draw.look, width: Math.max(2, draw.width - 2) }).map((row) => `  ${row}`);
+  const output = blocks.flatMap((block) => {
+    const rows = render([block], { ...draw.look, width: Math.max(2, draw.width - 2) }).map((row) => `  ${row}`);
+    const heading = hasLaneHeadings(block) ? rows[0] : undefined;
+    return rows.map((text) => ({ text, heading }));
+  });
   const remarkRows = remark === undefined ? [] : draw.indent(4, (inner) => inner.markdown(remark));
   return [
-    ...typed,
+    ...typed.map((text) => ({ text })),
     ...output,
-    ...remarkRows.map((row, i) => (i === 0 ? `  ${draw.line([{ text: '▸', style: 'accent' }])}${row.slice(3)}` : row)),
+    ...remarkRows.map((row, i) => ({ text: i === 0 ? `  ${draw.line([{ text: '▸', style: 'accent' }])}${row.slice(3)}` : row })),
   ];
 }
 

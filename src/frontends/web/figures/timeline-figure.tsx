@@ -5,6 +5,8 @@ import { formatDuration } from '../../../core/units.ts';
 import {
   type Axis,
   axisOf,
+  describeTimeWaited,
+  endOf,
   type FaultBand,
   formatTick,
   type OperationInterval,
@@ -87,8 +89,11 @@ function drawHistory(data: TimelineData, operations: readonly OperationInterval[
 type LabelLine = readonly [request: string, outcome: string];
 
 /** The request and its outcome share a line if they fit. */
-function labelLines({ label, status, result, stale, mark }: OperationInterval, width: number): readonly LabelLine[] {
-  const outcome = [`${STATUS_SYMBOLS[status]} ${result || status}`, stale && 'stale'].filter(Boolean).join(' · ');
+function labelLines(operation: OperationInterval, width: number): readonly LabelLine[] {
+  const { label, status, result, stale, mark } = operation;
+  const outcome = [`${STATUS_SYMBOLS[status]} ${result || status}${describeTimeWaited(operation)}`, stale && 'stale']
+    .filter(Boolean)
+    .join(' · ');
   const wrapOutcome = (text: string): readonly LabelLine[] => wrapLabel(text, width).map((line) => ['', line]);
   const violation = mark ? wrapOutcome(mark) : [];
   if (labelWidth(`${label} ${outcome}`) <= width) return [[`${label} `, outcome], ...violation];
@@ -114,9 +119,17 @@ function drawOperation(operation: OperationInterval, lines: readonly LabelLine[]
         <tspan className="figure-muted">{n === 0 ? '·' : n}</tspan> {clipLabel(client, plot.left - labelWidth(`${n}  `))}
       </text>
       <path className="figure-grid" d={`M${plot.left} 0H${plot.width}`} />
-      {Number.isFinite(returnUs) ? (
-        <rect className="figure-fill" x={from} y={-4} width={Math.max(3, plot.axis.column(returnUs) - from - 1)} height={8} rx={3} />
-      ) : (
+      {Number.isFinite(endOf(operation)) && (
+        <rect
+          className="figure-fill"
+          x={from}
+          y={-4}
+          width={Math.max(3, plot.axis.column(endOf(operation)) - from - 1)}
+          height={8}
+          rx={3}
+        />
+      )}
+      {!Number.isFinite(returnUs) && (
         <>
           <path className="figure-stroke figure-dashed" d={`M${from} 0H${plot.width - 8}`} />
           <path className="figure-fill" d={`M${from} -4h3v8h-3zM${plot.width} 0l-8 -4v8z`} />
