@@ -2,6 +2,7 @@ import { type MachineId, NO_OP, type OpId } from '../core/ids.ts';
 import type { ExplanationRule } from '../sim/explanation-rules.ts';
 import {
   TRACE_AWAITS,
+  TRACE_CAPTION,
   TRACE_FAULT,
   TRACE_FINISHED,
   TRACE_INVOKED,
@@ -15,7 +16,10 @@ import { type Moment, RANKS } from './moment.ts';
 import { type Sentence, sentenceFrom } from './sentence.ts';
 
 /** What the trace says about one event. */
-export type EventDescription = Pick<Moment, 'rank' | 'sentences' | 'request' | 'result'>;
+export interface EventDescription extends Pick<Moment, 'rank' | 'sentences' | 'request' | 'result'> {
+  /** True if a sentence names the data that the node stored. */
+  readonly namesChange?: boolean;
+}
 
 const RANK_BY_EFFECT: Readonly<Record<ExplanationRule['effect'], number>> = {
   elected: RANKS.decision,
@@ -33,18 +37,22 @@ const RANK_BY_EFFECT: Readonly<Record<ExplanationRule['effect'], number>> = {
 /** A caption has room for this many decisions. */
 const MAX_DECISIONS = 2;
 
-/** Describes the trace rows from `first` on, or returns undefined if they are routine. */
+/**
+ * Describes the trace rows from `first` on, or returns undefined if they are routine. `findChange`
+ * lists the data that the event stored.
+ */
 export function describeEvent(
   trace: Trace,
   first: number,
   commandText: (n: number) => string,
   isLowerLayer: boolean,
+  findChange: () => string,
 ): EventDescription | undefined {
-  const decisions: { readonly rank: number; readonly sentence: Sentence }[] = [];
+  const decisions: { readonly rank: number; readonly sentence: Sentence; readonly change: string | undefined }[] = [];
   let found: EventDescription | undefined;
   let progress: EventDescription | undefined;
   for (let row = first; row <= trace.length; row++) {
-    const op = trace.op[row] as OpId;
+    const op = trace.op[trace.kind[row] === TRACE_CAPTION ? first : row] as OpId;
     switch (trace.kind[row]) {
       case TRACE_INVOKED:
         found = { rank: RANKS.essential, sentences: [], request: op };
@@ -55,12 +63,16 @@ export function describeEvent(
       case TRACE_FAULT:
         found ??= { rank: RANKS.essential, sentences: [describeFault(trace.fault(row), commandText)] };
         break;
+      case TRACE_CAPTION:
       case TRACE_REASON: {
         const { rule, facts } = trace.because(row);
         const { caption = rule.template, effect } = rule;
         if (caption === null || (isLowerLayer && !isDisruption(effect, op))) break;
-        const sentence = sentenceFrom((names) => formatExplanationRule({ ...rule, template: caption }, facts, names, commandText));
-        decisions.push({ rank: Math.max(RANK_BY_EFFECT[effect], op === NO_OP ? RANKS.detail : RANKS.setback), sentence });
+        const change = caption.includes('{change}') ? findChange() : undefined;
+        if (change === '') break;
+        const allFacts = change === undefined ? facts : { ...facts, change };
+        const sentence = sentenceFrom((names) => formatExplanationRule({ ...rule, template: caption }, allFacts, names, commandText));
+        decisions.push({ rank: Math.max(RANK_BY_EFFECT[effect], op === NO_OP ? RANKS.detail : RANKS.setback), sentence, change });
         break;
       }
       case TRACE_AWAITS:
@@ -76,7 +88,7 @@ export function describeEvent(
     ...(found?.sentences ?? []),
     ...decisions.filter((decision) => main.includes(decision)).map(({ sentence }) => sentence),
   ];
-  return { rank: main[0]?.rank ?? RANKS.detail, ...found, sentences };
+  return { rank: main[0]?.rank ?? RANKS.detail, ...found, sentences, namesChange: main.some(({ change }) => change !== undefined) };
 }
 
 /** A lower layer is shown when it changes its leader or turns down a client's request. */

@@ -62,6 +62,17 @@ function list(texts: readonly string[]): string {
   );
 }
 
+/** The values, pending values and hints that a node has gained, and its deletions. May be empty. */
+export function listStoredData(old: NodeOverview, node: NodeOverview): string {
+  const keys = new Set(node.values.map(({ key }) => key));
+  const added = (['values', 'unread', 'hints'] as const).flatMap((part) => addedEntries(old[part], node[part]));
+  const removed = old.values.flatMap(({ key }) => (keys.has(key) ? [] : [{ key, value: null }]));
+  const texts = [...added, ...removed].map((entry) =>
+    entry.value === null ? `the deletion of ${displayValue(entry.key)}` : textOf(entry),
+  );
+  return texts.length === 0 ? '' : list([...new Set(texts)]);
+}
+
 function describeData(machine: MachineId, old: NodeOverview, node: NodeOverview): readonly Sentence[] {
   const keys = new Set(node.values.map(({ key }) => key));
   const stored = addedEntries(old.values, node.values).map(textOf);

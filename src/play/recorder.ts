@@ -6,7 +6,7 @@ import { TRACE_FAULT, TRACE_LOST, TRACE_TIMER, type Trace } from '../sim/trace.t
 import type { ClusterOverview } from '../view/view-model.ts';
 import { describeEvent, type EventDescription } from './describe-event.ts';
 import { type Moment, RANKS } from './moment.ts';
-import { describeChanges, pictureOf } from './picture-changes.ts';
+import { describeChanges, listStoredData, pictureOf } from './picture-changes.ts';
 import { retryKeyOf } from './sentence.ts';
 
 /** Later moments are only counted, which bounds the memory that a long run takes. */
@@ -58,8 +58,9 @@ export class Recorder {
     this.lastRow = trace.length;
     const isLowerLayer = process !== undefined && this.lowerLayers.has(process);
     if (isLowerLayer) this.lowerLayerRows.add(row);
-    const event = describeEvent(trace, row, (n) => this.texts.get(n) ?? '', isLowerLayer);
     const machine = trace.machine[row] as MachineId;
+    const commandText = (n: number): string => this.texts.get(n) ?? '';
+    const event = describeEvent(trace, row, commandText, isLowerLayer, () => this.findChange(machine));
     const isChanged = (event !== undefined || this.isWorthInspecting(row, process)) && this.hasChanged(machine);
     if (event === undefined && !isChanged) return;
     if (isChanged || event?.rank === RANKS.essential) {
@@ -88,6 +89,11 @@ export class Recorder {
     return name !== undefined && pictureOf(nodeOverview(this.state, name, machine)) !== this.pictures[machine];
   }
 
+  private findChange(machine: MachineId): string {
+    const old = this.cluster.nodes[machine];
+    return old === undefined ? '' : listStoredData(old, nodeOverview(this.state, old.name, machine));
+  }
+
   private add(row: number, machine: MachineId, event: EventDescription | undefined, isChanged: boolean): void {
     const key = event === undefined || event.rank === RANKS.essential ? undefined : `${machine} ${retryKeyOf(event.sentences)}`;
     const original = key === undefined || isChanged ? undefined : this.retried.get(key);
@@ -100,7 +106,7 @@ export class Recorder {
     const { roles, data } = describeChanges(previous, this.cluster);
     const stated = event?.sentences ?? [];
     // A decision or fault explains a new role better than the name of the role does.
-    const sentences = [...stated, ...(stated.length === 0 ? roles : []), ...data];
+    const sentences = [...stated, ...(stated.length === 0 ? roles : []), ...(event?.namesChange ? [] : data)];
     const rank = roles.length + data.length > 0 ? RANKS.essential : event?.rank;
     if (rank === undefined) return;
     const moment: Moment = {

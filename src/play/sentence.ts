@@ -1,4 +1,6 @@
 import type { MachineId } from '../core/ids.ts';
+import { NODE_REFERENCE, nodeReference } from '../core/references.ts';
+import { escapeForTerminal } from '../core/text.ts';
 import { formatNameList } from '../why/index.ts';
 
 /**
@@ -7,13 +9,10 @@ import { formatNameList } from '../why/index.ts';
  */
 export type Sentence = readonly (string | readonly MachineId[])[];
 
-/** Encloses a machine's id while a template is filled in. Users cannot type this character. */
-const MARK = '\0';
-
 /** Builds a sentence with a function that formats text, given a way to name machines. */
 export const sentenceFrom = (format: (names: (machine: MachineId) => string) => string): Sentence =>
-  format((machine) => `${MARK}${machine}${MARK}`)
-    .split(MARK)
+  format(nodeReference)
+    .split(NODE_REFERENCE)
     .map((part, i) => (i % 2 === 0 ? part : [Number(part)]))
     .filter((part) => part !== '');
 
@@ -49,7 +48,8 @@ export function formatSentence(sentence: Sentence, names: (machine: MachineId) =
     .map((part, i) => {
       if (typeof part !== 'string') return formatNameList(part.map(names));
       const subject = sentence[i - 1];
-      return typeof subject === 'object' && subject.length > 1 ? agreeWithPlural(part, i === 1 ? sentence.slice(1) : []) : part;
+      const isPlural = typeof subject === 'object' && subject.length > 1;
+      return escapeForTerminal(isPlural ? agreeWithPlural(part, i === 1 ? sentence.slice(1) : []) : part);
     })
     .join('');
   // Names keep their spelling, and so does a term such as `kubelet` or `etcd` after an article.

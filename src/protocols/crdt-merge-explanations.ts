@@ -1,4 +1,5 @@
 import type { OpId } from '../core/ids.ts';
+import { commandReference, nodeReference } from '../core/references.ts';
 import type { ExplanationRule, RuleFact } from '../sim/explanation-rules.ts';
 import { defineRules } from '../sim/explanation-rules.ts';
 import { type CrdtItem, type DottedCrdt, itemsOfKind, latestItem } from './crdt.ts';
@@ -37,7 +38,7 @@ export const crdtMergeExplanations = defineRules({
 type ReasonRecorder = ((rule: ExplanationRule, facts: Readonly<Record<string, RuleFact>>) => void) | undefined;
 
 function describeItem({ value, by }: CrdtItem): string {
-  return `${value instanceof StringSet ? `{${value.toArray().join(' ')}}` : (value ?? 'a deletion')} ({command:${by}})`;
+  return `${value instanceof StringSet ? `{${value.toArray().join(' ')}}` : (value ?? 'a deletion')} (${commandReference(by)})`;
 }
 
 /**
@@ -50,10 +51,12 @@ export function explainMergedValue(because: ReasonRecorder, crdt: DottedCrdt): v
   const elements = itemsOfKind(crdt, 'set');
   if (shares.length > 1)
     because(crdtMergeExplanations.summed, {
-      parts: shares.map(({ value, dot }) => `${value} from {node:${nodeOfActor(dot.server)}}`).join(' and '),
+      parts: shares.map(({ value, dot }) => `${value} from ${nodeReference(nodeOfActor(dot.server))}`).join(' and '),
     });
   else if (elements.length > 0)
-    because(crdtMergeExplanations.joined, { parts: elements.map(({ path, by }) => `${path.slice(1)} ({command:${by}})`).join(' and ') });
+    because(crdtMergeExplanations.joined, {
+      parts: elements.map(({ path, by }) => `${path.slice(1)} (${commandReference(by)})`).join(' and '),
+    });
 }
 
 /**

@@ -1,6 +1,7 @@
 import type { Copyable } from '../core/copy.ts';
 import { type MachineId, NO_MACHINE, type OpId } from '../core/ids.ts';
 import { compareCodeUnits, insertSorted } from '../core/order.ts';
+import { nodeReference } from '../core/references.ts';
 
 /**
  * An entry of a version vector (Parker et al., 1983): a server, its number of updates, and its
@@ -30,7 +31,7 @@ export const nodeOfActor = (actor: MachineId): MachineId => actor % EPOCH_STRIDE
 
 /** Formats an actor as `a`, or as `a.2` in epoch 2, with a placeholder for the node's name. */
 export function formatActor(actor: MachineId): string {
-  return `{node:${nodeOfActor(actor)}}${actor < EPOCH_STRIDE ? '' : `.${Math.floor(actor / EPOCH_STRIDE)}`}`;
+  return `${nodeReference(nodeOfActor(actor))}${actor < EPOCH_STRIDE ? '' : `.${Math.floor(actor / EPOCH_STRIDE)}`}`;
 }
 
 export function vectorCountOf(vector: VersionVector, server: MachineId): number {

@@ -1,4 +1,5 @@
 import { isClient, type MachineId } from '../core/ids.ts';
+import { expandNodeReferences } from '../core/references.ts';
 import { formatDuration } from '../core/units.ts';
 import { assertDefined } from '../core/unreachable.ts';
 import type { Machine } from '../sim/entities.ts';
@@ -96,9 +97,9 @@ export function inspectNode(state: SessionState, machineId: MachineId): NodeStat
   };
 }
 
-/** Replaces placeholders such as `{node:0}` with node names. */
+/** Replaces node references with node names. */
 export function substituteNodeNames(state: SessionState, text: string): string {
-  return text.includes('{node:') ? text.replace(/\{node:(\d+)\}/g, (_, index) => state.name(Number(index))) : text;
+  return expandNodeReferences(text, (node) => state.name(node));
 }
 
 export function nodeConditionOf(node: Machine): NodeOverview['condition'] {

@@ -13,8 +13,14 @@ export interface ExplanationRule {
    * it first.
    */
   readonly summary?: string;
-  /** Replaces `template` in the captions of `play`. Null if the decision is only noise there. */
+  /**
+   * Replaces `template` in the captions of `play`. Null if the decision is only noise there.
+   * `{change}` stands for the data that the handler stored, such as "x = 2". A caption with it is
+   * left out if there is none.
+   */
   readonly caption?: string | null;
+  /** Set if only `play` shows the rule. */
+  readonly isCaptionOnly?: true;
   /** Replaces `summary` if the operation never received a response. */
   readonly unansweredSummary?: string;
   /** Explains why a replica that has applied this write can still return a different result. */
@@ -70,6 +76,13 @@ export function defineRules<K extends string>(rules: Record<K, Omit<ExplanationR
   for (const id of Object.keys(rules) as K[]) out[id] = { id, ...rules[id] };
   return out;
 }
+
+/** A rule for a step that `play` narrates, but that would only lengthen `why` and `diagram`. */
+export const captionOnly = (template: string, effect: ExplanationRule['effect'] = 'stored'): Omit<ExplanationRule, 'id'> => ({
+  template,
+  effect,
+  isCaptionOnly: true,
+});
 
 /** The responses that an operation is waiting for. It is recorded again whenever it changes. */
 export interface WaitCondition {

@@ -19,7 +19,7 @@ import { closeCall, openNetworkCall, sendCallMessage } from './network/calls.ts'
 import { sendToPeer } from './network/delivery.ts';
 import type { CallTimeouts, Effects, Env, Milestone, Outcome, Value } from './process.ts';
 import { isBackgroundTimer } from './program.ts';
-import { TRACE_AWAITS, TRACE_REASON } from './trace.ts';
+import { TRACE_AWAITS, TRACE_CAPTION, TRACE_REASON, type TracedReason } from './trace.ts';
 
 const NO_PEERS: readonly MachineId[] = [];
 
@@ -54,7 +54,7 @@ export class HandlerContext implements Env<unknown, unknown>, Effects<unknown> {
   }
 
   setTracing(on: boolean): void {
-    this.because = on ? (rule, facts) => this.addTraceRow(TRACE_REASON, this.op, { rule, facts }) : undefined;
+    this.because = on ? (rule, facts) => this.addReason({ rule, facts }) : undefined;
     this.awaits = on ? (op, need) => this.addTraceRow(TRACE_AWAITS, op, need) : undefined;
   }
 
@@ -63,6 +63,11 @@ export class HandlerContext implements Env<unknown, unknown>, Effects<unknown> {
       listener &&
       ((kind, text) =>
         listener({ kind, atUs: this.world.nowUs, text: text.replace('{leader}', this.process.kind.spec.leaderTitle ?? 'leader') }));
+  }
+
+  private addReason(reason: TracedReason): void {
+    if (reason.rule.isCaptionOnly) this.addTraceRow(TRACE_CAPTION, NO_OP, reason);
+    else this.addTraceRow(TRACE_REASON, this.op, reason);
   }
 
   private addTraceRow(kind: number, op: OpId, data: unknown): void {

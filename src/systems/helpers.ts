@@ -2,6 +2,7 @@ import type { MachineId } from '../core/ids.ts';
 import type { Json } from '../core/json-value-type.ts';
 import { compareCodeUnits } from '../core/order.ts';
 import { isProblem, Problem } from '../core/problem.ts';
+import { nodeReference } from '../core/references.ts';
 import type { ResultMessageFormat } from '../core/result-message-types.ts';
 import { clipInput } from '../core/text.ts';
 import { parseDuration } from '../core/units.ts';
@@ -206,7 +207,7 @@ export function inspectQuorumNode<K>(machine: Machine, process: string, view: (c
     details: [
       ['role', role],
       ...keys.flatMap(({ key, ...copy }) => formatSiblingRows(`key ${key}`, copy)),
-      ...hintViews.flatMap(({ home, key, ...copy }) => formatSiblingRows(`hint for {node:${home}}: ${key}`, copy)),
+      ...hintViews.flatMap(({ home, key, ...copy }) => formatSiblingRows(`hint for ${nodeReference(home)}: ${key}`, copy)),
       ...(down.length === 0 ? [] : [['considered down', formatNodeList(down)] as const]),
     ],
     json: {
@@ -225,7 +226,7 @@ export function inspectQuorumNode<K>(machine: Machine, process: string, view: (c
 export const DOWN_NODE_STATE: NodeState = { role: 'down', stats: [], entries: [], details: [['role', 'down']], json: { role: 'down' } };
 
 export function formatNodeList(nodes: readonly MachineId[]): string {
-  return nodes.length > 4 ? `${nodes.length} nodes` : nodes.map((node) => `{node:${node}}`).join(' ');
+  return nodes.length > 4 ? `${nodes.length} nodes` : nodes.map((node) => nodeReference(node)).join(' ');
 }
 
 /** Formats a value as detail rows, drawing concurrent versions as the branches of a tree. */
@@ -264,7 +265,11 @@ function buildLogTable<K>({ records, durable }: Disk<QuorumLogRecord<K>>, view: 
     if (record.kind === 'count') return [];
     if (record.kind === 'reaped') return [[record.key, 'tombstone removed', '']];
     const description =
-      record.kind === 'copy' ? 'write' : record.kind === 'hint' ? `hint for {node:${record.home}}` : `handed off to {node:${record.home}}`;
+      record.kind === 'copy'
+        ? 'write'
+        : record.kind === 'hint'
+          ? `hint for ${nodeReference(record.home)}`
+          : `handed off to ${nodeReference(record.home)}`;
     return [
       [
         record.key,

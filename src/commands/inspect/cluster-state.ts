@@ -71,7 +71,8 @@ const stateCommand: Command<WordToken | null> = {
       const nodeState = inspectNode(state, node.self);
       const name = state.name(node.self);
       const condition = nodeConditionOf(node);
-      nodes[name] = { condition, ...JSON.parse(substituteNodeNames(context.state, JSON.stringify(nodeState.json))) };
+      const json = JSON.stringify(nodeState.json, (_, value) => (typeof value === 'string' ? substituteNodeNames(state, value) : value));
+      nodes[name] = { condition, ...JSON.parse(json) };
       const title: Line = [styled(name, 'node'), condition === 'up' ? '' : `  ${condition}`];
       const left = { title: '', align: 'left' } as const;
       const rows = nodeState.details.map(([label, value]): Line[] => [[`  ${label}`], [value]]);

@@ -1,4 +1,5 @@
 import { type MachineId, NO_MACHINE, NO_OP } from '../../core/ids.ts';
+import { commandReference } from '../../core/references.ts';
 import { entriesFrom, lastIndex, truncateLog } from '../raft/log.ts';
 import { traceForOp } from '../raft/trace.ts';
 import { etcdRules as rules } from './rules.ts';
@@ -11,7 +12,7 @@ import type { EtcdEffects, EtcdEnv, EtcdMemberChange, EtcdState, ForcedRecovery,
 export function forceNewCluster(env: EtcdEnv, { raft }: EtcdState, effects: EtcdEffects, command: number): void {
   const recovery: ForcedRecovery = { command, survivor: env.self, removed: env.peers.filter((peer) => peer !== env.self) };
   for (const { op } of entriesFrom(raft.log, raft.commit + 1, lastIndex(raft.log)))
-    if (op !== NO_OP) traceForOp(effects, op, rules.discardedByRecovery, { node: env.self, restart: `{command:${command}}` });
+    if (op !== NO_OP) traceForOp(effects, op, rules.discardedByRecovery, { node: env.self, restart: commandReference(command) });
   truncateLog(raft.log, raft.commit + 1);
   raft.savedIndex = raft.commit;
   const changes: readonly EtcdMemberChange[] = [
@@ -25,7 +26,7 @@ export function forceNewCluster(env: EtcdEnv, { raft }: EtcdState, effects: Etcd
 }
 
 export function traceRecovery(effects: EtcdEffects, { survivor, command }: ForcedRecovery): void {
-  effects.because?.(rules.forcedNewCluster, { node: survivor, restart: `{command:${command}}` });
+  effects.because?.(rules.forcedNewCluster, { node: survivor, restart: commandReference(command) });
 }
 
 /** True if the peer is outside the recovered cluster, so its log may have diverged. */
@@ -48,6 +49,6 @@ export function onRemovalNotice(
 ): void {
   // A node that was itself forced into a new cluster no longer dials the sender.
   if (!raft.voters.includes(from)) return;
-  effects.because?.(rules.removedMemberExited, { node: env.self, from, restart: `{command:${command}}` });
+  effects.because?.(rules.removedMemberExited, { node: env.self, from, restart: commandReference(command) });
   effects.exit(command);
 }

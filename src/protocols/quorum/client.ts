@@ -1,5 +1,6 @@
 import { SharedMap } from '../../core/copy.ts';
 import type { OpId } from '../../core/ids.ts';
+import { commandReference } from '../../core/references.ts';
 import { defineRules } from '../../sim/explanation-rules.ts';
 import type { CallTimeouts, Env, Outcome, Process } from '../../sim/process.ts';
 import { type ClientState, createClientLibrary, type PendingRequest, type ReasonRecorder, type ReplyAction } from '../client-library.ts';
@@ -191,5 +192,5 @@ function notACartError(key: string, value: StoredValue): string {
  * {parking} (command 5, …)`.
  */
 function describeSiblings(siblings: readonly Sibling[]): string {
-  return siblings.map(({ value, by }) => `${formatValueOrCart(value)} ({command:${by}})`).join(' and ');
+  return siblings.map(({ value, by }) => `${formatValueOrCart(value)} (${commandReference(by)})`).join(' and ');
 }

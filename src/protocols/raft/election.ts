@@ -1,4 +1,5 @@
 import { type MachineId, NO_MACHINE } from '../../core/ids.ts';
+import { nodeReference } from '../../core/references.ts';
 import { sendAfterPersist, sortNodeIds } from './durability.ts';
 import { becomeReplicate, majoritySize, resetProgress } from './follower-progress.ts';
 import { lastIndex, lastTerm } from './log.ts';
@@ -42,7 +43,7 @@ function becomeLeader(env: RaftEnv, raft: RaftState, effects: RaftEffects): void
   reset(env, raft, effects, raft.term);
   raft.role = 'leader';
   raft.lead = env.self;
-  effects.announce?.('election', `{node:${env.self}} was elected {leader} for term ${raft.term}`);
+  effects.announce?.('election', `${nodeReference(env.self)} was elected {leader} for term ${raft.term}`);
   initLeaderProgress(env, raft);
   effects.because?.(rules.elected, { node: env.self, term: raft.term, votes, need: majoritySize(raft.voters.length) });
   // The empty entry lets the leader commit entries of earlier terms (section 5.4.2 of the paper,

@@ -1,4 +1,5 @@
 import { type MachineId, NO_MACHINE, NO_OP, type OpId } from '../../core/ids.ts';
+import { nodeReference } from '../../core/references.ts';
 import { applyUpTo, onSynced } from './apply-transactions.ts';
 import { lookForLeader } from './election.ts';
 import { zkRules } from './rules.ts';
@@ -174,7 +175,7 @@ function nodesWithTxn(env: ZkEnv, { loggedZxid, learners }: LeaderState, zxid: Z
 function establishLeadership(env: ZkEnv, zk: ZkState, effects: ZkEffects, leading: LeaderState): void {
   const have = nodesWithTxn(env, leading, lastZxid(zk));
   if (leading.serving || !leading.syncStarted || !have.includes(env.self) || have.length < quorumSize(env.size)) return;
-  effects.announce?.('election', `{node:${env.self}} was elected {leader} for epoch ${leading.epoch}`);
+  effects.announce?.('election', `${nodeReference(env.self)} was elected {leader} for epoch ${leading.epoch}`);
   leading.serving = true;
   zk.serving = true;
   zk.committed = lastZxid(zk);

@@ -1,6 +1,7 @@
 import type { MachineId } from '../../core/ids.ts';
 import type { Json } from '../../core/json-value-type.ts';
 import { compareCodeUnits } from '../../core/order.ts';
+import { nodeReference } from '../../core/references.ts';
 import { EMPTY_LWW_ROW, isEmptyRow, type LwwRow, mergeLwwRows, NO_TIMESTAMP, newestTimestamp } from '../../protocols/last-write-wins.ts';
 import type { Disk } from '../../sim/disk.ts';
 import type { Machine } from '../../sim/entities.ts';
@@ -106,7 +107,7 @@ function detailRows(
   }
   for (const hint of hints) {
     rows.push([
-      `hint for {node:${hint.target}}`,
+      `hint for ${nodeReference(hint.target)}`,
       `${hint.key} @${newestTimestamp(hint.row)}${hint.id > state.lastFlushedHintId ? ', not yet flushed' : ''}`,
     ]);
   }
@@ -127,7 +128,7 @@ function describeRow(row: LwwRow): string {
   const parts: string[] = [];
   if (row.value !== null) parts.push(`${row.value} @${row.ts}`);
   for (const cell of row.cells.values()) {
-    const name = cell.path.startsWith('c') ? `shard of {node:${Number(cell.path.slice(1))}}` : cell.path.slice(1);
+    const name = cell.path.startsWith('c') ? `shard of ${nodeReference(Number(cell.path.slice(1)))}` : cell.path.slice(1);
     parts.push(
       cell.value === null ? `${name} removed @${cell.ts}` : cell.path.startsWith('c') ? `${name}: ${cell.value}` : `${name} @${cell.ts}`,
     );
@@ -161,7 +162,7 @@ function recordRow(record: CommitLogRecord): [string, string, string] {
     case 'paxos':
       return ['paxos', record.key, `promised ${record.state.promised.ts}`];
     case 'hint stored':
-      return ['hint', record.hint.key, `for {node:${record.hint.target}}: ${describeRow(record.hint.row)}`];
+      return ['hint', record.hint.key, `for ${nodeReference(record.hint.target)}: ${describeRow(record.hint.row)}`];
     case 'hint gone':
       return ['hint', '', 'delivered or expired'];
   }

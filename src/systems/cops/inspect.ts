@@ -1,4 +1,5 @@
 import { compareCodeUnits } from '../../core/order.ts';
+import { nodeReference } from '../../core/references.ts';
 import type { Machine } from '../../sim/entities.ts';
 import type { NodeState } from '../system.ts';
 import { recoverState } from './server.ts';
@@ -45,7 +46,7 @@ export function inspect(machine: Machine): NodeState {
       ],
       rows: records.map((write) => [
         String(lamportTimeOf(write.version)),
-        `{node:${originNodeOf(write.version)}}`,
+        nodeReference(originNodeOf(write.version)),
         `${write.key}=${write.value ?? 'none'}`,
         formatDependencies(write),
       ]),
@@ -54,7 +55,7 @@ export function inspect(machine: Machine): NodeState {
 }
 
 function formatWrite({ value, version }: CopsWrite): string {
-  return `${value ?? 'none'} @${lamportTimeOf(version)} from {node:${originNodeOf(version)}}`;
+  return `${value ?? 'none'} @${lamportTimeOf(version)} from ${nodeReference(originNodeOf(version))}`;
 }
 
 function formatDependencies({ dependencies }: CopsWrite): string {

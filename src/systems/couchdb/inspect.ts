@@ -1,5 +1,6 @@
 import type { Json } from '../../core/json-value-type.ts';
 import { compareCodeUnits } from '../../core/order.ts';
+import { nodeReference } from '../../core/references.ts';
 import type { Machine } from '../../sim/entities.ts';
 import type { LogTable, NodeState, StoredEntry } from '../system.ts';
 import {
@@ -24,7 +25,7 @@ export function inspect(machine: Machine): NodeState {
   const unsyncedRows =
     state === undefined
       ? []
-      : [...state.unsyncedKeys].map(([peer, keys]): [string, string] => [`pending for {node:${peer}}`, keys.join(', ')]);
+      : [...state.unsyncedKeys].map(([peer, keys]): [string, string] => [`pending for ${nodeReference(peer)}`, keys.join(', ')]);
   return {
     role,
     stats: conflictCount === 0 ? [] : [['conflicts', String(conflictCount)]],

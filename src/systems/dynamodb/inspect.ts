@@ -1,5 +1,6 @@
 import { SharedMap } from '../../core/copy.ts';
 import { compareCodeUnits } from '../../core/order.ts';
+import { nodeReference } from '../../core/references.ts';
 import { replayWal } from '../../protocols/raft/durability.ts';
 import { lastIndex } from '../../protocols/raft/log.ts';
 import { describeRaftMessage as describeLog } from '../../protocols/raft/message-labels.ts';
@@ -101,12 +102,14 @@ function inspectRegion(machine: Machine): NodeState {
   const unreplicated = [...(region?.unreplicatedKeys ?? [])];
   return {
     role,
-    stats: unreplicated.length === 0 ? [] : [['pending for', unreplicated.map(([peer]) => `{node:${peer}}`).join(' ')]],
+    stats: unreplicated.length === 0 ? [] : [['pending for', unreplicated.map(([peer]) => nodeReference(peer)).join(' ')]],
     entries: items.map(({ key, value, ts }) => ({ key, value, version: `@${ts}`, ...(value === null ? { hidden: true } : {}) })),
     details: [
       ['role', role],
-      ...items.map(({ key, value, ts, region: from }) => [`item ${key}`, `${value ?? 'deleted'} @${ts} from {node:${from}}`] as const),
-      ...unreplicated.map(([peer, keys]) => [`pending for {node:${peer}}`, keys.join(', ')] as const),
+      ...items.map(
+        ({ key, value, ts, region: from }) => [`item ${key}`, `${value ?? 'deleted'} @${ts} from ${nodeReference(from)}`] as const,
+      ),
+      ...unreplicated.map(([peer, keys]) => [`pending for ${nodeReference(peer)}`, keys.join(', ')] as const),
     ],
     json: { role, items: Object.fromEntries(items.map(({ key, value, ts }) => [key, { value, ts }])) },
   };

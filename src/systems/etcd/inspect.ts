@@ -1,6 +1,7 @@
 import { NO_OP } from '../../core/ids.ts';
 import type { Json } from '../../core/json-value-type.ts';
 import { compareCodeUnits } from '../../core/order.ts';
+import { nodeReference } from '../../core/references.ts';
 import { formatDuration } from '../../core/units.ts';
 import { applyToStore, createEtcdStore, restoreStore } from '../../protocols/etcd/store.ts';
 import type { EtcdState, EtcdStore, EtcdWriteCommand } from '../../protocols/etcd/types.ts';
@@ -38,7 +39,7 @@ function inspectMemory(memory: EtcdState, disk: Disk<unknown>): NodeState {
     ],
     entries: [...storedValues(store), ...unappliedWrites(memory, disk)],
     protocolLines: [
-      `term ${raft.term}${campaigning ? `, ${granted}/${quorum} ${voteKind}` : raft.vote < 0 || raft.role === 'leader' ? '' : `, voted {node:${raft.vote}}`}`,
+      `term ${raft.term}${campaigning ? `, ${granted}/${quorum} ${voteKind}` : raft.vote < 0 || raft.role === 'leader' ? '' : `, voted ${nodeReference(raft.vote)}`}`,
       formatLogEnd(raft.log.entries.items, raft.commit),
     ],
     details: detailRows(memory),
@@ -97,8 +98,8 @@ function detailRows(memory: EtcdState): NodeState['details'] {
   const rows: [string, string][] = [
     ['role', raft.role],
     ['term', String(raft.term)],
-    ['voted for', raft.vote < 0 ? 'none' : `{node:${raft.vote}}`],
-    ['leader', raft.lead < 0 ? 'none' : `{node:${raft.lead}}`],
+    ['voted for', raft.vote < 0 ? 'none' : nodeReference(raft.vote)],
+    ['leader', raft.lead < 0 ? 'none' : nodeReference(raft.lead)],
     ['commit index', String(raft.commit)],
     ['applied index', String(raft.applied)],
     ['last index', `${lastIndex(raft.log)} (term ${lastTerm(raft.log)})`],
@@ -197,9 +198,9 @@ function formatEntry(entry: RaftEntry): string {
   const command = entry.command as EtcdWriteCommand | MemberChange;
   switch (command.kind) {
     case 'add-member':
-      return entry.op === NO_OP ? 'add a member' : `add member {node:${command.member}}`;
+      return entry.op === NO_OP ? 'add a member' : `add member ${nodeReference(command.member)}`;
     case 'remove-member':
-      return `remove member {node:${command.member}}`;
+      return `remove member ${nodeReference(command.member)}`;
     case 'put':
       return `put ${command.key} ${command.value}`;
     case 'revoke':

@@ -1,4 +1,5 @@
 import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
+import { nodeReference } from '../../core/references.ts';
 import { assertDefined } from '../../core/unreachable.ts';
 import { applyEdits, evaluateMutation, regionFromEdits } from './region.ts';
 import { rules } from './rules.ts';
@@ -118,7 +119,7 @@ function advanceStage(env: ServerEnv, server: RegionServerState, effects: HBaseE
     if (!wal.online) {
       effects.because?.(rules.opened, { server: env.self, edits: wal.edits.length });
       if (effects.because !== undefined) traceLostEdits(env, server, effects, wal);
-      effects.announce?.('failover', `{node:${env.self}} took over the region`);
+      effects.announce?.('failover', `${nodeReference(env.self)} took over the region`);
       server.region = regionFromEdits([]);
     }
     wal.online = true;

@@ -1,5 +1,6 @@
 import { SharedMap } from '../../core/copy.ts';
 import { type MachineId, NO_MACHINE, NO_OP, type OpId } from '../../core/ids.ts';
+import { nodeReference } from '../../core/references.ts';
 import { createLogShippingState, type ReplicationLogEntry, traceForEachOp } from '../../protocols/log-shipping/index.ts';
 import { WRITE_BACK_US } from '../../sim/disk.ts';
 import type { Process } from '../../sim/process.ts';
@@ -191,7 +192,7 @@ function beginEpoch(env: BrokerEnv, state: BrokerState, effects: KafkaEffects, {
   logShipping.follow(env, state, effects, leader === env.self ? NO_MACHINE : leader);
   if (leader !== env.self) return;
   logShipping.becomePrimary(env, state, effects, epoch);
-  effects.announce?.('failover', `{node:${leader}} became the partition leader for epoch ${epoch}`);
+  effects.announce?.('failover', `${nodeReference(leader)} became the partition leader for epoch ${epoch}`);
   const highestRecordId = log.items.reduce((most, { change }) => Math.max(most, change.id), NO_OP);
   state.leaderState = {
     epochStartOffset: log.length,

@@ -1,4 +1,5 @@
 import { compareCodeUnits } from '../../core/order.ts';
+import { nodeReference } from '../../core/references.ts';
 import type { EtcdState } from '../../protocols/etcd/types.ts';
 import { replayWal } from '../../protocols/raft/durability.ts';
 import type { RaftRecord } from '../../protocols/raft/types.ts';
@@ -134,7 +135,12 @@ function inspectWorker(machine: Machine, workloadNames: readonly string[]): Node
       ['running', pods.length === 0 ? 'none' : pods.join(', ')],
       ...(kubelet === undefined
         ? []
-        : [['kubelet', `uses the API server on {node:${kubelet.informer.servers[kubelet.informer.serverIndex]}}`] as const]),
+        : [
+            [
+              'kubelet',
+              `uses the API server on ${nodeReference(kubelet.informer.servers[kubelet.informer.serverIndex] as number)}`,
+            ] as const,
+          ]),
       [
         'assigned pods',
         assignedPods.map(({ key, object }) => `${objectNameOf(key)}${(object as Pod).deleting ? ' (terminating)' : ''}`).join(', ') ||
@@ -194,7 +200,7 @@ function buildReplicaLogTable(machine: Machine): LogTable {
     ],
     rows: [...writes.values()]
       .filter(({ key }) => !key.startsWith('leases/'))
-      .map(({ key, origin, current }) => [`{node:${origin}}`, current === null ? `delete ${key}` : `${key} ${current.value}`]),
+      .map(({ key, origin, current }) => [nodeReference(origin), current === null ? `delete ${key}` : `${key} ${current.value}`]),
     note: 'leases and compacted writes are omitted',
   };
 }

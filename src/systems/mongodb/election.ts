@@ -1,4 +1,5 @@
 import { type MachineId, NO_MACHINE, NO_OP } from '../../core/ids.ts';
+import { nodeReference } from '../../core/references.ts';
 import { errors } from './errors.ts';
 import { advanceCommitPoint, appendToOplog, oplogShipping, opTime, replyToClient } from './oplog.ts';
 import { rules } from './rules.ts';
@@ -203,7 +204,7 @@ function countVote(env: MongoEnv, member: MemberState, effects: MongoEffects, fr
     unreachable: unreachablePeers(env, member),
   });
   member.role = 'elected';
-  effects.announce?.('election', `{node:${env.self}} was elected primary for term ${member.term}`);
+  effects.announce?.('election', `${nodeReference(env.self)} was elected primary for term ${member.term}`);
   resetElectionTimer(env, member, effects);
   if (findPeerAhead(env, member) === NO_MACHINE) becomePrimaryIfCaughtUp(env, member, effects);
   else broadcastHeartbeat(env, member, effects);

@@ -1,4 +1,5 @@
 import { compareCodeUnits } from '../../core/order.ts';
+import { nodeReference } from '../../core/references.ts';
 import type { Machine } from '../../sim/entities.ts';
 import type { LeaderProbe, LogTable, NodeState } from '../system.ts';
 import { oplogShipping, readRollbackFile, recoverMember } from './oplog.ts';
@@ -27,7 +28,7 @@ export function inspect(machine: Machine): NodeState {
       ['role', role],
       ...stats,
       ['commit point', commit === 0 ? 'unknown' : String(commit)],
-      ...(role === 'secondary' ? [['sync source', source < 0 ? 'none' : `{node:${source}}`] as const] : []),
+      ...(role === 'secondary' ? [['sync source', source < 0 ? 'none' : nodeReference(source)] as const] : []),
       ...documents.map(([key, value]) => [`key ${key}`, String(value)] as const),
       ...(removed.length === 0 ? [] : [['rollback/…/removed.….bson', removed.join(', ')] as const]),
     ],

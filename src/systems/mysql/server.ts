@@ -1,4 +1,5 @@
 import { NO_OP, type OpId } from '../../core/ids.ts';
+import { nodeReference } from '../../core/references.ts';
 import type { LogShippingMessage, ReplicationLogEntry } from '../../protocols/log-shipping/index.ts';
 import { encodeTerm, termNumberOf } from '../../protocols/log-shipping/log.ts';
 import { sqlRules } from '../../protocols/mvcc/rules.ts';
@@ -222,7 +223,7 @@ function promote(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, caused
     encodeTerm(termNumberOf(Math.max(state.term, state.log.items.at(-1)?.term ?? 0)) + 1, env.self),
   );
   effects.because?.(rules.promoted, { node: env.self, causedBy });
-  effects.announce?.('failover', `{node:${env.self}} was promoted to source`);
+  effects.announce?.('failover', `${nodeReference(env.self)} was promoted to source`);
   const { errants } = state;
   if (errants.length === 0) return {};
   // Errant transactions are in this server's binlog, and with GTIDs its replicas fetch every

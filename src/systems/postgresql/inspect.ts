@@ -1,4 +1,5 @@
 import type { Json } from '../../core/json-value-type.ts';
+import { nodeReference } from '../../core/references.ts';
 import type { ConnectedReplica, ReplicationLogEntry } from '../../protocols/log-shipping/index.ts';
 import { termNumberOf } from '../../protocols/log-shipping/log.ts';
 import { inspectRows } from '../../protocols/mvcc/row-versions.ts';
@@ -120,7 +121,7 @@ function standbyDetails(state: PgState, { self }: Machine, config: PgConfig, all
   const progress = { receive_lsn: formatLsn(state.flushed), replay_lsn: formatLsn(state.applied), paused: state.paused };
   return {
     details: [
-      ['upstream', `{node:${state.source}}`],
+      ['upstream', nodeReference(state.source)],
       ['received', progress.receive_lsn],
       ['replayed', `${progress.replay_lsn}${state.paused ? ', paused' : ''}`],
       [

@@ -1,5 +1,6 @@
 import type { Json } from '../../core/json-value-type.ts';
 import { compareCodeUnits } from '../../core/order.ts';
+import { nodeReference } from '../../core/references.ts';
 import { applyCounterResets, type CrdtItem, type DottedCrdt, itemsOfKind } from '../../protocols/crdt.ts';
 import { formatVersionVector } from '../../protocols/version-vector.ts';
 import type { Machine } from '../../sim/entities.ts';
@@ -44,7 +45,7 @@ function formatCrdtValue(crdt: DottedCrdt): string {
 function componentRows(crdt: DottedCrdt): readonly (readonly [string, string])[] {
   const part = ({ path, value, dot }: CrdtItem): [string, string] => [
     path.startsWith('s') ? path.slice(1) : String(value),
-    `({node:${dot.server}},${dot.count})`,
+    `(${nodeReference(dot.server)},${dot.count})`,
   ];
   const registers = itemsOfKind(crdt, 'register');
   const all = [...registers, ...itemsOfKind(crdt, 'counter'), ...itemsOfKind(crdt, 'set')].map(part);

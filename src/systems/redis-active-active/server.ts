@@ -1,5 +1,6 @@
 import { SharedList, SharedMap } from '../../core/copy.ts';
 import type { MachineId, OpId } from '../../core/ids.ts';
+import { commandReference } from '../../core/references.ts';
 import {
   applyCounterResets,
   type CrdtUpdate,
@@ -117,7 +118,7 @@ function explainMerges(effects: InstanceEffects, key: string, stored: DottedCrdt
   explainLastWriteWins(effects.because, crdt);
   const counterReset = latestItem(itemsOfKind(stored, 'reset'));
   if (counterReset !== undefined && itemsOfKind(crdt, 'counter').length > 0)
-    effects.because?.(rules.reset, { by: `{command:${counterReset.by}}`, rest: counterValue(crdt) });
+    effects.because?.(rules.reset, { by: commandReference(counterReset.by), rest: counterValue(crdt) });
   const elements = itemsOfKind(crdt, 'set').length;
   if (elements > 0 && elements < crdt.items.length) effects.because?.(rules.typeConflict, { key, type: redisTypeOf(crdt) });
 }

@@ -1,5 +1,6 @@
 import { NO_MACHINE, NO_OP } from '../../core/ids.ts';
 import { compareCodeUnits } from '../../core/order.ts';
+import { nodeReference } from '../../core/references.ts';
 import type { ReplicationLogEntry } from '../../protocols/log-shipping/index.ts';
 import type { Machine } from '../../sim/entities.ts';
 import type { LeaderProbe, LogTable, NodeState } from '../system.ts';
@@ -40,14 +41,14 @@ export function inspect(machine: Machine, config: object): NodeState {
       ...(!up || master
         ? []
         : [
-            ['master', `{node:${redis.source === NO_MACHINE ? machine.self : redis.source}}`] as const,
+            ['master', nodeReference(redis.source === NO_MACHINE ? machine.self : redis.source)] as const,
             ['master_link_status', link ?? ''] as const,
           ]),
-      ...(up && master ? [['replicas', [...redis.replicas.values()].map(({ at }) => `{node:${at}}`).join(' ')] as const] : []),
+      ...(up && master ? [['replicas', [...redis.replicas.values()].map(({ at }) => nodeReference(at)).join(' ')] as const] : []),
       ['offset', String(redis.log.length)],
       ...(sentinelState === undefined
         ? []
-        : [['Sentinel', `master {node:${sentinelState.master}}, epoch ${sentinelState.configEpoch}`] as const]),
+        : [['Sentinel', `master ${nodeReference(sentinelState.master)}, epoch ${sentinelState.configEpoch}`] as const]),
     ],
     json: {
       role,

@@ -1,4 +1,5 @@
 import { type MachineId, NO_MACHINE, NO_OP, type OpId } from '../../core/ids.ts';
+import { nodeReference } from '../../core/references.ts';
 import { logShipping, replicationInfo } from './replication.ts';
 import { rules } from './rules.ts';
 import { makeReplicationId, type RedisEffects, type RedisEnv, type RedisState, replicationIdEpoch } from './types.ts';
@@ -14,7 +15,7 @@ export function setReplicationSource(env: RedisEnv, state: RedisState, effects: 
     const { term, log } = state;
     const last = log.items.at(-1)?.term ?? term;
     logShipping.becomePrimary(env, state, effects, makeReplicationId(replicationIdEpoch(Math.max(term, last)) + 1, state.runId));
-    effects.announce?.('failover', `{node:${self}} was promoted to master`);
+    effects.announce?.('failover', `${nodeReference(self)} was promoted to master`);
     state.needsFullResync = false;
     // Keep the old replication id (replid2), so that the old master's replicas can resync
     // partially.

@@ -1,4 +1,5 @@
 import { Problem } from '../../core/problem.ts';
+import { commandReference } from '../../core/references.ts';
 import {
   addSetElement,
   assignRegister,
@@ -76,7 +77,7 @@ export function resolveMapFields(map: DottedCrdt): readonly { readonly field: st
   return [...names].map((field) => {
     const fieldState = extractField(map, field);
     const [value, rule] = resolveField(fieldType(field), fieldState);
-    const from = fieldState.items.map(({ by }) => `{command:${by}}`).join(' and ');
+    const from = fieldState.items.map(({ by }) => commandReference(by)).join(' and ');
     return { field, value, why: fieldState.items.length > 1 ? `${rule}: ${from}` : from };
   });
 }

@@ -1,5 +1,6 @@
 import { pushAll } from '../../core/arrays.ts';
 import type { MachineId } from '../../core/ids.ts';
+import { COMMAND_REFERENCE, expandNodeReferences } from '../../core/references.ts';
 import { formatDuration } from '../../core/units.ts';
 import type { ExplanationRule, RuleFact, RuleFacts } from '../../sim/explanation-rules.ts';
 import { formatNameList } from './format.ts';
@@ -7,6 +8,7 @@ import { formatNameList } from './format.ts';
 /** Returns the display name of a server or client. */
 export type NameLookup = (proc: MachineId) => string;
 
+const PARENTHESISED_COMMAND = new RegExp(`(\\(?)${COMMAND_REFERENCE.source}`, 'g');
 const PLACEHOLDER = /\{([A-Za-z][A-Za-z0-9]*)(?::(node|nodes|time))?\}/g;
 
 /**
@@ -23,11 +25,11 @@ export function formatExplanationRule(
 }
 
 /**
- * Expands `{command:6}` to "`remove cart milk` (command 6)", without nesting parentheses. Without
- * `textOf`, only the number is given.
+ * Expands a command reference to "`remove cart milk` (command 6)", without nesting parentheses.
+ * Without `textOf`, only the number is given.
  */
 export function expandCommandReferences(text: string, textOf?: (command: number) => string): string {
-  return text.replace(/(\(?)\{command:(\d+)\}/g, (_, parenthesis: string, n: string) => {
+  return text.replace(PARENTHESISED_COMMAND, (_, parenthesis: string, n: string) => {
     if (textOf === undefined) return `${parenthesis}command ${n}`;
     const quoted = `\`${textOf(Number(n))}\``;
     return parenthesis === '' ? `${quoted} (command ${n})` : `(${quoted}, command ${n}`;
@@ -55,8 +57,7 @@ function formatFact(fact: RuleFact, kind: string | undefined, names: NameLookup,
     case 'time':
       return formatDuration(requireNumber(fact, owner));
     default:
-      // A substituted string can itself contain node placeholders, so expand those too.
-      return (Array.isArray(fact) ? fact.join(', ') : String(fact)).replace(/\{node:(\d+)\}/g, (_, proc) => names(Number(proc)));
+      return expandNodeReferences(Array.isArray(fact) ? fact.join(', ') : String(fact), names);
   }
 }
 

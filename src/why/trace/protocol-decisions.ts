@@ -1,5 +1,6 @@
-import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
+import { type MachineId, NO_MACHINE, NO_OP, type OpId } from '../../core/ids.ts';
 import { compareNumbers } from '../../core/order.ts';
+import { expandNodeReferences, nodeReference } from '../../core/references.ts';
 import { formatDuration } from '../../core/units.ts';
 import type { ExplanationRule } from '../../sim/explanation-rules.ts';
 import { TRACE_REASON } from '../../sim/trace.ts';
@@ -136,7 +137,12 @@ export function formatSummaryClauses(
     const recorder = trace.machine[row] as MachineId;
     const subject = mentioned.includes(recorder) ? recorder : mentioned[0];
     const hasSingleSubject = subject !== undefined && (subject === recorder || mentioned.length === 1);
-    const key = fillTemplate(template, facts, (proc) => (hasSingleSubject && proc === subject ? '\u0000' : builder.name(proc)), rule.id);
+    const key = fillTemplate(
+      template,
+      facts,
+      (proc) => (hasSingleSubject && proc === subject ? nodeReference(NO_MACHINE) : builder.name(proc)),
+      rule.id,
+    );
     const machineIds = groups.get(key)?.procs ?? new Set();
     if (hasSingleSubject) machineIds.add(subject);
     // A repeated reason moves to the position of its last occurrence.
@@ -144,7 +150,7 @@ export function formatSummaryClauses(
     groups.set(key, { row, procs: machineIds });
   }
   return [...groups].map(([key, { procs: machineIds }]) => {
-    const text = key.replaceAll('\u0000', builder.names([...machineIds].toSorted(compareNumbers)));
+    const text = expandNodeReferences(key, () => builder.names([...machineIds].toSorted(compareNumbers)));
     return expandCommandReferences(text, builder.context.commandText);
   });
 }

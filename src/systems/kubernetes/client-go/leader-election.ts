@@ -1,4 +1,5 @@
 import { NO_OP, type OpId } from '../../../core/ids.ts';
+import { nodeReference } from '../../../core/references.ts';
 import type { Lease } from '../objects.ts';
 import { canCommitWrites } from '../quiescence.ts';
 import { rules } from '../rules.ts';
@@ -109,7 +110,7 @@ export function onLeaseResponse(env: KubeEnv, effects: KubeEffects, candidate: L
   if (reply.kind !== 'written') return false;
   candidate.renewedUs = env.activeUs();
   if (candidate.isLeader) return false;
-  effects.announce?.('election', `{node:${env.self}} was elected the active ${candidate.process}`);
+  effects.announce?.('election', `${nodeReference(env.self)} was elected the active ${candidate.process}`);
   candidate.isLeader = true;
   effects.because?.(rules.leaseWon, { node: env.self, lease: candidate.key });
   return true;

@@ -1,4 +1,5 @@
 import type { MachineId } from '../../../core/ids.ts';
+import { nodeReference } from '../../../core/references.ts';
 import { listNodes } from '../client-go/indexer.ts';
 import { getCached, listCached } from '../client-go/informer.ts';
 import { type Lease, type Node, objectNameOf, type Pod, type StoredObject } from '../objects.ts';
@@ -160,7 +161,7 @@ export function evictPods(env: KubeEnv, manager: ControllerManagerState, effects
   if (limit === undefined) return;
   if (podsOnNode(manager, worker).length > 0) effects.because?.(rules.evicted, { node: env.self, worker, limit });
   const pods = podsOnNode(manager, worker).length;
-  if (pods > 0) effects.announce?.('eviction', `${pods === 1 ? '1 pod was' : `${pods} pods were`} evicted from {node:${worker}}`);
+  if (pods > 0) effects.announce?.('eviction', `${pods === 1 ? '1 pod was' : `${pods} pods were`} evicted from ${nodeReference(worker)}`);
   manager.health.evictionDue.add(worker);
   reconcileTaints(env, manager, effects);
 }

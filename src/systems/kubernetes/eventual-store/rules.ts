@@ -1,4 +1,5 @@
 import { NO_OP } from '../../../core/ids.ts';
+import { commandReference, nodeReference } from '../../../core/references.ts';
 import { newestTimestamp } from '../../../protocols/last-write-wins.ts';
 import { defineRules, type RuleFacts } from '../../../sim/explanation-rules.ts';
 import { NEW_READ } from '../rules.ts';
@@ -44,11 +45,11 @@ export function conflictFacts(winner: StoreWrite, loser: StoreWrite): RuleFacts 
   const held = newestTimestamp(winner.row);
   const reason =
     held > newestTimestamp(loser.row)
-      ? `which got a higher timestamp on {node:${winner.origin}}`
+      ? `which got a higher timestamp on ${nodeReference(winner.origin)}`
       : 'which won the tie between equal timestamps';
   return { object: winner.key, winner: describeWrite(winner), loser: describeWrite(loser), op: loser.command, held, reason };
 }
 
 function describeWrite({ command }: StoreWrite): string {
-  return command === NO_OP ? 'changes by a Kubernetes component' : `{command:${command}}`;
+  return command === NO_OP ? 'changes by a Kubernetes component' : commandReference(command);
 }

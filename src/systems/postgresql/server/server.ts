@@ -1,4 +1,5 @@
 import { type MachineId, NO_OP, type OpId } from '../../../core/ids.ts';
+import { nodeReference } from '../../../core/references.ts';
 import { createLogShippingState, type LogShippingMessage, type ReplicationLogEntry } from '../../../protocols/log-shipping/index.ts';
 import { encodeTerm } from '../../../protocols/log-shipping/log.ts';
 import { sqlRules } from '../../../protocols/mvcc/rules.ts';
@@ -178,7 +179,7 @@ function onAdmin(env: PgEnv, state: PgState, effects: PgEffects, call: OpId, adm
     const timeline = currentTimeline(state) + 1;
     wal.becomePrimary(env, state, effects, encodeTerm(timeline, env.self));
     effects.because?.(rules.promoted, { node: env.self, timeline });
-    effects.announce?.('failover', `{node:${env.self}} was promoted to primary`);
+    effects.announce?.('failover', `${nodeReference(env.self)} was promoted to primary`);
     // Write the end-of-recovery record, which starts the new timeline.
     wal.append(env, state, effects, { writes: [] });
   }
