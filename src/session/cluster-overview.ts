@@ -91,6 +91,9 @@ export function inspectNode(state: SessionState, machineId: MachineId): NodeStat
   const { note } = found;
   return {
     ...found,
+    entries: found.entries.map((entry) =>
+      entry.version === undefined ? entry : { ...entry, version: substituteNodeNames(state, entry.version) },
+    ),
     stats: found.stats.map(([name, value]) => [name, substituteNodeNames(state, value)]),
     details: found.details.map(([name, value]) => [substituteNodeNames(state, name), substituteNodeNames(state, value)]),
     ...(note === undefined ? {} : { note: substituteNodeNames(state, note) }),

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { cluster } from '../../src/library/index.ts';
+import { CommandError, cluster } from '../../src/library/index.ts';
 import { systems } from '../harness/systems.ts';
 
 const VIEWS = ['play', 'why', 'diagram', 'state', 'log', 'show'];
@@ -12,12 +12,14 @@ async function outputFor(system: string, value: string): Promise<string> {
     `set x ${value}`,
     `cas x other ${value}`,
     `append cart ${value}`,
+    `apply web image=${value}`,
     `partition ${last}`,
     `bob: set x ${value}`,
     `eve@${last}: set x ${value}`,
     'heal',
     'wait 2s',
-    `read x`,
+    'read x',
+    'get deployments -o wide',
   ];
   const rows = commands.flatMap((command) =>
     [command, ...VIEWS].flatMap((line) => {
@@ -25,7 +27,7 @@ async function outputFor(system: string, value: string): Promise<string> {
         return [simulated.run(line)];
       } catch (error) {
         // Not every system has every operation.
-        if (error.name !== 'CommandError') throw error;
+        if (!(error instanceof CommandError)) throw error;
         return [];
       }
     }),
@@ -39,7 +41,9 @@ describe.each(systems.map(({ name }) => name))("a user's text on %s", (system) =
     const output = await outputFor(system, `"${value}"`);
     const plain = await outputFor(system, `"${harmless}"`);
     expect(output).toContain(value);
-    expect(output).toBe(plain.replaceAll('ð', 'd'));
+    // CouchDB's revision ids are hashes of the value.
+    const withoutHashes = (text: string): string => (system === 'couchdb' ? text.replace(/[\da-f]/g, '#') : text);
+    expect(withoutHashes(output)).toBe(withoutHashes(plain.replaceAll('ð', 'd')));
     // The systems' own references were all expanded.
     expect(plain).not.toMatch(/(node|command):\d/);
   });
