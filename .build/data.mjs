@@ -10,6 +10,7 @@ const { load } = await import('js-yaml');
 
 const DATA_SETS = {
   glossary: () => listFiles('chapters/glossary', '.yaml').flatMap(readYaml),
+  landing: () => readYaml('chapters/landing.yaml'),
   practice: readSkills,
   'released-layout': () => readYaml('chapters/released-layout.yaml'),
 };

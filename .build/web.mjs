@@ -12,7 +12,8 @@ export async function buildWebAssets() {
     outdir: 'dist',
     platform: 'browser',
     format: 'iife', // A page opened from file:// can start only classic workers.
-    target: 'es2023',
+    // The versions of src/frontends/supported-browsers.ts. esbuild adds the CSS prefixes they need.
+    target: ['es2023', 'chrome123', 'firefox125', 'safari17.5', 'ios17.5'],
     charset: 'utf8', // Smaller than escapes, which Node decodes faster.
     splitting: false,
     banner: {},

@@ -32,8 +32,15 @@ const NEEDS_CHAPTER = /^(?:hunt .*)?expect\s+(?:not\s+)?promises(?:$|[\s"])/i;
 const MAX_QUOTED_LENGTH = 2000;
 
 /** Formats the script that `save` writes. `initial` is the cluster that the session opened with. */
-export function formatRecording(last: RecordedLine | undefined, current: TimelineEntry | undefined, initial: ClusterSetup): string {
-  const recorded = linesLeadingTo(current, last);
+export function formatRecording(
+  last: RecordedLine | undefined,
+  current: TimelineEntry | undefined,
+  initial: ClusterSetup,
+  fromLastUse: boolean,
+): string {
+  const all = linesLeadingTo(current, last);
+  const lastUse = all.findLastIndex(({ content }) => typeof content !== 'string' && content.statement.verb === 'use');
+  const recorded = fromLastUse && lastUse > 0 ? all.slice(lastUse) : all;
   const first = recorded.map(({ content }) => content).find((content) => typeof content !== 'string');
   const preamble = first?.statement.verb === 'use' ? [] : [formatUseCommand(initial)];
   const lines = [SCRIPT_HEADER, ...preamble];

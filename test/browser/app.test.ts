@@ -106,7 +106,7 @@ describe('layout', () => {
   });
 
   it('reaches the text, the glossary and a search result by keyboard', async () => {
-    const page = await openBook();
+    const page = await openBook('#1');
     await page.keyboard.press('Tab');
     expect(await focusedText(page)).toBe('Skip to the text');
     await page.keyboard.press('Enter');

@@ -13,6 +13,7 @@ test('a round starts from the header, leads to the teaching section and back, an
 
   await button(/^Read \d/).click();
   await button('Back to practice').waitFor();
+  expect(await page.locator('.book-notice').textContent()).toBe('');
   await page.goBack();
   await button('The same case with one change').click();
   await main.getByText('one change · 1 of 10').waitFor();
@@ -29,7 +30,7 @@ test('a round starts from the header, leads to the teaching section and back, an
 });
 
 test('a drill has its title once, and commands are suggested only after the answer', async () => {
-  const page = await openPage(await exportPage());
+  const page = await openPage(`${await exportPage()}#1`);
   const prompt = page.getByRole('textbox', { name: 'Command', exact: true });
   await prompt.fill('practice vector-timestamps');
   await prompt.press('Enter');

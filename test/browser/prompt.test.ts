@@ -7,7 +7,7 @@ const promptOf = (page: Page) => page.getByRole('textbox', { name: 'Command', ex
 const waitForOutput = (page: Page, text: string) => page.getByRole('log').getByText(text).first().waitFor();
 
 it('completes, recalls, runs pasted lines and downloads a script', async () => {
-  const page = await openPage(await exportPage());
+  const page = await openPage(`${await exportPage()}#1`);
   const prompt = promptOf(page);
   await prompt.fill('parti');
   await page.getByRole('group', { name: 'Completions' }).getByText('partition').waitFor();
@@ -44,6 +44,6 @@ it('runs, copies, cancels and closes links on a phone without a clipboard', asyn
   await page.goto(`${url}#run=hunt+two+leaders+runs=1000000`);
   await page.getByRole('button', { name: 'Cancel' }).click();
   await waitForOutput(page, 'interrupted');
-  await page.getByRole('button', { name: 'Close linked sandbox' }).click();
+  await page.getByRole('button', { name: 'Close playground' }).click();
   await page.waitForURL(({ hash }) => !hash.startsWith('#run='));
 });

@@ -1,9 +1,10 @@
 import glossary from '#data/glossary';
+import landing from '#data/landing';
 import practice from '#data/practice';
 import releasedLayout from '#data/released-layout';
 import { DATA_NAMES, type DataName, provideData } from '../../src/core/shipped-data.ts';
 
-const EMBEDDED: Readonly<Record<DataName, unknown>> = { glossary, practice, 'released-layout': releasedLayout };
+const EMBEDDED: Readonly<Record<DataName, unknown>> = { glossary, landing, practice, 'released-layout': releasedLayout };
 
 /** Provides all shipped data from inside the bundle, for tests and benchmarks. */
 export function provideEmbeddedData(): void {

@@ -86,10 +86,10 @@ export type ExerciseInput =
   | { readonly type: 'answer'; readonly text: string }
   | { readonly type: 'undo' | 'pass' | ExerciseVerb };
 
+/** `skip` has no button, because the page's "Do this later" already leads past an exercise. */
 export const HELP_ACTIONS: readonly ViewAction[] = [
   { label: 'Hint', input: 'hint' },
   { label: 'Solution', input: 'solution' },
-  { label: 'Skip', input: 'skip' },
 ];
 
 /** The mark that starts a checklist line. `held` is undefined until the line has been checked. */

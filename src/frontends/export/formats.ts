@@ -1,5 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { EmbeddedBook } from '../../book/embedded-book.ts';
+import { builtInLanding } from '../../book/landing.ts';
+import { parseTitle } from '../../book/markdown/fragment.ts';
 import type { Chapter } from '../../book/types.ts';
 import type { Problem } from '../../core/problem.ts';
 import type { DataName } from '../../core/shipped-data.ts';
@@ -43,8 +45,14 @@ const renderPage: Renderer = (input, scene) => {
   const book = { title, builtIn, sources, data: dataFor(input), storageId: storageIdOf(input), ...(start && { startScene: start.slug }) };
   const { images, warnings } = embedImages(chapters, input.folder);
   const { html, failures } = renderStaticBook(chapters, title, images);
-  return { text: renderHtmlDocument(book, html, readWebAssets()), failures, warnings };
+  return { text: renderHtmlDocument(book, describe(input), html, readWebAssets()), failures, warnings };
 };
+
+/** The text of a link preview. A folder of chapters has no summary of its own. */
+function describe(input: ExportInput): string {
+  if (input.builtIn) return builtInLanding().description;
+  return input.chapters.length === 1 ? parseTitle(firstChapter(input).summary) : '';
+}
 
 function withFailures(renderText: (...args: Parameters<Renderer>) => string): Renderer {
   return (input, scene) => ({
@@ -62,10 +70,11 @@ export const EXPORT_FORMATS: ReadonlyMap<string, Renderer> = new Map([
 ]);
 
 /** Only the built-in chapters have skills outside their own text. */
-function dataFor({ chapters }: ExportInput): EmbeddedBook['data'] {
+function dataFor({ builtIn, chapters }: ExportInput): EmbeddedBook['data'] {
   const load = (name: DataName): unknown => shippedData(name)();
   return {
     glossary: load('glossary'),
+    landing: builtIn ? load('landing') : undefined,
     'released-layout': load('released-layout'),
     practice: chapters.some(isBuiltInChapter) ? load('practice') : [],
   };

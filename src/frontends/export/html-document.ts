@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { gzipSync } from 'node:zlib';
 import type { EmbeddedBook } from '../../book/embedded-book.ts';
-import { escapeText } from './static/markup.ts';
+import { escapeText, voidElement } from './static/markup.ts';
 import type { WebAssets } from './web-assets.ts';
 
 const hashSource = (text: string): string => `'sha256-${createHash('sha256').update(text).digest('base64')}'`;
@@ -30,11 +30,27 @@ function encode(text: string): string {
   return compressed.toString('base64');
 }
 
+/** Three linked nodes. An inline icon also stops browsers from requesting /favicon.ico. */
+const ICON =
+  '<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 32 32"><rect width="32" height="32" rx="7" fill="#1d5a86"/>' +
+  '<path d="M16 9l8 14H8z" fill="none" stroke="#fff" stroke-width="1.6"/>' +
+  '<path d="M16 9h0M24 23h0M8 23h0" stroke="#fff" stroke-width="8" stroke-linecap="round"/></svg>';
+
+/** Metadata for search engines and link previews. A picture would need the page's own address. */
+function previewMetadata(title: string, description: string): string {
+  const tags: readonly Readonly<Record<string, string>>[] = [
+    { name: 'description', content: description },
+    { property: 'og:type', content: 'website' },
+    { property: 'og:title', content: title },
+    { property: 'og:description', content: description },
+  ];
+  return tags.flatMap((tag) => (tag['content'] === '' ? [] : [voidElement('meta', tag)])).join('\n');
+}
+
 /**
  * Builds the self-contained page. `staticHtml` is the text for print and for use without scripts.
  */
-export function renderHtmlDocument(book: EmbeddedBook, staticHtml: string, assets: WebAssets): string {
-  // The empty icon stops browsers from requesting /favicon.ico.
+export function renderHtmlDocument(book: EmbeddedBook, description: string, staticHtml: string, assets: WebAssets): string {
   return `<!doctype html>
 <html lang="en">
 <head>
@@ -45,7 +61,8 @@ export function renderHtmlDocument(book: EmbeddedBook, staticHtml: string, asset
 <meta name="color-scheme" content="light dark">
 <meta name="referrer" content="no-referrer">
 <title>${escapeText(book.title)}</title>
-<link rel="icon" href="data:,">
+${previewMetadata(book.title, description)}
+<link rel="icon" href="data:image/svg+xml,${encodeURIComponent(ICON)}">
 <script>${assets.loader}</script>
 <style>${assets.style}</style>
 </head>

@@ -7,6 +7,7 @@ import type { Chapter } from '../../book/types.ts';
 import { openSession } from '../../commands/index.ts';
 import { isProblem, type Problem } from '../../core/problem.ts';
 import { assertDefined } from '../../core/unreachable.ts';
+import { numberWorkshopScenes } from '../../reader/links/scene-numbers.ts';
 import { loadBookFolder } from '../io/book-folder.ts';
 import { builtInChaptersFolder } from '../io/built-in-files.ts';
 import { isFile, resolveLessonPath } from '../io/lesson-file.ts';
@@ -39,7 +40,7 @@ export function loadExportInput(nameOrPath: string | undefined): ExportInput | r
     const text = assertDefined(book.texts.get(file), 'every chapter has a source');
     return { file: basename(file), number, text: isMarkdownLesson(text, file) ? stripNotes(text) : text.replaceAll('\r\n', '\n') };
   });
-  const chapters = parseEmbeddedChapters({ builtIn, sources }, openSession);
+  const chapters = numberWorkshopScenes(parseEmbeddedChapters({ builtIn, sources }, openSession));
   const onlyChapter = chapters.length === 1 ? chapters[0] : undefined;
   const title = builtIn ? 'cap-tutor' : (onlyChapter?.title ?? basename(resolve(path)));
   const paths = new Map(sources.map(({ file }) => [file, isFile(path) ? path : join(path, file)]));

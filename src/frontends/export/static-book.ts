@@ -3,6 +3,7 @@ import type { Problem } from '../../core/problem.ts';
 import { resolveBookLink, sectionId } from '../../reader/links/headings.ts';
 import { extractSources, SOURCES_SLUG } from '../../reader/reference/back-matter.ts';
 import { buildScenes, type Scene } from '../../reader/state/page-parts.ts';
+import { SUPPORTED_BROWSERS } from '../supported-browsers.ts';
 import { element, escapeText, list, voidElement } from './static/markup.ts';
 import { renderImage, renderInlineProse, renderNodes, withProseContext } from './static/prose.ts';
 import { renderScene } from './static/scene.ts';
@@ -22,8 +23,7 @@ interface ChapterOutline {
   readonly sections: readonly { readonly scene: Scene; readonly id: string; readonly label: string | undefined }[];
 }
 
-const PREFACE =
-  'The results in this text come from the simulator. To type commands and see the live cluster, open this page in a browser with JavaScript on.';
+const PREFACE = `The results in this text come from the simulator. To type commands and see the live cluster, open this page with JavaScript on, in ${SUPPORTED_BROWSERS}.`;
 
 const numbered = (number: string | number, title: string): string => `${element('span', escapeText(String(number)))} ${escapeText(title)}`;
 

@@ -12,8 +12,8 @@ export function findScene(chapter: Chapter, query: string): PresentationPosition
   const wanted = query.trim().toLowerCase();
   const scene = /^\d+$/.test(wanted)
     ? Number(wanted) - 1
-    : sections.findIndex(({ slug, title, number }) =>
-        [slug, title.toLowerCase(), number].some((name) => name === wanted || name === parseTitle(wanted)),
+    : sections.findIndex(({ slug, title, number, outlineNumber = number }) =>
+        [slug, title.toLowerCase(), outlineNumber].some((name) => name === wanted || name === parseTitle(wanted)),
       );
   if (sections[scene] !== undefined) return { scene, step: 0 };
   const slugs = sections.map(({ slug }) => slug);

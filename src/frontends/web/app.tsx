@@ -14,7 +14,7 @@ export function App({ data, store, dispatch, jobs }: OpenBook & { readonly data:
   useAnimation(book);
   return (
     <BookContext.Provider value={book}>
-      <BookLayout title={data.title} storageWarning={storageWarning} />
+      <BookLayout title={data.title} hasLanding={data.builtIn} storageWarning={storageWarning} />
     </BookContext.Provider>
   );
 }

@@ -1,12 +1,12 @@
 import { createContext, useContext } from 'react';
 import { assertDefined } from '../../core/unreachable.ts';
-import type { BookAction, BookState } from '../../reader/controller/book-state.ts';
 import type { JobRunner } from '../../reader/controller/job-runner.ts';
+import type { PageAction, PageState } from './state/page-state.ts';
 
 /** The open book. `dispatch` and `jobs` keep their identity for the life of the page. */
 export interface Book {
-  readonly state: BookState;
-  readonly dispatch: (action: BookAction) => void;
+  readonly state: PageState;
+  readonly dispatch: (action: PageAction) => void;
   readonly jobs: JobRunner;
 }
 

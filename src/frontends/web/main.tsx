@@ -7,7 +7,6 @@ import { App } from './app.tsx';
 import { ErrorBoundary } from './layout/error-boundary.tsx';
 import { FailureMessage } from './layout/failure-message.tsx';
 import { readPageData } from './page-data.ts';
-import { followRunLinks } from './prompt/run-links.ts';
 import { syncBrowserHistory } from './state/browser-history.ts';
 import { openBook } from './state/store.ts';
 import { isWorker, serveHunts } from './worker/hunt-worker.ts';
@@ -19,8 +18,7 @@ async function mountBook(): Promise<void> {
   try {
     const data = await readPageData();
     const book = openBook(data);
-    syncBrowserHistory(book.store);
-    followRunLinks(book.store);
+    syncBrowserHistory(book.store, data.builtIn);
     // Set before rendering, so that effects measure the page without the static text.
     document.documentElement.toggleAttribute('data-ready', true);
     flushSync(() =>

@@ -2,6 +2,7 @@ import { type EmbeddedBook, parseEmbeddedChapters } from '../../book/embedded-bo
 import type { Chapter } from '../../book/types.ts';
 import { openSession } from '../../commands/index.ts';
 import { DATA_NAMES, provideData } from '../../core/shipped-data.ts';
+import { numberWorkshopScenes } from '../../reader/links/scene-numbers.ts';
 import { loadSystems } from '../../systems/index.ts';
 import { decompressElement, elementText } from './embedded-text.ts';
 
@@ -14,7 +15,7 @@ export async function readPageData(): Promise<PageData> {
   const [json] = await Promise.all([decompressElement('page-data'), loadSystems()]);
   const book: EmbeddedBook = JSON.parse(json);
   for (const name of DATA_NAMES) provideData(name, () => book.data[name]);
-  return { ...book, chapters: parseEmbeddedChapters(book, openSession) };
+  return { ...book, chapters: numberWorkshopScenes(parseEmbeddedChapters(book, openSession)) };
 }
 
 /** The page's own code, from which a classic worker can be started through a blob URL. */

@@ -145,6 +145,8 @@ export interface LinkTarget {
 /** A typed command with its output, or a message from the book. */
 export interface CommandLogEntry {
   readonly command?: string;
+  /** The numbers by which `why` and `play` refer to the line's commands. Empty if none ran. */
+  readonly numbers?: readonly number[];
   readonly blocks: readonly Block[];
   /** A Markdown hint or feedback, shown after the output. */
   readonly remark?: string;

@@ -242,8 +242,14 @@ export class JobRunner {
 
   private *runLine(target: CommandTarget, source: string, replayed: boolean): Task<void> {
     const session = yield* this.sessionFor(target);
-    const { blocks, quit } = yield* runReaderLine(session, source, this.chapter, replayed ? 'replayed' : this.filesOf(session));
-    this.dispatch({ type: 'output', target, entry: { command: source, blocks }, snapshot: takeSnapshot(session), isReplayed: replayed });
+    const { blocks, numbers, quit } = yield* runReaderLine(session, source, this.chapter, replayed ? 'replayed' : this.filesOf(session));
+    this.dispatch({
+      type: 'output',
+      target,
+      entry: { command: source, numbers, blocks },
+      snapshot: takeSnapshot(session),
+      isReplayed: replayed,
+    });
     if (quit) this.dispatch({ type: 'quit', code: 0 });
     if (target.kind === 'exercise') yield* this.reportCluster(target, this.clusterOf(target).grade(replayed));
   }

@@ -65,13 +65,13 @@ function listNamedLocations(chapters: readonly Chapter[]): readonly NamedLocatio
     const files = [chapter.file.replace(/^.*[/\\]/, '').replace(/\.md$/i, ''), ...(FORMER_CHAPTER_FILES.get(chapter.slug) ?? [])];
     const chapterNames = [chapter.slug, ...files.flatMap((file) => [file, file.replace(/^\d+-/, '')]), String(chapter.number)];
     const spellings = (name: string): readonly string[] => [...chapterNames.map((prefix) => `${prefix}/${name}`), name];
-    for (const [scene, { slug, number, blocks }] of contentSectionsOf(chapter).entries()) {
-      places.push({ chapter: c, scene, names: [...(scene === 0 ? chapterNames : []), ...spellings(slug), ...spellings(number)] });
+    for (const [scene, { slug, number, outlineNumber = number, blocks }] of contentSectionsOf(chapter).entries()) {
+      places.push({ chapter: c, scene, names: [...(scene === 0 ? chapterNames : []), ...spellings(slug), ...spellings(outlineNumber)] });
       const numbered = inNumberingOrder(blocks.flatMap((block) => (block.kind === 'exercise' ? [block.exercise] : [])));
       for (const [part, block] of blocks.entries()) {
         const place = { chapter: c, scene, part };
         if (block.kind === 'exercise')
-          places.push({ ...place, names: [...spellings(block.exercise.slug), `${number}.${numbered.indexOf(block.exercise) + 1}`] });
+          places.push({ ...place, names: [...spellings(block.exercise.slug), `${outlineNumber}.${numbered.indexOf(block.exercise) + 1}`] });
         else if (block.kind === 'timeline' && block.exercise.slug !== '')
           questions.push({ ...place, names: spellings(block.exercise.slug) });
         else if ('name' in block && block.name !== undefined) questions.push({ ...place, names: spellings(block.name) });

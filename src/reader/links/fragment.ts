@@ -30,11 +30,11 @@ export function encodeRunLink(commands: readonly string[]): string {
 }
 
 /**
- * Returns a fragment that reproduces the session. If the full recording does not fit, it holds only
- * the commands that changed the current cluster.
+ * Returns a fragment that reproduces the current cluster. If its views do not fit, it holds only
+ * the commands that changed the cluster.
  */
 export function createRunLink(session: SessionApi): string | Problem {
-  for (const script of [session.recording(), session.script()]) {
+  for (const script of [session.recording('current cluster'), session.script()]) {
     const commands = script.split('\n').filter((line) => line !== '' && !line.startsWith('#'));
     const fragment = encodeRunLink(commands);
     if (commands.length <= MAX_LINK_COMMANDS && fragment.length <= MAX_LINK_LENGTH) return fragment;

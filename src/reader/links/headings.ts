@@ -14,7 +14,7 @@ const targetsByChapter = new WeakMap<Chapter, ReadonlyMap<string, HeadingTarget>
 
 export const sectionId = (chapter: Pick<Chapter, 'slug'>, section: Pick<Section, 'slug'>): string => `${chapter.slug}/${section.slug}`;
 
-/** A chapter's headings by id, slug, number and GitHub's anchor, which has the lowest priority. */
+/** A chapter's headings by id, slug, number, GitHub's anchor and scene number, in that priority. */
 export function headingTargets(chapter: Chapter): ReadonlyMap<string, HeadingTarget> {
   const cached = targetsByChapter.get(chapter);
   if (cached !== undefined) return cached;
@@ -22,7 +22,8 @@ export function headingTargets(chapter: Chapter): ReadonlyMap<string, HeadingTar
   const add = (target: HeadingTarget, names: readonly string[]): void => {
     for (const name of [target.id, ...names]) if (!targets.has(name)) targets.set(name, target);
   };
-  for (const section of chapter.sections) add({ id: sectionId(chapter, section), section }, [section.slug, section.number]);
+  for (const section of chapter.sections)
+    add({ id: sectionId(chapter, section), section }, [section.slug, section.outlineNumber ?? section.number]);
   for (const section of chapter.sections) {
     const id = sectionId(chapter, section);
     add({ id, section }, section.anchors);
@@ -31,6 +32,7 @@ export function headingTargets(chapter: Chapter): ReadonlyMap<string, HeadingTar
         if (node.kind === 'heading')
           add({ id: `${id}/${node.anchor}`, section, passage: { part, paragraph: plainText([node]) } }, [node.anchor]);
   }
+  for (const section of chapter.sections) add({ id: sectionId(chapter, section), section }, [section.number]);
   targetsByChapter.set(chapter, targets);
   return targets;
 }

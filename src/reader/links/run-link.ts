@@ -19,6 +19,7 @@ const REFUSED_VERBS: readonly string[] = ['save', 'load', 'quit'];
 
 interface LinkOutput {
   readonly command?: string;
+  readonly numbers?: readonly number[];
   readonly blocks: readonly Block[];
 }
 
@@ -35,7 +36,7 @@ export function* runLink(
   for (const [i, command] of parsed.commands.entries()) {
     const result = yield* withinBudget(runReaderLine(session, command, LINK_SETTINGS), budget);
     if (result === undefined) return report({ blocks: describeWorkLimit(parsed.commands.slice(i)) });
-    report({ command, blocks: result.blocks });
+    report({ command, numbers: result.numbers, blocks: result.blocks });
     yield;
   }
 }

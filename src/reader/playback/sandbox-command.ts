@@ -20,22 +20,24 @@ export function* runReaderLine(
   source: string,
   { trackedWrites, technical = false }: Pick<Chapter, 'trackedWrites' | 'technical'>,
   files?: FileAccess | 'replayed',
-): Task<{ readonly blocks: readonly Block[]; readonly quit: boolean }> {
+): Task<{ readonly blocks: readonly Block[]; readonly numbers: readonly number[]; readonly quit: boolean }> {
   const statements = session.parse(source);
-  if (isProblem(statements)) return { blocks: renderRejection(session, statements, source), quit: false };
+  if (isProblem(statements)) return { blocks: renderRejection(session, statements, source), numbers: [], quit: false };
   session.recordComment(source);
   const blocks: Block[] = [];
+  const numbers: number[] = [];
   for (const statement of statements) {
     const writes = checkTrackedWrites(session.overview(), session.runHistory().rows, trackedWrites);
     const lost = writes.find(({ retainedBy }) => retainedBy.length === 0);
     if (statement.text === 'why' && lost !== undefined) pushAll(blocks, yield* explainLostWrite(session, lost));
     const reply = yield* runStatement(session, statement, undefined, undefined, files === 'replayed' ? undefined : files);
-    if (reply.quit === true) return { blocks, quit: true };
+    if (reply.quit === true) return { blocks, numbers, quit: true };
+    if (reply.problem === undefined) numbers.push(reply.n);
     if (files === 'replayed' && statement.verb === 'save') blocks.push(textBlock([{ text: 'not repeated when resuming', style: 'dim' }]));
     else if (reply.problem !== undefined) pushAll(blocks, renderRejection(session, reply.problem, source));
     else blocks.push(...renderReply(session, reply, statements.length > 1, technical), ...explainOverwrite(reply, writes));
   }
-  return { blocks, quit: false };
+  return { blocks, numbers, quit: false };
 }
 
 /** Replaces the placeholder key `x` in the suggested fix with the key used last. */
@@ -62,7 +64,7 @@ function renderReply(session: SessionApi, reply: CommandReply, several: boolean,
     .map((result): Line => [{ text: `${result.command}  `, style: 'dim' }, ...summarizeOutcome(result)]);
   const from: Line =
     row?.kind === 'read' && row.outcome === 'ok' && row.node !== undefined ? [{ text: `   from ${row.node}`, style: 'dim' }] : [];
-  const name: Line = several ? [{ text: `${reply.statement.text}  `, style: 'dim' }] : [];
+  const name: Line = several ? [{ text: reply.statement.text, style: 'command' }, '  '] : [];
   const note = reply.statement.tool?.note;
   const notes: readonly Line[] = note === undefined ? [] : [[{ text: note, style: 'dim' }]];
   const result = [[...name, ...summary, ...from], ...more, ...errorLines(row, allErrors), ...notes];

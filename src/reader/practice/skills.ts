@@ -139,13 +139,17 @@ const skillsNamed = (chapters: readonly Chapter[], name: string): readonly Skill
   listSkills(chapters).filter(({ id, title }) => id === name.replaceAll(' ', '-') || title.toLowerCase() === name);
 
 /** A number such as `3` or `3.3`, or a chapter's slug. Section slugs are often ordinary words. */
-function skillsOfPlace(chapters: readonly Chapter[], name: string): readonly Skill[] {
+function skillsOfPlace(chapters: readonly Chapter[], query: string): readonly Skill[] {
+  // A scene of an exported workshop has two numbers, such as 6 and 1.5. Plain 1 is the chapter.
+  const scenes = chapters.length === 1 && query !== '1' ? (chapters[0]?.sections ?? []) : [];
+  const scene = scenes.find(({ number, outlineNumber }) => outlineNumber !== undefined && [number, outlineNumber].includes(query));
+  const name = scene?.outlineNumber ?? query;
   const [number] = name.split('.');
   const chapter = chapters.findIndex((candidate) => candidate.slug === name || String(candidate.number) === number?.replace(/^0+/, ''));
   const inChapter = listSkills(chapters).filter((skill) => skill.chapter === chapter);
   if (!name.includes('.') || inChapter.length === 0) return inChapter;
   if (isProblem(findLocation(chapters, name))) return [];
-  const inSection = inChapter.filter((skill) => teachingSection(chapters, skill).number === name);
+  const inSection = inChapter.filter((skill) => teachingSection(chapters, skill).number === (scene?.number ?? name));
   return inSection.length > 0 ? inSection : inChapter;
 }
 

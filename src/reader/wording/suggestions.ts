@@ -6,12 +6,12 @@ import { takesCommands } from '../state/page-parts.ts';
 import type { ReaderState } from '../state/reader-state.ts';
 import { currentExercise, isClusterHidden, revealedParts } from '../state/reader-state.ts';
 
-export const ALWAYS_SUGGESTED: readonly string[] = ['show', 'why', 'undo', 'reset'];
+const ALWAYS_SUGGESTED: readonly string[] = ['show', 'why', 'undo', 'reset'];
 
 /** Suggested if the chapter has shown no example commands, so the reader has to investigate. */
 const DIAGNOSTIC_COMMANDS = ['history', 'check', 'options', 'help all'];
 
-const NEVER_SUGGESTED = new Set(['use', 'settle', 'expect']);
+export const NEVER_SUGGESTED: ReadonlySet<string> = new Set(['use', 'settle', 'expect']);
 
 const startedSystem = (lines: readonly CommandLine[]): SystemInfo | undefined =>
   findSystemInfo(lines.flatMap(({ statements }) => statements).findLast(({ verb }) => verb === 'use')?.words[0]?.text ?? '');

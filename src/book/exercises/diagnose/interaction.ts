@@ -131,9 +131,7 @@ function viewDiagnosis(exercise: DiagnoseExercise, state: DiagnosisState): Exerc
   if (!isFinished(state)) {
     const options = faults.map(({ text }) => ({ text, enabled: true }));
     const parts: readonly ViewPart[] = [{ kind: 'choices', label: 'Possible faults', options }];
-    // The page's own button that shows the answer does what `skip` does.
-    const help = HELP_ACTIONS.filter(({ input }) => input !== 'skip');
-    return { title, question, parts, actions: [{ label: 'Start over', input: 'reset' }, ...help], announcement: [] };
+    return { title, question, parts, actions: [{ label: 'Start over', input: 'reset' }, ...HELP_ACTIONS], announcement: [] };
   }
   const chosen = chosenFault(exercise, state);
   const verdict = describeVerdict(chosen, actual);

@@ -131,7 +131,7 @@ const withGradedAnswer = (state: PuzzleState, answer: GradedAnswer, sawSolution:
 function viewPuzzle<P extends Puzzle>(layOut: PuzzleLayout<P>, puzzle: P, state: PuzzleState, device: InputDevice): ExerciseView {
   const { choices, result, dismissed } = state;
   const lesson = dismissed === 'skipped' || result?.correct === true ? puzzle.lesson : undefined;
-  const retry = device === 'keyboard' ? 'Press a number to try again.' : dismissed === undefined ? 'Choose again.' : '';
+  const retry = device === 'keyboard' ? 'Press a number to try again.' : dismissed === undefined ? 'Start over to try again.' : '';
   const feedback: readonly ViewPart[] =
     result === undefined ? [] : [{ kind: 'feedback', markdown: formatFeedback(result, retry), correct: result.correct }];
   const undoLabel = result === undefined ? 'Undo choice' : 'Start over';

@@ -7,11 +7,15 @@ interface Props {
   readonly title: string;
   /** A text field that stays above the scrolling content and receives the focus. */
   readonly field?: ReactNode;
+  /** A wide dialog takes nearly the whole window. */
+  readonly isWide?: boolean;
+  /** By default, closing the dialog closes the book's overlay. */
+  readonly onClose?: () => void;
   readonly children: ReactNode;
 }
 
 /** A modal dialog. The browser traps the focus in it and restores the focus when it closes. */
-export function Dialog({ title, field, children }: Props): ReactElement {
+export function Dialog({ title, field, isWide, onClose, children }: Props): ReactElement {
   const { dispatch } = useBook();
   const ref = useRef<HTMLDialogElement>(null);
   const titleId = useId();
@@ -21,9 +25,9 @@ export function Dialog({ title, field, children }: Props): ReactElement {
     dialog?.querySelector<HTMLElement>('input, [aria-current]')?.focus();
     return () => dialog?.close();
   }, []);
-  const close = (): void => dispatch({ type: 'close-overlay' });
+  const close = onClose ?? ((): void => dispatch({ type: 'close-overlay' }));
   return (
-    <dialog ref={ref} className="dialog" aria-labelledby={titleId} closedby="any" onCancel={close} onClose={close}>
+    <dialog ref={ref} className="dialog" data-wide={isWide} aria-labelledby={titleId} closedby="any" onCancel={close} onClose={close}>
       <div className="dialog-header">
         <h2 id={titleId}>{title}</h2>
         <IconButton icon="close" label="Close" onClick={close} />

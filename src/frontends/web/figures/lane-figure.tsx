@@ -6,9 +6,6 @@ import { type Drawing, FigureFrame } from './figure-frame.tsx';
 import { HEADER_HEIGHT, type LaneLayout, layOutLanes, type PlacedRow } from './lane-layout.ts';
 import { clipLabel, LINE_HEIGHT, labelWidth } from './text-fit.ts';
 
-/** A taller chart repeats the lane names at the bottom. */
-const TALL_CHART = 320;
-
 /** A space-time or sequence diagram: one lane per process, with time running down. */
 export function LaneFigure({ chart }: { readonly chart: LaneChart }): ReactElement {
   const title = `${chart.title} of ${chart.lanes.map(({ name }) => name).join(', ')}`;
@@ -33,7 +30,8 @@ function drawChart(chart: LaneChart, available: number): Drawing {
       ))}
     </>
   );
-  return { width: layout.width, height: layout.height + (layout.height > TALL_CHART ? HEADER_HEIGHT + 1 : 0), content, notes: chart.notes };
+  const heading = { height: HEADER_HEIGHT + 1, content: chart.lanes.map((lane, i) => drawLaneName(lane, i, layout)) };
+  return { width: layout.width, height: layout.height, heading, content, notes: chart.notes };
 }
 
 function toneOf(row: ChartRow): string | undefined {
@@ -42,28 +40,28 @@ function toneOf(row: ChartRow): string | undefined {
   return row.kind === 'fault' || (row.kind === 'arrow' && row.delivery === 'lost') ? 'fail' : undefined;
 }
 
-function drawLane({ name, kind, state }: ChartLane, index: number, { rows, height, laneX, laneWidth }: LaneLayout): ReactElement {
-  const changes = rows.flatMap(({ row, y }) => (row.kind === 'state' && row.lane === index ? [{ y, state: row.state }] : []));
-  const periods = [{ y: HEADER_HEIGHT, state }, ...changes];
+function drawLaneName({ name, kind }: ChartLane, index: number, { laneX, laneWidth }: LaneLayout): ReactElement {
   const label = kind === 'leader' ? `${clipLabel(name, laneWidth - 24)} ★` : clipLabel(name, laneWidth - 10);
   const width = Math.min(laneWidth - 3, labelWidth(label) + 26);
-  const heading = (
-    <>
-      {' '}
+  return (
+    <g key={index} className="lane" data-kind={kind} transform={`translate(${laneX(index)} 0)`}>
+      <title>{name}</title>
       <rect x={-width / 2} y={1} width={width} height={HEADER_HEIGHT - 1} rx={kind === 'client' ? 13 : 6} />
       <text className="figure-name" y={18} textAnchor="middle">
         {label}
       </text>
-    </>
+    </g>
   );
+}
+
+function drawLane({ state }: ChartLane, index: number, { rows, height, laneX }: LaneLayout): ReactElement {
+  const changes = rows.flatMap(({ row, y }) => (row.kind === 'state' && row.lane === index ? [{ y, state: row.state }] : []));
+  const periods = [{ y: HEADER_HEIGHT, state }, ...changes];
   return (
-    <g key={index} className="lane" data-kind={kind} transform={`translate(${laneX(index)} 0)`}>
-      <title>{name}</title>
+    <g key={index} className="lane" transform={`translate(${laneX(index)} 0)`}>
       {periods.map((period, i) => (
         <path key={i} data-state={period.state} d={`M0 ${period.y}V${periods[i + 1]?.y ?? height}`} />
       ))}
-      {heading}
-      {height > TALL_CHART && <g transform={`translate(0 ${height})`}>{heading}</g>}
       {(state === 'down' || state === 'paused') && (
         <text className="figure-muted figure-halo" y={HEADER_HEIGHT + 14} textAnchor="middle">
           {state}

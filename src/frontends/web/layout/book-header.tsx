@@ -7,8 +7,15 @@ import { currentHash } from '../state/scene-links.ts';
 import { IconButton } from './icon-button.tsx';
 import { ThemeButton } from './theme-button.tsx';
 
-export function BookHeader({ title, hasSidebar }: { readonly title: string; readonly hasSidebar: boolean }): ReactElement {
+interface Props {
+  readonly title: string;
+  readonly hasLanding: boolean;
+  readonly hasSidebar: boolean;
+}
+
+export function BookHeader({ title, hasLanding, hasSidebar }: Props): ReactElement {
   const { state, dispatch } = useBook();
+  const isReading = state.view === 'text';
   const open = (overlay: Overlay) => (): void => dispatch({ type: 'open-overlay', overlay });
   const copyLink = async (): Promise<void> => {
     const { href } = new URL(currentHash(state), location.href);
@@ -22,14 +29,22 @@ export function BookHeader({ title, hasSidebar }: { readonly title: string; read
   return (
     <header className="book-header">
       {!hasSidebar && <IconButton icon="menu" label="Contents" onClick={open({ kind: 'chapters', selected: 0 })} />}
-      <span className="book-title">{title}</span>
-      <span className="book-progress">{formatChapterProgress(state)}</span>
+      <span className="book-title">
+        {/* biome-ignore lint/a11y/useValidAnchor: the empty fragment is the landing page's address */}
+        {hasLanding ? <a href="#">{title}</a> : title}
+      </span>
+      {isReading && (
+        <span className="book-progress">
+          {formatChapterProgress(state)}
+          {state.chapters.length > 1 && !state.reviewing && ' in this chapter'}
+        </span>
+      )}
       {hasSkills(state.chapters) && (
         <IconButton icon="target" label="Practice" showLabel onClick={() => dispatch({ type: 'run-command', line: 'practice' })} />
       )}
       <IconButton icon="search" label="Search" showLabel onClick={open({ kind: 'search', query: '', hits: [], selected: 0 })} />
       <IconButton icon="book" label="Glossary" showLabel onClick={open({ kind: 'glossary', selected: 0 })} />
-      <IconButton icon="link" label="Copy section link" onClick={() => void copyLink()} />
+      {isReading && <IconButton icon="link" label="Copy section link" onClick={() => void copyLink()} />}
       <ThemeButton />
     </header>
   );

@@ -9,6 +9,7 @@ import { ClusterPanel } from './cluster-panel.tsx';
 import { Contents } from './contents.tsx';
 import { ErrorBoundary } from './error-boundary.tsx';
 import { FailureMessage } from './failure-message.tsx';
+import { LandingPage } from './landing-page.tsx';
 import { Notice } from './notice.tsx';
 import { SceneHeading } from './scene-heading.tsx';
 import { useSearchTarget } from './use-search-target.ts';
@@ -16,51 +17,63 @@ import '../styles/layout.css';
 
 interface Props {
   readonly title: string;
+  readonly hasLanding: boolean;
   readonly storageWarning: string | undefined;
 }
 
-export function BookLayout({ title, storageWarning }: Props): ReactElement {
-  const { reading, overlay } = useBook().state;
+export function BookLayout({ title, hasLanding, storageWarning }: Props): ReactElement {
+  const { reading, overlay, view } = useBook().state;
   const scene = reading.scenes[reading.scene];
   const hasSidebar = useMediaQuery('(min-width: 80rem)');
   const main = useRef<HTMLElement>(null);
   const error = useUncaughtError();
   useSearchTarget(main);
+  const subject = { landing: title, text: scene?.title ?? title, playground: 'Playground' }[view];
   useEffect(() => {
-    document.title = scene === undefined || scene.title === title ? title : `${scene.title} · ${title}`;
-  }, [scene, title]);
+    document.title = subject === title ? title : `${subject} · ${title}`;
+  }, [subject, title]);
   const skipToText = (event: MouseEvent): void => {
     // The URL fragment names the open scene, so it must not change.
     event.preventDefault();
     main.current?.focus();
   };
+  const failure = error !== undefined && <FailureMessage error={error} />;
   return (
-    <div className="book">
-      {/* biome-ignore lint/a11y/useValidAnchor: a skip link is a link by convention */}
-      <a className="button primary skip-link" href="#book-text" onClick={skipToText}>
-        Skip to the text
-      </a>
-      <BookHeader title={title} hasSidebar={hasSidebar} />
-      <div className="book-columns">
-        {hasSidebar && (
-          <div className="book-sidebar">
-            <Contents />
-          </div>
-        )}
-        <main ref={main} id="book-text" className="book-text" tabIndex={-1}>
-          {storageWarning !== undefined && (
-            <p className="storage-warning" role="alert">
-              {storageWarning}
-            </p>
-          )}
-          {error !== undefined && <FailureMessage error={error} />}
-          <SceneHeading />
-          <ErrorBoundary resetKey={scene}>
-            <ScenePage />
-          </ErrorBoundary>
+    <div className="book" data-view={view}>
+      {view !== 'playground' && (
+        // biome-ignore lint/a11y/useValidAnchor: a skip link is a link by convention
+        <a className="button primary skip-link" href="#book-text" onClick={skipToText}>
+          Skip to the text
+        </a>
+      )}
+      <BookHeader title={title} hasLanding={hasLanding} hasSidebar={hasSidebar && view === 'text'} />
+      {view === 'landing' ? (
+        <main ref={main} id="book-text" className="landing" tabIndex={-1}>
+          {failure}
+          <LandingPage />
         </main>
-        <ClusterPanel />
-      </div>
+      ) : (
+        <div className="book-columns">
+          {hasSidebar && (
+            <div className="book-sidebar">
+              <Contents />
+            </div>
+          )}
+          <main ref={main} id="book-text" className="book-text" tabIndex={-1}>
+            {storageWarning !== undefined && (
+              <p className="storage-warning" role="alert">
+                {storageWarning}
+              </p>
+            )}
+            {failure}
+            <SceneHeading />
+            <ErrorBoundary resetKey={scene}>
+              <ScenePage />
+            </ErrorBoundary>
+          </main>
+          <ClusterPanel />
+        </div>
+      )}
       <Notice />
       {overlay !== undefined && <OverlayDialog overlay={overlay} />}
     </div>

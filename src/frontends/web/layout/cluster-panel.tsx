@@ -1,21 +1,32 @@
-import { type ReactElement, useEffect, useId, useRef, useState } from 'react';
+import { type ReactElement, type RefObject, useEffect, useId, useLayoutEffect, useRef, useState } from 'react';
+import { findPlay } from '../../../view/play/captions.ts';
 import { useBook } from '../book-context.ts';
 import { ClusterFigure } from '../figures/cluster-figure.tsx';
 import { SandboxPanel } from '../prompt/sandbox-panel.tsx';
+import { useMediaQuery } from '../state/use-media-query.ts';
 import { ErrorBoundary } from './error-boundary.tsx';
 import { Icon } from './icon.tsx';
+import '../styles/cluster-panel.css';
 
-/** The diagram and the prompt: a column on a wide screen, and otherwise a collapsible panel. */
+/** In a small window, output taller than this many pixels takes the diagram's place. */
+const TALL_OUTPUT = 130;
+
+/**
+ * The diagram and the prompt: a column on a wide screen, and otherwise a collapsible panel. As the
+ * playground it covers the text, which keeps its scroll position and drafts.
+ */
 export function ClusterPanel(): ReactElement {
-  const { panel, link, reading } = useBook().state;
+  const { panel, link, reading, view } = useBook().state;
+  const isPlayground = view === 'playground';
   const [expanded, setExpanded] = useState(false);
   const bodyId = useId();
   const body = useRef<HTMLDivElement>(null);
   // New output or trying an example opens the panel. Reading on closes it, unless it is in use.
-  const activity = link ?? panel.log.at(-1) ?? reading.selectedRun;
+  const activity = panel.log.at(-1) ?? reading.selectedRun;
   useEffect(() => setExpanded(activity !== undefined || body.current?.contains(document.activeElement) === true), [activity]);
+  const [isFolded, unfold] = useFoldedDiagram(body, expanded);
   return (
-    <aside className="cluster-panel" aria-label="Cluster and prompt">
+    <aside className="cluster-panel" aria-label={isPlayground ? 'Playground' : 'Cluster and prompt'}>
       <button
         type="button"
         className="cluster-panel-toggle"
@@ -26,19 +37,46 @@ export function ClusterPanel(): ReactElement {
         Cluster and prompt
         <Icon name={expanded ? 'down' : 'up'} />
       </button>
-      <div ref={body} id={bodyId} className="cluster-panel-body">
+      <div ref={body} id={bodyId} className={isPlayground ? 'cluster-panel-body playground' : 'cluster-panel-body'}>
+        {isPlayground && <h1 className="visually-hidden">Playground</h1>}
         <button type="button" className="button primary skip-link" onClick={() => body.current?.querySelector('textarea')?.focus()}>
           Jump past the diagram
         </button>
-        <div className="cluster-panel-figure">
-          <ErrorBoundary resetKey={panel}>
+        {isFolded && (
+          <button type="button" className="button cluster-panel-unfold" onClick={unfold}>
+            Show the cluster
+            <Icon name="down" />
+          </button>
+        )}
+        <div className="cluster-panel-figure" hidden={isFolded} tabIndex={-1}>
+          <ErrorBoundary resetKey={link ?? panel}>
             <ClusterFigure />
           </ErrorBoundary>
         </div>
-        <ErrorBoundary resetKey={panel}>
+        <ErrorBoundary resetKey={link ?? panel}>
           <SandboxPanel />
         </ErrorBoundary>
       </div>
     </aside>
   );
+}
+
+/** Folds the diagram away while the latest output needs its room. Also returns how to undo that. */
+function useFoldedDiagram(body: RefObject<HTMLElement | null>, expanded: boolean): readonly [boolean, () => void] {
+  const { panel, link, view } = useBook().state;
+  const latest = (link ?? panel).log.at(-1);
+  const isPlayground = view === 'playground';
+  const isSmall = useMediaQuery(isPlayground ? '(width < 60rem)' : '(width < 60rem), (height < 50rem)');
+  const [isFolded, setFolded] = useState(false);
+  // Hidden output has no height, so it is measured again when the panel opens.
+  // biome-ignore lint/correctness/useExhaustiveDependencies: see above
+  useLayoutEffect(() => {
+    const height = body.current?.querySelector<HTMLElement>('.log-entry:last-child')?.offsetHeight ?? 0;
+    setFolded(isSmall && height > TALL_OUTPUT && findPlay(latest?.blocks ?? []) === undefined);
+  }, [body, latest, isSmall, expanded]);
+  const unfold = (): void => {
+    setFolded(false);
+    requestAnimationFrame(() => body.current?.querySelector<HTMLElement>('.cluster-panel-figure')?.focus());
+  };
+  return [isFolded, unfold];
 }

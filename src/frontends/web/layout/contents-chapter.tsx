@@ -20,7 +20,8 @@ export function ContentsChapter({ chapter, index }: { readonly chapter: Chapter;
   return (
     <li>
       <button type="button" className="contents-row contents-chapter" aria-expanded={expanded} onClick={() => setExpanded(!expanded)}>
-        <span className="contents-number">{chapter.number}</span> <span className="contents-title">{chapter.title}</span>
+        {state.chapters.length > 1 && <span className="contents-number">{chapter.number}</span>}{' '}
+        <span className="contents-title">{chapter.title}</span>
         {progress.exercises.size > 0 && <ProgressRing sections={chapter.sections} progress={progress} />}
       </button>
       {expanded && (
@@ -28,7 +29,9 @@ export function ContentsChapter({ chapter, index }: { readonly chapter: Chapter;
           {contentSectionsOf(chapter).map((section, scene) => (
             <li key={section.slug}>
               <SceneLink className="contents-row" hash={sceneHash(state.chapters, { chapter: index, scene })}>
-                <span className="contents-number">{section.number.includes('.') ? section.number : ''}</span>{' '}
+                <span className="contents-number">
+                  {section.outlineNumber !== undefined || section.number.includes('.') ? section.number : ''}
+                </span>{' '}
                 <span className="contents-title">{section.title === chapter.title ? 'Introduction' : section.title}</span>
                 <ProgressRing sections={[section]} progress={progress} />
               </SceneLink>

@@ -1,4 +1,6 @@
-import type { ReactElement } from 'react';
+import { type ReactElement, useMemo } from 'react';
+import { currentChapter } from '../../../reader/controller/book-state.ts';
+import { buildCheatSheet, extractSources } from '../../../reader/reference/back-matter.ts';
 import { useBook } from '../book-context.ts';
 import { ContentsChapter } from './contents-chapter.tsx';
 import '../styles/contents.css';
@@ -16,6 +18,10 @@ export function Contents(): ReactElement {
     dispatch({ type: 'close-overlay' });
     dispatch({ type: 'run-command', line });
   };
+  const chapter = currentChapter(state);
+  const hasTakeaways = useMemo(() => state.chapters.some((each) => buildCheatSheet([each]).length > 0), [state.chapters]);
+  const isEmpty = (line: string): boolean =>
+    (line === 'sources' && extractSources(chapter).length === 0) || (line === 'keep' && !hasTakeaways);
   return (
     <nav className="contents" aria-label="Contents">
       <ol>
@@ -24,7 +30,7 @@ export function Contents(): ReactElement {
         ))}
       </ol>
       <ul className="contents-back-matter">
-        {BACK_MATTER.map(({ label, line }) => (
+        {BACK_MATTER.filter(({ line }) => !isEmpty(line)).map(({ label, line }) => (
           <li key={line}>
             <button type="button" className="contents-row" onClick={() => run(line)}>
               {label}

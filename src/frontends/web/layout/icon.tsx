@@ -9,6 +9,8 @@ const PATHS = {
   moon: 'M8 3a7.2 7.2 0 1 0 9 9a7 7 0 0 1-9-9',
   sun: 'M7 10a3 3 0 1 0 6 0a3 3 0 1 0-6 0M10 2v2M10 16v2M2 10h2M16 10h2M4.5 4.5l1 1M14.5 14.5l1 1M4.5 15.5l1-1M14.5 5.5l1-1',
   close: 'M5 5l10 10M15 5L5 15',
+  enlarge: 'M12 3h5v5M17 3l-5.5 5.5M8 17H3v-5M3 17l5.5-5.5',
+  play: 'M6.5 4l9 6l-9 6z',
   up: 'M5 12.5l5-5l5 5',
   down: 'M5 7.5l5 5l5-5',
 } as const;

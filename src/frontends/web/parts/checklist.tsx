@@ -1,6 +1,7 @@
 // biome-ignore-all lint/suspicious/noArrayIndexKey: these lists are never reordered
 import { type ReactNode, useId } from 'react';
-import type { Line } from '../../../view/block.ts';
+import { statusMark } from '../../../book/exercises/view.ts';
+import { type Line, toPlainText } from '../../../view/block.ts';
 import { StyledLine } from '../output/styled-line.tsx';
 
 export function Checklist({ title, lines }: { readonly title: string; readonly lines: readonly Line[] }): ReactNode {
@@ -14,7 +15,11 @@ export function Checklist({ title, lines }: { readonly title: string; readonly l
         {lines.map((line, i) => (
           <li key={i}>
             <span>
-              <StyledLine line={line.slice(0, 1)} />
+              {toPlainText(line.slice(0, 1)) === statusMark(undefined).text ? (
+                <span className="checklist-open" role="img" aria-label="Not met yet" />
+              ) : (
+                <StyledLine line={line.slice(0, 1)} />
+              )}
             </span>
             <span>
               <StyledLine line={line.slice(1)} />

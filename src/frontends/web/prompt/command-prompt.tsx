@@ -1,7 +1,5 @@
 import { type ReactElement, useId } from 'react';
-import { activeCommandExercise } from '../../../reader/controller/book-commands.ts';
-import { awaitsPracticeAnswer } from '../../../reader/controller/practice.ts';
-import { ALWAYS_SUGGESTED, commandsToTry } from '../../../reader/wording/suggestions.ts';
+import { commandButtonsFor } from '../../../reader/wording/command-buttons.ts';
 import { useBook } from '../book-context.ts';
 import { CommandButtons } from './command-buttons.tsx';
 import { useCommandEditor } from './use-command-editor.ts';
@@ -14,8 +12,6 @@ export function CommandPrompt(): ReactElement {
   const { state, dispatch } = useBook();
   const helpId = useId();
   const editor = useCommandEditor((line) => dispatch({ type: 'run-command', line }));
-  const refusesCommands = awaitsPracticeAnswer(state) && activeCommandExercise(state) === undefined;
-  const suggestions = refusesCommands ? [] : commandsToTry(state.reading);
   return (
     <>
       <div className="command-prompt">
@@ -45,7 +41,7 @@ export function CommandPrompt(): ReactElement {
         Tab completes a word. The up and down arrows recall earlier commands.
       </span>
       {editor.text === '' ? (
-        <CommandButtons label="Commands to try" commands={state.link === undefined ? suggestions : ALWAYS_SUGGESTED} onPick={editor.run} />
+        <CommandButtons label="Commands to try" commands={commandButtonsFor(state)} onPick={editor.run} />
       ) : (
         <CommandButtons label="Completions" commands={editor.candidates.slice(0, MAX_CANDIDATES)} onPick={editor.complete} />
       )}

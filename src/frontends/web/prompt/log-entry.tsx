@@ -4,10 +4,19 @@ import type { CommandLogEntry } from '../../../reader/controller/book-state.ts';
 import { Markdown } from '../markdown.tsx';
 import { Blocks } from '../output/blocks.tsx';
 
-export const LogEntry = memo(function LogEntry({ entry: { command, blocks, remark } }: { readonly entry: CommandLogEntry }): ReactElement {
+export const LogEntry = memo(function LogEntry({ entry }: { readonly entry: CommandLogEntry }): ReactElement {
+  const { command, numbers = [], blocks, remark } = entry;
+  const range = numbers.length > 1 ? `${numbers[0]}–${numbers.at(-1)}` : numbers[0];
   return (
     <div className="log-entry">
-      {command !== undefined && <div className="log-command">{sanitizeForTerminal(command)}</div>}
+      {command !== undefined && (
+        <div className="log-command">
+          <span className="log-number" title={range === undefined ? undefined : `Command ${range}`}>
+            {range ?? '›'}
+          </span>{' '}
+          {sanitizeForTerminal(command)}
+        </div>
+      )}
       <Blocks blocks={blocks} />
       {remark !== undefined && (
         <div className="log-remark">

@@ -3,6 +3,7 @@ import { activeCommandExercise } from '../../../reader/controller/book-commands.
 import type { UserAction } from '../../../reader/controller/book-state.ts';
 import { isClusterHidden } from '../../../reader/state/reader-state.ts';
 import { useBook } from '../book-context.ts';
+import { Icon } from '../layout/icon.tsx';
 import { CommandLog } from './command-log.tsx';
 import { CommandPrompt } from './command-prompt.tsx';
 import { CopyLink } from './copy-link.tsx';
@@ -14,7 +15,9 @@ export function SandboxPanel(): ReactElement {
   const { state, dispatch } = useBook();
   const { link, panel, running } = state;
   const section = useRef<HTMLElement>(null);
-  const title = link !== undefined ? 'Linked sandbox' : activeCommandExercise(state) !== undefined ? 'Exercise commands' : 'Sandbox';
+  const isPlayground = state.view === 'playground';
+  const title =
+    link === undefined && activeCommandExercise(state) !== undefined ? 'Exercise commands' : isPlayground ? 'Playground' : 'Sandbox';
 
   /** For buttons that disappear when pressed, which would otherwise lose the focus. */
   function dispatchAndFocusPrompt(action: UserAction): void {
@@ -26,18 +29,17 @@ export function SandboxPanel(): ReactElement {
     <section ref={section} className="sandbox" aria-label="Sandbox">
       <div className="sandbox-toolbar">
         <h2>{title}</h2>
-        {link !== undefined && (
-          <button
-            type="button"
-            className="button"
-            aria-label="Close linked sandbox"
-            onClick={() => dispatchAndFocusPrompt({ type: 'close-link' })}
-          >
-            Close
-          </button>
-        )}
         {/* A link holds the commands that set the cluster up. */}
         {(link !== undefined || !isClusterHidden(state.reading)) && <CopyLink />}
+        <button
+          type="button"
+          className="button"
+          aria-label={isPlayground ? 'Close playground' : 'Enlarge into the playground'}
+          onClick={() => dispatch({ type: 'show-view', view: isPlayground ? 'text' : 'playground' })}
+        >
+          <Icon name={isPlayground ? 'close' : 'enlarge'} />
+          {isPlayground ? 'Close' : 'Enlarge'}
+        </button>
       </div>
       <CommandLog log={(link ?? panel).log} />
       {running !== undefined && <RunningCommand {...running} onCancel={() => dispatchAndFocusPrompt({ type: 'cancel-command' })} />}

@@ -3,8 +3,12 @@ import { isProblem, Problem } from '../../../core/problem.ts';
 import { clipInput } from '../../../core/text.ts';
 import type { BookState } from '../../../reader/controller/book-state.ts';
 import { type BookLocation, findLocation } from '../../../reader/controller/locations.ts';
+import { isRunLink } from '../../../reader/links/fragment.ts';
 import { decodeEscapes } from '../../../reader/links/headings.ts';
 import { contentSectionsOf } from '../../../reader/reference/back-matter.ts';
+
+/** Like `#run=`, it has a character that no slug or heading anchor has. */
+export const PLAYGROUND_HASH = '#view=playground';
 
 /** Returns `#chapter/scene`, because a scene's slug is unique only within its chapter. */
 export function sceneHash(chapters: readonly Chapter[], place: BookLocation): string {
@@ -14,15 +18,16 @@ export function sceneHash(chapters: readonly Chapter[], place: BookLocation): st
 }
 
 /** A review has no link of its own, so it uses that of the page where it was started. */
-export function currentHash(state: BookState): string {
+export function currentPlace(state: BookState): BookLocation {
   const { chapter, reading } = [...state.backStack, state].findLast(({ reviewing }) => !reviewing) ?? state;
-  return sceneHash(state.chapters, { chapter, scene: reading.scene });
+  return { chapter, scene: reading.scene };
 }
 
-/** Returns the name in a URL fragment, or undefined if the fragment is empty or holds commands. */
+export const currentHash = (state: BookState): string => sceneHash(state.chapters, currentPlace(state));
+
+/** Returns the name in a URL fragment, or undefined if the fragment names no place in the text. */
 export function linkedName(hash: string): string | undefined {
-  const name = hash.slice(1);
-  return name === '' || name.startsWith('run=') ? undefined : decodeEscapes(name);
+  return hash === '' || hash === PLAYGROUND_HASH || isRunLink(hash) ? undefined : decodeEscapes(hash.slice(1));
 }
 
 /** Accepts every name that `learn` does. A qualified name causes only its chapter to be parsed. */

@@ -1,40 +1,35 @@
 import type { ReaderProgress } from '../../../book/progress.ts';
 import type { Chapter } from '../../../book/types.ts';
 import { isProblem } from '../../../core/problem.ts';
-import {
-  type BookAction,
-  type BookEffect,
-  type BookState,
-  createInitialState,
-  type ReducerResult,
-} from '../../../reader/controller/book-state.ts';
+import { type BookEffect, createInitialState } from '../../../reader/controller/book-state.ts';
 import { JobRunner } from '../../../reader/controller/job-runner.ts';
 import { openChapterAt } from '../../../reader/controller/locations.ts';
-import { reduceBook } from '../../../reader/controller/reducer.ts';
 import { resumeFromBookmark, type StartingPoint } from '../../../reader/controller/start.ts';
 import { BookStore } from '../../../reader/controller/store.ts';
 import { readDate } from '../../read-date.ts';
 import type { PageData } from '../page-data.ts';
 import { idleDuringHunts, openPageSession } from '../worker/offload-hunt.ts';
 import { createBrowserHost } from './browser-host.ts';
+import { type PageAction, type PageState, reducePage } from './page-state.ts';
 import { loadProgress } from './progress-storage.ts';
 import { isOpenAt, linkedName, resolveLink } from './scene-links.ts';
 
-export type WebStore = BookStore<BookState, BookAction, BookEffect>;
+export type WebStore = BookStore<PageState, PageAction, BookEffect>;
 
 export interface OpenBook {
   readonly store: WebStore;
-  readonly dispatch: (action: BookAction) => void;
+  readonly dispatch: (action: PageAction) => void;
   readonly jobs: JobRunner;
 }
 
 /** Opens the linked scene, or else the export's start scene, or else the bookmark. */
 export function openBook({ chapters, storageId, startScene }: PageData): OpenBook {
   const { resumeAt, ...start } = findStart(chapters, loadProgress(storageId).progress, linkedName(location.hash) ?? startScene);
-  const dispatch = (action: BookAction): void => store.dispatch(action);
+  const dispatch = (action: PageAction): void => store.dispatch(action);
   const jobs = new JobRunner(openPageSession, idleDuringHunts(createBrowserHost()), dispatch);
-  const store: WebStore = new BookStore(createInitialState({ ...start, problems: [], notes: [], now: readDate() }), {
-    reduce,
+  const initial: PageState = { ...createInitialState({ ...start, problems: [], notes: [], now: readDate() }), view: 'text' };
+  const store: WebStore = new BookStore(initial, {
+    reduce: reducePage,
     schedule: (task) => queueMicrotask(task),
     performEffect: (effect, state) => jobs.perform(effect, state),
   });
@@ -51,10 +46,4 @@ function findStart(chapters: readonly Chapter[], stored: ReaderProgress, name: s
   if (isOpenAt(resumed, place)) return resumed;
   const reading = openChapterAt(chapters, place, resumed.progress);
   return { ...resumed, chapter: place.chapter, reading, notice: undefined, resumeAt: undefined };
-}
-
-function reduce(before: BookState, action: BookAction): ReducerResult {
-  const { state, effects } = reduceBook(before, action);
-  if (state.exitCode === undefined) return { state, effects };
-  return { state: { ...state, exitCode: undefined, notice: 'To leave the book, close this tab.' }, effects };
 }

@@ -1,0 +1,79 @@
+import { type ReactElement, useLayoutEffect } from 'react';
+import { builtInLanding } from '../../../book/landing.ts';
+import { encodeRunLink } from '../../../reader/links/fragment.ts';
+import { contentSectionsOf } from '../../../reader/reference/back-matter.ts';
+import { SUPPORTED_BROWSERS } from '../../supported-browsers.ts';
+import { useBook } from '../book-context.ts';
+import { ClusterFigure } from '../figures/cluster-figure.tsx';
+import { Markdown } from '../markdown.tsx';
+import { currentHash, currentPlace } from '../state/scene-links.ts';
+import { ErrorBoundary } from './error-boundary.tsx';
+import { Icon } from './icon.tsx';
+import '../styles/landing.css';
+
+/** The built-in book's first screen: what it is, a live cluster, scenarios and the chapters. */
+export function LandingPage(): ReactElement {
+  const { state, dispatch } = useBook();
+  const { headline, description, scenarios } = builtInLanding();
+  // The text and this page share the window's scroll position.
+  useLayoutEffect(() => {
+    window.scrollTo(0, 0);
+    return () => window.scrollTo(0, 0);
+  }, []);
+  return (
+    <>
+      <div className="landing-hero">
+        <div className="landing-pitch">
+          <h1>{headline}</h1>
+          <p>{description}</p>
+          <div className="landing-actions">
+            <ReadingLink />
+            <button type="button" className="button" onClick={() => dispatch({ type: 'show-view', view: 'playground' })}>
+              Open the playground
+            </button>
+          </div>
+        </div>
+        <div className="card landing-cluster">
+          <ErrorBoundary resetKey={state.link}>
+            <ClusterFigure />
+          </ErrorBoundary>
+        </div>
+        <ul className="landing-scenarios" aria-label="Scenarios">
+          {scenarios.map(({ title, summary, commands }) => (
+            <li key={title}>
+              <a className="card" href={encodeRunLink(commands)}>
+                <Icon name="play" />
+                <strong>{title}</strong> <span>{summary}</span>
+              </a>
+            </li>
+          ))}
+        </ul>
+      </div>
+      <h2>Chapters</h2>
+      <ol className="landing-chapters">
+        {state.chapters.map(({ slug, number, title, summary }) => (
+          <li key={slug} value={number}>
+            <a href={`#${slug}`}>{title}</a>
+            <p>
+              <Markdown source={summary} inline />
+            </p>
+          </li>
+        ))}
+      </ol>
+      <p className="landing-note">This page works offline, and keeps your progress in this browser. It needs {SUPPORTED_BROWSERS}.</p>
+    </>
+  );
+}
+
+/** Leads to the open scene, which for a returning reader is the bookmarked one. */
+function ReadingLink(): ReactElement {
+  const { state } = useBook();
+  const { chapter, scene } = currentPlace(state);
+  const open = state.chapters[chapter];
+  const section = open && (chapter > 0 || scene > 0) ? contentSectionsOf(open)[scene] : undefined;
+  return (
+    <a className="button primary" href={currentHash(state)}>
+      {section === undefined ? 'Start reading' : `Continue at ${section.number} ${section.title}`}
+    </a>
+  );
+}

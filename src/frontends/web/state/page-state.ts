@@ -1,0 +1,68 @@
+import { builtInLanding } from '../../../book/landing.ts';
+import type { BookAction, BookEffect, BookState, ReducerResult } from '../../../reader/controller/book-state.ts';
+import { closeLink, openLink } from '../../../reader/controller/link-sandbox.ts';
+import { isLookingUp } from '../../../reader/controller/practice.ts';
+import { reduceBook } from '../../../reader/controller/reducer.ts';
+import { encodeRunLink } from '../../../reader/links/fragment.ts';
+
+/**
+ * What fills the window. The landing page's cluster is a link's sandbox. The playground shows a
+ * link's sandbox if one is open, and otherwise the side panel's.
+ */
+export type View = 'landing' | 'text' | 'playground';
+
+export interface PageState extends BookState {
+  readonly view: View;
+  /** The `#run=` fragment of the latest link. */
+  readonly linkFragment?: string;
+  /** The notice from the start of the session, which waits while the landing page is shown. */
+  readonly heldNotice?: string | undefined;
+}
+
+export type PageAction = BookAction | { readonly type: 'show-view'; readonly view: View };
+
+type PageResult = ReducerResult<PageState, BookEffect>;
+
+/** Adds the choice of view to the book's reducer. */
+export function reducePage(before: PageState, action: PageAction): PageResult {
+  if (action.type === 'show-view') return showView(before, action.view);
+  const result = withPageState(before, reduceBook(before, action));
+  const { effects } = result;
+  const state = rewordForPage(result.state, before);
+  if (action.type === 'open-link') return { state: { ...state, view: 'playground', linkFragment: action.fragment }, effects };
+  if (state.view === 'text' || !returnsToText(state, before)) return { state, effects };
+  const shown = showView({ ...state, heldNotice: undefined }, 'text');
+  return { state: shown.state, effects: [...shown.effects, ...effects] };
+}
+
+/** The book's reducers copy the fields that they do not know, but their types do not say so. */
+const withPageState = (before: PageState, { state, effects }: ReducerResult): PageResult => ({
+  state: state === before ? before : { view: before.view, ...state },
+  effects,
+});
+
+function showView(state: PageState, view: View): PageResult {
+  switch (view) {
+    case 'landing': {
+      const linkFragment = encodeRunLink(builtInLanding().cluster);
+      const next = { ...state, view, linkFragment, notice: undefined, heldNotice: state.heldNotice ?? state.notice };
+      return withPageState(next, openLink(next, linkFragment));
+    }
+    case 'text': {
+      const next = { ...state, view, notice: state.notice ?? state.heldNotice, heldNotice: undefined };
+      return withPageState(next, closeLink(next));
+    }
+    case 'playground':
+      return { state: { ...state, view }, effects: [] };
+  }
+}
+
+/** True if an action closed the link or opened another scene. */
+const returnsToText = ({ link, reading }: PageState, before: PageState): boolean =>
+  (link === undefined && before.link !== undefined) || reading.scenes[reading.scene] !== before.reading.scenes[before.reading.scene];
+
+function rewordForPage(state: PageState, before: PageState): PageState {
+  if (state.exitCode !== undefined) return { ...state, exitCode: undefined, notice: 'To leave the book, close this tab.' };
+  // The page has a button that returns to practice, so it needs no notice about `back`.
+  return isLookingUp(state) && !isLookingUp(before) ? { ...state, notice: undefined } : state;
+}
