@@ -110,7 +110,9 @@ async function measureWebPage(): Promise<readonly Metric[]> {
     const metrics = [...measureSizes(book), await measureReadiness(browser, book, exportPage(join(home.path, 'chapter.html'), '1'))];
     const term = new TestTerminal(process.execPath, [CLI], { cols: 120, rows: 40, cwd: process.cwd(), env: home.env });
     await term.waitForText('? keys');
-    return [...metrics, ...(await measureCommands((await openPage(browser, book)).page, term))];
+    const { page } = await openPage(browser, book);
+    await page.getByRole('link', { name: 'Start reading' }).click();
+    return [...metrics, ...(await measureCommands(page, term))];
   } finally {
     await browser.close();
     TestTerminal.killAll();
