@@ -1,3 +1,4 @@
+import { pushAll } from '../../../core/arrays.ts';
 import { formatCommandLine } from '../../../reader/format/command-line.ts';
 import type { PagePart, RunPart } from '../../../reader/state/page-parts.ts';
 import { type ReaderState, runStateOf } from '../../../reader/state/reader-state.ts';
@@ -24,7 +25,12 @@ export function renderExampleRun(reading: ReaderState, run: RunPart, draw: RowRe
   const view = questionViewOf(reading, run);
   return [
     ...(run.title === undefined ? [] : [draw.line([{ text: run.title, style: 'strong' }])]),
-    ...rows.flatMap((row) => renderCommand(row, bar, column, draw, pageHeight)),
+    ...rows.flatMap((row, i) => {
+      const rendered = renderCommand(row, bar, column, draw, pageHeight);
+      // Blank rows let a diagram of several pages have them to itself.
+      const isPaged = row.output.some(hasLaneHeadings) && rendered.includes('');
+      return isPaged ? [...(i === 0 ? [] : ['']), ...rendered, ...(i === rows.length - 1 ? [] : [''])] : rendered;
+    }),
     ...(view === undefined ? [] : ['', ...renderQuestion(view, draw)]),
     ...(run.lesson === undefined || state !== 'done' ? [] : ['', ...draw.markdown(run.lesson)]),
   ];
@@ -62,7 +68,7 @@ export function renderCommand(
   const combined: Line = result.length === 0 ? command : [...command, ' '.repeat(gap), ...result];
   const fits = lineWidth(combined) <= draw.width && more.every((line) => 2 + column + lineWidth(line) <= draw.width);
   const available = draw.width - 2;
-  return [
+  const rows = [
     // The result of a long command goes on its own row.
     ...(fits
       ? [draw.line(combined)]
@@ -73,18 +79,22 @@ export function renderCommand(
     ...more.map((line) => draw.line([...bar, ' '.repeat(fits ? column : 2), ...line])),
     ...settings.map((setting) => draw.line([...bar, '  ', { text: setting, style: 'command' }])),
     ...(failedExpectation === undefined ? [] : draw.wrap([...bar, { text: LABELS.unexpectedResult(failedExpectation), style: 'lost' }], 2)),
-    ...output.flatMap((block) => {
-      const rows = render([block], { ...draw.look, width: available }).map((row) => `  ${row}`);
-      // The first page also has the command.
-      return hasLaneHeadings(block) ? repeatHeading(rows, pageHeight - 1) : rows;
-    }),
   ];
+  for (const block of output) {
+    const rendered = render([block], { ...draw.look, width: available }).map((row) => `  ${row}`);
+    if (hasLaneHeadings(block)) appendDiagram(rows, rendered, pageHeight);
+    else pushAll(rows, rendered);
+  }
+  return rows;
 }
 
-/** Splits a diagram into parts of at most `height` rows. Pages break at the blank rows between. */
-function repeatHeading([heading = '', ...rows]: readonly string[], height: number): readonly string[] {
-  const size = Math.max(2, height - 1);
-  return [heading, ...rows.flatMap((row, i) => (i > 0 && i % size === 0 ? ['', heading, row] : row))];
+/** Repeats the heading after a blank row, at which a page can break, whenever a page is full. */
+function appendDiagram(rows: string[], [heading = '', ...body]: readonly string[], pageHeight: number): void {
+  rows.push(heading);
+  for (const [i, row] of body.entries()) {
+    if (i > 0 && rows.length - 1 - rows.lastIndexOf('') >= pageHeight) rows.push('', heading);
+    rows.push(row);
+  }
 }
 
 /** The question, followed by its choices or by the verdict on the reader's answer. */
