@@ -183,6 +183,7 @@ describe('the asciicast', () => {
 describe('the SVG still', () => {
   it('shows the last screen of a scene, with values as text', () => {
     expect(renderSceneSvg(TALK)).toContain('The last words.');
+    expect(renderSceneSvg(parse('## Run\n~~~cap\nuse redis\n~~~\n## Thanks\nGoodbye.\n'))).toContain('use redis');
     expect(renderSceneSvg(TALK, 1)).toContain('&lt;b&gt;&amp;');
     expect(renderSceneSvg(TALK, 1)).not.toMatch(/<b>|The last words/);
   });

@@ -187,6 +187,43 @@ describe('a presentation', () => {
   });
 });
 
+describe('a pause', () => {
+  const PAUSED =
+    '## Questions\nFirst.\n\n<!-- pause -->\n\n1. one\n<!-- pause -->\n1. two\n   <!-- pause -->\n1. three\n\n<!-- pause -->\n~~~cap\nshow\n~~~\n';
+
+  it('holds back a paragraph, a list item or an example until the next click', () => {
+    const screens = forwardUntil(new HeadlessPresentation(talk(PAUSED)), '▶ show');
+    const texts = ['First.', '1. one', '2. two', '3. three', '▶ show'];
+    expect(screens.map((screen) => texts.filter((text) => screen.includes(text)).length)).toEqual([1, 2, 3, 4, 5]);
+    expect(screens.at(-1)).toMatch(/1\. one *\n +2\. two *\n +3\. three/);
+  });
+
+  it('changes no text outside a presentation', () => {
+    const textOf = (source: string): unknown =>
+      talk(source).sections[0]?.blocks.flatMap((block) => (block.kind === 'prose' ? [block.nodes] : []));
+    expect(textOf(PAUSED)).toEqual(textOf(PAUSED.replace(/ *<!-- pause -->\n/g, '')));
+  });
+});
+
+describe('the opening of a talk', () => {
+  it('centres the title slide', () => {
+    const rows = new HeadlessPresentation(talk('# Title\nSubtitle\n## Next\nText\n')).screen.split('\n');
+    expect([rows[10]?.indexOf('Title'), rows[13]?.indexOf('Subtitle')]).toEqual([37, 36]);
+  });
+
+  it('spends no click on a line with only use', () => {
+    expect(new HeadlessPresentation(script('use redis\nset x 1\n')).screen).toMatch(/★[\s\S]*▌ use redis[\s\S]*▶ set x 1/);
+  });
+
+  it.each([
+    ['# Losing a write\nuse redis\n', 'Losing a write', 'Losing a write'],
+    ['# Redis loses a write.\nuse redis\n', 'talk', 'redis'],
+    ['# A sentence on\n# two lines\nuse redis\n', 'talk', 'redis'],
+  ])('titles the script %j', (text, title, scene) => {
+    expect(script(text)).toMatchObject({ title, sourceTitle: 'talk', sections: [{ title: scene, slug: 'redis' }] });
+  });
+});
+
 it('shows every read and failure of a line with several commands', () => {
   const show = new HeadlessPresentation(script('use cassandra; set x old level=all; partition c; set x new level=all; read x@c; read x@a'));
   forwardUntil(show, 'The end.');

@@ -26,7 +26,7 @@ export function parseFence(fence: CodeFence, at: SourceSpan, taken: Set<string>)
   const recorded = isTranscriptFence(fence.info);
   if (!recorded && !isCommandFence(fence.info)) {
     const remedy =
-      'write cap, cap name=…, cap play, cap transcript, cap picture, cap twins NODE, cap timeline, guess or exercise after the ```';
+      'write cap, cap name=…, cap transcript, cap picture, cap play, cap twins NODE, cap timeline, guess or exercise after the ```';
     return [new Problem(`unknown block type "${clipInput(fence.info)}"`, remedy, at)];
   }
   const parsed = recorded ? parseTranscriptFence(fence.body, fence.line + 1) : parseLines(fence.body, fence.line + 1);

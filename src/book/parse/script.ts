@@ -1,7 +1,7 @@
 import { isProblem, Problem, type SourceSpan } from '../../core/problem.ts';
 import type { Statement } from '../../lang/statement.ts';
 import { parseLineWithTools } from '../../session/tools/parse-line.ts';
-import { parseFragment } from '../markdown/fragment.ts';
+import { parseFragment, parseTitle } from '../markdown/fragment.ts';
 import { MAX_PARAGRAPH } from '../markdown/lexer.ts';
 import { imagesOf } from '../markdown/model.ts';
 import { wholeLineSpan } from '../markdown/source-runs.ts';
@@ -12,6 +12,8 @@ import { sanitizeText, slugify, unusedName } from './fields.ts';
 const MAX_PROBLEMS = 20;
 /** A shebang, or the version line that `save` writes. */
 const HEADER = /^#(?:!|\s*cap-tutor\s+script\s+v?\d)/i;
+/** A short phrase that begins with a capital and does not end like a sentence. */
+const TITLE = /^\p{Lu}[^[<]{0,58}[^.:,;![<]$/u;
 const PROSE_CHUNK = new RegExp(`.{1,${MAX_PARAGRAPH}}(?:\\s|$)|.{${MAX_PARAGRAPH}}`, 'gsu');
 
 const isQuit = ({ verb }: Statement): boolean => verb === 'quit' || verb === 'exit';
@@ -40,6 +42,7 @@ export function parseScriptAsChapter(text: string, file: string, defaults: Chapt
   return {
     chapter: {
       ...defaults,
+      title: builder.title ?? defaults.title,
       sourceTitle: defaults.title,
       file,
       minutes: 0,
@@ -67,6 +70,8 @@ function toCommandLine(source: string, all: readonly Statement[], line: number):
 }
 
 class ScriptSectionBuilder {
+  /** Taken from the script's first comment, if that is a title. */
+  title: string | undefined;
   private readonly chapter: ChapterDefaults;
   private readonly sections: Section[] = [];
   private readonly slugs = new Set<string>();
@@ -100,6 +105,7 @@ class ScriptSectionBuilder {
   addCommands(line: CommandLine, at: SourceSpan): void {
     if (line.statements.length === 0) return;
     const use = line.statements.findLast(({ verb }) => verb === 'use');
+    if (this.sections.length === 0) this.takeTitle();
     if (use !== undefined || this.sections.length === 0) this.openSection(use?.words[0]?.text, at);
     this.flushComment();
     // An `expect` stays in the block of the command that it checks.
@@ -117,6 +123,13 @@ class ScriptSectionBuilder {
     return this.sections;
   }
 
+  private takeTitle(): void {
+    const [first = '', second = ''] = this.comment?.lines ?? [];
+    if (second.trim() !== '' || !TITLE.test(first.trim())) return;
+    this.title = parseTitle(first.trim());
+    this.comment?.lines.shift();
+  }
+
   private openSection(system: string | undefined, at: SourceSpan): void {
     const name = slugify(system ?? '') || 'start';
     const slug = unusedName(name, (candidate) => this.slugs.has(candidate));
@@ -126,7 +139,7 @@ class ScriptSectionBuilder {
     this.run = [];
     this.sections.push({
       slug,
-      title: sanitizeText(system ?? this.chapter.title),
+      title: (this.sections.length === 0 ? this.title : undefined) ?? sanitizeText(system ?? this.chapter.title),
       level: 2,
       number: `${this.chapter.number}.${this.sections.length + 1}`,
       blocks: this.blocks,

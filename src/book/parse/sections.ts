@@ -10,6 +10,7 @@ import type { ClaimMarker, ImageUse, PageBlock, Prediction, Section } from '../t
 import { parsePrediction } from './choices.ts';
 import { parseFence } from './fence.ts';
 import { isSlug, slugify, unusedName } from './fields.ts';
+import { BlockCollector } from './pauses.ts';
 
 /** `claim: stale-read`, `claim: one, two` or `claim: name cited`. */
 const CLAIM = /^claim:\s*([\w-]+(?:\s*,\s*[\w-]+)*)(\s+cited)?$/;
@@ -118,6 +119,7 @@ class SectionBuilder {
   private readonly usedSlugs = new Set(['start']);
   private title: string | undefined;
   private section: SectionDraft;
+  private blocks: BlockCollector;
   private hasOwnSession = false;
   /** A prediction waiting to be attached to the next run block. */
   private pendingPrediction: Prediction | undefined;
@@ -142,11 +144,13 @@ class SectionBuilder {
       at: { from: 0, to: 1, line: 1 },
       ...emptyContent(),
     };
+    this.blocks = new BlockCollector(this.section.blocks);
   }
 
   add(part: Segment | SourceComment): void {
     const at = wholeLineSpan(this.options.lines[part.line - 1] ?? '', part.line);
-    if (!('kind' in part)) this.addClaims(part.text, at);
+    if (!('kind' in part) && part.text === 'pause') this.blocks.pause();
+    else if (!('kind' in part)) this.addClaims(part.text, at);
     else if (part.kind === 'prose' && this.options.lazy) this.addLazyProse(part, at);
     else if (part.kind === 'prose') this.addProse(part, at);
     else if (part.kind === 'heading') this.addHeading(part, at);
@@ -164,7 +168,7 @@ class SectionBuilder {
     const nodes = this.document.convert(segment);
     if (isProblem(nodes)) this.addBrokenBlock([nodes], at);
     else if (nodes.length > 0) {
-      this.section.blocks.push({ kind: 'prose', nodes, at });
+      this.blocks.add({ kind: 'prose', nodes, at });
       pushAll(this.section.terms, definedTerms(nodes));
       this.collect(nodes, segment.line, segment.lastLine);
     }
@@ -173,7 +177,7 @@ class SectionBuilder {
   private addLazyProse(segment: ProseSegment, at: SourceSpan): void {
     const { document } = this;
     let converted: readonly ProseNode[] | Problem | undefined;
-    this.section.blocks.push({
+    this.blocks.add({
       kind: 'prose',
       get nodes(): readonly ProseNode[] {
         converted ??= document.convert(segment);
@@ -235,6 +239,7 @@ class SectionBuilder {
     // If there is no opening text, links to the chapter's title lead to its first section.
     const inherited = this.sections.length === 0 ? { anchors: previous.anchors, images: previous.images } : {};
     this.section = { slug, title, level: 2, number, at, ...emptyContent(), ...inherited };
+    this.blocks = new BlockCollector(this.section.blocks);
   }
 
   private closeSection(): void {
@@ -262,9 +267,9 @@ class SectionBuilder {
     if (!('kind' in parsed)) this.addBrokenBlock(parsed, at);
     else if (parsed.kind === 'run' && this.pendingPrediction !== undefined) {
       const named = this.options.lenient && parsed.name === undefined ? { name: this.generateName(this.pendingQuestion) } : {};
-      this.section.blocks.push({ ...parsed, ...named, prediction: this.pendingPrediction });
+      this.blocks.add({ ...parsed, ...named, prediction: this.pendingPrediction });
       this.pendingPrediction = undefined;
-    } else this.section.blocks.push(this.resolveFields(parsed, fence));
+    } else this.blocks.add(this.resolveFields(parsed, fence));
   }
 
   /**
@@ -302,7 +307,7 @@ class SectionBuilder {
 
   private addBrokenBlock(problems: readonly Problem[], at: SourceSpan): void {
     pushAll(this.problems, problems);
-    this.section.blocks.push({ kind: 'broken', problem: problems[0] ?? new Problem('this block cannot be read', undefined, at), at });
+    this.blocks.add({ kind: 'broken', problem: problems[0] ?? new Problem('this block cannot be read', undefined, at), at });
   }
 }
 

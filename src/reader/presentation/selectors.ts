@@ -47,9 +47,14 @@ function currentNotes(presentation: PresentationState): readonly string[] {
   return reached.filter(({ step }) => step === reached.at(-1)?.step).map(({ text }) => text);
 }
 
-/** The cluster to draw. Before a scene's first command, it is the one that the scene continues. */
+/**
+ * The cluster to draw. Before a scene's first command, it is the one that the scene continues
+ * or is about to create.
+ */
 export function stageSnapshot(state: Presenting): ClusterSnapshot | undefined {
   if (isClusterHidden(state.reading)) return undefined;
   const first = revealedParts(state.reading).find((part) => part.kind === 'run' && !part.standalone);
-  return headerSnapshot(state).snapshot ?? (first?.kind === 'run' ? runStateOf(state.reading, first).recording?.start : undefined);
+  const recording = first?.kind === 'run' ? runStateOf(state.reading, first).recording : undefined;
+  const created = recording?.steps[0]?.statement.verb === 'use' ? recording.steps[0].after : undefined;
+  return headerSnapshot(state).snapshot ?? created ?? recording?.start;
 }

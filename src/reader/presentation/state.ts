@@ -15,6 +15,12 @@ export const currentScene = ({ scenes, scene }: PresentationState): Presentation
 export const currentStep = (presentation: PresentationState): PresentationStep =>
   assertDefined(currentScene(presentation).steps[presentation.step], 'a presentation is at one of its steps');
 
+/** True for the text before the first heading, if it has nothing to run. */
+export const isTitleScene = (presentation: PresentationState): boolean =>
+  currentScene(presentation).slug === 'start' &&
+  presentation.scenes.length > 1 &&
+  currentScene(presentation).parts.every(({ kind }) => kind === 'text');
+
 export const positionOf = (presentation: PresentationState): PresentationPosition => ({
   scene: presentation.scene,
   step: presentation.step,

@@ -1,4 +1,5 @@
-import type { Chapter, SpeakerNote } from '../../book/types.ts';
+import { continuesList } from '../../book/parse/pauses.ts';
+import type { Chapter, PageBlock, SpeakerNote } from '../../book/types.ts';
 import { assertDefined } from '../../core/unreachable.ts';
 import { contentSectionsOf } from '../reference/back-matter.ts';
 import { buildScenes, isInteractivePart, type PagePart, type RunPart, type Scene, takesCommands } from '../state/page-parts.ts';
@@ -31,6 +32,8 @@ export interface PresentationScene extends Scene {
 interface SourcePart {
   readonly part: PagePart;
   readonly sourceLine: number;
+  /** True if a `<!-- pause -->` precedes it. */
+  readonly isPaused: boolean;
 }
 
 /** Builds a chapter's scenes without the score, and with a solution after each command exercise. */
@@ -38,12 +41,22 @@ export function buildPresentationScenes(chapter: Chapter): readonly Presentation
   const sections = contentSectionsOf(chapter);
   return buildScenes(chapter, ['leader']).map((scene, i) => {
     const section = assertDefined(sections[i], 'every scene has a section');
-    const parts = scene.parts.flatMap((original, k) =>
-      presentedParts(original).map((part) => ({ part, sourceLine: section.blocks[k]?.at.line ?? 0 })),
-    );
+    const parts = scene.parts.flatMap((original, k) => sourceParts(original, section.blocks[k], section.blocks[k - 1]));
     const [start, end] = [i === 0 ? 0 : (section.at.line ?? 0), sections[i + 1]?.at.line ?? Infinity];
     const notes = chapter.notes.filter(({ line }) => line >= start && line < end);
     return { ...scene, notes, parts: parts.map(({ part }) => part), steps: listSteps(parts) };
+  });
+}
+
+function sourceParts(original: PagePart, block: PageBlock | undefined, previous: PageBlock | undefined): readonly SourcePart[] {
+  const pieces = block?.kind === 'prose' ? block.pieces : undefined;
+  if (pieces === undefined) {
+    const isPaused = previous?.kind === 'prose' && previous.pieces?.at(-1)?.nodes.length === 0;
+    return presentedParts(original).map((part, i) => ({ part, sourceLine: block?.at.line ?? 0, isPaused: isPaused && i === 0 }));
+  }
+  return pieces.flatMap(({ nodes, line }, i): readonly SourcePart[] => {
+    const part: PagePart = { kind: 'text', nodes, continuesList: continuesList(pieces[i - 1]?.nodes ?? [], nodes) };
+    return nodes.length === 0 ? [] : [{ part, sourceLine: line, isPaused: i > 0 }];
   });
 }
 
@@ -68,6 +81,14 @@ function stopsOf(part: PagePart): readonly number[] {
   return part.showsHistory === true ? [...commandLineIndexes(part), part.lines.length] : commandLineIndexes(part);
 }
 
+/** A line with nothing but `use` has no result to wait for, so it runs as its scene opens. */
+function startsWithEmptySetup(part: PagePart): boolean {
+  if (part.kind !== 'run' || part.standalone) return false;
+  const [first = -1, second] = commandLineIndexes(part);
+  const isOnlyUse = part.lines[first]?.statements.every(({ verb }) => verb === 'use' || verb === 'expect') === true;
+  return isOnlyUse && (second !== undefined || part.prediction === undefined);
+}
+
 /** A `cap play` block ends in a step of its own, from which the player opens. */
 const isPlayed = (part: PagePart | undefined): boolean => part?.kind === 'run' && part.play !== undefined;
 
@@ -77,12 +98,13 @@ function listSteps(parts: readonly SourcePart[]): readonly PresentationStep[] {
   let runsLine = false;
   const addStep = (revealed: number, pending?: PageLocation, sourceLine = parts[revealed - 1]?.sourceLine ?? 0): void =>
     void steps.push({ revealed, from, runsLine, pending, sourceLine });
-  for (const [index, { part }] of parts.entries()) {
-    const stops = stopsOf(part);
+  const firstRun = parts.find(({ part }) => part.kind === 'run')?.part;
+  for (const [index, { part, isPaused }] of parts.entries()) {
+    const stops = stopsOf(part).slice(part === firstRun && startsWithEmptySetup(part) ? 1 : 0);
     // A question or exercise gets its own step, because it may hide or replace the cluster.
     const isPlainRun = part.kind === 'run' && part.prediction === undefined && !part.standalone;
     const isSolution = takesCommands(parts[index - 1]?.part);
-    if (stops.length > 0 && !isPlainRun && (steps.length > 0 || (index > 0 && part.kind !== 'run'))) {
+    if (isPaused || (stops.length > 0 && !isPlainRun && (steps.length > 0 || (index > 0 && part.kind !== 'run')))) {
       if (!isSolution && !isPlayed(parts[index - 1]?.part)) addStep(index);
       from = { part: index, line: 0 };
       runsLine = false;

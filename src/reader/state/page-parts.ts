@@ -20,6 +20,8 @@ export type InteractivePart = RunPart | ExercisePart;
 export interface TextPart {
   readonly kind: 'text';
   readonly nodes: readonly ProseNode[];
+  /** In a presentation, true if it continues a list that a pause interrupted. */
+  readonly continuesList?: boolean;
 }
 
 /** The reader's results, shown at the end of a chapter and of a review. */

@@ -49,7 +49,7 @@ class PlayerLayout {
     this.spacing = free >= wanted + 6 ? 2 : free >= 10 ? 1 : 0;
     const room = Math.max(MIN_DIAGRAM_HEIGHT, free - this.spacing) - 2;
     const minText = Math.max(1, Math.min(MIN_TEXT_HEIGHT, room - 2));
-    this.textHeight = Math.min(diagram.textHeight, Math.max(minText, room - Math.min(6, diagram.maxMessageHeight(true))));
+    this.textHeight = Math.min(diagram.textHeight, Math.max(minText, room - Math.min(6, Math.max(3, diagram.maxMessageHeight(true)))));
     this.merge = diagram.maxMessageHeight(false) > room - this.textHeight;
     const messages = play.steps.map((_, step) => diagram.drawMessages(step, false, this.merge));
     const separatesSteps = messages.flat().length + messages.length <= room - this.textHeight;

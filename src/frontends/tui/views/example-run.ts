@@ -98,9 +98,9 @@ function appendDiagram(rows: string[], [heading = '', ...body]: readonly string[
 }
 
 /** The question, followed by its choices or by the verdict on the reader's answer. */
-export function renderQuestion(view: QuestionView, draw: RowRenderer): readonly string[] {
+export function renderQuestion(view: QuestionView, draw: RowRenderer, isPresented: boolean = false): readonly string[] {
   const question = draw.indent(2, (inner) => inner.markdown(view.ask));
-  if (view.kind === 'open') return [...question, ...renderChoices(view.choices, draw)];
+  if (view.kind === 'open') return [...question, ...renderChoices(view.choices, draw, isPresented)];
   const feedback = view.kind === 'graded' ? view.feedback : '';
   return [
     ...question,
@@ -109,9 +109,9 @@ export function renderQuestion(view: QuestionView, draw: RowRenderer): readonly 
 }
 
 /** Renders the choices on one row if they fit, and otherwise one per row. */
-function renderChoices(choices: readonly string[], draw: RowRenderer): readonly string[] {
-  // Without a bracket, `1 40  2 45` would read as four numbers.
-  const bracket = choices.some((text) => /^\d/.test(text)) ? ')' : '';
+function renderChoices(choices: readonly string[], draw: RowRenderer, isPresented: boolean): readonly string[] {
+  // Without a bracket, `1 40  2 45` would read as four numbers. A talk uses one form throughout.
+  const bracket = isPresented || choices.some((text) => /^\d/.test(text)) ? ')' : '';
   const choiceLines = choices.map((text, i): Line => [{ text: `${i + 1}${bracket}`, style: 'accent' }, ` ${text}`]);
   const row = choiceLines.flatMap((line, i): Line => (i === 0 ? line : ['    ', ...line]));
   if (lineWidth(row) <= draw.width - 4) return [draw.line(['    ', ...row])];

@@ -1,11 +1,13 @@
-import { pushAll } from '../../../core/arrays.ts';
-import { currentScene, currentStep, type Presenting } from '../../../reader/presentation/state.ts';
+import { maxOf, pushAll } from '../../../core/arrays.ts';
+import { currentChapter } from '../../../reader/controller/book-state.ts';
+import { currentScene, currentStep, isTitleScene, type Presenting } from '../../../reader/presentation/state.ts';
 import { questionLineOf } from '../../../reader/presentation/step-reader-state.ts';
 import type { PageLocation } from '../../../reader/presentation/steps.ts';
 import type { PagePart, RunPart } from '../../../reader/state/page-parts.ts';
 import { runStateOf } from '../../../reader/state/reader-state.ts';
 import { commandRowAt, questionViewOf } from '../../../reader/state/selectors.ts';
 import { type Line, styled } from '../../../view/block.ts';
+import { styledWidth } from '../markdown/ansi-width.ts';
 import type { RenderedMarkdown } from '../markdown/render.ts';
 import type { TuiState } from '../state/tui-state.ts';
 import { renderCommand, renderQuestion, resultColumn } from './example-run.ts';
@@ -53,6 +55,8 @@ function renderScreens(state: State): Screens {
   const { from } = currentStep(presentation);
   const { width, bodyHeight } = pageLayoutOf(state);
   const draw = createRowRenderer(width, state.look);
+  const titleSlide = isTitleScene(presentation) ? renderTitleSlide(state, draw, bodyHeight) : undefined;
+  if (titleSlide !== undefined) return [titleSlide];
   const pieces: RenderedMarkdown[] = [];
   let firstNewRow = 0;
   for (let { part, line } = from; firstNewRow < bodyHeight && (part > 0 || line > 0); ) {
@@ -65,6 +69,31 @@ function renderScreens(state: State): Screens {
     for (let line = part === from.part ? from.line : 0; line <= lastPieceOf(parts[part]); line++)
       pieces.push(renderPiece(state, { part, line }, draw));
   return paginate(joinPieces(pieces), firstNewRow, bodyHeight);
+}
+
+/** The widest line of a title slide. */
+const TITLE_SLIDE_WIDTH = 70;
+
+/** Centres the title and the opening text. Returns undefined if they do not fit on one screen. */
+function renderTitleSlide(state: State, draw: RowRenderer, height: number): readonly string[] | undefined {
+  const { parts } = currentScene(state.presentation);
+  const narrow = createRowRenderer(Math.min(TITLE_SLIDE_WIDTH, draw.width), state.look);
+  const title = narrow.wrap([styled(currentChapter(state).title, 'accent')]);
+  const rule = narrow.line([styled('─'.repeat(maxOf(title.map(styledWidth))), 'dim')]);
+  const pieces = parts.map((_, part) => renderPiece(state, { part, line: 0 }, narrow));
+  const text = joinPieces(pieces).rows;
+  const spare = height - title.length - 2 - text.length;
+  if (spare < 0) return undefined;
+  const centre = (row: string, width: number = styledWidth(row)): string => ' '.repeat(Math.floor((draw.width - width) / 2)) + row;
+  // Lists and code keep their left edge.
+  const isPlain = parts.every((part) => part.kind === 'text' && part.nodes.every(({ kind }) => kind === 'paragraph'));
+  const textWidth = isPlain ? undefined : maxOf(text.map(styledWidth));
+  const shown = joinPieces(pieces.slice(0, state.reading.revealedCounts[state.reading.scene])).rows;
+  return [
+    ...Array<string>(Math.floor(spare / 2)).fill(''),
+    ...[...title, rule, ''].map((row) => centre(row)),
+    ...shown.map((row) => centre(row, textWidth)),
+  ];
 }
 
 function joinPieces(pieces: readonly RenderedMarkdown[]): RenderedMarkdown {
@@ -106,7 +135,8 @@ function renderPiece(state: State, at: PageLocation, draw: RowRenderer): Rendere
   if (part === undefined) return EMPTY_PIECE;
   if (part.kind === 'run') return renderRunPiece(state, part, at, draw, pageLayoutOf(state).bodyHeight);
   const { rows, blocks } = part.kind === 'text' ? draw.prose(part.nodes) : asPiece(renderPart(state, part, draw));
-  return { rows: [...rows, ''], blocks };
+  const next = currentScene(state.presentation).parts[at.part + 1];
+  return { rows: next?.kind === 'text' && next.continuesList === true ? rows : [...rows, ''], blocks };
 }
 
 /** Lines after the next command are hidden, unless an open question is about them. */
@@ -126,7 +156,7 @@ function renderRunPiece(
   if (source === undefined) {
     const question = isAsked ? questionViewOf(reading, run) : undefined;
     return joinSections([
-      question === undefined ? [] : renderQuestion(question, draw),
+      question === undefined ? [] : renderQuestion(question, draw, true),
       state === 'done' && run.lesson !== undefined ? draw.markdown(run.lesson) : [],
     ]);
   }
