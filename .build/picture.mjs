@@ -1,11 +1,10 @@
-// Regenerates .github/book.svg from a screen of the book, captured in a pseudo-terminal.
+// Regenerates .github/book.svg from a screen of the player.
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { bundle, options } from './options.mjs';
 
 process.chdir(fileURLToPath(new URL('..', import.meta.url)));
-const node = (...args) => spawnSync(process.execPath, args, { stdio: 'inherit' }).status ?? 1;
-if (node('.build/build.mjs') !== 0) process.exit(1);
 const outdir = 'node_modules/.cache';
-await bundle({ ...options, entryPoints: ['test/harness/readme-screenshot.ts'], outdir, external: ['@lydell/node-pty', '@xterm/headless'] });
-process.exit(node(`${outdir}/readme-screenshot.js`));
+await bundle({ ...options, entryPoints: ['test/harness/readme-screenshot.ts'], outdir });
+const args = [`${outdir}/readme-screenshot.js`, ...process.argv.slice(2)];
+process.exit(spawnSync(process.execPath, args, { stdio: 'inherit' }).status ?? 1);

@@ -32,6 +32,23 @@ describe('the prompt', () => {
     expect(term.raw.endsWith('\u001b[?2004l\r\n')).toBe(true);
   });
 
+  it('opens the player for play, and leaves the captions in the scrollback', async () => {
+    const term = startRepl();
+    await term.waitForText('etcd 0 s> ');
+    term.send('crash a; wait 3s; play\r');
+    await term.waitForText('step 1 of');
+    term.send(keys.enter);
+    await term.waitForText('step 2 of');
+    term.send('?');
+    await term.waitForText('play or pause');
+    term.send('?');
+    await term.waitForText('step 2 of');
+    term.send('read x@b\r');
+    await term.waitForText('✓ ok');
+    expect(term.xterm.buffer.active.type).toBe('normal');
+    expect(term.raw).toContain('(command 2)');
+  });
+
   it('exits on quit and exit', async () => {
     for (const word of ['quit', 'exit']) {
       const term = startRepl();

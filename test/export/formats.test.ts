@@ -180,6 +180,24 @@ describe('the asciicast', () => {
   });
 });
 
+describe('a cap play block', () => {
+  const guess = '~~~guess\nask: Who leads?\nchoices: [{ outcome: ok }, { outcome: unknown }]\n~~~\n';
+  const lesson = parse(`## Election\n${guess}~~~cap play=wait\nuse etcd; crash a\nwait 3s; read x@b\n~~~\n## Next\nMore.\n`);
+
+  it('is printed with the answer of a handout, as a diagram and captions', async () => {
+    const [questions, answers] = (await verifiedHandout([lesson])).split('## Hints and answers');
+    expect(questions).not.toContain('RequestVote');
+    expect(answers).toMatch(/┌ b [\s\S]*─ RequestVote[\s\S]*wait 3s \(command 3\)\n ?1\. /);
+  });
+
+  it('is recorded step by step', () => {
+    const cast = renderAsciicast('Talk', [lesson]);
+    const steps = [...cast.matchAll(/step (\d+) of (\d+)/g)];
+    expect(steps.map(([, step]) => Number(step))).toEqual(Array.from({ length: Number(steps[0]?.[2] ?? 1) }, (_, i) => i + 1));
+    expect(cast).toContain('More.');
+  });
+});
+
 describe('the SVG still', () => {
   it('shows the last screen of a scene, with values as text', () => {
     expect(renderSceneSvg(TALK)).toContain('The last words.');

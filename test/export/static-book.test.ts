@@ -21,6 +21,12 @@ test('commands appear with their results, and speaker notes do not appear', () =
   expect(failures).toEqual([]);
 });
 
+test('a cap play block has a diagram and captions, in which values stay text', () => {
+  const { html } = render(`## One\n${fence('cap play', 'use etcd', 'set x "<i>"')}`);
+  expect(html).toMatch(/<pre.*┌[\s\S]*AppendEntries[\s\S]*\(command 2\)[\s\S]*&lt;i&gt;/);
+  expect(html).not.toContain('<i>');
+});
+
 test('a failed expectation is shown and reported with its place', () => {
   const { html, failures } = render(`## One\n${fence('cap', 'use etcd', 'set x 1; expect fail')}`);
   expect(html).toContain('the chapter expects a different result');

@@ -1,28 +1,26 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import './systems.ts';
+import { writeFileSync } from 'node:fs';
+import { parseLesson } from '../../src/book/parse/lesson.ts';
+import { assertDefined } from '../../src/core/unreachable.ts';
 import { screenToSvg } from '../../src/frontends/export/screen-to-svg.ts';
-import { styledRows } from './styled-rows.ts';
-import { keys, PROJECT_ROOT, startCapTutor, TemporaryHome } from './terminal.ts';
+import { HeadlessPresentation } from '../../src/frontends/tui/headless-presentation.ts';
+import { withForcedColour } from '../../src/frontends/tui/markdown/force-colour.ts';
 
-/**
- * Generates the README screenshot by running the built program in a terminal, in chapter 1. This is
- * not a test; run it with `npm run picture`.
- */
-const home = new TemporaryHome();
-const term = startCapTutor(['learn', '1.3'], home, { cols: 80, rows: 24 });
-try {
-  await term.waitForText('What does Ben get from c?');
-  term.send('2');
-  await term.waitForText('Enter ▼ more');
-  term.send(keys.enter);
-  await term.waitForText('▶ ben@c: set seat ben');
-  term.send(keys.enter);
-  await term.waitForText('Enter continues');
-  mkdirSync(join(PROJECT_ROOT, '.github'), { recursive: true });
-  writeFileSync(join(PROJECT_ROOT, '.github/book.svg'), screenToSvg(styledRows(term.xterm), term.xterm.cols, 'npx cap-tutor'));
-  process.stdout.write(`${term.screen()}\n`);
-} finally {
-  term.kill();
-  home.remove();
-}
-process.exit();
+// Draws the README's picture: the player at the step of an etcd election that shows the votes. This
+// is not a test; run it with `npm run picture`, or with `npm run picture -- 5` for step 5.
+
+const COMMANDS = 'use etcd; set x 1; crash a; wait 3s; play';
+const SIZE = { columns: 80, rows: 24 };
+
+const screen = withForcedColour(() => {
+  const chapter = assertDefined(parseLesson('use etcd', 'picture.cap').chapter, 'the script is valid');
+  const show = new HeadlessPresentation(chapter, { size: SIZE, look: { colour: true, ascii: false } });
+  show.dispatch({ type: 'run-command', line: COMMANDS });
+  const { steps } = assertDefined(show.state.player, 'play opens the player').play;
+  const votes = steps.findLastIndex(({ messages }) => messages.some(({ label }) => label.startsWith('RequestVote')));
+  if (votes < 0) throw new Error('no step of the election requests votes');
+  show.dispatch({ type: 'seek-player', step: process.argv[2] === undefined ? votes : Number(process.argv[2]) - 1 });
+  return show.screen;
+});
+writeFileSync('.github/book.svg', screenToSvg(screen.split('\n'), SIZE.columns, 'npx cap-tutor'));
+process.stdout.write(`${screen}\n`);

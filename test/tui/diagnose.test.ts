@@ -61,7 +61,7 @@ function problemsOf(text: string): readonly string[] {
 
 describe('before the answer', () => {
   const refused = [
-    ...['why', 'show', 'state', 'log', 'history', 'stats', 'check', 'diagram', 'expect ok', 'options', 'config', 'save f.cap'],
+    ...['why', 'play', 'show', 'state', 'log', 'history', 'stats', 'check', 'diagram', 'expect ok', 'options', 'config', 'save f.cap'],
     ...['undo', 'rewind 0s', 'step', 'settle', 'wait', 'compare cassandra', 'use etcd', 'heal', 'restart c', 'resume c'],
     ...['read x@c; show', 'ana: why', 'read x & heal', 'etcdctl endpoint status', 'etcdctl member list', 'member remove c'],
   ];
