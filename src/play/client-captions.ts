@@ -1,5 +1,5 @@
 import type { MachineId, OpId } from '../core/ids.ts';
-import { formatCount } from '../core/text.ts';
+import { clipInput, formatCount } from '../core/text.ts';
 import { formatDuration } from '../core/units.ts';
 import { TRACE_AWAITS, TRACE_HEARTBEAT, TRACE_INVOKED } from '../sim/trace.ts';
 import { displayValue } from '../view/operation-result.ts';
@@ -10,6 +10,7 @@ import { type Sentence, sentenceFrom } from './sentence.ts';
 // Captions about a client's request and its result.
 
 const MAX_VALUE_WIDTH = 40;
+const MAX_QUOTE_LENGTH = 80;
 
 export function describeRequest({ trace, commandText }: TraceContext, index: TraceIndex, op: OpId): Sentence {
   const invoked = index.lastRowOfKind(op, TRACE_INVOKED);
@@ -18,13 +19,13 @@ export function describeRequest({ trace, commandText }: TraceContext, index: Tra
   return receivers.size === 0 ? [client, ` started ${command}`] : [client, ` sent ${command} to `, [...receivers]];
 }
 
-const withoutClient = (text: string): string => text.replace(/^[\w@-]+: | ?&$/g, '');
+const withoutClient = (text: string): string => clipInput(text.replace(/^[\w@-]+: | ?&$/g, ''), MAX_QUOTE_LENGTH);
 
 /** `namesCommand` is false for the command that is being played. */
 export function describeResult(client: MachineId, row: ResultRecord, namesCommand: boolean): Sentence {
   const after = ` after ${formatDuration(row.tookUs)}`;
   const subject = namesCommand ? ` for \`${withoutClient(row.command)}\`` : '';
-  const error = row.error === undefined ? '' : ` "${row.error}"`;
+  const error = row.error === undefined ? '' : ` "${clipInput(row.error, MAX_QUOTE_LENGTH)}"`;
   if (row.outcome === 'fail') return [[client], ` received the error${error}${subject}${after}`];
   if (row.outcome !== 'ok') {
     const isRead = row.kind === 'read' || row.kind === 'get';
@@ -41,7 +42,7 @@ export function describeResult(client: MachineId, row: ResultRecord, namesComman
 }
 
 /** Says who was still waiting for whom, if the operation's last wait did not end. */
-export function describeUnmetWait({ trace }: TraceContext, index: TraceIndex, op: OpId): readonly Sentence[] {
+export function describeUnmetWait({ trace }: TraceContext, index: TraceIndex, op: OpId, verb: string): readonly Sentence[] {
   const row = index.lastRowOfKind(op, TRACE_AWAITS);
   if (row === 0) return [];
   const { need, of, have, what, facts = {} } = trace.need(row);
@@ -49,10 +50,14 @@ export function describeUnmetWait({ trace }: TraceContext, index: TraceIndex, op
   if (have.length >= need || missing.length === 0) return [];
   return [
     sentenceFrom((names) => {
-      const waiting = `${names(trace.machine[row] as MachineId)} was still waiting for ${fillTemplate(what, facts, names)}`;
+      const self = trace.machine[row] as MachineId;
+      const awaited = fillTemplate(what, facts, (node) => (node === self ? 'itself' : names(node))).replace(/ on itself$/, '');
+      const waiting = `${names(self)} ${verb} for ${awaited}`;
       if (of.length === 1) return waiting;
-      const list = formatNameList(missing.map(names));
-      return `${waiting}: it needed ${need - have.length < missing.length ? `${need - have.length} more of ${list}` : list}`;
+      const list = formatNameList(missing.filter((node) => node !== self).map(names));
+      return list === ''
+        ? waiting
+        : `${waiting}: it needed ${need - have.length < missing.length ? `${need - have.length} more of ${list}` : list}`;
     }),
   ];
 }

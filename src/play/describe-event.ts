@@ -1,5 +1,5 @@
-import { type MachineId, NO_OP, type OpId } from '../core/ids.ts';
-import type { ExplanationRule } from '../sim/explanation-rules.ts';
+import { isClient, type MachineId, NO_OP, type OpId } from '../core/ids.ts';
+import type { ExplanationRule, RuleFact } from '../sim/explanation-rules.ts';
 import {
   TRACE_AWAITS,
   TRACE_CAPTION,
@@ -10,15 +10,40 @@ import {
   TRACE_REASON,
   type Trace,
   type TracedFault,
+  type TracedReason,
 } from '../sim/trace.ts';
 import { formatExplanationRule } from '../why/index.ts';
 import { type Moment, RANKS } from './moment.ts';
-import { type Sentence, sentenceFrom } from './sentence.ts';
+import { condense, markItems, type Sentence, sentenceFrom } from './sentence.ts';
 
 /** What the trace says about one event. */
 export interface EventDescription extends Pick<Moment, 'rank' | 'sentences' | 'request' | 'result'> {
   /** True if a sentence names the data that the node stored. */
   readonly namesChange?: boolean;
+  /** The effect of the first decision. */
+  readonly effect?: ExplanationRule['effect'] | undefined;
+}
+
+/** What is known about an event, apart from its rows in the trace. */
+export interface EventContext {
+  readonly commandText: (n: number) => string;
+  /** The name of the process, if it belongs to a lower layer. */
+  readonly lowerLayer: string | undefined;
+  /** True if the event is a message that a fault held up for long. */
+  readonly isOverdue: boolean;
+  /** The data that the event stored. */
+  readonly findChange: () => readonly string[];
+  /** The waits that earlier events have described. Handlers record a wait whenever they check it. */
+  readonly describedWaits: Set<string>;
+  /** A node with a higher id is new. */
+  readonly lastNode: MachineId;
+}
+
+interface Decision {
+  readonly rule: ExplanationRule;
+  readonly rank: number;
+  readonly sentence: Sentence;
+  readonly namesChange: boolean;
 }
 
 const RANK_BY_EFFECT: Readonly<Record<ExplanationRule['effect'], number>> = {
@@ -34,21 +59,15 @@ const RANK_BY_EFFECT: Readonly<Record<ExplanationRule['effect'], number>> = {
   noted: RANKS.detail,
 };
 
-/** A caption has room for this many decisions. */
-const MAX_DECISIONS = 2;
+const RANK_BY_PROMINENCE = { major: RANKS.decision, minor: RANKS.detail } as const;
 
-/**
- * Describes the trace rows from `first` on, or returns undefined if they are routine. `findChange`
- * lists the data that the event stored.
- */
-export function describeEvent(
-  trace: Trace,
-  first: number,
-  commandText: (n: number) => string,
-  isLowerLayer: boolean,
-  findChange: () => string,
-): EventDescription | undefined {
-  const decisions: { readonly rank: number; readonly sentence: Sentence; readonly change: string | undefined }[] = [];
+/** A caption has room for this many kinds of decision. */
+const MAX_RULES = 2;
+
+/** Describes the trace rows from `first` on, or returns undefined if they are routine. */
+export function describeEvent(trace: Trace, first: number, context: EventContext): EventDescription | undefined {
+  const decisions: Decision[] = [];
+  const replaced: string[] = [];
   let found: EventDescription | undefined;
   let progress: EventDescription | undefined;
   for (let row = first; row <= trace.length; row++) {
@@ -61,39 +80,73 @@ export function describeEvent(
         found = { rank: RANKS.essential, sentences: [], ...found, result: op };
         break;
       case TRACE_FAULT:
-        found ??= { rank: RANKS.essential, sentences: [describeFault(trace.fault(row), commandText)] };
+        found ??= { rank: RANKS.essential, sentences: [describeFault(trace.fault(row), context)] };
         break;
       case TRACE_CAPTION:
       case TRACE_REASON: {
-        const { rule, facts } = trace.because(row);
-        const { caption = rule.template, effect } = rule;
-        if (caption === null || (isLowerLayer && !isDisruption(effect, op))) break;
-        const change = caption.includes('{change}') ? findChange() : undefined;
-        if (change === '') break;
-        const allFacts = change === undefined ? facts : { ...facts, change };
-        const sentence = sentenceFrom((names) => formatExplanationRule({ ...rule, template: caption }, allFacts, names, commandText));
-        decisions.push({ rank: Math.max(RANK_BY_EFFECT[effect], op === NO_OP ? RANKS.detail : RANKS.setback), sentence, change });
+        replaced.push(...(trace.because(row).rule.replaces ?? []));
+        const decision = isWorthTelling(trace, row, op, context) ? describeDecision(trace.because(row), op, context) : undefined;
+        if (decision !== undefined) decisions.push(decision);
         break;
       }
       case TRACE_AWAITS:
-        if (op !== NO_OP && !isLowerLayer) progress = describeQuorum(trace, row) ?? progress;
+        if (op !== NO_OP && context.lowerLayer === undefined) progress = describeQuorum(trace, row) ?? progress;
         break;
       case TRACE_LOST:
-        if (op !== NO_OP) progress = { rank: RANKS.setback, sentences: progress?.sentences ?? [] };
+        if (op !== NO_OP && context.lowerLayer === undefined) progress = { rank: RANKS.setback, sentences: progress?.sentences ?? [] };
     }
   }
-  if (decisions.length === 0) return found ?? progress;
-  const main = decisions.toSorted((a, b) => b.rank - a.rank).slice(0, MAX_DECISIONS);
-  const sentences = [
-    ...(found?.sentences ?? []),
-    ...decisions.filter((decision) => main.includes(decision)).map(({ sentence }) => sentence),
-  ];
-  return { rank: main[0]?.rank ?? RANKS.detail, ...found, sentences, namesChange: main.some(({ change }) => change !== undefined) };
+  const main = selectDecisions(decisions.filter(({ rule }) => !replaced.includes(rule.id)));
+  if (main.length === 0) return found ?? progress;
+  return {
+    rank: Math.max(...main.map(({ rank }) => rank)),
+    ...found,
+    sentences: [...(found?.sentences ?? []), ...condense(main.map(({ sentence }) => sentence)).slice(0, MAX_RULES)],
+    namesChange: main.some(({ namesChange }) => namesChange),
+    effect: main[0]?.rule.effect,
+  };
+}
+
+function isWorthTelling(trace: Trace, row: number, op: OpId, { lowerLayer, isOverdue, describedWaits }: EventContext): boolean {
+  const { id, caption, effect, prominence, isCaptionOnly } = trace.because(row).rule;
+  if (caption === null) return false;
+  // Components also serve each other's requests, and turn down those that have become obsolete.
+  const isChore = op === NO_OP && (effect === 'answered' || effect === 'waited' || (effect === 'refused' && isOverdue));
+  if (isChore && !isCaptionOnly) return false;
+  if (lowerLayer !== undefined) return prominence === 'major' || isDisruption(effect, op);
+  const wait = `${op} ${trace.machine[row]} ${id}`;
+  return effect !== 'waited' || isCaptionOnly || describedWaits.size < describedWaits.add(wait).size;
 }
 
 /** A lower layer is shown when it changes its leader or turns down a client's request. */
 const isDisruption = (effect: ExplanationRule['effect'], op: OpId): boolean =>
-  effect === 'stepped-down' || effect === 'elected' || (op !== NO_OP && (effect === 'refused' || effect === 'dropped'));
+  ['detected', 'stepped-down', 'elected'].includes(effect) || (op !== NO_OP && (effect === 'refused' || effect === 'dropped'));
+
+function describeDecision({ rule, facts }: TracedReason, op: OpId, context: EventContext): Decision | undefined {
+  const caption = rule.caption ?? rule.template;
+  const change = caption.includes('{change}') ? context.findChange() : undefined;
+  if (change?.length === 0 && rule.isCaptionOnly) return undefined;
+  const allFacts: Record<string, RuleFact> = { ...facts, change: markItems(change ?? []) };
+  const template = (change?.length === 0 ? rule.template : caption).replace(/\{(\w+):item\}/g, (_, name: string) => {
+    allFacts[name] = markItems([String(facts[name])]);
+    return `{${name}}`;
+  });
+  const sentence = sentenceFrom((names) => formatExplanationRule({ ...rule, template }, allFacts, names, context.commandText));
+  const usualRank = Math.max(RANK_BY_EFFECT[rule.effect], op === NO_OP ? RANKS.detail : RANKS.setback);
+  return {
+    rule,
+    rank: rule.prominence === undefined ? usualRank : RANK_BY_PROMINENCE[rule.prominence],
+    sentence: context.lowerLayer === undefined || typeof sentence[0] === 'string' ? sentence : [`in ${context.lowerLayer}, `, ...sentence],
+    namesChange: change !== undefined && change.length > 0,
+  };
+}
+
+/** The decisions of the highest-ranking rules, in their original order. */
+function selectDecisions(decisions: readonly Decision[]): readonly Decision[] {
+  const ranked = decisions.toSorted((a, b) => b.rank - a.rank);
+  const ids = [...new Set(ranked.map(({ rule }) => rule.id))].slice(0, MAX_RULES);
+  return decisions.filter(({ rule }) => ids.includes(rule.id));
+}
 
 /** Of a wait, only the moment at which it reaches a quorum is of interest. */
 function describeQuorum(trace: Trace, row: number): EventDescription | undefined {
@@ -116,8 +169,8 @@ const FAULT_PREDICATES: Readonly<Partial<Record<TracedFault['what'], string>>> =
   resume: 'resumed',
 };
 
-function describeFault({ command, what, nodes, process }: TracedFault, commandText: (n: number) => string): Sentence {
-  const predicate = FAULT_PREDICATES[what];
+function describeFault({ command, what, nodes, process }: TracedFault, { commandText, lastNode }: EventContext): Sentence {
+  const predicate = nodes.some((node) => node > lastNode && !isClient(node)) ? 'started' : FAULT_PREDICATES[what];
   if (predicate === undefined || nodes.length === 0) return [`\`${commandText(command)}\` took effect`];
   return [...(process === undefined ? [] : [`the ${process} process on `]), nodes, ` ${predicate}`];
 }

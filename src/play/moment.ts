@@ -8,6 +8,9 @@ import type { Sentence } from './sentence.ts';
  */
 export const RANKS = { detail: 0, progress: 1, setback: 2, decision: 3, essential: 4 } as const;
 
+/** Events this close in time are told as one. */
+export const SIMULTANEOUS_US = 50_000;
+
 /** An event that may become a step. */
 export interface Moment {
   /** The trace rows of the handlers or faults. There are several once moments have been merged. */

@@ -1,24 +1,21 @@
 import type { MachineId } from '../core/ids.ts';
-import { joinWithAnd } from '../core/text.ts';
 import { formatStoredValue } from '../view/cluster/node-state.ts';
 import { displayValue } from '../view/operation-result.ts';
-import type { ClusterOverview, NodeOverview } from '../view/view-model.ts';
+import type { ClusterOverview, NodeOverview, Pod } from '../view/view-model.ts';
 import type { Sentence } from './sentence.ts';
 
 const MAX_VALUE_WIDTH = 40;
-/** A caption names at most this many of a node's changed keys. */
-const MAX_NAMED_KEYS = 3;
 
 /**
  * Changes whenever the node's picture does. Counters such as log positions are left out, because
  * they also advance when nothing of interest happens.
  */
-export const pictureOf = ({ condition, role, leads, values, unread, hints }: NodeOverview): string =>
+export const pictureOf = ({ condition, role, leads, values, unread, hints, pods }: NodeOverview): string =>
   JSON.stringify([
     condition,
     role,
     leads,
-    [values, unread ?? [], hints ?? []].map((entries) => entries.map(({ key, value }) => [key, value])),
+    pods ?? [values, unread ?? [], hints ?? []].map((entries) => entries.map(({ key, value }) => [key, value])),
   ]);
 
 export interface PictureChanges {
@@ -26,8 +23,11 @@ export interface PictureChanges {
   readonly data: readonly Sentence[];
 }
 
-/** Describes how the nodes differ. Of a node that went down or came back, only that is said. */
-export function describeChanges(before: ClusterOverview, after: ClusterOverview): PictureChanges {
+/**
+ * Describes how the nodes differ. Of a node that went down or came back, only that is said.
+ * `isRollback` is true if the values changed because writes were discarded.
+ */
+export function describeChanges(before: ClusterOverview, after: ClusterOverview, isRollback: boolean = false): PictureChanges {
   const roles: Sentence[] = [];
   const data: Sentence[] = [];
   for (const [machine, node] of after.nodes.entries()) {
@@ -36,14 +36,30 @@ export function describeChanges(before: ClusterOverview, after: ClusterOverview)
     if (old.condition !== node.condition) {
       roles.push([
         [machine],
-        node.condition === 'up' ? ' is running again' : ` is ${node.condition === 'crashed' ? 'down' : node.condition}`,
+        node.condition === 'up'
+          ? ` ${old.condition === 'paused' ? 'resumed' : 'restarted'}`
+          : ` was ${node.condition === 'crashed' ? 'down' : node.condition}`,
       ]);
       continue;
     }
-    if (old.role !== node.role) roles.push([[machine], ` changed from "${old.role}" to "${node.role}"`]);
-    data.push(...describeData(machine, old, node));
+    if (old.role !== node.role) roles.push([[machine], ` changed its role from "${old.role}" to "${node.role}"`]);
+    data.push(...(node.pods === undefined ? describeData(machine, old, node, isRollback) : describePods(machine, old.pods, node.pods)));
   }
   return { roles, data };
+}
+
+function describePods(machine: MachineId, before: readonly Pod[] = [], after: readonly Pod[] = []): readonly Sentence[] {
+  const oldStatuses = new Map(before.map(({ name, status }) => [name, status]));
+  const names = new Set(after.map(({ name }) => name));
+  const changedTo = (wanted: Pod['status']): readonly string[] =>
+    after.flatMap(({ name, status }) => (status === wanted && oldStatuses.get(name) !== status ? [name] : []));
+  const sentences: readonly Sentence[] = [
+    [[machine], ' started pod(s) ', changedTo('starting')],
+    ['pod(s) ', changedTo('running'), ' became ready'],
+    [[machine], ' began to shut down pod(s) ', changedTo('terminating')],
+    ['pod(s) ', [...oldStatuses.keys()].filter((name) => !names.has(name)), ' stopped'],
+  ];
+  return sentences.filter((sentence) => sentence.every(({ length }) => length > 0));
 }
 
 type Entries = NodeOverview['values'];
@@ -56,37 +72,32 @@ function addedEntries(before: Entries = [], after: Entries = []): Entries {
   return after.filter(({ key, value }) => !known.has(JSON.stringify([key, value])));
 }
 
-function list(texts: readonly string[]): string {
-  return joinWithAnd(
-    texts.length > MAX_NAMED_KEYS ? [...texts.slice(0, MAX_NAMED_KEYS - 1), `${texts.length - MAX_NAMED_KEYS + 1} more keys`] : texts,
-  );
-}
-
 /** The values, pending values and hints that a node has gained, and its deletions. May be empty. */
-export function listStoredData(old: NodeOverview, node: NodeOverview): string {
+export function listStoredData(old: NodeOverview, node: NodeOverview): readonly string[] {
   const keys = new Set(node.values.map(({ key }) => key));
   const added = (['values', 'unread', 'hints'] as const).flatMap((part) => addedEntries(old[part], node[part]));
   const removed = old.values.flatMap(({ key }) => (keys.has(key) ? [] : [{ key, value: null }]));
   const texts = [...added, ...removed].map((entry) =>
     entry.value === null ? `the deletion of ${displayValue(entry.key)}` : textOf(entry),
   );
-  return texts.length === 0 ? '' : list([...new Set(texts)]);
+  return [...new Set(texts)];
 }
 
-function describeData(machine: MachineId, old: NodeOverview, node: NodeOverview): readonly Sentence[] {
+function describeData(machine: MachineId, old: NodeOverview, node: NodeOverview, isRollback: boolean): readonly Sentence[] {
   const keys = new Set(node.values.map(({ key }) => key));
-  const stored = addedEntries(old.values, node.values).map(textOf);
+  const added = addedEntries(old.values, node.values);
+  const stored = addedEntries(old.unread, added);
   const removed = old.values.flatMap(({ key }) => (keys.has(key) ? [] : [displayValue(key)]));
-  const pending = addedEntries(old.unread, node.unread).map(textOf);
-  const discarded = stored.length > 0 ? [] : addedEntries([...(node.unread ?? []), ...node.values], old.unread).map(textOf);
-  const [held, released] = [addedEntries(old.hints, node.hints).map(textOf), addedEntries(node.hints, old.hints).map(textOf)];
-  const predicates = [
-    stored.length > 0 && ` now has ${list(stored)}`,
-    removed.length > 0 && ` dropped ${list(removed)}`,
-    pending.length > 0 && ` now has ${list(pending)} on disk, not yet visible to reads`,
-    discarded.length > 0 && ` discarded ${list(discarded)}`,
-    held.length > 0 && ` now has a hint with ${list(held)}`,
-    released.length > 0 && held.length === 0 && ` deleted the hint with ${list(released)}`,
+  const discarded = added.length > 0 ? [] : addedEntries([...(node.unread ?? []), ...node.values], old.unread);
+  const [held, released] = [addedEntries(old.hints, node.hints), addedEntries(node.hints, old.hints)];
+  const predicates: readonly (readonly [string, readonly string[], string?])[] = [
+    [isRollback ? ' was left with ' : node.part === 'desired' ? ' stored the desired state ' : ' stored ', stored.map(textOf)],
+    [' made ', addedEntries(stored, added).map(textOf), ' visible to reads'],
+    [isRollback ? ' no longer had ' : ' removed ', removed],
+    [' wrote ', addedEntries(old.unread, node.unread).map(textOf), ' to disk, not yet visible to reads'],
+    [' no longer had ', discarded.map(textOf)],
+    [' stored a hint with ', held.map(textOf)],
+    [' deleted the hint with ', held.length > 0 ? [] : released.map(textOf)],
   ];
-  return predicates.flatMap((predicate) => (predicate === false ? [] : [[[machine], predicate]]));
+  return predicates.flatMap(([verb, items, rest = '']) => (items.length === 0 ? [] : [[[machine], verb, items, rest]]));
 }

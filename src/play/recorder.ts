@@ -5,16 +5,20 @@ import type { SessionState } from '../session/state.ts';
 import { TRACE_FAULT, TRACE_LOST, TRACE_TIMER, type Trace } from '../sim/trace.ts';
 import type { ClusterOverview } from '../view/view-model.ts';
 import { describeEvent, type EventDescription } from './describe-event.ts';
-import { type Moment, RANKS } from './moment.ts';
+import { type Moment, RANKS, SIMULTANEOUS_US } from './moment.ts';
 import { describeChanges, listStoredData, pictureOf } from './picture-changes.ts';
 import { retryKeyOf } from './sentence.ts';
 
 /** Later moments are only counted, which bounds the memory that a long run takes. */
 const MAX_MOMENTS = 500;
+/** A large cluster has more, because every node takes part in an election. */
+const MAX_MOMENTS_PER_NODE = 40;
 /** In a larger cluster, a moment inspects only its own node. */
 const MAX_NODES_TO_REFRESH = 12;
 /** A kind of event that has changed nothing this many times is then only sampled. */
 const ROUTINE_AFTER = 8;
+/** A message is overdue after this time, or far sooner if an earlier command sent it. */
+const OVERDUE_US = 2_000_000;
 
 /** Watches the replay of one command, and keeps the events that may become steps. */
 export class Recorder {
@@ -22,7 +26,7 @@ export class Recorder {
   /** The first trace row of the command. */
   readonly firstRow: number;
   readonly moments: Moment[] = [];
-  /** The number of moments after the first `MAX_MOMENTS`. */
+  /** The number of moments beyond the limit. */
   omitted = 0;
   /** The trace rows of the handlers that ran in a lower layer. */
   readonly lowerLayerRows = new Set<number>();
@@ -37,6 +41,8 @@ export class Recorder {
   private readonly retried = new Map<string, Moment>();
   /** How often each kind of event has occurred since the picture last changed. */
   private readonly routine = new Map<string, number>();
+  private readonly describedWaits = new Set<string>();
+  private readonly commandText = (n: number): string => this.texts.get(n) ?? '';
 
   constructor(state: SessionState, trace: Trace, texts: ReadonlyMap<number, string>) {
     this.state = state;
@@ -56,11 +62,17 @@ export class Recorder {
     const row = this.lastRow + 1;
     if (row > trace.length) return;
     this.lastRow = trace.length;
-    const isLowerLayer = process !== undefined && this.lowerLayers.has(process);
-    if (isLowerLayer) this.lowerLayerRows.add(row);
+    const lowerLayer = process !== undefined && this.lowerLayers.has(process) ? process : undefined;
+    if (lowerLayer !== undefined) this.lowerLayerRows.add(row);
     const machine = trace.machine[row] as MachineId;
-    const commandText = (n: number): string => this.texts.get(n) ?? '';
-    const event = describeEvent(trace, row, commandText, isLowerLayer, () => this.findChange(machine));
+    const event = describeEvent(trace, row, {
+      commandText: this.commandText,
+      lowerLayer,
+      isOverdue: this.isOverdue(row),
+      findChange: () => this.findChange(machine),
+      describedWaits: this.describedWaits,
+      lastNode: this.before.nodes.length - 1,
+    });
     const isChanged = (event !== undefined || this.isWorthInspecting(row, process)) && this.hasChanged(machine);
     if (event === undefined && !isChanged) return;
     if (isChanged || event?.rank === RANKS.essential) {
@@ -84,29 +96,39 @@ export class Recorder {
     return count <= ROUTINE_AFTER || (count & (count - 1)) === 0;
   }
 
+  private isOverdue(row: number): boolean {
+    const { atUs, cause, kind } = this.trace;
+    const sent = cause[row] as number;
+    if (kind[row] === TRACE_TIMER) return false;
+    return (atUs[row] as number) - (atUs[sent] as number) > (sent < this.firstRow ? OVERDUE_US / 100 : OVERDUE_US);
+  }
+
   private hasChanged(machine: MachineId): boolean {
     const name = this.state.nodes[machine];
     return name !== undefined && pictureOf(nodeOverview(this.state, name, machine)) !== this.pictures[machine];
   }
 
-  private findChange(machine: MachineId): string {
+  private findChange(machine: MachineId): readonly string[] {
     const old = this.cluster.nodes[machine];
-    return old === undefined ? '' : listStoredData(old, nodeOverview(this.state, old.name, machine));
+    return old === undefined ? [] : listStoredData(old, nodeOverview(this.state, old.name, machine));
   }
 
   private add(row: number, machine: MachineId, event: EventDescription | undefined, isChanged: boolean): void {
     const key = event === undefined || event.rank === RANKS.essential ? undefined : `${machine} ${retryKeyOf(event.sentences)}`;
     const original = key === undefined || isChanged ? undefined : this.retried.get(key);
     if (original !== undefined) {
-      original.times++;
+      if ((this.trace.atUs[row] as number) - original.atUs >= SIMULTANEOUS_US) original.times++;
       return;
     }
     const previous = this.cluster;
     this.refresh(machine, this.trace.kind[row] === TRACE_FAULT);
-    const { roles, data } = describeChanges(previous, this.cluster);
+    const { roles, data } = describeChanges(previous, this.cluster, event?.effect === 'dropped');
     const stated = event?.sentences ?? [];
     // A decision or fault explains a new role better than the name of the role does.
-    const sentences = [...stated, ...(stated.length === 0 ? roles : []), ...(event?.namesChange ? [] : data)];
+    const explained = stated.length === 0 ? roles : stated;
+    const unnamed = event?.namesChange ? [] : data;
+    // A node stores a write before it waits or replies.
+    const sentences = event?.effect === 'waited' || event?.effect === 'answered' ? [...unnamed, ...explained] : [...explained, ...unnamed];
     const rank = roles.length + data.length > 0 ? RANKS.essential : event?.rank;
     if (rank === undefined) return;
     const moment: Moment = {
@@ -120,7 +142,8 @@ export class Recorder {
       times: 1,
     };
     if (key !== undefined) this.retried.set(key, moment);
-    if (this.moments.length < MAX_MOMENTS || moment.result !== undefined) this.moments.push(moment);
+    if (this.moments.length < Math.max(MAX_MOMENTS, MAX_MOMENTS_PER_NODE * this.pictures.length) || moment.result !== undefined)
+      this.moments.push(moment);
     else this.omitted++;
   }
 

@@ -1,33 +1,91 @@
 import type { Trace } from '../sim/trace.ts';
-import { type Moment, RANKS } from './moment.ts';
-import { mergeSentences } from './sentence.ts';
+import { type Moment, RANKS, SIMULTANEOUS_US } from './moment.ts';
+import { mergeSentences, type Sentence } from './sentence.ts';
 
 /** With the closing step, this makes twelve. Essential moments may exceed it. */
 const TARGET_MOMENTS = 11;
 /** A moment is merged into a similar one only if at most this many others lie between them. */
-const MAX_MERGE_DISTANCE = 3;
-/** Moments that others separate are merged only if they are this close in time. */
-const MERGE_WINDOW_US = 50_000;
+const MAX_MERGE_DISTANCE = 6;
+/** If there are too many moments, those this close in time are also told as one. */
+const SOON_AFTER_US = 2_000_000;
+/** How much more a moment matters if it led to an essential one. */
+const CAUSE_BONUS = 1.5;
 
-/** Chooses the moments that tell the story: what changed, and the decisions that led to it. */
-export function selectMoments(trace: Trace, moments: readonly Moment[]): readonly Moment[] {
+interface MomentTests {
+  /** Whether one caption has room for the sentences. */
+  readonly fits: (sentences: readonly Sentence[]) => boolean;
+  /** Whether the moment sent a message for a client that was lost. The first to do so stays a step. */
+  readonly losesRequest: (moment: Moment) => boolean;
+}
+
+/**
+ * Chooses the moments that tell the story: what changed, and the decisions that led to it. While
+ * there are too many, it shortens the list in ways that lose more and more.
+ */
+export function selectMoments(trace: Trace, moments: readonly Moment[], { fits, losesRequest }: MomentTests): readonly Moment[] {
+  const firstLoss = moments.find(losesRequest)?.rows[0];
+  const isFirstLoss = ({ rows }: Moment): boolean => rows.some((row) => row === firstLoss);
+  const canJoin = (first: Moment, second: Moment): boolean =>
+    first.times === second.times &&
+    ![first, second].some((moment) => isAboutClient(moment) || isFirstLoss(moment)) &&
+    fits([...first.sentences, ...second.sentences]);
   const causes = findCauses(
     trace,
     moments.filter(({ rank }) => rank === RANKS.essential).flatMap(({ rows }) => rows),
   );
   const isCause = ({ rows }: Moment): boolean => rows.some((row) => causes.has(row));
-  // A vote that came too late to count is still told along with the votes that did.
-  let selected = mergeSimilar(trace, foldRepeats(moments)).filter((moment) => moment.rank > RANKS.detail || isCause(moment));
-  const weightOf = (moment: Moment): number => moment.rank + (isCause(moment) ? 1.5 : 0);
-  for (;;) {
-    selected = mergeSimilar(trace, selected);
-    const optional = selected.filter(({ rank }) => rank < RANKS.essential);
-    if (selected.length <= TARGET_MOMENTS || optional.length === 0) return selected;
-    const excess = Math.ceil((selected.length - TARGET_MOMENTS) / 2);
+  const weightOf = (moment: Moment): number => moment.rank + (isCause(moment) ? CAUSE_BONUS : 0);
+  const dropLightest = (list: readonly Moment[], mayDrop: (moment: Moment) => boolean): readonly Moment[] => {
+    const optional = list.filter((moment) => moment.rank < RANKS.essential && mayDrop(moment));
+    const excess = Math.ceil((list.length - TARGET_MOMENTS) / 2);
     const dropped = new Set(optional.toSorted((a, b) => weightOf(a) - weightOf(b) || b.atUs - a.atUs).slice(0, excess));
-    selected = selected.filter((moment) => !dropped.has(moment));
+    return list.filter((moment) => !dropped.has(moment));
+  };
+  const shortenings: readonly ((list: readonly Moment[]) => readonly Moment[])[] = [
+    (list) => mergeSimilar(trace, list, SOON_AFTER_US),
+    (list) => dropLightest(list, (moment) => moment.rank < RANKS.decision && !isCause(moment) && !isFirstLoss(moment)),
+    (list) => joinClosest(list, SIMULTANEOUS_US, canJoin),
+    (list) => dropLightest(list, (moment) => weightOf(moment) < RANKS.decision && !isFirstLoss(moment)),
+    (list) => joinClosest(list, SOON_AFTER_US, canJoin),
+    (list) => dropLightest(list, () => true),
+  ];
+  // A vote that came too late to count is still told along with the votes that did.
+  const relevant = mergeSimilar(trace, foldRepeats(moments), SIMULTANEOUS_US).filter(
+    (moment) => moment.rank > RANKS.detail || isCause(moment),
+  );
+  let selected: readonly Moment[] = mergeSimilar(trace, relevant, SIMULTANEOUS_US);
+  for (let i = 0; i < shortenings.length && selected.length > TARGET_MOMENTS; i++) {
+    const shorter = shortenings[i]?.(selected) ?? selected;
+    if (shorter.length < selected.length) i = -1;
+    selected = shorter;
   }
+  return selected;
 }
+
+/** Makes one step of the neighbours that are closest in time, if one caption has room for both. */
+function joinClosest(moments: readonly Moment[], withinUs: number, canJoin: (first: Moment, second: Moment) => boolean): readonly Moment[] {
+  const pairs = moments
+    .slice(1)
+    .map((second, i) => [moments[i] as Moment, second] as const)
+    .filter(([a, b]) => b.atUs - a.atUs <= withinUs)
+    .sort(([a, b], [c, d]) => b.atUs - a.atUs - (d.atUs - c.atUs));
+  const replacements = new Map<Moment, readonly Moment[]>();
+  for (const [first, second] of pairs) {
+    if (replacements.size >= moments.length - TARGET_MOMENTS) break;
+    if (replacements.has(first) || replacements.has(second) || !canJoin(first, second)) continue;
+    replacements.set(first, []).set(second, [combine(first, second, [...first.sentences, ...second.sentences])]);
+  }
+  return moments.flatMap((moment) => replacements.get(moment) ?? [moment]);
+}
+
+const combine = (first: Moment, second: Moment, sentences: readonly Sentence[]): Moment => ({
+  ...second,
+  sentences,
+  rows: [...first.rows, ...second.rows],
+  machines: [...first.machines, ...second.machines],
+  rank: Math.max(first.rank, second.rank),
+  times: Math.min(first.times, second.times),
+});
 
 /** The given rows, and all that led to them from row `first` on. */
 function findCauses(trace: Trace, rows: readonly number[], first: number = 1): ReadonlySet<number> {
@@ -41,10 +99,10 @@ function foldRepeats(moments: readonly Moment[]): readonly Moment[] {
   const firsts = new Map<string, Moment>();
   return moments.flatMap((moment) => {
     if (moment.rank === RANKS.essential) return [moment];
-    const key = JSON.stringify([moment.machines, moment.sentences]);
+    const key = JSON.stringify(moment.sentences.length === 0 ? moment.machines : moment.sentences);
     const first = firsts.get(key);
     if (first !== undefined) {
-      first.times += moment.times;
+      first.times += moment.times - (moment.atUs - first.atUs < SIMULTANEOUS_US ? 1 : 0);
       return [];
     }
     const copy = { ...moment };
@@ -54,23 +112,19 @@ function foldRepeats(moments: readonly Moment[]): readonly Moment[] {
 }
 
 /** Merges the same change at several nodes into the last of them, unless that hides a cause. */
-function mergeSimilar(trace: Trace, moments: readonly Moment[]): Moment[] {
+function mergeSimilar(trace: Trace, moments: readonly Moment[], windowUs: number): Moment[] {
   const result: Moment[] = [];
   for (const moment of moments) {
     let merged = moment;
     for (let i = result.length - 1; i >= Math.max(0, result.length - 1 - MAX_MERGE_DISTANCE); i--) {
       const earlier = result[i] as Moment;
-      const sentences = isAboutClient(earlier) || isAboutClient(moment) ? undefined : mergeSentences(earlier.sentences, moment.sentences);
-      if (sentences === undefined || !canPostpone(trace, earlier, result.slice(i + 1), moment.atUs)) continue;
+      if (isAboutClient(earlier) || isAboutClient(moment)) break;
+      const isNear = moment.atUs - earlier.atUs <= windowUs;
+      if (!isNear && i < result.length - 1) break;
+      const sentences = mergeSentences(earlier.sentences, moment.sentences, isNear);
+      if (sentences === undefined || !canPostpone(trace, earlier, result.slice(i + 1))) continue;
       result.splice(i, 1);
-      merged = {
-        ...moment,
-        sentences,
-        rows: [...earlier.rows, ...moment.rows],
-        machines: [...earlier.machines, ...moment.machines],
-        rank: Math.max(earlier.rank, moment.rank),
-        times: Math.min(earlier.times, moment.times),
-      };
+      merged = combine(earlier, moment, sentences);
       break;
     }
     result.push(merged);
@@ -80,9 +134,8 @@ function mergeSimilar(trace: Trace, moments: readonly Moment[]): Moment[] {
 
 const isAboutClient = ({ request, result }: Moment): boolean => request !== undefined || result !== undefined;
 
-function canPostpone(trace: Trace, moment: Moment, past: readonly Moment[], untilUs: number): boolean {
+function canPostpone(trace: Trace, moment: Moment, past: readonly Moment[]): boolean {
   if (past.length === 0) return true;
-  if (untilUs - moment.atUs > MERGE_WINDOW_US || past.some(isAboutClient)) return false;
   const causes = findCauses(
     trace,
     past.flatMap(({ rows }) => rows),

@@ -40,6 +40,9 @@ export class StepMessages {
 
   isLost = (message: number): boolean => this.index.deliveryOf(message) < 0;
 
+  losesRequest = (moment: Moment): boolean =>
+    this.sentBy(moment).some((message) => this.context.trace.op[message] !== NO_OP && this.isLost(message));
+
   describe(message: number): PlayMessage {
     const { trace, names } = this.context;
     const [from, to] = [names(trace.machine[message] as MachineId), names(trace.peer[message] as MachineId)];

@@ -17,6 +17,7 @@ export const clientRules = defineRules({
   connectionBroken: {
     effect: 'refused',
     template: 'the connection to {server:node} broke during the request, so the outcome is unknown',
+    caption: 'the connection to {server:node} broke during the request',
   },
   silent: {
     effect: 'refused',

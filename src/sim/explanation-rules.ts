@@ -15,10 +15,15 @@ export interface ExplanationRule {
   readonly summary?: string;
   /**
    * Replaces `template` in the captions of `play`. Null if the decision is only noise there.
-   * `{change}` stands for the data that the handler stored, such as "x = 2". A caption with it is
-   * left out if there is none.
+   * `{change}` stands for the data that the handler stored, such as "x = 2". If there is none,
+   * `template` is used, and a caption-only rule is left out. `{x:item}` prints a fact that merges
+   * into a list, as in "pod(s) {pod:item}".
    */
   readonly caption?: string | null;
+  /** `play` keeps a major decision if there is room, and a minor one only if it led to a change. */
+  readonly prominence?: 'major' | 'minor';
+  /** The ids of rules whose captions add nothing when the same handler records this one. */
+  readonly replaces?: readonly string[];
   /** Set if only `play` shows the rule. */
   readonly isCaptionOnly?: true;
   /** Replaces `summary` if the operation never received a response. */

@@ -222,6 +222,14 @@ export function inspectQuorumNode<K>(machine: Machine, process: string, view: (c
   };
 }
 
+const SHOWN_ENTRIES = 5;
+
+/** The terms of a log's last entries. The `uncommitted` ones at its end are in parentheses. */
+export function formatLogEnd(entries: readonly { readonly term: number }[], uncommitted: number): string {
+  const terms = entries.slice(-SHOWN_ENTRIES).map(({ term }, i, shown) => (shown.length - i > uncommitted ? String(term) : `(${term})`));
+  return `log ${entries.length > SHOWN_ENTRIES ? '…' : ''}${terms.join(' ').replaceAll(') (', ' ') || 'empty'}`;
+}
+
 /** The state shown for a node that exposes no data while it is down. */
 export const DOWN_NODE_STATE: NodeState = { role: 'down', stats: [], entries: [], details: [['role', 'down']], json: { role: 'down' } };
 

@@ -11,40 +11,51 @@ export const etcdRules = defineRules({
     effect: 'waited',
     template: '{node:node} has no leader, so the write waits for one',
     unansweredSummary: '{node:node} had no leader to send the write to',
+    caption: '{node:node} knew of no leader, so it held the write back until there was one',
   },
-  applied: { effect: 'answered', template: '{node:node} applied entry {index} and replied (revision {rev})' },
+  applied: {
+    effect: 'answered',
+    template: '{node:node} applied entry {index} and replied (revision {rev})',
+    caption: '{node:node} applied {change} and replied to the client',
+  },
   compareFailed: {
     effect: 'answered',
     template: '{node:node} applied entry {index}: the value was not {expected}, so the Txn changed nothing',
     summary: 'the value was not {expected}, so nothing was changed',
+    caption: '{node:node} applied entry {index}, but the value was not {expected}, so the transaction changed nothing',
   },
   modifiedConcurrently: {
     effect: 'answered',
     template: '{node:node} applied entry {index}: {key} had been modified since it was read, so the Txn changed nothing',
     summary: 'another write had modified {key} in the meantime, so nothing was written',
+    caption: '{node:node} applied entry {index}, but {key} had been modified since it was read, so the transaction changed nothing',
   },
   membersChanged: {
     effect: 'answered',
     template: '{node:node} applied entry {index}: the cluster now consists of {members:nodes} (quorum: {need})',
+    caption: '{node:node} applied the change: the members were now {members:nodes}, with a quorum of {need}',
   },
   memberRefused: { effect: 'refused', template: '{node:node} rejected the membership change: {why}' },
   leaseRevoked: {
     effect: 'detected',
     template: '{node:node} found the lease on {key} expired and proposed its revocation',
     summary: 'the lease on {key} expired, so {node:node} proposed deleting the key',
+    caption: 'the lease on {key} expired, so the leader, {node:node}, proposed an entry that deletes the key',
   },
-  leaseDetached: { effect: 'noted', template: 'the earlier lease on {key} no longer applies', decides: { topic: 'lease' } },
+  leaseDetached: { effect: 'noted', template: 'the earlier lease on {key} no longer applies', decides: { topic: 'lease' }, caption: null },
   leaseExpired: {
     decides: { topic: 'lease' },
     effect: 'answered',
     template: 'the {ttl:time} lease on {key} had been revoked',
     summary: 'the key {key} was deleted when its {ttl:time} lease expired',
+    caption: 'the key {key} had been deleted when its {ttl:time} lease expired',
   },
   leaseWithoutLeader: {
     decides: { topic: 'lease', explains: ['ok'] },
     effect: 'answered',
     template: 'the lease on {key} cannot be revoked here without a leader',
     summary: 'the key {key} has a {ttl:time} lease, but only a leader can revoke it, and this node has no leader',
+    caption: 'the key {key} had a {ttl:time} lease, but only a leader can revoke a lease, and there was none',
   },
   leaseRestarted: {
     decides: { topic: 'lease', explains: ['ok'] },
@@ -66,6 +77,7 @@ export const etcdRules = defineRules({
     effect: 'stepped-down',
     template: '{node:node} was rejected by {from:node} and exited: the member has been permanently removed from the cluster',
     summary: '{node:node} exited on learning that {restart} had changed the membership',
+    caption: '{node:node} learnt from {from:node} that it had been removed from the cluster, and exited',
   },
   tooLarge: {
     effect: 'refused',
@@ -76,54 +88,70 @@ export const etcdRules = defineRules({
     effect: 'refused',
     template:
       '{node:node} reached its {limit:time} request timeout (5 s + 2 × election timeout): {why}; the write could still have been committed later',
+    caption: '{node:node} gave up after its {limit:time} request timeout, but the write could still be committed later',
   },
   writeNeverProposed: {
     effect: 'refused',
     template:
       '{node:node} reached its {limit:time} request timeout (5 s + 2 × election timeout) waiting for a leader: the write was never proposed, but the client cannot know that',
+    caption:
+      '{node:node} gave up after its {limit:time} request timeout. It had never proposed the write, but the client could not know that',
   },
   serializable: {
     effect: 'answered',
     template: '{node:node} served a serializable read from its local state at revision {rev}, without checking that it is up to date',
     summary: '{node:node} served the read locally, without checking that its data was up to date',
+    caption: '{node:node} answered from its own data, without checking that the data was up to date',
   },
   readQueued: {
     effect: 'waited',
     template: '{node:node} confirms reads in batches, so this read waits for the current ReadIndex round to end',
+    caption: '{node:node} was already confirming an earlier read, so this one waited for the next round',
   },
   readIndexSent: {
     effect: 'waited',
     template:
       '{node:node} sent a ReadIndex request to {leader:node}, which must confirm its leadership with a quorum before the read is served',
     unansweredSummary: '{node:node} needs confirmation from a quorum to serve a linearizable read, and did not get it',
+    caption: '{node:node} asked the leader, {leader:node}, how far the log was committed (ReadIndex)',
   },
   readNoLeader: {
     effect: 'waited',
     template: '{node:node} needs a leader to confirm the read (ReadIndex), but has no leader',
     unansweredSummary: '{node:node} needs confirmation from a quorum to serve a linearizable read, and did not get it',
+    caption: '{node:node} needed a leader to confirm that its data was up to date, but knew of none',
   },
   readRetried: {
     effect: 'waited',
     template: '{node:node} received no ReadIndex response within {every:time} and retried (requests so far: {times})',
+    caption: '{node:node} had no confirmation after {every:time}, and kept trying',
   },
-  readResent: { effect: 'noted', template: '{node:node} applied the first entry of term {term} and resent the ReadIndex request' },
+  readResent: {
+    effect: 'noted',
+    template: '{node:node} applied the first entry of term {term} and resent the ReadIndex request',
+    caption: '{node:node} asked the leader of term {term} to confirm the read',
+  },
   readWaitsApply: {
     effect: 'waited',
     template: '{node:node} must apply entry {index} before serving the read, and has applied up to entry {applied}',
+    caption: '{node:node} had applied only entry {applied}, so the read waited for entry {index}',
   },
   readAnswered: {
     effect: 'answered',
     template: '{node:node} served the read at revision {rev} (read index {index}, applied index {applied})',
     summary: '{node:node} confirmed that its data was up to date before serving the read',
+    caption: '{node:node} had applied the log up to entry {index}, so it answered from its own data',
   },
   readTimedOut: {
     effect: 'refused',
     template:
       '{node:node} reached its {limit:time} request timeout (5 s + 2 × election timeout); ReadIndex attempts: {times}, one every {every:time}',
+    caption: '{node:node} gave up after its {limit:time} request timeout, because no majority had confirmed the read',
   },
   readLeaderChanged: {
     effect: 'refused',
     template: '{node:node} abandoned its ReadIndex request because the leader changed to {leader:node}',
     summary: 'the read at {node:node} had to be retried because the leader changed',
+    caption: '{node:node} gave up that attempt to read, because the leader had changed',
   },
 });

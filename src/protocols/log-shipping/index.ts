@@ -228,6 +228,7 @@ export class LogShipping<C, S extends LogShippingState<C>, G, M> {
           node: env.self,
           need,
           of,
+          count: need === of.length ? '' : `${need} of `,
           level: wait.level,
           silent: have.length < need ? of.filter((node) => !have.includes(node)) : of,
         });
@@ -299,6 +300,8 @@ export class LogShipping<C, S extends LogShippingState<C>, G, M> {
     const replica: ConnectedReplica = { ...progress, at, sent: common, lastReportUs: env.activeUs() };
     // Send the first batch even if it is empty, so that the replica learns where the logs diverge.
     const upTo = this.isEager(env) ? memory.log.length : Math.max(common, memory.flushed);
+    if (common === length && common < upTo && !waited)
+      effects.because?.(logShippingRules.catchUpRequested, { node: at, source: env.self, at: this.hooks.formatPosition(common) });
     effects.sendOnCall(call, { kind: 'entries', after: common, entries: memory.log.slice(common, upTo) });
     memory.replicas.set(call, { ...replica, sent: upTo });
     this.releaseWaiters(env, memory, effects, at);
@@ -343,6 +346,7 @@ export class LogShipping<C, S extends LogShippingState<C>, G, M> {
       env.disk.write(entry);
     }
     if (this.isEager(env)) {
+      effects.because?.(logShippingRules.entriesApplied, { node: env.self, source: memory.source });
       this.ship(memory, effects, memory.log.length);
       this.replay(env, memory, effects);
     }
@@ -422,6 +426,12 @@ export class LogShipping<C, S extends LogShippingState<C>, G, M> {
     if (call === memory.stream) {
       effects.because?.(logShippingRules.connectionLost, { node: env.self, source: memory.source, why: CLOSE_DESCRIPTIONS[reason] });
       memory.stream = NO_OP;
+      if (!memory.retryingAfterReset && (reason === 'reset' || reason === 'silent'))
+        effects.because?.(logShippingRules.sourceLost, {
+          node: env.self,
+          source: memory.source,
+          state: reason === 'reset' ? 'had crashed' : 'had stopped responding',
+        });
       const wasEstablished = !memory.retryingAfterReset && reason !== 'refused' && reason !== 'unreachable';
       const retriesNow = wasEstablished && this.hooks.reconnectsImmediately === true;
       memory.retryingAfterReset = retriesNow && reason === 'reset';

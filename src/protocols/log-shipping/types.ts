@@ -1,6 +1,6 @@
 import { SharedList } from '../../core/copy.ts';
 import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
-import { defineRules, type ExplanationRule, type RuleFacts } from '../../sim/explanation-rules.ts';
+import { captionOnly, defineRules, type ExplanationRule, type RuleFacts } from '../../sim/explanation-rules.ts';
 import type { CallTimeouts, Effects, Env } from '../../sim/process.ts';
 import { timerKinds } from '../../sim/program.ts';
 import type { ReplicationLogEntry, TermStart } from './log.ts';
@@ -11,16 +11,19 @@ export const logShippingRules = defineRules({
     effect: 'waited',
     template: '{node:node} logged the write and waited for {need} of {of:nodes} ({level})',
     summary: '{node:node} stored the write locally but received no acknowledgement from {silent:nodes}',
+    caption: '{node:node} held back its reply until {count}{of:nodes} had acknowledged the write ({level})',
   },
   lacking: {
     effect: 'waited',
     template: '{node:node} logged the write and waited for {lacking}',
     summary: '{node:node} stored the write locally and had to wait for {lacking}',
+    caption: '{node:node} held back its reply to wait for {lacking}',
   },
   replicaDisconnected: {
     effect: 'noted',
     template: '{node:node} dropped the replication connection to {copy:node}',
     summary: '{copy:node} stopped responding, and {node:node} disconnected it only after the replication timeout',
+    caption: null,
   },
   replayStopped: {
     effect: 'waited',
@@ -31,22 +34,40 @@ export const logShippingRules = defineRules({
     effect: 'answered',
     template: '{have:nodes} acknowledged the write, so {node:node} can reply',
     summary: '{node:node} replied after {have:nodes} had acknowledged the write',
+    caption: '{node:node} received the acknowledgement from {have:nodes}, and replied to the client',
+    replaces: ['waits'],
   },
   streamingStarted: { effect: 'repaired', template: '{node:node} started replicating from {source:node} at {at}' },
   connectionLost: {
     effect: 'detected',
     template: 'the replication connection between {source:node} and its replica {node:node} ended: {why}',
+    prominence: 'minor',
+    caption: null,
   },
-  forked: { effect: 'refused', template: '{node:node} cannot replicate from {source:node}: {text}' },
+  sourceLost: captionOnly('{node:node} lost the replication connection to {source:node}, which {state}', 'detected'),
+  catchUpRequested: captionOnly('{node:node} connected to {source:node}, and asked for everything after {at}', 'repaired'),
+  entriesApplied: captionOnly('{node:node} received {change} from {source:node}'),
+  forked: {
+    effect: 'refused',
+    template: '{node:node} cannot replicate from {source:node}: {text}',
+    caption: '{node:node} could not replicate from {source:node}: {text}',
+  },
   errant: {
     effect: 'noted',
     template: '{node:node} executed {at}, but its new source, {source:node}, did not: it remains as an errant transaction',
   },
-  fullResyncStarted: { effect: 'noted', template: '{source:node} is preparing a full resynchronisation of {node:node}' },
+  fullResyncStarted: {
+    effect: 'noted',
+    template: '{source:node} is preparing a full resynchronisation of {node:node}',
+    caption: '{source:node} began a full resynchronisation, which replaces all the data on {node:node}',
+    prominence: 'major',
+  },
   dropped: {
     effect: 'dropped',
     template: '{node:node} discarded the write at {at} in order to follow {source:node}, whose log has diverged',
     summary: '{node:node} discarded the write in order to follow {source:node}, which did not have it',
+    caption: '{node:node} discarded the writes that its source, {source:node}, did not have',
+    replaces: ['streamingStarted'],
   },
 });
 

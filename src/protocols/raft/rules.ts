@@ -6,107 +6,161 @@ export const raftRules = defineRules({
     effect: 'noted',
     template: '{voter:node} granted {candidate:node} a {kind} for term {term}',
     caption:
-      '{voter:node} granted {candidate:node} a {kind} for term {term}, because the log of {candidate:node} is at least as up to date as its own',
+      '{voter:node} granted {candidate:node} a {kind} for term {term}, because the log of {candidate:node} was at least as up to date as its own',
+    prominence: 'major',
+    replaces: ['higherTerm'],
   },
   alreadyVoted: {
     effect: 'refused',
     template: "{voter:node} rejected {candidate:node}'s {kind} request, having already voted for {votedFor:node} in term {term}",
+    caption: '{voter:node} refused {candidate:node} a {kind}, because it had already voted for {votedFor:node} in term {term}',
   },
   voteHasLeader: {
     effect: 'refused',
     template: "{voter:node} rejected {candidate:node}'s {kind} request: {leader:node} is already the leader of term {term}",
+    caption: '{voter:node} refused {candidate:node} a {kind}, because {leader:node} was already the leader of term {term}',
   },
   voteLogBehind: {
     effect: 'refused',
     template:
       "{voter:node} rejected {candidate:node}'s {kind} request: the candidate's log (last entry {theirIndex}, term {theirTerm}) is less up to date than the voter's (last entry {index}, term {term})",
+    caption: '{voter:node} refused {candidate:node} a {kind}, because the log of {candidate:node} was less up to date than its own',
   },
   voteOldTerm: {
     effect: 'refused',
     template: "{voter:node} rejected {candidate:node}'s {kind} request for term {asked}: the current term is {term}",
+    caption: '{voter:node} refused {candidate:node} a {kind} for term {asked}, because it was already in term {term}',
   },
   voteInLease: {
     effect: 'refused',
     template:
       "{voter:node} ignored {candidate:node}'s {kind} request: the leader, {leader:node}, had been in contact within the election timeout (lease is not expired)",
+    caption:
+      '{voter:node} ignored the {kind} request from {candidate:node}, because it had heard from the leader, {leader:node}, within the election timeout',
   },
   preVoteRequested: {
     effect: 'detected',
     template: '{node:node} received no heartbeat for {waited:time} (the election timeout) and requested pre-votes for term {term}',
     summary: '{node:node} received no heartbeat from a leader and tried to start an election',
+    caption:
+      '{node:node} heard from no leader within its election timeout, and asked for pre-votes to see whether it could win term {term}',
   },
-  voteRequested: { effect: 'detected', template: '{node:node} started an election for term {term} and requested votes' },
+  voteRequested: {
+    effect: 'detected',
+    template: '{node:node} started an election for term {term} and requested votes',
+    caption: '{node:node} became a candidate in term {term}, voted for itself and asked the others for their votes',
+  },
   elected: {
     effect: 'elected',
     template: '{node:node} was elected leader of term {term} by {votes:nodes} (quorum: {need})',
     summary: '{node:node} was elected leader by {votes:nodes}',
+    caption: '{node:node} became the leader of term {term} with the votes of {votes:nodes}, a majority',
   },
-  electionLost: { effect: 'refused', template: '{node:node} lost the election for term {term}: {against:nodes} voted against' },
-  follows: { effect: 'elected', template: '{node:node} started following {leader:node} in term {term}' },
+  electionLost: {
+    effect: 'refused',
+    template: '{node:node} lost the election for term {term}: {against:nodes} voted against',
+    caption: '{node:node} lost the election for term {term}, because {against:nodes} had voted against it',
+  },
+  follows: {
+    effect: 'elected',
+    template: '{node:node} started following {leader:node} in term {term}',
+    caption: '{node:node} heard from {leader:node} and accepted it as the leader of term {term}',
+    replaces: ['higherTerm'],
+  },
   quorumLost: {
     effect: 'stepped-down',
     template: '{node:node} stepped down in term {term}: it could not reach a quorum for {window:time} (reachable: {heard:nodes})',
     summary: '{node:node} lost contact with the majority and stepped down as leader',
+    caption: '{node:node} stepped down as leader, because it had not heard from a majority for {window:time}',
   },
-  higherTerm: { effect: 'stepped-down', template: '{node:node}, {role} in term {old}, stepped down: {from:node} is in term {term}' },
+  higherTerm: {
+    effect: 'stepped-down',
+    template: '{node:node}, {role} in term {old}, stepped down: {from:node} is in term {term}',
+    caption: '{node:node} learnt of term {term} from {from:node}, and gave up its own election',
+    prominence: 'minor',
+  },
   deposed: {
     effect: 'stepped-down',
     template: '{node:node}, leader in term {old}, stepped down: {from:node} is in term {term}',
     summary: '{node:node} stepped down as leader because {from:node} had a higher term ({term})',
+    caption: '{node:node} learnt from {from:node} that term {term} had begun, and stepped down as leader',
+    replaces: ['follows'],
   },
   oldLeader: {
     effect: 'refused',
     template: '{node:node} rejected a message from {from:node}, the leader of term {old}: the current term is {term}',
+    caption: '{node:node} rejected a message that {from:node} had sent as the leader of term {old}, because term {term} had begun',
+    prominence: 'minor',
   },
   appended: {
     effect: 'stored',
     template: '{leader:node} appended the request as entry {index} of term {term} and sent it to {others:nodes}',
     unansweredSummary: '{leader:node} could not replicate the write to a majority',
+    caption: 'the leader, {leader:node}, appended the request to its log as entry {index}, and sent the entry to {others:nodes}',
   },
   stored: { effect: 'stored', template: '{node:node} flushed the log to disk up to entry {index}', caption: null },
   committed: {
     effect: 'stored',
     template: 'entry {index} is committed: it is on disk on {have:nodes} (quorum: {need})',
     summary: 'the write was committed once a majority ({have:nodes}) had stored it',
+    caption: 'a majority ({have:nodes}) had entry {index} on disk, so the leader committed it',
   },
   oldTermWaits: {
     effect: 'waited',
     template:
       'entry {index} of term {old} is on a majority, but {leader:node} can commit it only by committing an entry of the current term, {term}',
+    caption: 'entry {index} was on a majority, but was from term {old}, so {leader:node} had to commit an entry of its own term first',
   },
   truncated: {
     effect: 'dropped',
     template:
       '{node:node} discarded entry {index} of term {term}, not known to be committed: it conflicts with the log of the leader, {leader:node}',
     summary: "{node:node} discarded the write because it was not in the new leader's log",
+    caption: '{node:node} discarded its uncommitted entries that conflicted with the log of the leader, {leader:node}',
   },
   mismatch: {
     effect: 'refused',
     template: "{node:node} did not have the leader's entry {index} of term {term} and rejected the entries after it",
+    caption: "{node:node} rejected the leader's new entries, because it did not have the entry before them",
+    prominence: 'major',
   },
-  backedUp: { effect: 'repaired', template: '{leader:node} retried replication to {follower:node} from entry {next}' },
+  backedUp: {
+    effect: 'repaired',
+    template: '{leader:node} retried replication to {follower:node} from entry {next}',
+    caption: '{leader:node} went back in its log, and sent {follower:node} the entries from {next} on',
+  },
   snapshotSent: {
     effect: 'repaired',
     template:
       '{leader:node} had compacted the entries that {follower:node} needs (after {match}) and sent a snapshot at entry {index} instead',
+    caption: '{leader:node} had already compacted the entries that {follower:node} lacked, so it sent a snapshot instead',
   },
-  snapshotInstalled: { effect: 'repaired', template: '{node:node} installed the snapshot at entry {index} of term {term}' },
+  snapshotInstalled: {
+    effect: 'repaired',
+    template: '{node:node} installed the snapshot at entry {index} of term {term}',
+    caption: '{node:node} replaced its state with the snapshot at entry {index}',
+  },
   proposalDropped: {
     effect: 'dropped',
     template: '{node:node} dropped a forwarded proposal: it is no longer the leader and knows of no other',
     summary: 'the write was forwarded to {node:node}, which was no longer the leader',
+    caption: '{node:node} dropped the forwarded write, because it was no longer the leader and knew of no other',
   },
   readPostponed: {
     effect: 'waited',
     template: '{leader:node} cannot serve the read until it has committed an entry in its own term, {term}',
+    caption: '{leader:node} held the read back until it had committed an entry in its own term, {term}',
   },
   readConfirmationRequested: {
     effect: 'waited',
     template: '{leader:node} asked {others:nodes} to confirm its leadership; its commit index is {index}',
+    caption: '{leader:node} noted its commit index, {index}, and asked {others:nodes} to confirm that it was still the leader',
   },
   readConfirmed: {
     effect: 'noted',
     template: '{have:nodes} confirmed that {leader:node} was still the leader: the read can be served once entry {index} is applied',
+    caption:
+      'a majority ({have:nodes}) confirmed that {leader:node} was still the leader, so no write after entry {index} had been acknowledged before the read',
   },
   readByLease: {
     effect: 'answered',

@@ -32,6 +32,8 @@ function ownVote(env: ZkEnv, zk: ZkState): Vote {
  * applied until a leader truncates it.
  */
 export function lookForLeader(env: ZkEnv, zk: ZkState, effects: ZkEffects, rule?: ExplanationRule, facts?: RuleFacts): void {
+  // `why` needs the reason only for the requests that it interrupts.
+  effects.because?.({ ...(rule ?? zkRules.electionJoined), isCaptionOnly: true }, facts ?? { node: env.self });
   closeClientConnections(zk, effects, rule, facts);
   effects.serving(NO_OP);
   if (zk.following !== undefined && zk.following.call !== NO_OP) effects.close(zk.following.call);
@@ -41,6 +43,7 @@ export function lookForLeader(env: ZkEnv, zk: ZkState, effects: ZkEffects, rule?
   zk.serving = false;
   zk.following = undefined;
   zk.leading = undefined;
+  if (zk.applied < zk.log.length && rule !== undefined) effects.because?.(zkRules.logReloaded, { node: env.self });
   applyWholeLog(zk);
   const { election } = zk;
   election.round++;
@@ -102,7 +105,12 @@ export function onNotification(
   }
   election.votes[from] = received.vote;
   const better = isBetter(received.vote, election.vote);
-  if (better) election.vote = received.vote;
+  if (better) {
+    const isTie = received.vote.epoch === election.vote.epoch && received.vote.zxid === election.vote.zxid;
+    const advantage = isTie ? 'an equally recent log and a higher server ID' : 'a more recent log';
+    effects.because?.(zkRules.voteChanged, { node: env.self, candidate: received.vote.leader, advantage });
+    election.vote = received.vote;
+  }
   if (better || newRound) broadcastVote(env, zk, effects);
   else tallyVotes(env, zk, effects);
   return undefined;
@@ -123,6 +131,7 @@ function findEstablishedLeader(
   const { leader } = received.vote;
   const agree = env.peers.filter((peer) => election.outOfElection[peer]?.vote.leader === leader);
   if (agree.length < quorumSize(env.size) || election.outOfElection[leader]?.state !== 'leading') return undefined;
+  effects.because?.(zkRules.leaderFound, { node: env.self, leader });
   election.round = received.round;
   cancelElectionTimers(effects);
   return leader;
@@ -149,6 +158,7 @@ export function onEndOfElection(env: ZkEnv, zk: ZkState, effects: ZkEffects): Ma
   if (zk.state !== 'looking') return undefined;
   const { leader, zxid } = zk.election.vote;
   if (leader === env.self) effects.because?.(zkRules.elected, { node: env.self, votes: supporters(env, zk), zxid: formatZxid(zxid) });
+  else effects.because?.(zkRules.winnerFollowed, { node: env.self, leader });
   cancelElectionTimers(effects);
   return leader;
 }

@@ -100,6 +100,7 @@ export function onLeaderMessage(env: ZkEnv, zk: ZkState, effects: ZkEffects, fol
       applyUpTo(env, zk, effects, message.committed);
       return;
     case 'propose':
+      effects.because?.(zkRules.proposalLogged, { node: env.self });
       zk.log.push(message.txn);
       env.disk.write(message.txn);
       effects.flush();
@@ -163,6 +164,7 @@ function onHistory(
       applyWholeLog(zk);
     }
   }
+  effects.because?.(zkRules.historyReceived, { node: env.self, leader: following.leader, epoch: message.epoch });
   for (const txn of message.txns) {
     zk.log.push(txn);
     env.disk.write(txn);

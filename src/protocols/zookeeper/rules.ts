@@ -1,4 +1,4 @@
-import { defineRules } from '../../sim/explanation-rules.ts';
+import { captionOnly, defineRules } from '../../sim/explanation-rules.ts';
 
 /** Explanation templates for the decisions of a ZooKeeper server. */
 export const zkRules = defineRules({
@@ -7,15 +7,27 @@ export const zkRules = defineRules({
     effect: 'detected',
     template: '{node:node} lost the leader, {leader:node}, which {why}, and stopped serving clients to start an election',
     summary: '{node:node} lost contact with the leader, {leader:node}, and stopped serving clients to start an election',
+    caption: '{node:node} lost contact with the leader, {leader:node}, stopped serving clients and voted for itself',
   },
   quorumLost: {
     effect: 'stepped-down',
     template: '{node:node} stepped down: Not sufficient followers synced, only synced with {synced:nodes} (quorum: {need})',
     summary: '{node:node} lost contact with the majority and stepped down as leader',
+    caption: '{node:node} had lost contact with the majority, so it stepped down and stopped serving clients',
   },
+  electionJoined: captionOnly('{node:node} knew of no leader, and voted for itself', 'detected'),
+  logReloaded: captionOnly('{node:node} reloaded its whole log, including {change}, which it did not know to be committed'),
+  voteChanged: captionOnly('{node:node} changed its vote to {candidate:node}, which had {advantage}', 'elected'),
+  winnerFollowed: captionOnly('{node:node} saw that a majority had voted for {leader:node}, and began to follow it', 'elected'),
+  leaderFound: captionOnly(
+    '{node:node} learnt from the replies that a majority already followed {leader:node}, and joined them',
+    'elected',
+  ),
+  historyReceived: captionOnly('{node:node} accepted epoch {epoch}, and synchronised its log with that of {leader:node}', 'repaired'),
   elected: {
     effect: 'elected',
     template: '{node:node} was elected by {votes:nodes}; its last zxid is {zxid}',
+    caption: '{node:node} had the votes of {votes:nodes}, a majority, and no better vote arrived within 200 ms, so it won the election',
   },
   isolatedLeaderRead: {
     effect: 'elected',
@@ -26,12 +38,15 @@ export const zkRules = defineRules({
     effect: 'elected',
     template: '{node:node} became leader of epoch {epoch}: its full history is on disk on {have:nodes}',
     summary: '{node:node} became leader once a quorum ({have:nodes}) had synchronised with its log',
+    caption: 'a majority ({have:nodes}) had the whole history of {node:node} on disk, so it began to serve as the leader of epoch {epoch}',
   },
   truncated: {
     effect: 'dropped',
     template:
       '{node:node} discarded uncommitted transaction {zxid}: it is not in the history of {leader:node}, the leader of epoch {epoch}',
     summary: '{node:node} discarded the write: it was never committed, and the new leader, {leader:node}, did not have it',
+    caption: '{node:node} discarded its uncommitted transactions that the new leader, {leader:node}, did not have',
+    replaces: ['historyReceived'],
   },
   // Explanations of how writes are forwarded and committed.
   forwarded: {
@@ -43,23 +58,32 @@ export const zkRules = defineRules({
     effect: 'stored',
     template: '{leader:node} proposed it as transaction {zxid} to {others:nodes}',
     unansweredSummary: '{leader:node} could not replicate the write to a majority',
+    caption: 'the leader, {leader:node}, logged the change as transaction {zxid}, and proposed it to {others:nodes}',
   },
+  proposalLogged: captionOnly('{node:node} wrote the transaction to disk and acknowledged it', 'stored'),
   committed: {
     effect: 'stored',
     template: 'transaction {zxid} is committed: it is on disk on {have:nodes} (quorum: {need})',
     summary: 'the write was committed once a majority ({have:nodes}) had stored it',
+    caption: 'a majority ({have:nodes}) had the transaction on disk, so the leader committed it',
   },
-  applied: { effect: 'answered', template: '{node:node} applied transaction {zxid} and replied' },
+  applied: {
+    effect: 'answered',
+    template: '{node:node} applied transaction {zxid} and replied',
+    caption: '{node:node} applied {change} and replied to the client',
+  },
   changedNothing: {
     effect: 'refused',
     template: '{node:node} applied transaction {zxid}, which changed nothing: {error}',
     summary: '{reason}, so nothing was changed',
+    caption: '{node:node} applied the transaction, but {reason}, so nothing changed',
   },
   // Explanations of how reads are served.
   localRead: {
     effect: 'answered',
     template: '{node:node} served the read from its local state at zxid {zxid}, without checking that it is up to date',
     summary: '{node:node} served the read locally, without checking that its data was up to date',
+    caption: '{node:node} answered from its own data, without checking that the data was up to date',
   },
   synced: {
     effect: 'answered',
@@ -72,28 +96,35 @@ export const zkRules = defineRules({
     template: '{node:node} had no leader and closed the connection (ZooKeeperServer not running)',
     summary: '{node:node} had no leader and so could not serve clients',
     unansweredSummary: '{node:node} had no leader and so could not serve clients',
+    caption: "{node:node} had no leader, so it closed the client's connection",
   },
   readOnly: {
     effect: 'refused',
     template: '{node:node} has no leader and is in read-only mode, so it rejects writes',
     summary: '{node:node} had no quorum and could serve only reads (read-only mode)',
+    caption: '{node:node} had no leader and was in read-only mode, so it rejected the write',
   },
   behind: {
     effect: 'noted',
     template:
       '{node:node} refused the session: the client has seen zxid {seen}, the server only {last}, so the client must try another server',
     summary: '{node:node} refused the connection because the client had already seen newer data',
+    caption: '{node:node} refused the session, because the client had already seen newer data than it had',
   },
   expired: {
     effect: 'detected',
     template: '{leader:node} expired session {session} after {limit:time} without a heartbeat and deleted its ephemeral nodes: {keys}',
     summary: "{leader:node} expired the owner's session after {limit:time} without a heartbeat and deleted its ephemeral nodes: {keys}",
     decides: { topic: 'session expiry', explains: ['unavailable', 'slow', 'ok'], sharedFact: 'expiredSession' },
+    caption:
+      "the leader, {leader:node}, had heard nothing from a client's session for {limit:time}, so it expired the session and proposed deleting its ephemeral znodes ({keys})",
+    replaces: ['proposed'],
   },
   expiredSessionRejected: {
     effect: 'refused',
     template: '{node:node} rejected the request: session {session} has expired, and its ephemeral nodes were deleted',
     summary: "the client's session had already expired, which released its locks",
+    caption: "{node:node} rejected the request, because the client's session had expired, which had released its locks",
   },
   // Explanations of lock requests.
   lockQueued: {
@@ -101,10 +132,12 @@ export const zkRules = defineRules({
     template: '{holder:node} holds the lock /{key}, so this request is queued',
     summary: 'the lock was held by {holder:node}',
     unansweredSummary: 'the lock was held by {holder:node} for the whole wait',
+    caption: '{holder:node} held the lock /{key}, so the request joined the queue',
   },
   lockGranted: {
     effect: 'answered',
     template: '{node:node} applied transaction {zxid}, which passed the lock to the next waiter with fencing token {fence}',
     summary: '{how}, and this client was next in the queue',
+    caption: '{node:node} passed the lock to the next client in the queue, with fencing token {fence}',
   },
 });

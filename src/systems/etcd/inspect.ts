@@ -12,6 +12,7 @@ import { isMemberChange, type MemberChange } from '../../protocols/raft/membersh
 import type { RaftEntry, RaftRecord, RaftState } from '../../protocols/raft/types.ts';
 import type { Disk } from '../../sim/disk.ts';
 import type { Machine } from '../../sim/entities.ts';
+import { formatLogEnd } from '../helpers.ts';
 import type { LeaderProbe, LogTable, NodeState, StoredEntry } from '../system.ts';
 
 /**
@@ -40,7 +41,7 @@ function inspectMemory(memory: EtcdState, disk: Disk<unknown>): NodeState {
     entries: [...storedValues(store), ...unappliedWrites(memory, disk)],
     protocolLines: [
       `term ${raft.term}${campaigning ? `, ${granted}/${quorum} ${voteKind}` : raft.vote < 0 || raft.role === 'leader' ? '' : `, voted ${nodeReference(raft.vote)}`}`,
-      formatLogEnd(raft.log.entries.items, raft.commit),
+      formatLogEnd(raft.log.entries.items, lastIndex(raft.log) - raft.commit),
     ],
     details: detailRows(memory),
     json: toJson(memory),
@@ -50,14 +51,6 @@ function inspectMemory(memory: EtcdState, disk: Disk<unknown>): NodeState {
     ...(raft.role === 'leader' ? { leaderTerm: raft.term } : {}),
     ...(campaigning ? { note: `has ${granted} of ${quorum} ${voteKind} needed` } : {}),
   };
-}
-
-const SHOWN_ENTRIES = 5;
-
-/** The terms of the last entries. Those in parentheses are not known to be committed. */
-function formatLogEnd(entries: readonly RaftEntry[], commit: number): string {
-  const terms = entries.slice(-SHOWN_ENTRIES).map(({ index, term }) => (index <= commit ? String(term) : `(${term})`));
-  return `log ${entries.length > SHOWN_ENTRIES ? '…' : ''}${terms.join(' ').replaceAll(') (', ' ')}`;
 }
 
 const ROLES: readonly RaftState['role'][] = ['follower', 'pre-candidate', 'candidate', 'leader'];
@@ -84,9 +77,10 @@ function storedValues(store: EtcdStore): StoredEntry[] {
  * Returns the puts that are durable in the log but not yet applied. They cannot be read until a
  * quorum commits them.
  */
-function unappliedWrites({ raft }: EtcdState, { durable }: Disk<unknown>): StoredEntry[] {
-  if (raft.applied >= raft.savedIndex || durable < raft.syncAt) return [];
-  const entries = raft.log.entries.items.filter(({ index }) => index > raft.applied);
+function unappliedWrites({ raft }: EtcdState, { durable, records }: Disk<unknown>): StoredEntry[] {
+  if (raft.applied >= raft.savedIndex) return [];
+  const unflushed = new Set(records.slice(durable));
+  const entries = raft.log.entries.items.filter((entry) => entry.index > raft.applied && !unflushed.has(entry));
   return entries.flatMap(({ command }) => {
     const put = command as EtcdWriteCommand | null;
     return put !== null && put.kind === 'put' ? [{ key: put.key, value: put.value, hidden: true, notYetVisible: true }] : [];
@@ -149,7 +143,7 @@ function inspectDisk(disk: Disk<RaftRecord>): NodeState {
       ['rev', String(store.rev)],
     ],
     entries: storedValues(store),
-    protocolLines: [`term ${state.term}`, formatLogEnd(entries, state.commit)],
+    protocolLines: [`term ${state.term}`, formatLogEnd(entries, last - state.commit)],
     details: [
       ['role', 'down'],
       ['term on disk', String(state.term)],

@@ -178,6 +178,10 @@ function applyMetadata(env: BrokerEnv, state: BrokerState, effects: KafkaEffects
   }
   const removed = old?.isr.filter((replica) => !metadata.isr.includes(replica)) ?? [];
   if (removed.length > 0) traceForEachOp(effects, state.waiting, rules.noLongerAwaited, { leader: env.self, unreachable: removed });
+  const isLeader = state.leaderState !== undefined;
+  if (isLeader !== (leaderState !== undefined))
+    effects.because?.(isLeader ? rules.leadershipTaken : rules.leadershipLost, { node: env.self });
+  else if (old === undefined) effects.because?.(rules.followerStarted, { node: env.self });
   onIsrChange(env, state, effects);
 }
 

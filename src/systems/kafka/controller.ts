@@ -168,6 +168,7 @@ function processReady(env: ControllerEnv, state: ControllerState, effects: Kafka
   const { raft, brokers, disconnected } = state;
   if (state.active !== (raft.role === 'leader')) {
     state.active = !state.active;
+    if (state.active) effects.because?.(rules.controllerActivated, { node: env.self });
     for (const call of brokers.keys()) effects.close(call);
     brokers.clear();
     disconnected.clear();

@@ -38,6 +38,10 @@ export function inspect(machine: Machine, config: object): NodeState {
       ...(leaderMetadata === undefined ? [] : [['in sync', formatBrokers(leaderMetadata.isr)] as const]),
     ],
     entries: [...table.map.keys()].sort(compareCodeUnits).map((key) => ({ key, value: consumedValue(table, key) })),
+    protocolLines: [
+      `end ${records.length}${metadata === undefined ? '' : `, watermark ${watermark}`}`,
+      ...(metadata === undefined ? [] : [leaderState === undefined ? formatLeader(metadata) : `in sync ${formatBrokers(metadata.isr)}`]),
+    ],
     details: [
       ['role', role],
       ['log end offset', String(records.length)],
@@ -56,6 +60,9 @@ export function inspect(machine: Machine, config: object): NodeState {
   };
 }
 
+const formatLeader = ({ leader, epoch }: ClusterMetadata): string =>
+  `${leader === NO_MACHINE ? 'no leader' : `leader ${formatBrokers([leader])}`}, epoch ${epoch}`;
+
 function metadataDetails({ leader, epoch, isr, elr }: ClusterMetadata): NodeState['details'] {
   return [
     ['leader', `${formatBrokers(leader === NO_MACHINE ? [] : [leader])}, epoch ${epoch}`],
@@ -70,7 +77,14 @@ function inspectController(machine: Machine): NodeState {
   const role = state.active ? 'controller' : 'standby';
   const metadata = metadataAt(state.raft, state.raft.commit);
   const { epoch, isr, elr } = metadata;
-  return { role, stats: [], entries: [], details: [['role', role], ...metadataDetails(metadata)], json: { role, epoch, isr, elr } };
+  return {
+    role,
+    stats: [],
+    entries: [],
+    protocolLines: [formatLeader(metadata), `in sync ${formatBrokers(isr)}`],
+    details: [['role', role], ...metadataDetails(metadata)],
+    json: { role, epoch, isr, elr },
+  };
 }
 
 export const leaderProbe: LeaderProbe = {

@@ -1,4 +1,4 @@
-import { defineRules } from '../../sim/explanation-rules.ts';
+import { captionOnly, defineRules } from '../../sim/explanation-rules.ts';
 
 const TOO_FEW = 'the write needs {need} in-sync replicas (min.insync.replicas), but the in-sync set contained only {isr:nodes}';
 const LEADERLESS = 'the partition has no leader: Kafka is waiting for a replica known to have every committed record ({eligible:nodes})';
@@ -13,57 +13,77 @@ export const rules = defineRules({
     effect: 'answered',
     template: '{leader:node} acknowledged the record: all in-sync replicas ({isr:nodes}) have it',
     summary: '{leader:node} acknowledged the record once all in-sync replicas ({isr:nodes}) had it',
+    caption: 'all in-sync replicas ({isr:nodes}) had the record, so {leader:node} advanced the high watermark and replied',
+    replaces: ['confirmed', 'waits'],
   },
   onlyLeaderInSync: {
     effect: 'answered',
     template: '{leader:node} is the only in-sync replica, so acks=all waits for no follower',
     summary: 'with acks=all Kafka waits only for the in-sync replicas, and {leader:node} was the only one',
+    caption: '{leader:node} was the only in-sync replica, so acks=all waited for no follower',
+    replaces: ['waits'],
   },
   acknowledgedByLeader: {
     effect: 'answered',
     template: '{leader:node} appended the record without waiting for a follower (acks={acks})',
     summary: '{leader:node} appended the record without waiting for a follower (acks={acks})',
+    caption: '{leader:node} did not wait for any follower (acks={acks})',
   },
   aboveHighWatermark: {
     effect: 'waited',
     template: 'on {leader:node} the record is above the high watermark until all in-sync replicas have it',
     summary: '{leader:node} hides a record from consumers until all in-sync replicas have it',
+    caption: null,
   },
-  noLongerAwaited: { effect: 'noted', template: '{leader:node} no longer counts {unreachable:nodes} as in sync' },
-  brokersFenced: { effect: 'noted', template: 'the metadata that {node:node} sent to the client omits {unreachable:nodes} (fenced)' },
+  noLongerAwaited: {
+    effect: 'noted',
+    template: '{leader:node} no longer counts {unreachable:nodes} as in sync',
+    caption: null,
+  },
+  brokersFenced: {
+    effect: 'noted',
+    template: 'the metadata that {node:node} sent to the client omits {unreachable:nodes} (fenced)',
+    caption: null,
+  },
   duplicateIgnored: {
     effect: 'noted',
     template: '{leader:node} already has this record at offset {offset} and ignored the duplicate (idempotent producer)',
+    caption: '{leader:node} already had this record at offset {offset}, and ignored the duplicate',
   },
   notEnoughReplicas: {
     effect: 'refused',
     template: 'the in-sync set contains only {isr:nodes}, and min.insync.replicas is {need}',
     summary: TOO_FEW,
     unansweredSummary: TOO_FEW,
+    caption: 'the leader rejected the record, because min.insync.replicas was {need} and the in-sync set held only {isr:nodes}',
   },
   notLeader: {
     effect: 'refused',
     template: "{node:node} is not the partition's leader",
     summary: NOT_LEADER,
     unansweredSummary: NOT_LEADER,
+    caption: '{node:node} rejected the request, because it was not the leader of the partition',
   },
   leaderless: {
     effect: 'refused',
     template: 'the partition has no leader: no eligible replica ({eligible:nodes}) is available',
     summary: LEADERLESS,
     unansweredSummary: LEADERLESS,
+    caption: 'the partition had no leader, because no replica known to have every committed record ({eligible:nodes}) was available',
   },
   // Explanations of how consumer fetches are served.
   fetched: {
     effect: 'answered',
     template: '{leader:node} served its log up to the high watermark, {watermark}',
     summary: '{leader:node} served its log up to the high watermark, without checking that it was still the leader',
+    caption: '{leader:node} served the records below its high watermark, offset {watermark}, which every in-sync replica had',
   },
   offsetNotAvailable: {
     effect: 'refused',
     template: 'the high watermark of {leader:node} has not reached the beginning of its epoch',
     summary: END_UNKNOWN,
     unansweredSummary: END_UNKNOWN,
+    caption: '{leader:node} was a new leader, and could not tell which records were committed until its followers had caught up',
   },
   // Explanations of the controllers' decisions.
   noController: {
@@ -71,37 +91,49 @@ export const rules = defineRules({
     template: '{node:node} tried every controller and found no active one',
     summary: 'a broker learns of a new leader or in-sync set only from a controller backed by a majority, and none was reachable',
     decides: { topic: 'controller', explains: ['unavailable'], local: true },
+    caption: '{node:node} tried every controller, and found no active one',
   },
   controllerFound: {
     effect: 'noted',
     template: '{node:node} connected to the active controller',
     decides: { topic: 'controller', local: true },
+    caption: '{node:node} registered with the active controller',
   },
   fenced: {
     effect: 'stepped-down',
     template: 'the controllers fenced {broker:node}: no heartbeat for {limit:time}',
     summary: 'the controllers removed {broker:node} from the in-sync replicas after {limit:time} without a heartbeat',
+    caption:
+      'the controller had no heartbeat from {broker:node} for {limit:time}, and fenced {broker:node}: a fenced broker cannot lead or be in sync',
   },
   lagged: {
     effect: 'stepped-down',
     template: '{broker:node} dropped out of the in-sync replicas after lagging for more than {limit:time}',
     summary: '{broker:node} dropped out of the in-sync replicas after lagging for more than {limit:time}',
+    caption: '{broker:node} had lagged for more than {limit:time}, and dropped out of the in-sync set',
   },
   caughtUp: {
     effect: 'elected',
     template: '{broker:node} reached the high watermark and rejoined the in-sync replicas',
     summary: '{broker:node} caught up and rejoined the in-sync replicas',
+    caption: '{broker:node} had caught up with the leader, and rejoined the in-sync set',
   },
+  leadershipTaken: captionOnly('{node:node} learnt from the controller that it was the leader, and began to accept records', 'elected'),
+  leadershipLost: captionOnly('{node:node} learnt from the controller that it was no longer the leader', 'stepped-down'),
+  followerStarted: captionOnly("{node:node} received the cluster's metadata from the controller, and became a follower", 'noted'),
+  controllerActivated: captionOnly("as the leader of the controllers' Raft group, {node:node} became the active controller", 'elected'),
   leaderElected: {
     effect: 'elected',
     template: 'the controllers made {leader:node} the leader of epoch {epoch}',
     summary: 'the controllers made {leader:node} the leader',
     decides: LEADER_CHANGE,
+    caption: '{leader:node}, which had been in sync, was made the leader for epoch {epoch}',
   },
   unclean: {
     effect: 'elected',
     template: '{leader:node} became leader of epoch {epoch} in an unclean election: it was not in sync',
     summary: '{leader:node} became leader although it was not an in-sync replica (unclean.leader.election.enable)',
     decides: LEADER_CHANGE,
+    caption: '{leader:node} was made the leader for epoch {epoch} although it was not in sync (an unclean election)',
   },
 });

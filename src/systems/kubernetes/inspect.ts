@@ -70,6 +70,10 @@ function inspectControlPlane(machine: Machine, eventual: boolean): NodeState {
     ],
     ...(raft?.role === 'leader' ? { leaderTerm: raft.term } : {}),
     stats: [['revision', rv]],
+    protocolLines: [
+      ...activeComponents.map((component) => `${component} active`),
+      ...(raft === undefined ? [] : [`etcd term ${raft.term}`]),
+    ],
     entries,
     ...(activeComponents.length === 0 ? {} : { note: activeComponents.join(', ') }),
     details: [

@@ -1,4 +1,4 @@
-import { type DecisionScope, defineRules } from '../../sim/explanation-rules.ts';
+import { captionOnly, type DecisionScope, defineRules } from '../../sim/explanation-rules.ts';
 
 const NODE_HEALTH: DecisionScope = { topic: 'node health', explains: ['ok', 'slow'], commands: /\bget\b/ };
 
@@ -12,39 +12,47 @@ export const rules = defineRules({
     effect: 'waited',
     template: 'the API server on {node:node} sent a linearizable read to its local etcd member',
     unansweredSummary: 'the API server on {node:node} was still waiting for etcd, where a linearizable read needs a quorum of {all:nodes}',
+    caption: 'the API server on {node:node} asked its etcd member for a linearizable read, which needs a quorum',
   },
   etcdWriteSent: {
     effect: 'waited',
     template: 'the API server on {node:node} sent a compare-and-set of {key} to its local etcd member',
     unansweredSummary: 'the API server on {node:node} was still waiting for etcd, where a write needs a quorum of {all:nodes}',
+    caption: 'the API server on {node:node} asked etcd to store {key}',
   },
   etcdCommitted: {
     effect: 'answered',
     template: 'etcd told the API server on {node:node} that the write is committed at revision {rv}',
     summary:
       'the API server on {node:node} wrote the change to etcd, and a quorum committed it. Controllers and kubelets act on it asynchronously',
+    prominence: 'minor',
+    caption: 'a quorum of etcd members committed {object}, and the API server on {node:node} confirmed the write',
   },
   fromCache: {
     decides: NEW_READ,
     effect: 'answered',
     template: 'the API server on {node:node} answered from its watch cache at revision {rv}, without contacting etcd',
     summary: 'the API server on {node:node} answered from its watch cache, which may be stale',
+    caption: 'the API server on {node:node} answered from its watch cache, without asking etcd',
   },
   cacheDropped: {
     effect: 'detected',
     template: 'the API server on {node:node} dropped its watch cache: its etcd watch had failed with "no leader" for {limit:time}',
+    caption: 'the API server(s) on {node:node} dropped the watch cache, because the local etcd member had known no leader for {limit:time}',
   },
   noCache: {
     effect: 'refused',
     template: 'the API server on {node:node} has no watch cache and replied 429 TooManyRequests',
     summary:
       'the API server on {node:node} dropped its watch cache when its etcd member had no leader for over 30 s, and rejects cached lists until it has rebuilt the cache',
+    caption: 'the API server on {node:node} had no watch cache, and replied 429 TooManyRequests',
   },
   cacheBypassed: {
     effect: 'refused',
     template: 'the API server on {node:node} has no watch cache, so it passed the read to etcd, where it timed out',
     unansweredSummary:
       'the API server on {node:node} had dropped its watch cache, so the read went to etcd, which could not reach a quorum of {all:nodes}',
+    caption: 'the API server on {node:node} had no watch cache, so it passed the read to etcd, where it timed out',
   },
   tooNew: {
     effect: 'refused',
@@ -62,28 +70,54 @@ export const rules = defineRules({
     effect: 'refused',
     template: 'the etcd member on {node:node} returned an error: {error}',
     unansweredSummary: 'the API server on {node:node} sent the write to etcd, but a quorum of {all:nodes} did not acknowledge it in time',
+    caption: 'the etcd member on {node:node} returned the error "{error}"',
   },
   etcdDown: {
     effect: 'refused',
     template: 'the API server on {node:node} could not connect to its local etcd member',
     unansweredSummary: 'the API server on {node:node} uses only its local etcd member, which is down',
   },
-  leaseWon: { effect: 'elected', template: '{node:node} acquired {lease} and now runs the active instance' },
-  leaseLost: { effect: 'stepped-down', template: '{node:node} could not renew {lease} for {limit:time} and stepped down' },
+  leaseWon: {
+    effect: 'elected',
+    template: '{node:node} acquired {lease} and now runs the active instance',
+    caption: '{node:node} acquired the leader lease(s) of {component:item}, and took over the work',
+  },
+  leaseLost: {
+    effect: 'stepped-down',
+    template: '{node:node} could not renew {lease} for {limit:time} and stepped down',
+    caption: '{node:node} could not renew the leader lease(s) of {component:item} for {limit:time}, and stopped acting as leader',
+  },
+  podCreated: captionOnly(
+    'the controller manager(s) on {node:node} saw that {name} needed more pods, and created pod(s) {pod:item}',
+    'repaired',
+  ),
+  podDeleted: captionOnly('the controller manager(s) on {node:node} deleted pod(s) {pod:item}, which {name} no longer needed', 'repaired'),
+  replacementBlocked: captionOnly(
+    'the controller manager(s) on {node:node} could not replace pod {pod} until its kubelet confirmed that it had stopped',
+    'detected',
+  ),
+  podBound: captionOnly('the scheduler(s) on {node:node} assigned {binding:item}', 'repaired'),
+  podUnschedulable: captionOnly('the scheduler(s) on {node:node} found no ready worker for pod {pod}', 'detected'),
+  readyReported: captionOnly('the kubelet(s) on {node:node} reported the status {status} to the API server', 'detected'),
   notReady: {
     effect: 'detected',
     template: '{node:node} marked {worker:node} NotReady after {limit:time} without a heartbeat from its kubelet',
     summary: 'the node controller saw no heartbeat from {worker:node} for {limit:time} and marked it NotReady',
+    caption:
+      'the node controller on {node:node} had no heartbeat from {worker:node} for {limit:time}, so it marked {worker:node} NotReady and took the pods there out of their Services',
   },
   evicted: {
     effect: 'repaired',
     template: '{node:node} evicted the pods on {worker:node}, which had been tainted for {limit:time}',
     summary: 'the pods on {worker:node} were evicted after it had been NotReady for {limit:time}. They may still be running there',
+    caption:
+      '{worker:node} had been NotReady for {limit:time}, so the controller manager on {node:node} marked the pods there for deletion, although they might still be running',
   },
   noEvictions: {
     effect: 'detected',
     template: '{node:node} suspended evictions: {why}',
     summary: '{node:node} suspended evictions because {why}, which suggests a network fault',
+    caption: 'the node controller(s) on {node:node} suspended evictions, since it looks like a network fault when {why}',
   },
   heartbeatsMissed: {
     effect: 'detected',
@@ -91,6 +125,7 @@ export const rules = defineRules({
     template: '{worker:node} has the condition Ready=Unknown',
     summary:
       '{worker:node} became NotReady after {grace:time} without a heartbeat. Pods are evicted from such a node after another {limit:time}',
+    caption: null,
   },
   runtimeDown: {
     effect: 'detected',
@@ -98,51 +133,73 @@ export const rules = defineRules({
     template: '{worker:node} has the condition Ready=False',
     summary:
       'the kubelet on {worker:node} reported NotReady because its container runtime was down. Pods are evicted from such a node after {limit:time}',
+    caption: null,
   },
   tolerationExpired: {
     effect: 'detected',
     decides: NODE_HEALTH,
     template: 'the pods on {worker:node} have exceeded their toleration of {limit:time}',
     summary: 'the pods on {worker:node} were evicted after it had been NotReady for {limit:time}',
+    caption: null,
   },
   evictionsSuspended: {
     effect: 'detected',
     decides: NODE_HEALTH,
     template: '{share} are NotReady, so the node controller adds no taints',
     summary: 'evictions are suspended because {share} are NotReady',
+    caption: null,
   },
-  workersReady: { effect: 'detected', decides: { topic: 'heartbeats' }, template: 'no NotReady worker affects the objects read' },
+  workersReady: {
+    effect: 'detected',
+    decides: { topic: 'heartbeats' },
+    template: 'no NotReady worker affects the objects read',
+    caption: null,
+  },
   heartbeatRejected: {
     effect: 'noted',
     decides: { ...NODE_HEALTH, topic: 'heartbeats', commands: /\bget\s+(po|pods?|no|nodes?)\b/ },
     template: 'the API server on {unreachable:node} could not store a heartbeat from {node:node}',
     summary: 'the kubelet on {node:node} stayed connected to the API server on {unreachable:node}, which could not store its heartbeats',
+    caption: 'the API server on {unreachable:node} could not store the heartbeats of {node:node}',
+    prominence: 'major',
   },
-  heartbeatResumed: { effect: 'noted', decides: { topic: 'heartbeats' }, template: 'the kubelet on {node:node} renewed its lease again' },
+  heartbeatResumed: {
+    effect: 'noted',
+    decides: { topic: 'heartbeats' },
+    template: 'the kubelet on {node:node} renewed its lease again',
+    caption: 'the heartbeats of {node:node} were stored again',
+    prominence: 'major',
+  },
   kubeletReconnected: {
     effect: 'noted',
     template: 'the kubelet on {node:node} reconnects because its connection to the API server on {server:node} failed',
+    caption:
+      'the kubelet(s) on {node:node} lost the connection to the API server on {server:node}, and reconnected through the load balancer',
   },
-  started: { effect: 'noted', template: 'the kubelet on {node:node} started {pod}' },
+  started: { effect: 'noted', template: 'the kubelet on {node:node} started {pod}', caption: null },
   endpointChosen: {
     effect: 'noted',
     template: 'the kube-proxy rules on {node:node} routed the connection to {pod} on {at:node}',
     unansweredSummary: 'the kube-proxy rules on {node:node} routed the connection to {pod} on {at:node}, which had not responded',
+    caption: 'the kube-proxy rules on {node:node} routed the connection to pod {pod} on {at:node}',
   },
   noEndpoints: {
     effect: 'refused',
     template: 'the kube-proxy rules on {node:node} have no endpoint for {service}',
     summary: 'the kube-proxy rules on {node:node} list no ready pod for the Service {service}',
+    caption: 'the kube-proxy rules on {node:node} listed no ready pod for the Service {service}',
   },
   noContainer: {
     effect: 'refused',
     template: '{pod} is no longer running on {node:node}',
     summary: 'the connection was routed to {pod}, which is no longer running on {node:node}',
+    caption: 'pod {pod} was no longer running on {node:node}',
   },
   podUnreachable: {
     effect: 'refused',
     template: '{pod} on {at:node} did not respond for {limit:time} to the connection from {node:node}',
     summary: 'the kube-proxy rules on {node:node} still listed {pod}, so the connection went to an unreachable pod',
+    caption: 'pod {pod} on {at:node} did not respond within {limit:time}',
   },
   dnsResolved: {
     effect: 'answered',
@@ -153,16 +210,19 @@ export const rules = defineRules({
     effect: 'answered',
     template: '{pod} on {node:node} served the page',
     summary: 'the pod {pod} on {node:node} served the request. Traffic to a Service does not pass through the control plane',
+    caption: 'pod {pod} on {node:node} served the page, without involving the control plane',
   },
   dnsNotSynced: {
     effect: 'refused',
     template: 'CoreDNS on {node:node} has not received the list of Services since it started',
     summary:
       'CoreDNS on {node:node} keeps the list of Services only in memory, and has not been able to load it from an API server since it started',
+    caption: 'CoreDNS on {node:node} had not received the list of Services since it started',
   },
   dnsNotFound: {
     effect: 'refused',
     template: 'CoreDNS on {node:node} has no record for the Service {name}',
     summary: 'CoreDNS on {node:node} has no record for a Service named {name}',
+    caption: 'CoreDNS on {node:node} had no record for the Service {name}',
   },
 });

@@ -141,6 +141,7 @@ export function startElection(env: MongoEnv, member: MemberState, effects: Mongo
   if (!dryRun) {
     updateTerm(env, member, effects, member.term + 1);
     persistVote(env, member, effects);
+    effects.because?.(rules.candidacy, { node: env.self, term: member.term });
   }
   member.election = { dryRun, votes: [] };
   const { term } = member;
@@ -170,6 +171,11 @@ export function onElectionMessage(
       effects.because?.(rules.voteDenied, { node: env.self, candidate: from, why });
       return;
     }
+    effects.because?.(rules.voteGranted, {
+      node: env.self,
+      candidate: from,
+      election: message.dryRun ? 'the dry run' : `term ${message.term}`,
+    });
     if (!message.dryRun) persistVote(env, member, effects);
     effects.send(from, { kind: 'vote', term: message.term, dryRun: message.dryRun });
   } else if (isElectable(env, member)) startElection(env, member, effects, false);
@@ -217,6 +223,7 @@ function countVote(env: MongoEnv, member: MemberState, effects: MongoEffects, fr
 export function becomePrimaryIfCaughtUp(env: MongoEnv, member: MemberState, effects: MongoEffects): void {
   if (member.role !== 'elected' || findPeerAhead(env, member) !== NO_MACHINE) return;
   effects.serving(NO_OP);
+  effects.because?.(rules.writable, { node: env.self });
   member.role = 'primary';
   member.positions.clear();
   appendToOplog(env, member, effects, { noop: 'new primary' });

@@ -1,6 +1,8 @@
 import { compareCodeUnits } from '../../core/order.ts';
 import { nodeReference } from '../../core/references.ts';
+import { formatCount } from '../../core/text.ts';
 import type { Machine } from '../../sim/entities.ts';
+import { formatLogEnd } from '../helpers.ts';
 import type { LeaderProbe, LogTable, NodeState } from '../system.ts';
 import { oplogShipping, readRollbackFile, recoverMember } from './oplog.ts';
 import type { MemberState, MongoEnv, MongoMessage, OplogOperation } from './types.ts';
@@ -11,7 +13,7 @@ const runningMember = (machine: Machine): MemberState | undefined => machine.pro
 export function inspect(machine: Machine): NodeState {
   const disk = machine.process('mongod').disk as MongoEnv['disk'];
   const member = runningMember(machine) ?? oplogShipping.recoverState(disk, recoverMember);
-  const { term, log, commit, source } = member;
+  const { term, log, commit, source, election } = member;
   const role = runningMember(machine)?.role ?? 'down';
   const documents = [...member.documents.map].filter(([, value]) => value !== null).sort(([a], [b]) => compareCodeUnits(a, b));
   const removed = readRollbackFile(disk).map(formatOplogOperation);
@@ -24,6 +26,10 @@ export function inspect(machine: Machine): NodeState {
     ...(role === 'primary' ? { leaderTerm: term } : {}),
     stats,
     entries: documents.map(([key, value]) => ({ key, value })),
+    protocolLines: [
+      `term ${term}${election === undefined ? '' : election.dryRun ? ', dry run' : `, ${formatCount(election.votes.length, 'vote')}`}`,
+      formatLogEnd(log.items, log.length - commit),
+    ],
     details: [
       ['role', role],
       ...stats,

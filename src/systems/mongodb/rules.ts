@@ -1,4 +1,4 @@
-import { defineRules } from '../../sim/explanation-rules.ts';
+import { captionOnly, defineRules } from '../../sim/explanation-rules.ts';
 
 /** Templates for the explanations that replica set members and the driver record. */
 export const rules = defineRules({
@@ -7,16 +7,19 @@ export const rules = defineRules({
     effect: 'answered',
     template: '{node:node} applied the write and replied: w={w} does not wait for a secondary',
     summary: '{node:node} acknowledged the write without waiting for a secondary (w={w})',
+    caption: '{node:node} replied at once, because w={w} does not wait for a secondary',
   },
   notPrimary: {
     effect: 'refused',
     template: '{node:node} is not a writable primary, so it cannot {what}',
     summary: 'only the primary can {what}, and {node:node} is not the primary',
+    caption: '{node:node} was not the primary, so it could not {what}',
   },
   noMatch: {
     effect: 'refused',
     template: '{node:node} changed nothing: the current value of {key} is {value}',
     summary: '{node:node} found {key}={value}, so the update changed nothing',
+    caption: '{node:node} changed nothing, because the value of {key} was {value}',
   },
   retryDeduplicated: { effect: 'noted', template: '{node:node} found the retried write in its oplog and did not apply it again' },
   unsatisfiableWriteConcern: {
@@ -25,91 +28,140 @@ export const rules = defineRules({
     unansweredSummary:
       '{node:node} applied the write, but w={w} exceeds the number of data-bearing members ({count}). The write is not undone',
   },
-  concernTimedOut: { effect: 'refused', template: '{node:node} stopped waiting because {limit} expired; a timeout does not undo a write' },
-  interrupted: { effect: 'refused', template: '{node:node} stepped down and interrupted the operations that were waiting for replication' },
+  concernTimedOut: {
+    effect: 'refused',
+    template: '{node:node} stopped waiting because {limit} expired; a timeout does not undo a write',
+    caption: '{node:node} stopped waiting when {limit} expired. A timeout does not undo a write',
+  },
+  interrupted: {
+    effect: 'refused',
+    template: '{node:node} stepped down and interrupted the operations that were waiting for replication',
+    caption: '{node:node} interrupted the operations that were waiting for replication',
+  },
   rolledBack: {
     effect: 'dropped',
     template: '{node:node} rolled back {key} and saved the document in rollback/…/removed.….bson',
     summary: "{node:node} rolled back the write because it was not in the new primary's oplog",
+    caption:
+      '{node:node} rolled back its changes to {key:item}, which the new primary did not have, and saved the documents in a rollback file',
+    replaces: ['dropped', 'streamingStarted'],
   },
   // Explanations of reads and read concerns.
   localRead: {
     effect: 'answered',
     template: '{node:node} served the read from its latest data (readConcern local)',
     summary: '{node:node} served the read locally, without checking that its data was up to date',
+    caption: '{node:node} answered from its latest data, without checking that the data was up to date',
   },
   snapshot: {
     effect: 'answered',
     template: '{node:node} served the read as of entry {at}, its majority commit point (readConcern majority)',
     summary: '{node:node} returned the latest data it knew to be majority-committed, without checking for newer writes',
+    caption: '{node:node} answered from the latest data that it knew to be on a majority, without checking for newer writes',
   },
   noopWritten: {
     effect: 'waited',
     template:
       '{node:node} read the document, then wrote a no-op, which a majority must acknowledge to confirm that it is still the primary',
     unansweredSummary: '{node:node} could not confirm with a majority that it was still the primary',
+    caption: '{node:node} read the document, then replicated a no-op to confirm that it was still the primary',
+    replaces: ['waits'],
   },
   noopCommitted: {
     effect: 'answered',
     template: 'the no-op reached a majority, so the value that {node:node} read was up to date',
     summary: '{node:node} confirmed with a majority that it was still the primary before replying',
+    caption: 'the no-op reached a majority, so {node:node} was still the primary and its value was up to date',
+    replaces: ['confirmed', 'waits'],
   },
   behind: {
     effect: 'waited',
     template: '{node:node} delays the read until it has {what}',
     summary: '{node:node} could not serve the read without {what}',
+    caption: '{node:node} held the read back until it had {what}',
   },
-  arbiter: { effect: 'refused', template: '{node:node} is an arbiter', summary: '{node:node} is an arbiter: it votes but stores no data' },
+  arbiter: {
+    effect: 'refused',
+    template: '{node:node} is an arbiter',
+    summary: '{node:node} is an arbiter: it votes but stores no data',
+    caption: '{node:node} was an arbiter, which votes but stores no data',
+  },
   // Explanations of primary elections.
   dryRun: {
     effect: 'detected',
     template: '{node:node} had no contact with a primary for {waited:time} and started a dry-run election',
     summary: '{node:node} had no contact with a primary and tried to start an election',
+    caption: '{node:node} heard from no primary within its election timeout, and held a dry run to see whether it could win an election',
   },
-  voteDenied: { effect: 'refused', template: '{node:node} voted against {candidate:node}: {why}' },
+  candidacy: captionOnly(
+    '{node:node} became a candidate in term {term}, voted for itself and asked the others for their votes',
+    'detected',
+  ),
+  voteGranted: captionOnly(
+    '{node:node} voted for {candidate:node} in {election}, because the oplog of {candidate:node} was at least as recent as its own',
+    'noted',
+  ),
+  writable: captionOnly('{node:node} was as up to date as any member that it could reach, and began to accept writes', 'elected'),
+  voteDenied: {
+    effect: 'refused',
+    template: '{node:node} voted against {candidate:node}: {why}',
+    caption: '{node:node} voted against {candidate:node}, with the reason "{why}"',
+  },
   elected: {
     effect: 'elected',
     template: '{node:node} was elected primary for term {term} by {votes:nodes}',
     summary: '{node:node} was elected primary by {votes:nodes}',
     decides: { topic: 'primary', explains: ['lost'] },
+    caption: '{node:node} was elected primary for term {term} with the votes of {votes:nodes}, a majority',
   },
   tooFewVoters: {
     effect: 'detected',
     template: '{node:node} cannot reach {unreachable:nodes}, so it sees no majority',
     summary: 'electing a primary takes {need} voting members, and {node:node} could count on only {have}',
     decides: { topic: 'majority', explains: ['unavailable'], local: true },
+    caption: '{node:node} could not reach {unreachable:nodes}, so it had no majority with which to elect a primary',
   },
   majorityReachable: {
     effect: 'noted',
     template: '{node:node} can reach a majority of the voting members',
     decides: { topic: 'majority', local: true },
+    caption: null,
   },
-  noPrimaryKnown: { effect: 'noted', template: '{node:node} knows of no primary' },
+  noPrimaryKnown: {
+    effect: 'noted',
+    template: '{node:node} knows of no primary',
+    caption: '{node:node} told the driver that no primary was known',
+  },
   noMajority: {
     effect: 'stepped-down',
     template: "{node:node} stepped down after {waited:time}: can't see a majority of the set, relinquishing primary",
     summary: '{node:node} lost contact with the majority and stepped down as primary',
+    caption: '{node:node} stepped down, because it had not heard from a majority for {waited:time}',
   },
   laterTerm: {
     effect: 'stepped-down',
     template: '{node:node} stepped down: term {term} has begun',
     summary: '{node:node} learnt of a higher term and stepped down as primary',
+    caption: '{node:node} learnt that term {term} had begun, and stepped down as primary',
   },
   handedOver: {
     effect: 'answered',
     template: '{node:node} stepped down on request and will not seek election for {frozen:time}',
     summary: '{node:node} stepped down on request and will not seek election for {frozen:time}',
+    caption: '{node:node} stepped down, and agreed not to seek election for {frozen:time}',
   },
   noSuccessor: {
     effect: 'refused',
     template: '{node:node} remains primary: its last entry has not reached a majority that includes an electable secondary',
     summary: '{node:node} remains primary because too few secondaries have caught up for one to take over',
+    caption: '{node:node} remained primary, because too few secondaries had caught up for one to take over',
   },
   // Explanations of the client driver's decisions.
   selecting: {
     effect: 'waited',
     template: 'the driver is looking for a {wanted}, but no reachable member reports one',
     summary: 'the client could not find a {wanted}',
+    caption: 'the driver kept looking for a {wanted}, because no member that it could reach reported one',
   },
   noServer: {
     effect: 'refused',

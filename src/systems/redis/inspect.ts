@@ -17,7 +17,7 @@ import {
 } from './types.ts';
 
 /** Describes a server's state or, if it is down, the data that a restart would recover. */
-export function inspect(machine: Machine, config: object): NodeState {
+export function inspect(machine: Machine, config: object, all: readonly Machine[]): NodeState {
   const { fsync, sentinel } = config as RedisConfig;
   const { memory: state, disk } = machine.process('redis');
   const up = state !== undefined;
@@ -35,6 +35,11 @@ export function inspect(machine: Machine, config: object): NodeState {
     ...(up && master ? { leaderTerm: replicationIdEpoch(redis.term) } : {}),
     stats: [['offset', String(redis.log.length)]],
     entries: keys.map(({ key, value, isCounter }) => ({ key, value: isCounter ? Number(value) : value, version: '' })),
+    protocolLines: [
+      `offset ${redis.log.length}${up && !master ? formatLag(redis, all) : ''}`,
+      ...(!up || master || redis.source === NO_MACHINE ? [] : [`link to ${nodeReference(redis.source)} ${link}`]),
+      ...(sentinelState === undefined ? [] : [formatSentinelView(sentinelState)]),
+    ],
     ...(up && link === 'down' ? { note: 'master_link_status:down' } : {}),
     details: [
       ['role', role],
@@ -59,6 +64,15 @@ export function inspect(machine: Machine, config: object): NodeState {
     log: () => buildLogTable(redis),
   };
 }
+
+function formatLag({ source, log }: RedisState, all: readonly Machine[]): string {
+  const master = all[source]?.process('redis').memory as RedisState | undefined;
+  const lag = (master?.log.length ?? 0) - log.length;
+  return lag > 0 ? `, ${lag} behind` : '';
+}
+
+const formatSentinelView = ({ master, servers }: SentinelState): string =>
+  `Sentinel: ${servers.get(master)?.down === true ? `${nodeReference(master)} is down` : `master ${nodeReference(master)}`}`;
 
 function buildLogTable({ log }: RedisState): LogTable {
   return {

@@ -11,82 +11,105 @@ export const rules = defineRules({
     effect: 'answered',
     template: '{node:node} served the read from its own memory',
     summary: '{node:node} served the read locally, without checking that its data was up to date',
+    caption: '{node:node} answered from its own memory, without checking that the data was up to date',
   },
   wrote: {
     effect: 'answered',
     template: '{node:node} applied the write in memory and replied; replication is asynchronous',
     summary: '{node:node} acknowledged the write without waiting for a replica',
+    caption: '{node:node} applied {change} in memory, and replied without waiting for any replica',
   },
   readOnly: {
     effect: 'refused',
     template: '{node:node} is a read-only replica of {master:node}',
     summary: '{node:node} is a read-only replica of {master:node}',
+    caption: '{node:node} rejected the command, because it was a read-only replica of {master:node}',
   },
   tooFewReplicas: {
     effect: 'refused',
     template: '{node:node} had too few good replicas: {have} responded in the last {lag:time}, and min-replicas-to-write is {need}',
     summary: '{node:node} was in contact with too few replicas ({have}): min-replicas-to-write is {need}',
+    caption:
+      '{node:node} rejected the write: min-replicas-to-write was {need}, and it had heard from {have} of its replicas in the last {lag:time}',
   },
   notNumber: {
     effect: 'refused',
     template: 'the value of {key} is {value}, which is not an integer',
     summary: 'the value of {key} is {value}, which is not an integer',
+    caption: 'the value of {key} was {value}, which is not an integer',
   },
   waitEnded: {
     effect: 'answered',
     template: 'WAIT ended on {node:node} (replica acknowledgements: {have}); the write is not undone',
     summary: '{node:node} applied the write, and {have} of its replicas had acknowledged it when WAIT ended',
+    caption: 'WAIT ended on {node:node} when {have} of its replicas had acknowledged the write. The write was not undone',
   },
   restartedEmpty: {
     effect: 'dropped',
     template: '{node:node} restarted without an append-only file and lost the data held in memory',
     summary: '{node:node} held the write only in memory and lost it on restart',
+    caption: '{node:node} had no append-only file, so it came back without the writes that it had held only in memory',
   },
   replicaOfItself: {
     effect: 'refused',
     template: '{node:node} was made a replica of itself, so it rejects writes and can never synchronise',
+    caption: '{node:node} had been made a replica of itself, so it rejected the write',
   },
   noFailoverTarget: {
     effect: 'refused',
     template: '{node:node} has no connected replica to promote',
     summary: '{node:node} has no connected replica to promote',
+    caption: '{node:node} had no connected replica to promote',
   },
   failoverInProgress: {
     effect: 'refused',
     template: '{node:node} already has a failover in progress',
     summary: '{node:node} already has a failover in progress',
+    caption: '{node:node} already had a failover in progress',
   },
   handedOver: { effect: 'stepped-down', template: '{node:node} handed over to {to:node}, which had caught up' },
   promoted: {
     effect: 'elected',
     template: '{node:node} became a master with a new replication ID',
     summary: '{node:node} became the master',
+    caption: '{node:node} became a master, and began to accept writes',
   },
   demoted: {
     effect: 'stepped-down',
     template: '{node:node} switched to replicating from {master:node}',
     summary: '{node:node} switched to replicating from {master:node}',
+    caption: '{node:node} became a replica of {master:node}',
   },
   // Explanations specific to Redis Cluster.
-  moved: { effect: 'refused', template: 'the hash slot of {key} belongs to {master:node}' },
+  moved: {
+    effect: 'refused',
+    template: 'the hash slot of {key} belongs to {master:node}',
+    caption: 'the hash slot of {key} belonged to {master:node}, so the client was redirected',
+  },
   minority: {
     effect: 'refused',
     template: '{node:node} cannot reach a majority of the masters, which it needs to serve keys and a replica needs to be elected',
+    caption: '{node:node} could not reach a majority of the masters, so it served no keys',
   },
   rejoining: {
     effect: 'refused',
     template: '{node:node} has only just joined a majority of the masters, and waits in case its slots have a new owner',
+    caption: '{node:node} had only just rejoined the majority, and waited in case its hash slots had a new owner',
   },
   replicaOutdated: {
     effect: 'refused',
     template:
       'the cluster serves no keys because {node:node} has failed and its replica {replica:node} will not seek election: it has had no replication link since it started, or for over {limit:time} (cluster-replica-validity-factor)',
+    caption:
+      '{node:node} had failed, and its replica {replica:node} had been disconnected for too long to seek election, so the cluster served no keys',
   },
   replicaElected: {
     effect: 'elected',
     template: '{node:node} won the failover election for the hash slots of {unreachable:node}',
     summary: 'the masters elected {node:node} to replace {unreachable:node}',
     decides: NEW_MASTER,
+    caption:
+      'a majority of the masters had marked {unreachable:node} as failed, and elected its replica {node:node} to take over its hash slots',
   },
   tookOver: {
     effect: 'answered',
@@ -94,45 +117,84 @@ export const rules = defineRules({
     summary: '{node:node} took over from {master:node} without a vote and without catching up',
     decides: NEW_MASTER,
   },
-  takeoverOnMaster: { effect: 'refused', template: '{node:node} is already a master; name a replica with @' },
+  takeoverOnMaster: {
+    effect: 'refused',
+    template: '{node:node} is already a master; name a replica with @',
+    caption: '{node:node} was already a master, so it had nothing to take over',
+  },
   slotsUncovered: {
     effect: 'refused',
     template: '{node:node} has failed, and the cluster serves no keys until its hash slots have a working master',
+    caption: '{node:node} had failed and its hash slots had no working master, so the cluster served no keys',
   },
   // Explanations of Sentinel's failure detection and failover.
   sdown: {
     effect: 'detected',
     template: 'Sentinel {node:node}: +sdown {server:node}, no valid reply for {limit:time}',
     summary: 'the Sentinel on {node:node} had no reply from {server:node} for {limit:time}',
+    caption: 'the Sentinel(s) on {node:node} had no reply from {server:node} for {limit:time}, and suspected a failure (+sdown)',
   },
-  odown: { effect: 'detected', template: 'Sentinel {node:node}: +odown {server:node} #quorum {have}/{need}' },
-  voted: { effect: 'noted', template: 'Sentinel {node:node}: +vote-for-leader {leader:node} {epoch}' },
-  elected: { effect: 'elected', template: 'Sentinel {node:node}: +elected-leader in epoch {epoch}, by the votes of {votes:nodes}' },
-  notElected: { effect: 'noted', template: 'Sentinel {node:node}: -failover-abort-not-elected, with the votes of {votes:nodes}' },
+  odown: {
+    effect: 'detected',
+    template: 'Sentinel {node:node}: +odown {server:node} #quorum {have}/{need}',
+    caption:
+      'the Sentinel on {node:node} found that a quorum of {need} agreed that {server:node} was down (+odown), and asked for votes to lead a failover',
+  },
+  voted: {
+    effect: 'noted',
+    template: 'Sentinel {node:node}: +vote-for-leader {leader:node} {epoch}',
+    caption: 'the Sentinel(s) on {node:node} voted for the one on {leader:node}, the first to ask in epoch {epoch}',
+  },
+  elected: {
+    effect: 'elected',
+    template: 'Sentinel {node:node}: +elected-leader in epoch {epoch}, by the votes of {votes:nodes}',
+    caption: 'the Sentinel on {node:node} won a majority of the Sentinels ({votes:nodes}), and took charge of the failover',
+  },
+  notElected: {
+    effect: 'noted',
+    template: 'Sentinel {node:node}: -failover-abort-not-elected, with the votes of {votes:nodes}',
+    caption: 'the Sentinel on {node:node} gave up the failover, because the votes of {votes:nodes} were too few',
+    prominence: 'major',
+  },
   noReplica: {
     effect: 'refused',
     template: 'Sentinel {node:node}: -failover-abort-no-good-slave',
     summary: 'the Sentinel on {node:node} found no suitable replica to promote',
+    caption: 'the Sentinel on {node:node} gave up the failover, because it found no suitable replica to promote',
+    prominence: 'major',
   },
   selected: {
     effect: 'elected',
     template: 'Sentinel {node:node}: +selected-slave {server:node}, which has the highest offset',
     summary: 'the Sentinels chose {server:node} as the new master',
     decides: { topic: 'master', explains: ['lost'] },
+    caption: 'the Sentinel on {node:node} chose {server:node} for promotion, because no reachable replica had more of the data',
   },
-  switched: { effect: 'detected', template: 'Sentinel {node:node}: +switch-master {old:node} {new:node}', decides: FAILOVER_UNBLOCKED },
+  switched: {
+    effect: 'detected',
+    template: 'Sentinel {node:node}: +switch-master {old:node} {new:node}',
+    decides: FAILOVER_UNBLOCKED,
+    caption: 'the Sentinel(s) on {node:node} recorded that {new:node} had replaced {old:node} as the master',
+  },
   convertedToReplica: {
     effect: 'repaired',
     template: 'Sentinel {node:node}: +convert-to-slave {server:node}: the master is {master:node}',
     summary: '{server:node} was not following the current master, so a Sentinel made it a replica of {master:node}',
+    caption: 'the Sentinel on {node:node} saw that {server:node} was not following the current master, {master:node}, and told it to',
   },
-  located: { effect: 'noted', template: 'Sentinel {node:node} says that {master:node} is the master', decides: FAILOVER_UNBLOCKED },
+  located: {
+    effect: 'noted',
+    template: 'Sentinel {node:node} says that {master:node} is the master',
+    decides: FAILOVER_UNBLOCKED,
+    caption: 'the Sentinel on {node:node} told the client that {master:node} was the master',
+  },
   notYetDown: {
     effect: 'noted',
     template: 'Sentinel {node:node} has not yet marked {unreachable:node} as down',
     summary:
       'no failover has started: the Sentinels wait {limit:time} before they consider {unreachable:node} down (down-after-milliseconds)',
     decides: NO_FAILOVER,
+    caption: 'the Sentinel on {node:node} had not yet waited the {limit:time} after which it considers {unreachable:node} down',
   },
   belowQuorum: {
     effect: 'noted',
@@ -140,6 +202,8 @@ export const rules = defineRules({
     summary:
       'the Sentinel on {node:node} cannot start a failover: {need} Sentinels must agree that {master:node} is down (quorum), and it counts {have}',
     decides: NO_FAILOVER,
+    caption:
+      'the Sentinel on {node:node} could not start a failover: {need} Sentinels had to agree that {master:node} was down, and it counted {have}',
   },
   tooFewVotes: {
     effect: 'noted',
@@ -147,11 +211,13 @@ export const rules = defineRules({
     summary:
       'there was no failover: the Sentinel on {node:node} got {have} of {total} votes, and a failover needs a majority of all Sentinels however low quorum is',
     decides: NO_FAILOVER,
+    caption: 'the Sentinel on {node:node} had won only {have} of {total} votes, too few to lead a failover',
   },
   noCandidate: {
     effect: 'noted',
     template: 'Sentinel {node:node} has no replica to promote',
     summary: 'there was no failover: the Sentinel on {node:node} can reach no replica to promote',
     decides: NO_FAILOVER,
+    caption: 'the Sentinel on {node:node} could reach no replica to promote',
   },
 });

@@ -1,5 +1,5 @@
 import { SharedMap } from '../../core/copy.ts';
-import { defineRules } from '../../sim/explanation-rules.ts';
+import { captionOnly, defineRules } from '../../sim/explanation-rules.ts';
 import type { Process } from '../../sim/process.ts';
 
 export const fencedStoreRules = defineRules({
@@ -7,11 +7,14 @@ export const fencedStoreRules = defineRules({
     effect: 'answered',
     template: '{bank:node} accepted a write without a fencing token',
     summary: '{bank:node} accepted the write: it knows nothing about locks, and there was no fencing token to check',
+    caption: '{bank:node} accepted {change}, because it knew nothing about the lock and had no fencing token to check',
   },
+  tokenAccepted: captionOnly('{bank:node} accepted {change}, because it had seen no fencing token newer than {fence}', 'answered'),
   fenced: {
     effect: 'refused',
     template: '{bank:node} rejected fencing token {fence} for {key}: it has already seen token {highest}',
     summary: 'fencing token {fence} was rejected: {bank:node} has already seen token {highest}',
+    caption: '{bank:node} rejected the write, because it had already seen fencing token {highest}, which is newer than {fence}',
   },
 });
 
@@ -76,6 +79,7 @@ export const fencedStore: Process<FencedStoreState, DiskRecord, FencedStoreReque
       return;
     }
     if (message.fence === undefined) effects.because?.(fencedStoreRules.unfenced, { bank: env.self });
+    else effects.because?.(fencedStoreRules.tokenAccepted, { bank: env.self, fence: message.fence });
     const entry: DiskRecord = { key, value: message.value, fence: message.fence ?? highest };
     values.set(key, entry);
     env.disk.write(entry);

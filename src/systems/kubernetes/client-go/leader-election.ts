@@ -1,6 +1,7 @@
 import { NO_OP, type OpId } from '../../../core/ids.ts';
 import { nodeReference } from '../../../core/references.ts';
 import type { Lease } from '../objects.ts';
+import { objectNameOf } from '../objects.ts';
 import { canCommitWrites } from '../quiescence.ts';
 import { rules } from '../rules.ts';
 import { type ApiReply, HTTP2_TIMEOUTS, type KubeEffects, type KubeEnv, type Reachability } from '../types.ts';
@@ -77,7 +78,12 @@ export function tryAcquireOrRenew(env: KubeEnv, effects: KubeEffects, informer: 
     // The real process exits when it loses the lease, and is restarted.
     candidate.isLeader = false;
     candidate.observedUs = nowUs;
-    effects.because?.(rules.leaseLost, { node: env.self, lease: candidate.key, limit: RENEW_DEADLINE_US });
+    effects.because?.(rules.leaseLost, {
+      node: env.self,
+      lease: candidate.key,
+      component: objectNameOf(candidate.key),
+      limit: RENEW_DEADLINE_US,
+    });
   }
   if (candidate.call !== NO_OP) {
     if (nowUs - candidate.calledUs < RENEW_DEADLINE_US) return;
@@ -112,6 +118,6 @@ export function onLeaseResponse(env: KubeEnv, effects: KubeEffects, candidate: L
   if (candidate.isLeader) return false;
   effects.announce?.('election', `${nodeReference(env.self)} was elected the active ${candidate.process}`);
   candidate.isLeader = true;
-  effects.because?.(rules.leaseWon, { node: env.self, lease: candidate.key });
+  effects.because?.(rules.leaseWon, { node: env.self, lease: candidate.key, component: objectNameOf(candidate.key) });
   return true;
 }

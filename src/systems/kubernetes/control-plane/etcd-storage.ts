@@ -108,7 +108,7 @@ export function handleEtcdReply(
       );
     }
     case 'written':
-      if (!env.config.etcd.eventual) effects.because?.(rules.etcdCommitted, { node: env.self, rv: reply.rev });
+      if (!env.config.etcd.eventual) effects.because?.(rules.etcdCommitted, { node: env.self, rv: reply.rev, object: request.key });
       return { kind: 'written', rv: reply.rev };
     case 'differs': {
       const current = reply.now === null ? undefined : decodeObject(request.key, reply.now);

@@ -20,7 +20,8 @@ import {
   onLeaseResponse,
   tryAcquireOrRenew,
 } from '../client-go/leader-election.ts';
-import { appNameOf, hasKeyPrefix, type Pod, type StoredObject } from '../objects.ts';
+import { appNameOf, hasKeyPrefix, objectNameOf, type Pod, type StoredObject } from '../objects.ts';
+import { rules } from '../rules.ts';
 import { type ApiReply, HTTP2_TIMEOUTS, type KubeEffects, type KubeEnv, type KubeMessage } from '../types.ts';
 
 export const schedulerTimers = timerKinds({ lease: 'background', watchRetry: 'background', bindRetry: 'background' });
@@ -105,7 +106,11 @@ function schedulePendingPods(env: KubeEnv, state: SchedulerState, effects: KubeE
   for (const pod of unbound) {
     if (state.assumed.has(pod.key)) continue;
     const at = selectNode(env, state, pod);
-    if (at === undefined) return;
+    if (at === undefined) {
+      effects.because?.(rules.podUnschedulable, { node: env.self, pod: objectNameOf(pod.key) });
+      return;
+    }
+    effects.because?.(rules.podBound, { node: env.self, binding: `${objectNameOf(pod.key)} to ${env.config.names[at]}` });
     state.assumed.set(pod.key, at);
     // The write is conditional on the resourceVersion, so a pod is bound only once even if two
     // schedulers are active.

@@ -12,15 +12,20 @@ import {
   type Workload,
   type WorkloadStatus,
 } from '../objects.ts';
-import type { KubeEffects } from '../types.ts';
-import { type ControllerManagerState, hasPendingWrites, podsOwnedBy, sendControllerWrite } from './manager-state.ts';
+import type { KubeEffects, KubeEnv } from '../types.ts';
+import { type ControllerManagerState, createPod, deletePod, hasPendingWrites, podsOwnedBy, sendControllerWrite } from './manager-state.ts';
 import { planRollout } from './rollout.ts';
 
 /**
  * Combines the Deployment and ReplicaSet controllers: maintains the desired number of pods with the
  * desired image, deleting old pods as new ones become ready.
  */
-export function reconcileDeployment(manager: ControllerManagerState, effects: KubeEffects, deployment: StoredObject<Workload>): void {
+export function reconcileDeployment(
+  env: KubeEnv,
+  manager: ControllerManagerState,
+  effects: KubeEffects,
+  deployment: StoredObject<Workload>,
+): void {
   const { key, uid, object: spec } = deployment;
   const name = objectNameOf(key);
   const all = podsOfApp(manager.informer, name);
@@ -46,14 +51,9 @@ export function reconcileDeployment(manager: ControllerManagerState, effects: Ku
       const members = pods.filter(({ object }) => object.image === image);
       const missing = (sets.find((set) => set.image === image)?.replicas ?? 0) - members.length;
       for (let i = 0; i < missing; i++)
-        sendControllerWrite(manager, effects, {
-          verb: 'put',
-          key: podKey(`${name}-${++lastPodNumber}`),
-          object: { owner: key, ownerUid: uid, image, ...NEW_POD },
-          rv: 0,
-        });
+        createPod(env, manager, effects, `${name}-${++lastPodNumber}`, { owner: key, ownerUid: uid, image, ...NEW_POD });
       const surplus = missing < 0 ? sortByDeletionPriority(members, pods).slice(0, -missing) : [];
-      for (const pod of surplus) sendControllerWrite(manager, effects, { verb: 'delete', key: pod.key, uid: pod.uid });
+      for (const pod of surplus) deletePod(env, manager, effects, pod);
     }
   }
   const status: WorkloadStatus = {

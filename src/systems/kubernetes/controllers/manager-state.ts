@@ -4,8 +4,9 @@ import { podsOfApp } from '../client-go/indexer.ts';
 import { currentApiServer, type Informer } from '../client-go/informer.ts';
 import type { LeaseCandidate } from '../client-go/leader-election.ts';
 import { sendWrite as changeAt, type PendingWrites } from '../client-go/pending-writes.ts';
-import { objectNameOf, type Pod, type StoredObject } from '../objects.ts';
-import type { ApiRequest, KubeEffects } from '../types.ts';
+import { objectNameOf, type Pod, podKey, type StoredObject } from '../objects.ts';
+import { rules } from '../rules.ts';
+import type { ApiRequest, KubeEffects, KubeEnv } from '../types.ts';
 
 export const controllerManagerTimers = timerKinds({
   lease: 'background',
@@ -49,6 +50,21 @@ export function sendControllerWrite(
   request: Exclude<ApiRequest, { verb: 'get' | 'watch' | 'renew' }>,
 ): void {
   changeAt(manager.pendingWrites, effects, currentApiServer(manager.informer), request);
+}
+
+export function createPod(env: KubeEnv, manager: ControllerManagerState, effects: KubeEffects, pod: string, object: Pod): void {
+  effects.because?.(rules.podCreated, { node: env.self, name: objectNameOf(object.owner), pod });
+  sendControllerWrite(manager, effects, { verb: 'put', key: podKey(pod), object, rv: 0 });
+}
+
+export function deletePod(
+  env: KubeEnv,
+  manager: ControllerManagerState,
+  effects: KubeEffects,
+  { key, uid, object }: StoredObject<Pod>,
+): void {
+  effects.because?.(rules.podDeleted, { node: env.self, name: objectNameOf(object.owner), pod: objectNameOf(key) });
+  sendControllerWrite(manager, effects, { verb: 'delete', key, uid });
 }
 
 /** Returns a workload's pods in the order the informer received them. */

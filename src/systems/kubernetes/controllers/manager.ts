@@ -141,8 +141,8 @@ function reconcile(env: KubeEnv, manager: ControllerManagerState, effects: KubeE
       informer,
       apps.map((app) => `${resource}/${app}`),
     );
-  for (const item of workloads('deployments')) reconcileDeployment(manager, effects, item);
-  for (const item of workloads('statefulsets')) reconcileStatefulSet(manager, effects, item);
+  for (const item of workloads('deployments')) reconcileDeployment(env, manager, effects, item);
+  for (const item of workloads('statefulsets')) reconcileStatefulSet(env, manager, effects, item);
   collectGarbage(manager, effects, apps);
   reconcileEndpoints(manager, effects, apps);
   // Requeue objects with pending writes: a write may fail, or a workload's next step may be waiting

@@ -9,14 +9,16 @@ import {
   type Workload,
   type WorkloadStatus,
 } from '../objects.ts';
-import type { KubeEffects } from '../types.ts';
-import { type ControllerManagerState, hasPendingWrites, podsOwnedBy, sendControllerWrite } from './manager-state.ts';
+import { rules } from '../rules.ts';
+import type { KubeEffects, KubeEnv } from '../types.ts';
+import { type ControllerManagerState, createPod, deletePod, hasPendingWrites, podsOwnedBy, sendControllerWrite } from './manager-state.ts';
 
 /**
  * The StatefulSet controller (podManagementPolicy OrderedReady). It changes one pod at a time. Each
  * pod has a stable name, and is never replaced while it may still be running.
  */
 export function reconcileStatefulSet(
+  env: KubeEnv,
   manager: ControllerManagerState,
   effects: KubeEffects,
   { key, uid, object: { replicas, image } }: StoredObject<Workload>,
@@ -37,16 +39,12 @@ export function reconcileStatefulSet(
     if (pod === undefined) {
       // A pod of another owner may already have this name.
       if (!manager.informer.items.has(podKey(`${name}-${ordinal}`)))
-        sendControllerWrite(manager, effects, {
-          verb: 'put',
-          key: podKey(`${name}-${ordinal}`),
-          object: { owner: key, ownerUid: uid, image, ...NEW_POD },
-          rv: 0,
-        });
+        createPod(env, manager, effects, `${name}-${ordinal}`, { owner: key, ownerUid: uid, image, ...NEW_POD });
       return;
     }
     // Wait until the pod is ready or, if it is terminating, until its kubelet confirms that it has
     // stopped.
+    if (pod.object.deleting) effects.because?.(rules.replacementBlocked, { node: env.self, pod: objectNameOf(pod.key) });
     if (pod.object.deleting || !pod.object.ready) return;
   }
   const descending = pods.toSorted((x, y) => podOrdinalOf(objectNameOf(y.key)) - podOrdinalOf(objectNameOf(x.key)));
@@ -54,5 +52,5 @@ export function reconcileStatefulSet(
   const next =
     descending.find(({ key: pod }) => podOrdinalOf(objectNameOf(pod)) >= replicas) ??
     descending.find(({ object }) => object.image !== image);
-  if (next !== undefined && !next.object.deleting) sendControllerWrite(manager, effects, { verb: 'delete', key: next.key, uid: next.uid });
+  if (next !== undefined && !next.object.deleting) deletePod(env, manager, effects, next);
 }

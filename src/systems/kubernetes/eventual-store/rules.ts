@@ -11,11 +11,15 @@ export const eventualStoreRules = defineRules({
     template: 'the store on {node:node} compared and wrote {object} on its own replica, at revision {rev}',
     summary:
       'the hypothetical store on {node:node} acknowledged the write without a quorum. It replicates in the background, and the last write wins',
+    caption: 'the store on {node:node} wrote {object:item} to its own replica, and acknowledged without a quorum',
+    prominence: 'major',
   },
   readLocally: {
     effect: 'answered',
     template: 'the store on {node:node} answered from its own replica, at revision {rev}',
     summary: 'the hypothetical store on {node:node} answered from its own replica, without a quorum',
+    caption: 'the store on {node:node} answered from its own replica, without a quorum',
+    prominence: 'major',
   },
   readMergeWinner: {
     effect: 'answered',
@@ -32,12 +36,14 @@ export const eventualStoreRules = defineRules({
     effect: 'dropped',
     template: 'the store on {node:node} discarded {loser} in favour of the concurrent {winner}, {reason}',
     summary: 'last-write-wins discarded it in favour of the concurrent {winner}, {reason}',
+    caption: 'the last write won: the store(s) on {node:node} kept {winner} and discarded {loser}',
   },
   storeRequestSent: {
     effect: 'waited',
     decides: NEW_READ,
     template: 'the API server on {node:node} sent the request to its local replica of the store',
     unansweredSummary: 'the API server on {node:node} had no response from its local replica of the store',
+    caption: null,
   },
 });
 

@@ -63,13 +63,23 @@ export const kubectlRules = defineRules({
   nextServer: {
     effect: 'noted',
     template: 'the connection to the API server on {server:node} failed, so the load balancer sends kubectl to {next:node}',
+    caption: 'the connection to the API server on {server:node} failed, so the load balancer sent kubectl to {next:node}',
   },
-  noServer: { effect: 'refused', template: 'no API server is running on {node:node}, and kubectl has no other server to try' },
+  noServer: {
+    effect: 'refused',
+    template: 'no API server is running on {node:node}, and kubectl has no other server to try',
+    caption: 'no API server was running on {node:node}, and kubectl had no other server to try',
+  },
   noPods: {
     effect: 'refused',
     template: '{node:node} is a control plane node, and Service names resolve only in pods: run the command on a worker',
+    caption: '{node:node} was a control plane node, and Service names resolve only in pods',
   },
-  processDown: { effect: 'refused', template: 'the request needs the {process} process on {node:node}, which is down' },
+  processDown: {
+    effect: 'refused',
+    template: 'the request needs the {process} process on {node:node}, which is down',
+    caption: 'the request needed the {process} process on {node:node}, which was down',
+  },
   absent: {
     effect: 'refused',
     template: 'the API server on {node:node} did not find {what}',
@@ -84,23 +94,31 @@ export const kubectlRules = defineRules({
     effect: 'answered',
     template: '{pod} has the phase that the kubelet on {at:node} last reported',
     summary: 'the pod {pod} is not marked ready. Its status is the last one that {at:node} reported, and may be stale',
+    caption: 'the status of pod(s) {pod:item} was the one that the kubelet on {at:node} had last reported',
   },
   deletionUnconfirmed: {
     effect: 'answered',
     template: '{pod} has a deletionTimestamp, and the kubelet on {at:node} has not confirmed that it stopped',
     summary: 'the pod {pod} is marked for deletion, but may keep running until {at:node} confirms that it has stopped. {sequel}',
+    caption: 'pod(s) {pod:item} had been marked for deletion, but the kubelet on {at:node} had not confirmed the shutdown',
   },
   unbound: {
     effect: 'answered',
     template: '{pod} has no nodeName',
     summary: 'the pod {pod} is not scheduled yet. That needs an active scheduler and a worker that is Ready and not cordoned',
+    caption: 'pod(s) {pod:item} had not been assigned to a worker',
   },
   unstarted: {
     effect: 'answered',
     template: '{pod} is bound to {at:node} and still Pending',
     summary: 'the pod {pod} is scheduled on {at:node}, whose kubelet has not reported starting it',
+    caption: 'pod(s) {pod:item} had been assigned to {at:node}, but had not started',
   },
-  conflictRetried: { effect: 'noted', template: 'the object was changed concurrently, so kubectl reads it again and retries' },
+  conflictRetried: {
+    effect: 'noted',
+    template: 'the object was changed concurrently, so kubectl reads it again and retries',
+    caption: 'the object had been changed concurrently, so kubectl read it again and retried',
+  },
   timedOut: { effect: 'refused', template: 'the client timed out after {limit:time} without a result from {server:node}' },
   broken: { effect: 'refused', template: 'the connection to {server:node} {how} before a response arrived' },
 });

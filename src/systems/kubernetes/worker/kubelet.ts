@@ -237,6 +237,8 @@ function syncNodeStatus(env: KubeEnv, state: KubeletState, effects: KubeEffects)
   if (ready === 'True' && state.running === undefined) return;
   state.registered ||= node !== undefined;
   if (!state.registered) sendWrite(pendingWrites, effects, server, { verb: 'put', key, rv: 0, object: NEW_NODE });
-  else if (node !== undefined && node.object.ready !== ready)
+  else if (node !== undefined && node.object.ready !== ready) {
+    effects.because?.(rules.readyReported, { node: env.self, status: ready === 'True' ? 'Ready' : 'NotReady' });
     sendWrite(pendingWrites, effects, server, { verb: 'patch', key, fields: { ready } });
+  }
 }

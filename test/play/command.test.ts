@@ -1,0 +1,117 @@
+import { describe, expect, it } from 'vitest';
+import { cluster } from '../../src/library/index.ts';
+import { executeVerbatim, openSeededSession, sessionFingerprint } from '../harness/session-scripts.ts';
+
+function sessionAfter(system: string, script: string) {
+  const session = openSeededSession(system, 1);
+  executeVerbatim(session, script);
+  return session;
+}
+
+const lastReply = (system: string, script: string, command = 'play') => executeVerbatim(sessionAfter(system, script), command).at(-1);
+const playOf = (system: string, script: string, command?: string) => lastReply(system, script, command).rows.at(-1).play;
+const captionsOf = ({ steps }) => steps.map(({ caption }) => caption);
+
+describe('bad input', () => {
+  it.each([
+    ['show', 'play', 'there is nothing to play yet', 'set x apple; play'],
+    ['wait 1s', 'play', 'there is nothing to play yet', 'set x apple; play'],
+    ['wait 1s', 'play 1', 'nothing changed during command 1', 'set x apple; play'],
+    ['set x 1', 'play 9', 'command 9 is not an operation, fault or wait in the current run', 'use play without a number'],
+    ['set x 1; show', 'play 2', 'command 2 is not an operation, fault or wait in the current run', 'use play without a number'],
+    ['set x 1; set x 2; undo', 'play 2', 'command 2 is not an operation, fault or wait in the current run', 'use play without a number'],
+    ['loss a b 1%; wait 4h', 'play', 'command 2 has too many events to play', 'wait 1m; play'],
+  ])('after "%s", "%s" says what to type instead', (script, command, what, remedy) => {
+    const { problem } = lastReply('etcd', script, command);
+    expect(problem.what).toBe(what);
+    expect(problem.toString()).toContain(remedy);
+  });
+});
+
+describe('a long run', () => {
+  it('keeps its beginning and its end, and says how much is left out', () => {
+    const leases = Array.from({ length: 40 }, (_, i) => `set k${i} v ttl=${10 + 5 * i}s`).join('; ');
+    const captions = captionsOf(playOf('etcd', `${leases}; wait 5m`));
+    expect(captions).toHaveLength(30);
+    expect(captions[0]).toContain('k0');
+    expect(captions.at(-2)).toContain('k39');
+    expect(captions.filter((caption) => /^The \d+ steps in the next .* are left out\. Play a shorter wait/.test(caption))).toHaveLength(1);
+  });
+
+  it('can be cancelled, which changes nothing', () => {
+    const script = 'set x 1; loss a b 1%; crash c; wait 2m';
+    const session = sessionAfter('etcd', script);
+    const job = session.execute(session.parse('play')[0]);
+    expect(job.step(100).done).toBe(false);
+    job.cancel();
+    expect(sessionFingerprint(session)).toBe(sessionFingerprint(sessionAfter('etcd', script)));
+    expect(executeVerbatim(session, 'play 1')[0].rows[0].play).toEqual(playOf('etcd', script, 'play 1'));
+  });
+});
+
+describe('after time travel', () => {
+  it('plays the last command that `undo` kept', () => {
+    expect(playOf('etcd', 'set x 1; set x 2; undo')).toEqual(playOf('etcd', 'set x 1'));
+  });
+
+  it('stops where `rewind` cut a wait short', () => {
+    const play = playOf('etcd', 'crash a; wait 3s; rewind 1s');
+    expect(play.steps.at(-1).cluster.nowUs).toBe(1_000_000);
+    expect(captionsOf(play)[0]).toContain('asked for pre-votes');
+    expect(captionsOf(play).join(' ')).not.toContain('became the leader');
+  });
+
+  it('plays only the events that `step` ran', () => {
+    const session = sessionAfter('etcd', 'set x 1 &; step 2');
+    const { play } = executeVerbatim(session, 'play')[0].rows[0];
+    expect(play.command).toBe('step 2');
+    expect(captionsOf(play).join(' ')).not.toContain('acknowledgement');
+    expect(play.steps.at(-1).cluster).toEqual(session.overview());
+  });
+});
+
+describe('other cluster sizes', () => {
+  const names = ({ nodes }) => nodes.map(({ name }) => name).join('');
+
+  it('shows a member from the step that adds it', () => {
+    const play = playOf('etcd', 'member add d');
+    expect([names(play.before), names(play.steps.at(-1).cluster)]).toEqual(['abc', 'abcd']);
+    expect(captionsOf(play)).toContain('d started.');
+  });
+
+  it('shows the removal of a member', () => {
+    const play = playOf('etcd', 'wait 6s; member remove c');
+    expect(captionsOf(play).join(' ')).toContain('the members were now a and b, with a quorum of 2');
+    expect(play.steps.at(-1).cluster.nodes[2].condition).toBe('removed');
+  });
+
+  it.each([
+    ['etcd', 'set x 1'],
+    ['etcd', 'crash n1; wait 3s'],
+    ['zookeeper', 'crash n1; wait 3s'],
+    ['redis', 'set x 1'],
+  ])('tells %s with 100 nodes briefly: %s', async (system, script) => {
+    const { steps } = (await cluster()).run(`use ${system} nodes=100; ${script}; play`);
+    expect(steps.length).toBeGreaterThan(2);
+    expect(steps.length).toBeLessThanOrEqual(12);
+    expect(steps.filter(({ caption, messages }) => caption.length > 200 || messages.length > 12)).toEqual([]);
+  });
+});
+
+it('the library returns the steps with their messages and clusters', async () => {
+  const etcd = await cluster();
+  const { kind, steps, text } = etcd.run('use etcd; partition c; set x apple; play');
+  expect(kind).toBe('play');
+  expect(steps[0]).toEqual({
+    at: 0,
+    caption: 'You sent `set x apple` to a.',
+    messages: [{ from: 'you', to: 'a', label: 'put x apple', lost: false }],
+    cluster: expect.objectContaining({ system: 'etcd' }),
+  });
+  expect(steps.flatMap(({ messages }) => messages.filter(({ lost }) => lost))).toEqual([
+    { from: 'a', to: 'c', label: 'AppendEntries', lost: true },
+    { from: 'a', to: 'c', label: 'commit 5', lost: true },
+  ]);
+  expect(steps.at(-1).cluster).toEqual(etcd.state());
+  expect(text).toContain(steps[0].caption);
+});
