@@ -23,3 +23,22 @@ it('shows the static text and a remedy if the file is truncated', async () => {
   expect(await page.getByRole('alert').textContent()).toContain('Download the file again');
   expect(await page.locator('#static').isVisible()).toBe(true);
 });
+
+it.each([
+  ['DecompressionStream', 'delete window.DecompressionStream'],
+  ['Intl.Segmenter', 'delete Intl.Segmenter'],
+  ['light-dark()', 'CSS.supports = (...parts) => !parts.join().includes("light-dark")'],
+])('names the oldest supported browsers above the static text if %s is missing', async (_, removeFeature) => {
+  const browser = await launchChromium();
+  onTestFinished(() => browser.close());
+  const page = await browser.newPage();
+  await page.addInitScript(removeFeature);
+  await page.goto(await exportPage('split'));
+  expect(await page.getByRole('alert').textContent()).toContain('Chrome or Edge 123, Firefox 125, Safari 17.5 or newer');
+  expect(await page.locator('#static').isVisible()).toBe(true);
+});
+
+it('has the prefix that Safari needs wherever text must not be selected', async () => {
+  const html = readFileSync(new URL(await exportPage('split')), 'utf8');
+  expect(html.match(/[{;]user-select:/g)).toHaveLength(html.match(/-webkit-user-select:/g)?.length ?? -1);
+});

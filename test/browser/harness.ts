@@ -11,6 +11,7 @@ import { launchChromium } from '../harness/chromium.ts';
 const CLI = fileURLToPath(new URL('../../bin/cap-tutor.js', import.meta.url));
 
 export const PHONE = { width: 390, height: 844 };
+export const LAPTOP = { width: 1366, height: 650 };
 export const DESKTOP = { width: 1440, height: 900 };
 
 const pathFor = (key: string): string => join(inject('exportDirectory'), createHash('sha256').update(key).digest('hex').slice(0, 16));

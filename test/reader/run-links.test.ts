@@ -44,6 +44,11 @@ describe('#run= links', () => {
     expect(follow(String(createRunLink(original))).session.overview()).toEqual(original.overview());
   });
 
+  it('holds only the current cluster, and renumbers references to its commands', () => {
+    const session = sessionAfter(['use kubernetes', 'wait 1s', 'use etcd', 'set x 1', 'crash c', 'why 4']);
+    expect(decodeRunLink(String(createRunLink(session)))).toBe('use etcd a b c seed=1;set x 1;crash c;why 2');
+  });
+
   it.each([
     ['set+x+1;save+f', 'cannot run save'],
     ['set+x+1;LOAD+f', 'cannot run load'],

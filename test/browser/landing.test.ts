@@ -1,0 +1,71 @@
+import type { Page } from 'playwright-core';
+import { expect, it } from 'vitest';
+import { seriousFindings } from './accessibility.ts';
+import { exportPage, LAPTOP, openPage, PHONE, waitUntilReady } from './harness.ts';
+
+const title = (page: Page, name: string) => page.getByRole('heading', { level: 1, name });
+const node = (page: Page, name: string) => page.getByRole('toolbar', { name: 'Nodes and links' }).getByRole('button', { name });
+const metadata = (page: Page, name: string) => page.locator(`meta[name="${name}"], meta[property="${name}"]`).getAttribute('content');
+
+it.each([
+  { viewport: LAPTOP, colorScheme: 'light' },
+  { viewport: PHONE, colorScheme: 'dark' },
+] as const)('shows a live cluster and the way into the book on the first screen at $viewport.width px', async (device) => {
+  const page = await openPage(await exportPage(), device);
+  for (const control of [node(page, 'crash a'), page.getByRole('link', { name: 'Start reading' })]) {
+    const { y, height } = await control.boundingBox();
+    expect(y + height).toBeLessThan(device.viewport.height);
+  }
+  await page.evaluate('document.getElementById("static").remove()');
+  expect(await seriousFindings(page)).toEqual([]);
+  expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(device.viewport.width);
+  await node(page, 'crash a').click();
+  await page.getByRole('button', { name: 'Open the playground' }).click();
+  await page.getByRole('log').getByText('crash a').first().waitFor();
+});
+
+it('opens a scenario in the playground, and returns with the Back button', async () => {
+  const page = await openPage(await exportPage());
+  await page.getByRole('link', { name: 'Elect a new leader' }).click();
+  await page.locator('.playground .log-command', { hasText: 'play' }).waitFor();
+  await page.goBack();
+  await node(page, 'crash a').waitFor();
+  await page.getByRole('link', { name: 'Start reading' }).click();
+  await title(page, 'Network partitions and the CAP theorem').waitFor();
+  expect(await page.locator('.cluster-placeholder').isVisible()).toBe(true);
+  expect(await page.getByRole('banner').innerText()).toMatch(/0 of \d+ done in this chapter/);
+  await page.getByRole('banner').getByRole('link', { name: 'cap-tutor' }).click();
+  await title(page, 'Break a distributed database').waitFor();
+});
+
+it('lets a returning reader continue with their answer and their commands', async () => {
+  const url = await exportPage();
+  const page = await openPage(`${url}#1.1`);
+  await page.getByRole('button', { name: /the seat is Ana/ }).click();
+  await page.locator('.feedback', { hasText: 'Correct' }).waitFor();
+  await page.locator('.sandbox textarea').fill('crash b');
+  await page.keyboard.press('Enter');
+  await page.locator('.log-command', { hasText: 'crash b' }).waitFor();
+  // The second visit shows that the landing page has not changed the bookmark.
+  for (let visit = 0; visit < 2; visit++) {
+    await page.goto('about:blank');
+    await page.goto(url);
+    await waitUntilReady(page);
+    await node(page, 'crash b').waitFor();
+  }
+  await page.getByRole('link', { name: 'Continue at 1.1 A healthy cluster' }).click();
+  await page.locator('.feedback', { hasText: 'Correct' }).waitFor();
+  expect(await page.getByRole('log').innerText()).toContain('crash b');
+});
+
+it('describes the book for link previews, and a talk only in its own words', async () => {
+  const book = await openPage(await exportPage());
+  expect(await metadata(book, 'og:description')).toBe(await book.locator('.landing-pitch p').innerText());
+  expect(await book.locator('link[rel=icon]').getAttribute('href')).toMatch(/^data:image\/svg\+xml,/);
+  const talk = await openPage(await exportPage('cap-60'));
+  await title(talk, 'CAP in an hour').waitFor();
+  expect(await metadata(talk, 'og:title')).toBe('CAP in an hour');
+  expect(await metadata(talk, 'description')).toBe(await talk.locator('.scene-summary').innerText());
+  expect(await talk.getByRole('banner').getByRole('link').count()).toBe(0);
+  expect(await talk.getByRole('button', { name: 'Sources' }).count()).toBe(0);
+});
