@@ -4,7 +4,7 @@ import { builtInLanding } from '../../src/book/landing.ts';
 import { openSession } from '../../src/commands/index.ts';
 import { encodeRunLink } from '../../src/reader/links/fragment.ts';
 import { runLink } from '../../src/reader/links/run-link.ts';
-import { SYSTEMS } from '../../src/systems/index.ts';
+import { systems } from '../../src/systems/index.ts';
 import { findPlay } from '../../src/view/play/captions.ts';
 
 const { description, cluster, scenarios } = builtInLanding();
@@ -26,5 +26,5 @@ it.each(scenarios)('ends the scenario $title in several steps of play', ({ comma
 });
 
 it('counts the systems that it does not name', () => {
-  expect(description).toContain(`etcd, PostgreSQL, Cassandra, Kubernetes or one of ${SYSTEMS.length - 4} other systems`);
+  expect(description).toContain(`etcd, PostgreSQL, Cassandra, Kubernetes or one of ${systems.length - 4} other systems`);
 });

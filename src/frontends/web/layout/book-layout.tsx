@@ -13,6 +13,7 @@ import { LandingPage } from './landing-page.tsx';
 import { Notice } from './notice.tsx';
 import { SceneHeading } from './scene-heading.tsx';
 import { useSearchTarget } from './use-search-target.ts';
+import { useViewFocus } from './use-view-focus.ts';
 import '../styles/layout.css';
 
 interface Props {
@@ -28,6 +29,7 @@ export function BookLayout({ title, hasLanding, storageWarning }: Props): ReactE
   const main = useRef<HTMLElement>(null);
   const error = useUncaughtError();
   useSearchTarget(main);
+  useViewFocus(view);
   const subject = { landing: title, text: scene?.title ?? title, playground: 'Playground' }[view];
   useEffect(() => {
     document.title = subject === title ? title : `${subject} · ${title}`;

@@ -38,7 +38,11 @@ export function ClusterPanel(): ReactElement {
         <Icon name={expanded ? 'down' : 'up'} />
       </button>
       <div ref={body} id={bodyId} className={isPlayground ? 'cluster-panel-body playground' : 'cluster-panel-body'}>
-        {isPlayground && <h1 className="visually-hidden">Playground</h1>}
+        {isPlayground && (
+          <h1 className="visually-hidden" tabIndex={-1}>
+            Playground
+          </h1>
+        )}
         <button type="button" className="button primary skip-link" onClick={() => body.current?.querySelector('textarea')?.focus()}>
           Jump past the diagram
         </button>

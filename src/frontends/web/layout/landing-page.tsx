@@ -24,7 +24,7 @@ export function LandingPage(): ReactElement {
     <>
       <div className="landing-hero">
         <div className="landing-pitch">
-          <h1>{headline}</h1>
+          <h1 tabIndex={-1}>{headline}</h1>
           <p>{description}</p>
           <div className="landing-actions">
             <ReadingLink />
