@@ -29,6 +29,8 @@ it('opens a scenario in the playground, and returns with the Back button', async
   await page.getByRole('link', { name: 'Elect a new leader' }).click();
   await page.locator('.playground .log-command', { hasText: 'play' }).waitFor();
   await page.goBack();
+  await title(page, 'Break a distributed database').waitFor();
+  expect(await page.getByRole('group', { name: 'Player' }).count()).toBe(0);
   await node(page, 'crash a').waitFor();
   await page.getByRole('link', { name: 'Start reading' }).click();
   await title(page, 'Network partitions and the CAP theorem').waitFor();

@@ -60,7 +60,7 @@ function openView(store: WebStore, hasLanding: boolean): void {
   if (isRunLink(hash)) store.dispatch({ type: 'open-link', fragment: hash });
   else if (hash === '') store.dispatch({ type: 'show-view', view: hasLanding ? 'landing' : 'text' });
   else {
-    store.dispatch({ type: 'close-link' });
+    if (store.state.link !== undefined) store.dispatch({ type: 'close-link' });
     store.dispatch({ type: 'show-view', view: 'playground' });
   }
 }

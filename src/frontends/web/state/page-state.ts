@@ -1,6 +1,11 @@
 import { builtInLanding } from '../../../book/landing.ts';
-import type { BookAction, BookEffect, BookState, ReducerResult } from '../../../reader/controller/book-state.ts';
-import { closeLink, openLink } from '../../../reader/controller/link-sandbox.ts';
+import {
+  type BookAction,
+  type BookEffect,
+  type BookState,
+  type ReducerResult,
+  withoutEffects,
+} from '../../../reader/controller/book-state.ts';
 import { isLookingUp } from '../../../reader/controller/practice.ts';
 import { reduceBook } from '../../../reader/controller/reducer.ts';
 import { encodeRunLink } from '../../../reader/links/fragment.ts';
@@ -45,15 +50,15 @@ function showView(state: PageState, view: View): PageResult {
   switch (view) {
     case 'landing': {
       const linkFragment = encodeRunLink(builtInLanding().cluster);
-      const next = { ...state, view, linkFragment, notice: undefined, heldNotice: state.heldNotice ?? state.notice };
-      return withPageState(next, openLink(next, linkFragment));
+      const next = { ...state, view, linkFragment, heldNotice: state.heldNotice ?? state.notice };
+      return withPageState(next, reduceBook(next, { type: 'open-link', fragment: linkFragment }));
     }
     case 'text': {
-      const next = { ...state, view, notice: state.notice ?? state.heldNotice, heldNotice: undefined };
-      return withPageState(next, closeLink(next));
+      const closed = state.link === undefined ? withoutEffects(state) : reduceBook(state, { type: 'close-link' });
+      return { ...closed, state: { ...closed.state, view, notice: state.notice ?? state.heldNotice, heldNotice: undefined } };
     }
     case 'playground':
-      return { state: { ...state, view }, effects: [] };
+      return withoutEffects({ ...state, view });
   }
 }
 
