@@ -56,20 +56,20 @@ export class NodeContents {
     return new Map([...heights].sort(([a], [b]) => rank(a) - rank(b)));
   }
 
-  /** If the rows exceed `height`, the role and the changes are kept first. */
+  /** If the rows exceed `height`, the role and the topics that changed are kept first. */
   rows(index: number, name: string, width: number, heights: ReadonlyMap<string, number>, height: number): readonly NodeRow[] {
     const all = [...heights].flatMap(([topic, count]) => {
       const [now = [], before = []] = [index, Math.max(0, index - 1)].map((i) =>
         wrapTopic(this.topics[i]?.get(name)?.get(topic) ?? [], width),
       );
-      return Array.from({ length: count }, (_, i): NodeRow => {
+      const rows = Array.from({ length: count }, (_, i): NodeRow => {
         const line = now[i] ?? [];
         return { line, isChanged: line.length > 0 && toPlainText(line) !== toPlainText(before[i] ?? []) };
       });
+      const rank = topic === 'role' && height > 1 ? 0 : rows.some(({ isChanged }) => isChanged) ? 1 : 2;
+      return rows.map((row) => ({ ...row, rank: row.line.length === 0 ? 3 : rank }));
     });
-    const rank = ({ line, isChanged }: NodeRow): number =>
-      line === all[0]?.line && height > 1 ? 0 : isChanged ? 1 : line.length > 0 ? 2 : 3;
-    const kept = new Set(all.toSorted((a, b) => rank(a) - rank(b)).slice(0, height));
+    const kept = new Set(all.toSorted((a, b) => a.rank - b.rank).slice(0, height));
     return all.filter((row) => kept.has(row));
   }
 }
