@@ -75,7 +75,7 @@ function roomPerBox(heads: readonly Head[], width: number): number {
 
 function place(heads: readonly Head[], width: number): readonly Lane[] {
   const room = roomPerBox(heads, width);
-  const boxWidth = Math.max(6, Math.min(MAX_BOX_WIDTH, room > COMFORTABLE_BOX_WIDTH ? room - (room > 20 ? 3 : 1) : room));
+  const boxWidth = Math.max(6, Math.min(MAX_BOX_WIDTH, room > COMFORTABLE_BOX_WIDTH ? room - 1 : room));
   const widthOf = (head: Head): number => (head.kind === 'node' ? boxWidth : nameWidth(head));
   const spare = Math.max(0, width - heads.reduce((sum, head) => sum + widthOf(head), 0));
   const gap = Math.min(MAX_GAP, Math.floor(spare / Math.max(1, heads.length - 1)));
