@@ -127,9 +127,11 @@ it.each(lessons.map((lesson, i) => ({ ...lesson, device: DEVICES[i % DEVICES.len
         expect.soft(await page.evaluate('document.documentElement.scrollWidth'), title).toBeLessThanOrEqual(device.viewport.width);
       }
       if (expected.next === 'chapter') break;
-      if (['scene', 'run', 'reveal-text', 'reveal-exercise'].includes(expected.next)) {
-        await page.locator('.next-step button').click();
-        reader.dispatch({ type: 'advance' });
+      if (['scene', 'run', 'play', 'reveal-text', 'reveal-exercise'].includes(expected.next)) {
+        do {
+          await page.locator('.next-step button').click();
+          reader.dispatch({ type: 'advance' });
+        } while (reader.state.player !== undefined);
       } else await answerInBoth(page, reader, assertDefined(currentInteractivePart(reader.state.reading), 'a question is open'));
     }
 
