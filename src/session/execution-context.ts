@@ -5,7 +5,8 @@ import { assertDefined } from '../core/unreachable.ts';
 import type { Operation } from '../history/operation.ts';
 import { findNode, sourceSpanOf } from '../lang/argument-reader.ts';
 import { originalTextOf, type Statement, type WordToken } from '../lang/statement.ts';
-import { createPendingWorkCheck, faultDetectionDeadlineUs, findPendingWork, findScheduledWork, skipIdleTime } from '../sim/idle-skip.ts';
+import { createPendingWorkCheck, faultDetectionDeadlineUs, findPendingWork, findScheduledWork } from '../sim/idle-skip.ts';
+import { IdleSkipper } from '../sim/idle-skipper.ts';
 import type { SystemWrite } from '../sim/operations.ts';
 import type { RunStopReason } from '../sim/world.ts';
 import type { OperationCall } from '../systems/index.ts';
@@ -140,14 +141,23 @@ export class ExecutionContext<Session> {
   *advanceTo(untilUs: number): Generator<void, void> {
     const limitUs = Math.min(untilUs, this.timeLimitUs);
     const minStrideUs = Math.min(2 * this.state.system.program.periodUs, IDLE_CHECK_INTERVAL_US);
+    const skipper = new IdleSkipper(this.state.world, limitUs);
     let busyUs = 0;
     while (this.state.world.nowUs < limitUs) {
-      if (skipIdleTime(this.state.world, limitUs) > 0) busyUs = 0;
+      if (skipper.skipAll()) busyUs = 0;
       // Back off: the longer the cluster stays busy, the less often it is checked for quiescence.
       const strideUs = minStrideUs + Math.floor(busyUs / 4);
-      yield* this.run(Math.min(limitUs, this.state.world.nowUs + strideUs));
+      yield* this.runWithSkips(Math.min(limitUs, this.state.world.nowUs + strideUs), skipper);
       busyUs += strideUs;
     }
+  }
+
+  private *runWithSkips(untilUs: number, skipper: IdleSkipper): Generator<void, void> {
+    while (skipper.nextCheckUs < untilUs) {
+      yield* this.run(skipper.nextCheckUs);
+      skipper.skipIdleSide();
+    }
+    yield* this.run(untilUs);
   }
 
   /**
@@ -164,12 +174,13 @@ export class ExecutionContext<Session> {
     // Skip the checks up to the earliest time at which the cluster can be quiescent.
     const steps = Math.floor((faultDetectionDeadlineUs(world) - fromUs) / stepUs);
     if (steps > 0) yield* this.run(fromUs + steps * stepUs);
+    const skipper = new IdleSkipper(world, untilUs);
     const hasPendingWork = createPendingWorkCheck(world);
     for (;;) {
       if (world.nowUs >= untilUs) return findPendingWork(world) ?? findScheduledWork(world);
       if (!hasPendingWork()) {
         if (findScheduledWork(world) === undefined) return undefined;
-        if (skipIdleTime(world, untilUs) > 0) continue;
+        if (skipper.skipAll()) continue;
       }
       // Use coarser steps as time passes: a wait of minutes does not need millisecond precision.
       const sinceUs = world.nowUs - fromUs;
@@ -178,7 +189,8 @@ export class ExecutionContext<Session> {
       // events.
       this.budget -= world.size;
       if (this.budget <= 0) yield;
-      if ((world.queue.peek()?.at ?? nextUs + 1) > nextUs) world.run(nextUs, NO_OP, 0);
+      if (skipper.nextCheckUs < nextUs) yield* this.runWithSkips(nextUs, skipper);
+      else if ((world.queue.peek()?.at ?? nextUs + 1) > nextUs) world.run(nextUs, NO_OP, 0);
       else yield* this.run(nextUs);
     }
   }

@@ -181,6 +181,18 @@ export class ProcessInstance {
     return scaleToRange(sampleStream(this.handlerStream, this.handlerSamples++), lo, hi);
   }
 
+  /** How many random numbers have been drawn by handlers, for timers and for flushes. */
+  get draws(): readonly number[] {
+    return [this.handlerSamples, this.timerSamples, this.flushSamples];
+  }
+
+  /** Advances the streams of `draws`. */
+  skipDraws([handler = 0, timer = 0, flush = 0]: readonly number[]): void {
+    this.handlerSamples += handler;
+    this.timerSamples += timer;
+    this.flushSamples += flush;
+  }
+
   /** Samples a delay on the machine's clock and converts it to simulation time. */
   timerUs(minUs: number, maxUs: number): number {
     const localUs = minUs === maxUs ? minUs : scaleToRange(sampleStream(this.timerStream, this.timerSamples++), minUs, maxUs);

@@ -1,4 +1,4 @@
-import type { ProcessInstance } from './entities.ts';
+import type { Machine, ProcessInstance } from './entities.ts';
 import { hasPendingReset } from './network/calls.ts';
 import { hasPendingRetransmit } from './network/connections.ts';
 import { isReachable } from './network/route.ts';
@@ -82,15 +82,13 @@ export function skipIdleTime(world: World, limitUs: number): number {
   const { periodUs } = world.program;
   // The quiescence check visits every server, which is not worthwhile for a short wait.
   if (limitUs - world.nowUs < 4 * periodUs) return 0;
-  if (!canSkipTime(world) || findPendingWork(world) !== undefined) return 0;
+  if (!arePeriodsAlike(world) || world.machines.some((machine) => isBusy(world, machine)) || findPendingWork(world) !== undefined) return 0;
   const untilUs = world.queue.heap.reduce((earliest, event) => (event.background ? earliest : Math.min(earliest, event.at)), limitUs);
   const deltaUs = (Math.floor((untilUs - world.nowUs) / periodUs) - 1) * periodUs;
   if (deltaUs <= 0) return 0;
   for (const event of world.queue.heap) if (event.background) event.at += deltaUs;
   world.queue.rebuild();
-  const { lastArrivalUs } = world.network;
-  for (let link = 0; link < lastArrivalUs.length; link++)
-    if ((lastArrivalUs[link] as number) > world.nowUs) lastArrivalUs[link] = (lastArrivalUs[link] as number) + deltaUs;
+  for (let from = 0; from < world.network.size; from++) world.network.postponeArrivals(from, world.nowUs, deltaUs);
   for (const machine of world.machines) if (!machine.paused) machine.skippedUs += deltaUs;
   world.nowUs += deltaUs;
   return deltaUs;
@@ -100,10 +98,11 @@ export function skipIdleTime(world: World, limitUs: number): number {
  * With clock drift or random packet loss, periods differ and every event must be simulated. A
  * paused process only misses stale heartbeats.
  */
-function canSkipTime(world: World): boolean {
-  if (world.network.rules.some((rule) => rule.kind === 'loss' && rule.share > 0)) return false;
-  if (world.machines.some(({ rate }) => rate !== 1)) return false;
-  for (const process of runningProcesses(world))
-    if (process.kind.spec.process.busy?.(world.contextFor(process), process.memory) === true) return false;
-  return true;
+export function arePeriodsAlike({ network, machines }: World): boolean {
+  return !network.rules.some((rule) => rule.kind === 'loss' && rule.share > 0) && machines.every(({ rate }) => rate === 1);
+}
+
+/** True if periodic work still changes the state of one of the machine's processes. */
+export function isBusy(world: World, { paused, processes }: Machine): boolean {
+  return !paused && processes.some((process) => process.up && process.process.busy?.(world.contextFor(process), process.memory) === true);
 }

@@ -57,6 +57,11 @@ export interface Program {
    */
   readonly periodUs: number;
   /**
+   * Also skips idle time on one side of a partition while the other is busy. Worthwhile if the
+   * background work is heavy and a cut-off node stays busy for minutes.
+   */
+  readonly skipsIdleSide?: true;
+  /**
    * A short label of a message for diagrams and logs, such as `append 3`. Called only when
    * rendering.
    */

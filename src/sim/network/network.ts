@@ -176,6 +176,26 @@ export class Network {
     return at;
   }
 
+  /** Accounts for the postponement of the messages in flight from one row. */
+  postponeArrivals(from: number, nowUs: number, deltaUs: number): void {
+    const arrivals = this.lastArrivalUs.subarray(from * this.size, (from + 1) * this.size);
+    for (let to = 0; to < arrivals.length; to++) if ((arrivals[to] as number) > nowUs) arrivals[to] = (arrivals[to] as number) + deltaUs;
+  }
+
+  /** How many latencies have been drawn on each link from one row: for data, then for heartbeats. */
+  drawsFrom(from: number): readonly number[] {
+    return [this.linkSamples, this.heartbeatSamples].flatMap((counts) => [...counts.subarray(from * this.size, (from + 1) * this.size)]);
+  }
+
+  /** Advances the streams of `drawsFrom`. */
+  skipDraws(from: number, counts: readonly number[]): void {
+    for (const [i, count] of counts.entries()) {
+      const counters = i < this.size ? this.linkSamples : this.heartbeatSamples;
+      const link = from * this.size + (i % this.size);
+      counters[link] = (counters[link] as number) + count;
+    }
+  }
+
   /** Randomly decides whether a lossy link drops the next message. */
   sampleLoss(from: number, to: number): boolean {
     const link = from * this.size + to;

@@ -86,6 +86,7 @@ export const kubernetes: System = {
     ],
     client: { name: 'kubectl', process: kubectl, timers: kubectlTimers },
     periodUs: 10_000_000,
+    skipsIdleSide: true,
     describe: describeKubeMessage,
   },
   configure,

@@ -9,6 +9,8 @@ import {
   anyScript,
   anySeed,
   executeLine,
+  executeVerbatim,
+  formatReply,
   openSeededSession,
   runToTranscript,
 } from '../../harness/session-scripts.ts';
@@ -67,4 +69,29 @@ it.each(systems)('$name: skipping idle time gives the same results as simulating
 it('skips idle time in enough runs for the comparison to be meaningful', () => {
   const runsWithSkips = systems.reduce((sum, { name }) => sum + expectSameAsStepping(name), 0);
   expect(runsWithSkips).toBeGreaterThan(systems.length);
+});
+
+it.each(['partition n1', 'partition cp1 n1', 'partition n2; crash cp3'])(
+  'kubernetes: skipping the idle side of "%s" changes no result and no latency',
+  (fault) => {
+    const [skipping, stepping] = [openSeededSession('kubernetes', 3), openSeededSession('kubernetes', 3)];
+    for (const session of [skipping, stepping]) executeVerbatim(session, `apply web replicas=3; wait 10s; ${fault}`);
+    executeVerbatim(skipping, 'wait 100s');
+    const { world } = stepping.state;
+    world.run(world.nowUs + 100_000_000, NO_OP, Number.POSITIVE_INFINITY);
+    executeVerbatim(stepping, 'wait 0s');
+    expect(skipping.state.world.events).toBeLessThan(world.events);
+    const after = 'get nodes; apply web replicas=4; heal; wait 15s; get pods; settle; curl web@n1; show';
+    const [skipped, stepped] = [skipping, stepping].map((session) => executeVerbatim(session, after).map(({ rows }) => rows));
+    expect(skipped).toEqual(stepped);
+  },
+);
+
+it('kubernetes: simulates less than a third of the seven minutes in which an isolated worker loses its pods', () => {
+  const session = openSeededSession('kubernetes', 1);
+  executeVerbatim(session, 'apply web replicas=3; settle; partition n1');
+  const stepped = session.fork().state.world;
+  stepped.run(stepped.nowUs + 420_000_000, NO_OP, Number.POSITIVE_INFINITY);
+  expect(executeVerbatim(session, 'wait 7m').map(formatReply)[0]).toContain('after 6 min: 2 pods were evicted from n1');
+  expect(session.state.world.events).toBeLessThan(stepped.events / 3);
 });
