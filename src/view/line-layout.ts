@@ -90,6 +90,11 @@ export function clipToWidth(text: string, width: number): string {
     .join('');
 }
 
+/** Joins the lines that are not empty. */
+export function joinLines(lines: readonly Line[], separator: string): Line {
+  return lines.filter((line) => line.length > 0).flatMap((line, i) => (i === 0 ? line : [separator, ...line]));
+}
+
 /** Truncates or pads a line to exactly `width` columns. */
 export function fitLine(line: Line, width: number): Line {
   const clipped = clipLine(line, width);

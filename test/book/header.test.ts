@@ -4,7 +4,7 @@ import { runLines } from '../../src/book/run/statements.ts';
 import { openSession } from '../../src/commands/index.ts';
 import { runToCompletion } from '../../src/core/run-to-completion.ts';
 import { assertDefined } from '../../src/core/unreachable.ts';
-import { renderClusterLines } from '../../src/reader/format/cluster-diagram.ts';
+import { drawHeaderCluster } from '../../src/reader/format/cluster-model.ts';
 import { renderVerdictLine } from '../../src/reader/format/consistency-verdict.ts';
 import { renderWriteStatus } from '../../src/reader/format/write-status.ts';
 import { animatedVirtualTimeUs, animationDurationMs, frameAt, runAndCaptureFrames } from '../../src/reader/playback/animation.ts';
@@ -20,24 +20,32 @@ function renderHeader(script: string, hidden: ReadonlySet<string> = NO_NODES): r
   const rows = runToCompletion(runLines(session, script.trim().split('\n').map(parseGeneratedCommand))).flatMap(({ reply }) => reply.rows);
   expect(rows.filter(({ outcome }) => outcome === 'invalid')).toEqual([]);
   const overview = session.overview();
-  const lines = renderClusterLines(overview, { hidden, knownTerms: new Set(['leader']), keys: [] });
+  const lines = drawHeaderCluster(overview, { hidden, knownTerms: new Set(['leader']) }, 78);
   return [...lines, ...renderWriteStatus(takeSnapshot(session), [], hidden.size > 0)].map((line) => toPlainText(line).trimEnd());
 }
 
 describe('the page header', () => {
   it('shows a cut link that causes no partition, and an isolated client', () => {
-    expect(renderHeader('cut a c')[0]).toMatch(/\] +a ╳ c$/);
-    expect(renderHeader('ben: read x; partition ben')[0]).toMatch(/\] ╳ ben$/);
+    expect(renderHeader('cut a c')[0]).toMatch(/\] +a ─╳─ c$/);
+    expect(renderHeader('ben: read x; partition ben')[0]).toMatch(/\] majority +╳ +ben$/);
   });
 
   it('shows the nodes in a row and marks the partition', () => {
-    expect(renderHeader('use etcd; set seat free; partition c; set seat ana')).toEqual(['[a★ ana]──[b ana]══ ╳ ══[c free]']);
-    expect(renderHeader('use etcd; set seat free; partition c', new Set(['c']))).toEqual(['[a★ free]──[b free]══ ╳ ══[c ?]']);
+    expect(renderHeader('use etcd; set seat free; settle; partition c; set seat ana; wait 1ms')).toEqual([
+      '[a★: seat=ana]──[b: seat=ana] majority  ╳  [c: seat=free (stale)]',
+    ]);
+    expect(renderHeader('use etcd; set seat free; settle; partition c', new Set(['c']))).toEqual([
+      '[a★: seat=free]──[b: seat=free]  ╳  [c: ?]',
+    ]);
   });
 
-  it('places the ends of a slow link together and shows its latency', () => {
-    expect(renderHeader('use etcd; set seat free; delay a c 50ms')).toEqual(['[b free]──[a★ free]══ 50 ms ══[c free]']);
-    expect(renderHeader('use etcd net=wan; set seat free; settle')).toEqual(['[a★ free]══ 80 ms ══[b free]══ 80 ms ══[c free]']);
+  it('shows the latency of a slow link', () => {
+    expect(renderHeader('use etcd; set seat free; settle; delay a c 50ms')).toEqual([
+      '[a★: seat=free]──[b: seat=free]──[c: seat=free]   a ═ 50 ms ═ c',
+    ]);
+    expect(renderHeader('use etcd net=wan; set seat free; settle')).toEqual([
+      '[a★: seat=free]═ 80 ms ═[b: seat=free]═ 80 ms ═[c: seat=free]',
+    ]);
   });
 
   it('keeps nodes in place during a failover', () => {
@@ -47,29 +55,33 @@ describe('the page header', () => {
 
   it('shows the hints on fallback nodes until they are handed off', () => {
     const script = 'use dynamo a b c d e; set x 1; settle; partition d e; ben@e: set x 2';
-    expect(renderHeader(script)).toEqual(['[a b c 1]══ ╳ ══[d e hint 2]']);
+    expect(renderHeader(script)).toEqual(['[a b c: x=1 (stale)]  ╳  [d e: x=2 (hint)]']);
     expect(renderHeader(`${script}; heal; settle`)[0]).toMatch(/\[d e\]$/);
   });
 
-  it('parenthesises unreadable writes', () => {
+  it('labels unreadable writes', () => {
     expect(renderHeader('use postgresql synchronous_standby_names=b; crash b; ana: set order ana; wait 1h')).toEqual([
-      '[a★ (ana)]──[b crashed]══[c ana]',
+      '[a★: order=ana (pending)]──[b: crashed]──[c: order=ana]',
       'ana: waiting for b (1 h so far)',
     ]);
   });
 
   it('groups identical neighbours in a large cluster', () => {
-    expect(renderHeader('use etcd a b c d e; set seat free; partition a e; wait 3s; set seat ana @b; settle')).toEqual([
-      '[a e free]── ╳ ──[b c★ d ana]',
+    expect(renderHeader('use etcd a b c d e; set seat free; settle; partition a e; wait 3s; set seat ana @b; settle')).toEqual([
+      '[a e: seat=free (stale)]  ╳  [b d: seat=ana]──[c★: seat=ana] majority',
     ]);
   });
 
   it('uses one row per node role and one column per partition side', () => {
     const script = 'use kubernetes; apply print replicas=1; wait 10s; partition cp1 n1; wait 80s; you@cp2: get pods';
-    const before = ['desired [cp1 1] ╳ [cp2 1]──[cp3★ 1]', 'running [n1 1]  ╳ [n2 0]', 'print  desired 1, running 1  ✓'];
+    const before = [
+      'desired ╭─[cp1: print=1]  ╳  ╭─[cp2: print=1]──[cp3★: print=1] majority',
+      'running ╰─[n1: print ■]   ╳  ╰─[n2: print none]',
+      'print: 1 pod desired, 1 running',
+    ];
     expect(renderHeader(script)).toEqual(before);
-    expect(renderHeader(`${script}; wait 7m`).at(-1)).toBe('print  desired 1, running 2  ✗ one too many');
-    expect(renderHeader(script, new Set(['n1', 'n2'])).slice(1)).toEqual(['running [n1 ?]  ╳ [n2 ?]']);
+    expect(renderHeader(`${script}; wait 7m`).at(-1)).toBe('print: 1 pod desired, 2 running, one too many');
+    expect(renderHeader(script, new Set(['n1', 'n2'])).slice(1)).toEqual(['running ╰─[n1: ?]         ╳  ╰─[n2: ?]']);
   });
 });
 
@@ -104,12 +116,12 @@ describe('a long wait', () => {
 describe('the verdict', () => {
   const stale = 'use cassandra; set x a; settle; partition c; ana: set x b; ben@c: read x';
   it.each([
-    ['', 'set x a; read x', 'no stale reads'],
-    ['', stale, 'stale read by ben'],
-    ['linearizable available', stale, 'linearizable ✗  available ✓'],
-    ['linearizable sequential causal', stale, 'linearizable ✗  sequential ✓'],
-    ['available', 'partition c; read x@c', 'available ✗ c'],
-    ['available', 'use cassandra; partition c; wait 1m; read x@c level=quorum', 'available ✗ c'],
+    ['', 'set x a; read x', 'so far: no stale reads'],
+    ['', stale, 'so far: a stale read by ben'],
+    ['linearizable available', stale, 'so far: not linearizable, available'],
+    ['linearizable sequential causal', stale, 'so far: not linearizable, but sequential'],
+    ['available', 'partition c; read x@c', 'so far: c was unavailable'],
+    ['available', 'use cassandra; partition c; wait 1m; read x@c level=quorum', 'so far: c was unavailable'],
     // A client timeout, an isolated client, a crashed node and a failed compare-and-set do not
     // violate availability.
     ['available', 'set x a timeout=1ms', ''],

@@ -339,12 +339,12 @@ describe('a template in a lesson', () => {
 
   it("hides the nodes' values and the results of command: until it is answered", async () => {
     const reader = await open();
-    expect(reader.screen).toMatch(/\[a \?\].*\[b \?\].*\[c \?\]/);
+    expect(reader.screen).toMatch(/\[a: \?\].*\[b: \?\].*\[c: \?\]/);
     expect(reader.screen).toMatch(/set x new @a level=quorum +acknowledged.*\n.*read x@a *\n/);
     expect(reader.screen).not.toContain('expect');
     await reader.answer('2');
     expect(reader.screen).toMatch(/read x@a +new/);
-    expect(reader.screen).toMatch(/\[c [^\]]*old\]/);
+    expect(reader.screen).toContain('[c: x=old (stale)]');
   });
 
   it('hides which node leads until it is answered', async () => {

@@ -90,7 +90,7 @@ describe('page keys', () => {
 
   it('a digit answers the question, shows feedback and saves the result', async () => {
     const term = await open(['learn', 'who-answers']);
-    await term.waitForText('[c ?]');
+    await term.waitForText('[c: x=?]');
     term.send('1');
     await term.waitForText('It asks the leader first.');
     expect(term.screen()).toMatch(/✗ Your answer: init, from its own copy\s+Correct answer: no answer/);
@@ -110,7 +110,7 @@ describe('the prompt', () => {
     await term.waitForText('sandbox');
     term.send(`part${keys.tab}a b | c${keys.enter}`);
     await term.waitForText('c is isolated');
-    expect(term.rows()[1]).toMatch(/\[a pear\]──\[b pear\]══ ╳ ══\[c pear\]/);
+    expect(term.rows()[1]).toMatch(/\[a: x=pear\]──\[b: x=pear\] +╳ +\[c: x=pear\]/);
     term.send(`nonsense${keys.ctrl('c')}${keys.up}`);
     await term.waitForText('> partition a b | c', 5000);
     term.send(`${keys.ctrl('u')}nonsense${keys.enter}`);
@@ -185,7 +185,7 @@ describe('saved state', () => {
     await first.waitForText('acknowledged');
     await quitWith(first, keys.ctrl('d'));
     const second = await open();
-    await second.waitForText('[a plum]');
+    await second.waitForText('[a: x=plum]');
     expect(second.rows()[0]).toContain('1.2 Reach');
     expect(second.screen()).toContain('Welcome back.');
     second.send(keys.up);

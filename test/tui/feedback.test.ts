@@ -57,31 +57,31 @@ describe('the header', () => {
   it('names the key that the reader used last', async () => {
     const reader = await readerAt('two-receipts');
     await reader.type('set dinner ana; settle');
-    expect(header(reader)).toMatch(/dinner: \[a ana\]|dinner=ana/);
+    expect(header(reader)).toMatch(/dinner: \[a: ana\]|dinner=ana/);
     await reader.type('read seat');
-    expect(header(reader)).toContain('seat: [a free]');
+    expect(header(reader)).toContain('[a: seat=free]');
   });
 
   it('does not tick a write that the new leader lacks', async () => {
     const reader = await readerAt('4.9');
     await reader.answer('1');
-    expect(header(reader)).toContain('✗ missing on leader b');
+    expect(header(reader)).toContain('but leader b lacks the write');
   });
 
   it.each(['use zookeeper; set seat ana @bank', 'use redis cluster-enabled=yes nodes=6; set seat ana'])(
-    'ticks a write that belongs on another node: %s',
+    'confirms a write that belongs on another node: %s',
     async (line) => {
       const reader = await readerAt('1.1');
       await reader.type(line);
-      expect(header(reader)).toContain('Ana paid ✓');
+      expect(header(reader)).toContain('Ana paid: stored');
     },
   );
 
   it('shows a second leader only after the question about it', async () => {
     const reader = await readerAt('4.10');
-    expect(header(reader)).toContain('[a ?]');
+    expect(header(reader)).toContain('[a: seat=?]');
     await reader.answer('1');
-    expect(header(reader)).toContain('[a★ ana]');
+    expect(header(reader)).toContain('[a★: seat=ana');
   });
 });
 

@@ -9,6 +9,7 @@ import { keyEvent } from '../../src/frontends/terminal/keys.ts';
 import { HeadlessPresentation } from '../../src/frontends/tui/headless-presentation.ts';
 import { reduce } from '../../src/frontends/tui/state/reducer.ts';
 import { speakerView } from '../../src/reader/presentation/selectors.ts';
+import { PICTURE_SYMBOLS } from '../../src/view/cluster/symbols.ts';
 import { PROJECT_ROOT } from '../harness/terminal.ts';
 
 const SMALL = { size: { columns: 60, rows: 16 } };
@@ -228,4 +229,57 @@ it('shows every read and failure of a line with several commands', () => {
   const show = new HeadlessPresentation(script('use cassandra; set x old level=all; partition c; set x new level=all; read x@c; read x@a'));
   forwardUntil(show, 'The end.');
   expect(show.screen).toMatch(/set x new level=all: \S[\s\S]*read x@c: old[\s\S]*read x@a: new/);
+});
+
+describe('a question in the middle of a block', () => {
+  const lagTalk = (expects: readonly [string, string]): Chapter =>
+    talk(
+      `# Talk
+## Lag
+~~~guess
+ask: Which value?
+choices:
+  - { text: old, expect: "expect ${expects[0]}" }
+  - { text: new, expect: "expect ${expects[1]}", feedback: The write is still on its way. }
+~~~
+~~~cap
+use postgresql; set y 7; set x 1; settle; delay a c 2s; set x 2
+read x@c
+wait 100ms
+show
+~~~
+`.replaceAll('~', '`'),
+    );
+
+  it('masks only the key in question, and is graded when its command finishes', () => {
+    const show = new HeadlessPresentation(lagTalk(['1', '2']), { size: { columns: 100, rows: 30 } });
+    forwardUntil(show, '1-2 guess');
+    expect(show.screen.match(/x = \?|y = 7/g)).toHaveLength(6);
+    expect(show.screen).not.toContain('wait 100ms');
+    enter(show, '2');
+    expect(show.screen).toContain('The write is still on its way.');
+    expect(show.screen).toContain('x = 1 (stale)');
+    expect(show.screen).toContain('▶ wait 100ms');
+    expect(show.screen).not.toMatch(/1-2 guess|= \?|▌ show/);
+  });
+
+  it('stays open until the end of the block if it is about the cluster', () => {
+    const show = new HeadlessPresentation(lagTalk(['x@c = 1', 'x@c = 2']), { size: { columns: 100, rows: 30 } });
+    forwardUntil(show, '▶ show');
+    expect(show.screen).toMatch(/x = \?.*1-2 guess/s);
+  });
+});
+
+it('shows the seven pods of the split brain before it asks about them', () => {
+  const show = new HeadlessPresentation(shipped('workshops/cap-60.md'), SMALL);
+  enter(show, `learn ${show.state.presentation.scenes.findIndex(({ title }) => title.includes('if etcd were AP')) + 1}`);
+  forwardUntil(show, 'seven pods');
+  expect(show.screen.match(/■/g)).toHaveLength(7);
+  expect(show.screen).toContain('7 running, 3 too many');
+});
+
+it('explains the symbols of the picture on ?', () => {
+  const show = new HeadlessPresentation(talk(), { size: { columns: 100, rows: 60 } });
+  enter(show, '?');
+  for (const { symbol, meaning } of PICTURE_SYMBOLS) expect(show.screen).toContain(symbol.padEnd(18) + meaning);
 });

@@ -265,9 +265,9 @@ describe('reopening the book', () => {
     const reader = await readerAfterPrediction(2);
     await reader.type('set seat mara');
     const again = await reopen(await reopen(reader));
-    expect(again.screen).toMatch(/\[b mara\]══ ╳ ══\[c free\] +sandbox/);
+    expect(again.screen).toMatch(/mara\] +╳ +\[c: (seat=)?free \(stale\)\] +sandbox/);
     await again.type('undo');
-    expect(again.screen).toContain('[b ana]');
+    expect(again.screen).toMatch(/\[b: (seat=)?ana\]/);
     await again.type('reset');
     expect((await reopen(again)).screen).not.toContain('sandbox');
   });

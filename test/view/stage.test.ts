@@ -16,34 +16,60 @@ function run(script: string, session: Session = openSession({})): Session {
 }
 
 const draw = (session: Session, width: number, height: number, ascii = false): string[] =>
-  drawStage(session.overview(), { width, height }).map((line) => renderLine(line, { colour: false, ascii }));
+  drawStage(buildStageModel(session.overview()), width, height).map((line) => renderLine(line, { colour: false, ascii }));
 
 describe('the presentation diagram', () => {
-  it('joins the nodes of a partition side without moving them', () => {
-    const session = run('set x 1; partition a c | b; set x 2; wait 100ms');
-    expect(draw(session, 58, 2)).toEqual(['[a★ leader x=2  ] ╳ [b  follower x=1] ╳ [c  follower x=2]', 'partition a c | b']);
-    expect(draw(session, 45, 6)).toEqual([
-      '┌ a ★ ──────┐   ┌ b ────────┐   ┌ c ────────┐',
-      '│ leader    │ ╳ │ follower  │ ╳ │ follower  │',
-      '│ x = 2     │   │ x = 1     │   │ x = 2     │',
-      '└ side 1 ───┘   └ side 2 ───┘   └ side 1 ───┘',
-      '          ╰───────────────────────╯',
-      'partition a c | b',
+  it('draws the sides of a partition as regions, with one divider and the majority marked', () => {
+    const session = run('set x 1; settle; partition a c | b; set x 2; wait 100ms');
+    expect(draw(session, 58, 2)).toEqual([
+      ' [a★: x=2]──[c: x=2] majority ╳ [b: x=1 (stale)]'.padStart(52),
+      '               partition a c (majority) | b',
     ]);
+    expect(draw(session, 50, 6)).toEqual([
+      'majority                         ╳',
+      '┌ a ★ ────────┐  ┌ c ──────────┐ ╳ ┌ b ──────────┐',
+      '│ leader      │──│ follower    │ ╳ │ follower    │',
+      '│ x = 2       │  │ x = 2       │ ╳ │ x=1 (stale) │',
+      '└─────────────┘  └─────────────┘ ╳ └─────────────┘',
+      '           partition a c (majority) | b',
+    ]);
+  });
+
+  it('marks a cut link at both ends, even if they are not neighbours', () => {
+    const session = run('cut a c');
+    expect(draw(session, 78, 7).join('\n')).toMatch(/└ ╳ link to c ─+┘ +└─+┘ +└ ╳ link to a ─+┘/);
+    expect(draw(session, 58, 2)[0]).toMatch(/\] +a ─╳─ c$/);
+  });
+
+  it('joins the rows of a healthy cluster', () => {
+    expect(draw(run('use etcd a b c d e; set x 1; settle'), 50, 7).slice(0, 6)).toEqual([
+      '  ┌ a ★ leader ┐  ┌ b follower ┐  ┌ c follower ┐'.padStart(49),
+      '╭─│ x = 1      │──│ x = 1      │──│ x = 1      │'.padStart(49),
+      '│ └────────────┘  └────────────┘  └────────────┘'.padStart(49),
+      ' │ ┌ d follower ┐  ┌ e follower ┐',
+      ' ╰─│ x = 1      │──│ x = 1      │',
+      '   └────────────┘  └────────────┘',
+    ]);
+  });
+
+  it('puts the control plane above the workers, and draws each pod', () => {
+    const session = run('use kubernetes; apply web replicas=3; settle');
+    expect(draw(session, 118, 12).join('\n')).toMatch(/cp1.*cp2.*cp3.*\n *╭─(.|\n)*n1.*n2.*\n *╰─.*\n.*■ web-1 ■ web-3.*■ web-2/);
+    expect(draw(session, 58, 3).join('\n')).toMatch(/desired ╭─\[cp1.*\n.*running ╰─\[n1: web ■■\]──\[n2: web ■\]/);
   });
 
   it.each([
     ['cut a -> b', /─╳▶.*cut a → b/s],
     ['cut b -> a', /◀╳─.*cut b → a/s],
     ['cut a c', /cut a ↔ c/],
-    ['partition you', /partition a b c \| you/],
+    ['partition you', /╳ +you.*partition a b c \(majority\) \| you/s],
     ['pause b; crash c', /paused.*crashed/],
     ['skew c 5s', /clock of c \+5 s/],
-    ['use postgresql synchronous_standby_names=b; crash b; set x 1', /\(1\)/],
-    ['use dynamo a b c d e; partition d e; ben@e: set x 2', /hint 2/],
+    ['use postgresql synchronous_standby_names=b; crash b; set x 1', /1 \(pending\)/],
+    ['use dynamo a b c d e; partition d e; ben@e: set x 2', /2 \(hint\)/],
     ['use hbase; set x apple; crash dn3', /apple.*dn3.*crashed/s],
-    ['use kubernetes; apply web replicas=3; wait 10s', /2 pods.*1 pod/],
-    ['use cassandra nodes=100; partition n7; crash n9', /n1…n6 n8…n100 \| n7.*n9 crashed/],
+    ['use kubernetes; apply web replicas=3; wait 10s', /■[^│\]]*■.*[│\]].*■/],
+    ['use cassandra nodes=100; partition n7; crash n9', /n9: crashed.*╳.*n7.*n1…n6 n8…n100 \| n7/s],
   ])('shows the effect of "%s" on small and large screens', (script, expected) => {
     const session = run(script);
     expect(draw(session, 58, 2).join('\n')).toMatch(expected);
@@ -55,7 +81,7 @@ describe('the presentation diagram', () => {
     for (const width of [58, 68, 78, 98, 118, 158])
       for (const height of [2, 4, 7, 12]) {
         const text = draw(session, width, height).join('\n');
-        expect(text).toMatch(/2 pods|×2/);
+        expect(text).toMatch(/■■|■ mail-1.*■ mail-3/s);
         expect(text).not.toMatch(/= ?[12]/);
       }
   });
@@ -86,25 +112,33 @@ describe('the presentation diagram', () => {
     [78, 7],
     [118, 14],
   ] as const;
-  it.each([...systems.map(({ name }) => name), ...[1, 2, 5, 7, 9, 30].map((n) => `cassandra nodes=${n}`)])(
-    'fits %s and keeps its nodes in place',
+  it.each([...systems.map(({ name }) => name), ...[1, 2, 5, 7, 9, 30, 50].map((n) => `cassandra nodes=${n}`)])(
+    'fits %s, and shows a divider only during a partition',
     (system) => {
       const session = run(`use ${system}`);
       const names = session.state.nodes;
-      const title = new RegExp(`(?<=\\[|\\+ )(${names.join('|')})`, 'g');
-      const positions = (): unknown =>
+      const pictures = (): readonly string[] =>
         sizes.map(([width, height]) => {
           // In ASCII, a string index is a column.
           const lines = draw(session, width, height, true);
           expect(lines.length).toBeLessThanOrEqual(height);
           expect(lines.filter((line) => line.length > width)).toEqual([]);
-          return lines.map((line) => [...line.matchAll(title)].map((match) => [match[0], match.index]));
+          return draw(session, width, height).join('\n');
         });
-      const before = positions();
+      const boxPositions = (): unknown =>
+        pictures().map((text) =>
+          text
+            .split('\n')
+            .find((line) => line.includes('┌'))
+            ?.match(/┌ \w+| {2,}/g),
+        );
+      const before = boxPositions();
       run(system === 'kubernetes' ? 'apply web replicas=3' : `set x ${'日本語'.repeat(9)}`, session);
-      expect(positions()).toEqual(before);
+      // HBase's data nodes appear once they store something.
+      if (system !== 'hbase') expect(boxPositions()).toEqual(before);
+      for (const text of pictures()) expect(text).not.toMatch(/╳|partition/);
       run(`partition ${names[1] ?? 'you'}; crash ${names[0]}`, session);
-      expect(positions()).toEqual(before);
+      for (const text of pictures().slice(1)) expect(text).toMatch(/╳|partition/);
     },
   );
 });

@@ -1,6 +1,6 @@
 import type { MachineId } from '../../core/ids.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
-import { clipInput } from '../../core/text.ts';
+import { clipInput, joinWithAnd } from '../../core/text.ts';
 import { formatDuration } from '../../core/units.ts';
 import { ArgumentReader, sourceSpanOf } from '../../lang/argument-reader.ts';
 import type { Statement, WordToken } from '../../lang/statement.ts';
@@ -205,7 +205,7 @@ export const powerlossCommand = defineNodeFault({
 
 export const restartCommand = defineNodeFault({
   verb: 'restart',
-  wording: { text: 'restarted' },
+  wording: { text: ({ args }) => `${joinWithAnd(args)} restarted`.trim() },
   usage: ['restart a', 'restart', 'restart etcd@a'],
   help: 'restart nodes from their data on disk, killing them first if they are running; by default, all nodes that are down',
   acceptsProcess: true,
@@ -225,7 +225,7 @@ export const restartCommand = defineNodeFault({
 
 export const resumeCommand = defineNodeFault({
   verb: 'resume',
-  wording: { text: 'resumed' },
+  wording: { text: ({ args }) => `${joinWithAnd(args)} resumed`.trim() },
   usage: ['resume a', 'resume'],
   help: 'resume paused processes; by default, all of them',
   find: resolveNodesOrClients,

@@ -9,6 +9,7 @@ import type { SessionState } from '../../session/state.ts';
 import type { Machine } from '../../sim/entities.ts';
 import { type Block, type Line, styled, type TableColumn, textBlock } from '../../view/block.ts';
 import { drawClusterMap } from '../../view/cluster/cluster-map.ts';
+import { legendBlock } from '../../view/cluster/symbols.ts';
 import { noArgumentsParser, rejectExtraArguments } from '../arguments.ts';
 import { diagramCommand } from './diagram.ts';
 import { historyCommand } from './history.ts';
@@ -27,6 +28,19 @@ const showCommand: Command<null> = {
     const data = context.session.overview();
     return { blocks: [{ kind: 'drawing', draw: (width) => drawClusterMap(data, width) }], row: { overview: data } };
   }),
+};
+
+const legendCommand: Command<null> = {
+  verb: 'legend',
+  aliases: ['symbols'],
+  usage: ['legend'],
+  help: 'explain the symbols in pictures of the cluster',
+  example: 'legend',
+  group: 'look',
+  changes: 'view',
+  parse: noArgumentsParser('legend'),
+  extraHelp: () => [legendBlock()],
+  run: synchronousCommand(() => ({ blocks: [legendBlock()] })),
 };
 
 function optionalNodeParser(example: string): (statement: Statement) => WordToken | null | Problem {
@@ -121,6 +135,7 @@ const logCommand: Command<{ readonly word: WordToken | null; readonly last: numb
 
 export const inspectionCommands: readonly Command[] = [
   showCommand,
+  legendCommand,
   stateCommand,
   logCommand,
   diagramCommand,

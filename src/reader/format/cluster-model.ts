@@ -1,18 +1,48 @@
-import { buildStageModel, type StageModel, type StageNode } from '../../view/cluster/stage-model.ts';
+import { type Line, toPlainText } from '../../view/block.ts';
+import { drawCluster, withNotes } from '../../view/cluster/stage.ts';
+import { buildStageModel, type StageContent, type StageModel, type StageNode } from '../../view/cluster/stage-model.ts';
 import type { ClusterOverview } from '../../view/view-model.ts';
-import type { DiagramOptions } from './cluster-diagram.ts';
+
+/** Controls which details a picture of the cluster shows. */
+export interface DiagramOptions extends StageContent {
+  /** Terms introduced so far. The leader's star appears only once `leader` is among them. */
+  readonly knownTerms: ReadonlySet<string>;
+  /** True if the text is technical, so that roles and protocol state need no introduction. */
+  readonly roles?: boolean;
+}
 
 /**
- * The cluster as the book may show it. Roles appear once the text has introduced leaders, and a
- * node that an open question is about reveals only whether it leads.
+ * The cluster as the book may show it. Roles and the majority appear once the text has introduced
+ * leaders, and a node that an open question is about reveals only whether it leads.
  */
 export function buildBookClusterModel(overview: ClusterOverview, options: DiagramOptions): StageModel {
   const model = buildStageModel(overview, options);
   const showsRoles = options.roles === true || options.knownTerms.has('leader');
   const restrict = (node: StageNode): StageNode => ({
     ...node,
-    role: showsRoles && !node.hidden ? node.role : '',
+    role: showsRoles && options.hidden?.has(node.name) !== true ? node.role : '',
     leadership: showsRoles ? node.leadership : 'none',
+    protocolLines: options.roles === true || options.knownTerms.has('term') ? node.protocolLines : [],
   });
-  return { ...model, nodes: model.nodes.map(restrict) };
+  return { ...model, nodes: model.nodes.map(restrict), majoritySide: showsRoles ? model.majoritySide : undefined };
+}
+
+/**
+ * Draws the cluster on one line, or on two if it has workers. `reserved` columns on the right stay
+ * free unless the picture would lose a value.
+ */
+export function drawHeaderCluster(
+  overview: ClusterOverview,
+  options: DiagramOptions,
+  width: number,
+  reserved: number = 0,
+): readonly Line[] {
+  const model = buildBookClusterModel(overview, options);
+  const { roles = false, keys = [], lastKey, hiddenKey } = options;
+  const keyCount = Math.max(1, model.keys.filter((key) => key === lastKey || key === hiddenKey || keys.includes(key)).length);
+  const height = model.nodes.some(({ group }) => group === 'worker') ? 2 : 1;
+  const narrow = drawCluster(model, { width: width - reserved, height, roles, keyCount });
+  const isComplete = narrow.notes.length === 0 && !narrow.lines.some((line) => toPlainText(line).includes('…'));
+  const { lines, notes } = isComplete ? narrow : drawCluster(model, { width, height, keyCount, roles: false });
+  return [withNotes(lines[0] ?? [], notes, width), ...lines.slice(1)];
 }

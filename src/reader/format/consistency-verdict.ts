@@ -1,6 +1,7 @@
 import { checkOperations, findModel } from '../../checkers/index.ts';
+import { joinWithAnd } from '../../core/text.ts';
 import { assertDefined } from '../../core/unreachable.ts';
-import type { Line, StyledSpan } from '../../view/block.ts';
+import { type Line, type StyledSpan, styled } from '../../view/block.ts';
 import type { ClusterSnapshot } from '../playback/record-run.ts';
 
 /**
@@ -19,7 +20,7 @@ const MODELS = [
  * further.
  */
 const CHECKER_STEP_LIMIT = 20_000;
-const CHECK_MARK: StyledSpan = { text: '✓', style: 'ok' };
+const MAX_NAMED_NODES = 3;
 
 const knowsAny = (knownTerms: ReadonlySet<string>, terms: readonly string[]): boolean => terms.some((term) => knownTerms.has(term));
 
@@ -34,7 +35,11 @@ export function renderVerdictLine(snapshot: ClusterSnapshot, knownTerms: Readonl
       ? checkModels(snapshot, knownTerms)
       : describeStaleReads(snapshot);
   const unavailable = findUnavailableNodes(snapshot);
-  const available: Line = ['available ', unavailable.length === 0 ? CHECK_MARK : { text: `✗ ${unavailable.join(' ')}`, style: 'lost' }];
+  const names = unavailable.length > MAX_NAMED_NODES ? `${unavailable.length} nodes` : joinWithAnd(unavailable);
+  const available =
+    unavailable.length === 0
+      ? styled('available', 'ok')
+      : styled(`${names} ${unavailable.length === 1 ? 'was' : 'were'} unavailable`, 'lost');
   // Pending operations and client-side timeouts neither prove nor disprove availability.
   const isAvailabilityKnown =
     unavailable.length > 0 || (hasRead && snapshot.operations.every(({ status, compared }) => status === 'ok' || compared === true));
@@ -42,32 +47,32 @@ export function renderVerdictLine(snapshot: ClusterSnapshot, knownTerms: Readonl
   // Showing both consistency and availability as satisfied after a partition would seem to
   // contradict the CAP theorem, although the verdicts describe only this run.
   const partitioned = snapshot.faults.some(({ verb }) => verb === 'partition' || verb === 'cut');
-  if (partitioned && verdicts.length > 1 && verdicts.every((line) => line.includes(CHECK_MARK)))
-    return [{ text: 'no stale read or failed request so far', style: 'dim' }];
-  return verdicts.flatMap((line, i) => (i === 0 ? line : ['  ', ...line]));
+  if (partitioned && verdicts.length > 1 && verdicts.every(({ style }) => style === 'ok'))
+    return [{ text: 'so far: no stale read or failed request', style: 'dim' }];
+  return verdicts.flatMap((verdict, i) => [i === 0 ? styled('so far: ', 'dim') : ', ', verdict]);
 }
 
-function describeStaleReads({ rows }: ClusterSnapshot): readonly Line[] {
+function describeStaleReads({ rows }: ClusterSnapshot): readonly StyledSpan[] {
   const client = rows.findLast(({ stale }) => stale === true)?.client;
-  if (client === undefined) return [[{ text: 'no stale reads', style: 'dim' }]];
-  return [[{ text: `stale read by ${client}`, style: 'stale' }]];
+  if (client === undefined) return [styled('no stale reads', 'dim')];
+  return [styled(`a stale read by ${client}`, 'stale')];
 }
 
 /** Stops at the strongest model that holds, because it implies the weaker ones. */
-function checkModels({ operations }: ClusterSnapshot, knownTerms: ReadonlySet<string>): readonly Line[] {
-  // The book defines these models only for registers. For a set or counter, a ✓ would wrongly
-  // suggest a correct value.
+function checkModels({ operations }: ClusterSnapshot, knownTerms: ReadonlySet<string>): readonly StyledSpan[] {
+  // The book defines these models only for registers. For a set or counter, a pass would
+  // wrongly suggest a correct value.
   if (operations.some(({ siblings, effect }) => siblings === true || !['read', 'write', 'cas'].includes(effect))) return [];
-  const lines: Line[] = [];
+  const verdicts: StyledSpan[] = [];
   for (const { model } of MODELS.filter(({ terms }) => knowsAny(knownTerms, terms))) {
     const { valid } = checkOperations(assertDefined(findModel(model), 'MODELS lists only known models'), operations, {
       steps: CHECKER_STEP_LIMIT,
     });
     if (valid === 'undecided') break;
-    lines.push([`${model} `, valid ? CHECK_MARK : { text: '✗', style: 'lost' }]);
+    verdicts.push(valid ? styled(verdicts.length === 0 ? model : `but ${model}`, 'ok') : styled(`not ${model}`, 'lost'));
     if (valid) break;
   }
-  return lines;
+  return verdicts;
 }
 
 /**

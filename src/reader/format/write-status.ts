@@ -1,5 +1,5 @@
-import type { Line } from '../../view/block.ts';
-import { type ReplicaCount, replicaCountsOf } from '../../view/cluster/node-groups.ts';
+import { joinWithAnd } from '../../core/text.ts';
+import { type Line, styled } from '../../view/block.ts';
 import { describeWait } from '../../view/operation-result.ts';
 import { checkTrackedWrites, type TrackedWrite } from '../../view/tracked-writes.ts';
 import type { ClusterOverview, NodeOverview } from '../../view/view-model.ts';
@@ -16,19 +16,23 @@ export function renderWriteStatus(
 ): readonly Line[] {
   const writes = checkTrackedWrites(overview, rows, trackedWrites).map(({ text, write, retainedBy, instead }): Line => {
     if (hideOutcome) return [text];
-    if (retainedBy.length === 0) return [text, ' ', { text: `✗ ${instead}`, style: 'lost' }];
-    const leader = findLeaderMissingWrite(overview, write.key, retainedBy);
-    if (leader !== undefined) return [text, ' ', { text: `✗ missing on leader ${leader}`, style: 'lost' }];
-    const where = overview.nodes.every(({ name, auxiliary }) => auxiliary === true || retainedBy.includes(name))
-      ? ''
-      : ` on ${retainedBy.join(' ')}`;
-    return [text, ' ', { text: '✓', style: 'ok' }, { text: where, style: 'dim' }];
+    const leader = retainedBy.length === 0 ? undefined : findLeaderMissingWrite(overview, write.key, retainedBy);
+    if (retainedBy.length > 0 && leader === undefined) return [`${text}: `, styled(describeHolders(overview, retainedBy), 'ok')];
+    return [`${text}, `, styled(`but ${leader === undefined ? instead : `leader ${leader} lacks the write`}`, 'lost')];
   });
   // Replica counts and blocked clients would reveal the answer to the open question.
   if (hideOutcome) return writes;
   const replicaCounts = replicaCountsOf(overview).map(renderReplicaCount);
   const waiting = overview.waits.map(({ client, what, sinceUs }): Line => [`${client}: `, describeWait(what, overview.nowUs - sinceUs)]);
   return [...writes, ...replicaCounts, ...waiting];
+}
+
+const MAX_NAMED_HOLDERS = 4;
+
+function describeHolders({ nodes }: ClusterOverview, holders: readonly string[]): string {
+  if (nodes.every(({ name, auxiliary }) => auxiliary === true || holders.includes(name))) return 'stored on all nodes';
+  if (holders.length > MAX_NAMED_HOLDERS) return `stored on ${holders.length} nodes`;
+  return `stored ${holders.length === 1 ? 'only ' : ''}on ${joinWithAnd(holders)}`;
 }
 
 /**
@@ -53,18 +57,36 @@ function findLeaderMissingWrite(
   return isOtherShard ? undefined : newest.name;
 }
 
+/** The desired and running replica counts of a workload, across the whole cluster. */
+interface ReplicaCount {
+  readonly key: string;
+  readonly wanted: number;
+  readonly running: number;
+}
+
 /**
- * Compares a workload's desired and running replicas, for example `print desired 1, running 2 ✗ one
- * too many`.
+ * Counts replicas per workload. The desired count comes from the partition side with the most live
+ * control-plane nodes; the running count is summed over all live workers.
  */
+function replicaCountsOf({ nodes, sides }: ClusterOverview): readonly ReplicaCount[] {
+  const up = nodes.filter(({ condition }) => condition === 'up');
+  const controlPlane = up.filter(({ part }) => part === 'desired');
+  const controlPlaneCount = (side: readonly string[]): number => controlPlane.filter(({ name }) => side.includes(name)).length;
+  const side = sides.toSorted((a, b) => controlPlaneCount(b) - controlPlaneCount(a))[0] ?? [];
+  const desired = controlPlane.find(({ name }) => side.includes(name))?.values ?? [];
+  const runningCount = (node: NodeOverview, key: string): number => Number(node.values.find((entry) => entry.key === key)?.value ?? 0);
+  return desired.map(({ key, value }) => ({
+    key,
+    wanted: Number.parseInt(String(value), 10),
+    running: up.filter(({ part }) => part === 'running').reduce((sum, node) => sum + runningCount(node, key), 0),
+  }));
+}
+
+/** Such as `print: 1 pod desired, 2 running, one too many`. */
 function renderReplicaCount({ key, wanted, running }: ReplicaCount): Line {
   const difference = Math.abs(running - wanted);
   const amount = difference === 1 ? 'one' : String(difference);
-  const verdict: Line =
-    difference === 0
-      ? [{ text: '✓', style: 'ok' }]
-      : running > wanted
-        ? [{ text: `✗ ${amount} too many`, style: 'lost' }]
-        : [{ text: `· ${amount} missing`, style: 'unknown' }];
-  return [{ text: key, style: 'strong' }, `  desired ${wanted}, running ${running}  `, ...verdict];
+  const verdict = running > wanted ? styled(`${amount} too many`, 'lost') : styled(`${amount} missing`, 'unknown');
+  const counts = `: ${wanted} ${wanted === 1 ? 'pod' : 'pods'} desired, ${running} running`;
+  return [styled(key, 'strong'), counts, ...(difference === 0 ? [] : [', ', verdict])];
 }

@@ -48,12 +48,10 @@ export const animationOf = ({ row, frames }: RecordedStep): StepAnimation => ({ 
  * The complete result of a run. It does not depend on reader input, so it is simulated once in
  * advance and revealed step by step.
  */
-export interface RunRecording {
+export interface RunRecording extends QuestionScope {
   /** The state before the first step, if hidden commands set it up. */
   readonly start?: ClusterSnapshot;
   readonly steps: readonly RecordedStep[];
-  /** Steps from this index on would reveal the answer to the prediction. */
-  readonly firstHiddenStep: number;
   /** Indexes of the choices that the run confirmed. A valid prediction has exactly one. */
   readonly correctChoices: readonly number[];
   /** The steps of a `cap play` block, unless it has nothing to play. */
@@ -102,8 +100,47 @@ export function* recordRun(session: SessionApi, run: RunPart, continues: boolean
     ...start,
     ...(play === undefined || isProblem(play) ? {} : { play }),
     steps,
-    firstHiddenStep: findFirstHiddenStep(steps, run),
+    ...findQuestionScope(steps, run),
     correctChoices,
+  };
+}
+
+/** The steps and the data that a run's prediction is about. */
+interface QuestionScope {
+  /** Steps from this index on would reveal the answer to the prediction. */
+  readonly firstHiddenStep: number;
+  /** Once the step with this index has been shown, so has the answer. */
+  readonly answerStep: number;
+  /** The command whose node the question is about. */
+  readonly subject: Statement | undefined;
+  /** The only key that the question is about. Undefined if other keys may reveal the answer. */
+  readonly questionKey: string | undefined;
+}
+
+// A blocked operation has no result yet, but the fact that it blocks is the answer.
+const isClientOperation = ({ n, row, after }: RecordedStep): boolean =>
+  row?.client !== undefined || after.overview.waits.some(({ op }) => op === n);
+
+const CLUSTER_ASSERTION = /^(not )?(leader|no leader|check|converged|promises)\b/i;
+
+/** True if an `expect` tests a client's result, and not the cluster at the end of the run. */
+const testsResult = ({ at, words }: Statement): boolean =>
+  at === undefined && !CLUSTER_ASSERTION.test(words.map(({ text }) => text).join(' '));
+
+function findQuestionScope(steps: readonly RecordedStep[], run: RunPart): QuestionScope {
+  const firstHiddenStep = findFirstHiddenStep(steps, run);
+  const expectations = choiceExpectationsOf(run);
+  const operation = steps.findLast(isClientOperation);
+  const isAboutResults = operation !== undefined && expectations.every(testsResult);
+  // A background or blocked operation gets its result during a later command.
+  const resultCount = (i: number): number => steps[i]?.after.rows.filter(({ client }) => client !== undefined).length ?? 0;
+  const lastResult = steps.findLastIndex((step, i) => step === operation || resultCount(i) !== resultCount(i - 1));
+  const isStillWaiting = steps.at(-1)?.after.operations.some(({ pending }) => pending === true) === true;
+  return {
+    firstHiddenStep,
+    answerStep: Math.max(firstHiddenStep, isAboutResults && !isStillWaiting ? lastResult : steps.length - 1),
+    subject: (isAboutResults ? operation : steps.at(-1))?.statement,
+    questionKey: findQuestionKey(steps, firstHiddenStep, expectations),
   };
 }
 
@@ -116,9 +153,6 @@ function findFirstHiddenStep(steps: readonly RecordedStep[], run: RunPart): numb
 
 /** Returns the first step on the line of the last client operation, which the question is about. */
 function findQuestionStep(steps: readonly RecordedStep[]): number {
-  // A blocked operation has no result yet, but the fact that it blocks is the answer.
-  const isClientOperation = ({ n, row, after }: RecordedStep): boolean =>
-    row?.client !== undefined || after.overview.waits.some(({ op }) => op === n);
   const last = steps.findLast(isClientOperation) ?? steps.at(-1);
   return Math.max(
     0,
@@ -135,4 +169,18 @@ function findDisputedStep(steps: readonly RecordedStep[], run: RunPart): number 
     choiceExpectationsOf(run).flatMap(({ words: [op, number], text }) => (op?.text === 'op' && number?.text === String(n) ? [text] : []));
   const at = steps.findIndex(({ n }) => new Set(expectationsAbout(n)).size > 1);
   return at < 0 ? steps.length : at;
+}
+
+/** The key of all hidden operations and of all replicas that the choices test, if it is the same. */
+function findQuestionKey(steps: readonly RecordedStep[], firstHiddenStep: number, expectations: readonly Statement[]): string | undefined {
+  const operationKeys = steps.slice(firstHiddenStep).flatMap((step) => (isClientOperation(step) ? [step.row?.key] : []));
+  const keysOf = (expectation: Statement): readonly (string | undefined)[] => {
+    const { at, words, options } = expectation;
+    if (testsResult(expectation)) return operationKeys;
+    return [at === undefined ? undefined : (options[0]?.written ?? words.find(({ text }) => text !== 'not')?.text)];
+  };
+  const [key, ...others] = new Set(expectations.flatMap(keysOf));
+  // An operation such as `get pods` has a key that no node stores.
+  const isStored = steps.some(({ after }) => after.overview.nodes.some(({ values }) => values.some((entry) => entry.key === key)));
+  return others.length === 0 && isStored ? key : undefined;
 }

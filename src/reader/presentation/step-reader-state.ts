@@ -49,13 +49,9 @@ export const questionLineOf = ({ prediction, lines }: RunPart, recording: RunRec
 
 function pausedAt(part: RunPart, run: RunState, line: number): RunState {
   const { recording } = run;
-  const isAsked = line >= (questionLineOf(part, recording) ?? Infinity);
-  return {
-    ...run,
-    state: isAsked ? 'asked' : 'new',
-    shownSteps: recording === undefined ? 0 : countStepsBefore(recording, line),
-    elapsedMs: 0,
-  };
+  const shownSteps = recording === undefined ? 0 : countStepsBefore(recording, line);
+  const isAsked = line >= (questionLineOf(part, recording) ?? Infinity) && shownSteps <= (recording?.answerStep ?? 0);
+  return { ...run, state: isAsked ? 'asked' : 'new', shownSteps, elapsedMs: 0 };
 }
 
 /** The state of the run whose line is being simulated or animated, if any. */

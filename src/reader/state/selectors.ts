@@ -2,6 +2,7 @@ import { definedTerms } from '../../book/markdown/model.ts';
 import type { Prediction } from '../../book/types.ts';
 import { deepEqual } from '../../core/copy.ts';
 import type { Block, Line } from '../../view/block.ts';
+import type { StageContent } from '../../view/cluster/stage-model.ts';
 import { errorLines, isReadOrFailure, milestoneBlocks, summarizedSteps, summarizeResult } from '../../view/operation-result.ts';
 import { formatRoundedTime } from '../../view/rounded-time.ts';
 import type { ClusterOverview } from '../../view/view-model.ts';
@@ -68,7 +69,9 @@ function currentTimeLapseFrame(reading: ReaderState): ClusterOverview | undefine
 }
 
 const timedRuns = new WeakMap<RunPart, boolean>();
-const NO_NODES: ReadonlySet<string> = new Set();
+
+type Mask = Required<Pick<StageContent, 'hidden'>> & Pick<StageContent, 'hiddenKey'>;
+const NO_MASK: Mask = { hidden: new Set() };
 
 /** A question about latency alone does not require hiding stored values. */
 const asksOnlyLatency = (run: RunPart): boolean => choiceExpectationsOf(run).every(({ words }) => words[0]?.text === 'took');
@@ -88,28 +91,31 @@ function isTimed(run: RunPart): boolean {
 
 export const isGeneratedQuestionOpen = (reading: ReaderState): boolean => runAwaitingAnswer(reading)?.firstHiddenLine !== undefined;
 
+/** True once the command that a run's question is about has finished on screen. */
+export const isAnswerShown = ({ state, recording, shownSteps }: RunState): boolean =>
+  recording !== undefined && (state === 'done' || shownSteps > recording.answerStep);
+
 /**
- * Nodes whose values would reveal the answer: those on the same side of the partition as the
- * queried node, or all of them in a generated question.
+ * The values that would reveal the answer: those of the key in question on the same side of the
+ * partition as the queried node, or all values in a generated question.
  */
-export function hiddenNodes(reading: ReaderState): ReadonlySet<string> {
+export function questionMask(reading: ReaderState): Mask {
   const run = runAwaitingAnswer(reading) ?? playingRun(reading);
   const snapshot = visibleSnapshot(reading);
-  if (isGeneratedQuestionOpen(reading)) return new Set(snapshot?.overview.nodes.map(({ name }) => name));
-  if (
-    run?.prediction === undefined ||
-    snapshot === undefined ||
-    run.showsHistory === true ||
-    asksOnlyLatency(run) ||
-    isRevealedByTimeLapse(runStateOf(reading, run))
-  )
-    return NO_NODES;
+  if (isGeneratedQuestionOpen(reading)) return { hidden: new Set(snapshot?.overview.nodes.map(({ name }) => name)) };
+  if (run?.prediction === undefined || snapshot === undefined || run.showsHistory === true || asksOnlyLatency(run)) return NO_MASK;
+  const runState = runStateOf(reading, run);
+  if (isAnswerShown(runState) || isRevealedByTimeLapse(runState)) return NO_MASK;
   const { nodes, sides, clients, client } = snapshot.overview;
-  const statement = run.lines.flatMap(({ statements }) => statements).findLast(({ verb }) => verb !== 'expect');
-  const clientName = statement?.client?.name.text ?? client;
-  const targetNode =
-    statement?.at?.text ?? statement?.client?.home?.text ?? clients.find(({ name }) => name === clientName)?.home ?? nodes[0]?.name ?? '';
-  return new Set(sides.find((side) => side.includes(targetNode)) ?? []);
+  if (runState.recording === undefined) return { hidden: new Set(sides.flat()) };
+  const { subject, questionKey } = runState.recording;
+  const clientName = subject?.client?.name.text ?? client;
+  const home = subject?.client?.home?.text ?? clients.find(({ name }) => name === clientName)?.home ?? nodes[0]?.name;
+  const queried = [subject?.at?.text ?? home, ...choiceExpectationsOf(run).map(({ at }) => at?.text)];
+  // An auxiliary machine is a separate store, so the other nodes say nothing about its value.
+  const isSeparate = queried.every((name) => name === undefined || nodes.some((node) => node.name === name && node.auxiliary === true));
+  const hidden = sides.filter((side) => side.some((name) => queried.includes(name))).flat();
+  return { hidden: new Set(isSeparate ? hidden.filter((name) => queried.includes(name)) : hidden), hiddenKey: questionKey };
 }
 
 /** A time-lapse shows the answer as it plays, so values need no longer be hidden. */
@@ -239,12 +245,14 @@ export type QuestionView =
 export function questionViewOf(reading: ReaderState, run: RunPart): QuestionView | undefined {
   const { prediction } = run;
   if (prediction === undefined) return undefined;
-  const { state, chosen, recording } = runStateOf(reading, run);
+  const runState = runStateOf(reading, run);
+  const { state, chosen, recording } = runState;
+  const isGraded = isAnswerShown(runState);
   const choices = prediction.choices.map(({ text }) => text);
-  if (state === 'new' || state === 'asked') return { kind: 'open', ask: prediction.ask, choices };
+  if (!isGraded && (state === 'new' || state === 'asked')) return { kind: 'open', ask: prediction.ask, choices };
   const { ask } = prediction;
   const text = choices[chosen ?? -1] ?? '';
-  if (state === 'playing' || recording === undefined) return { kind: 'pending', ask, text };
+  if (!isGraded || recording === undefined) return { kind: 'pending', ask, text };
   const [correct = -1] = recording.correctChoices;
   return {
     kind: 'graded',

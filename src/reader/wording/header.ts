@@ -3,18 +3,17 @@ import type { Line } from '../../view/block.ts';
 import type { TrackedWrite } from '../../view/tracked-writes.ts';
 import type { BookState } from '../controller/book-state.ts';
 import { currentChapter } from '../controller/book-state.ts';
-import type { DiagramOptions } from '../format/cluster-diagram.ts';
-import { storedKeys } from '../format/cluster-diagram.ts';
+import type { DiagramOptions } from '../format/cluster-model.ts';
 import { renderVerdictLine } from '../format/consistency-verdict.ts';
 import { renderWriteStatus } from '../format/write-status.ts';
 import type { ClusterSnapshot } from '../playback/record-run.ts';
 import { countTasks } from '../progress/score.ts';
 import { isClusterHidden } from '../state/reader-state.ts';
 import {
-  hiddenNodes,
   introducedTerms,
   isGeneratedQuestionOpen,
   lastVisibleStep,
+  questionMask,
   shouldHideVerdict,
   visibleSnapshot,
 } from '../state/selectors.ts';
@@ -48,7 +47,9 @@ export const clusterLabel = (state: BookState, snapshot: ClusterSnapshot): Line 
  * key must be a stored one.
  */
 function lastUsedKey({ overview, operations, rows }: ClusterSnapshot): string | undefined {
-  const stored = storedKeys(overview);
+  const stored = new Set(
+    overview.nodes.flatMap(({ values, unread = [], hints = [] }) => [...values, ...unread, ...hints].map(({ key }) => key)),
+  );
   const hasParts = overview.nodes.some(({ part }) => part !== undefined);
   const row = rows.findLast(({ key }) => key !== undefined && (!hasParts || stored.has(key)));
   // An operation that is still waiting has no row yet.
@@ -70,7 +71,7 @@ export function diagramOptions(state: BookState, snapshot: ClusterSnapshot): Dia
   const hidesRoles = !isReaderCluster && isGeneratedQuestionOpen(state.reading);
   return {
     lastKey: lastUsedKey(snapshot),
-    hidden: isReaderCluster ? new Set() : hiddenNodes(state.reading),
+    ...(isReaderCluster ? {} : questionMask(state.reading)),
     knownTerms: hidesRoles ? new Set([...terms].filter((term) => term !== 'leader')) : terms,
     roles: !hidesRoles && (isOutsideChapter(state) || currentChapter(state).technical === true),
     keys: isOutsideChapter(state) ? [] : trackedWritesOf(state).map(({ key }) => key),
@@ -95,7 +96,7 @@ export function headerVerdictLine(state: BookState): Line {
 export function headerWriteStatusLines(state: BookState): readonly Line[] {
   const { snapshot, isReaderCluster } = headerSnapshot(state);
   if (snapshot === undefined || isOutsideChapter(state)) return [];
-  return renderWriteStatus(snapshot, trackedWritesOf(state), !isReaderCluster && hiddenNodes(state.reading).size > 0);
+  return renderWriteStatus(snapshot, trackedWritesOf(state), !isReaderCluster && questionMask(state.reading).hidden.size > 0);
 }
 
 /** The tasks done in the chapter, the position in a round, or the chapter under review. */

@@ -1,14 +1,20 @@
-import { pushAll } from '../../core/arrays.ts';
+import { maxOf, pushAll } from '../../core/arrays.ts';
+import { compareCodeUnits } from '../../core/order.ts';
 import { formatDuration } from '../../core/units.ts';
-import type { Line } from '../block.ts';
-import { clipLine, clipToWidth, fitLine, lineWidth, wrapLine } from '../line-layout.ts';
-import { type ClusterOverview, isDown, type NodeOverview } from '../view-model.ts';
-import { drawProcessMap, storedValuesLine } from './process-map.ts';
+import { type Line, styled, toPlainText } from '../block.ts';
+import { clipLine, clipToWidth, fitLine, joinLines, lineWidth, wrapLine } from '../line-layout.ts';
+import type { ClusterOverview } from '../view-model.ts';
+import { arrange, type Tier, tiersOf, widthOf } from './stage-layout.ts';
+import { buildStageModel, type StageModel, type StageNode } from './stage-model.ts';
+import { labelledValue, nodeMark, nodeTitle, podLabel, roleSpan } from './stage-node.ts';
+
+// The fullest level of detail, for `show`: a table with a row or a column for each node.
 
 /** In clusters at least this large, adjacent nodes with identical state share a row. */
 const MIN_NODES_TO_GROUP = 13;
 /** Maximum number of node rows in a cluster map. */
 const MAX_ROWS = 40;
+const CLIPPED_VALUE_WIDTH = 24;
 
 interface MapRow {
   readonly name: string;
@@ -30,38 +36,79 @@ function clusterHeader(overview: ClusterOverview): Line {
   ];
 }
 
-/**
- * The label on the divider between the sides of a partition, such as `partition a b (command 2)`.
- */
-function partitionLabel(overview: ClusterOverview): string {
-  return overview.partitionCause === undefined
-    ? 'partition'
-    : `${overview.partitionCause.text} (command ${overview.partitionCause.command})`;
-}
-
-/**
- * Draws one row per node, with dividers between partition sides, followed by other faults and
- * client locations.
- */
+/** Draws the nodes, followed by the other faults and the clients' locations. */
 export function drawClusterMap(overview: ClusterOverview, width: number): readonly Line[] {
-  const parts = drawProcessMap(overview, width);
-  const out: Line[] = [clusterHeader(overview), ...(parts ?? nodeRows(overview, width))];
-  if (parts !== undefined && overview.sides.length > 1) out.push(['  ', { text: `╳ ${partitionLabel(overview)}`, style: 'cut' }]);
-  for (const fault of overview.faults)
-    out.push(['  ', { text: `${fault.text}`, style: 'cut' }, { text: `  command ${fault.command}`, style: 'dim' }]);
-  pushAll(out, clientLines(overview, width));
-  return out.map((line) => clipLine(line, width));
+  const model = buildStageModel(overview, { complete: true });
+  const { partitionCause: cause, faults } = overview;
+  const partition = cause === undefined ? 'partition' : `${cause.text} (command ${cause.command})`;
+  return [
+    clusterHeader(overview),
+    ...(processColumns(model, partition, width) ?? nodeRows(model, partition, width)),
+    ...faults.map(({ text, command }): Line => ['  ', styled(text, 'cut'), styled(`  command ${command}`, 'dim')]),
+    ...clientLines(overview, width),
+  ].map((line) => clipLine(line, width));
 }
 
-function nodeRows(overview: ClusterOverview, width: number): readonly Line[] {
-  const sides = overview.sides.length > 0 ? overview.sides : [overview.nodes.map((node) => node.name)];
-  const byName = new Map(overview.nodes.map((node) => [node.name, node]));
-  const grouped = sides.map((side) => rowsForSide(side, byName, overview.nodes.length >= MIN_NODES_TO_GROUP));
+const keysOf = ({ values }: StageNode): readonly string[] => [...new Set(values.map(({ key }) => key))].sort(compareCodeUnits);
+
+const storedValues = (node: StageNode, limit?: number): Line =>
+  joinLines(
+    keysOf(node).map((key) => labelledValue(node, key, limit)),
+    '  ',
+  );
+
+const isRunning = ({ condition }: StageNode): boolean => condition === 'up' || condition === 'paused';
+
+/** A worker with more pods counts them instead of naming them. */
+const MAX_NAMED_PODS = 5;
+
+/** Draws a column for each machine and a line for each process, if it has several and they fit. */
+function processColumns(model: StageModel, partition: string, width: number): readonly Line[] | undefined {
+  if (model.nodes.some(({ processes }) => processes.length === 0) || model.nodes.length > width) return undefined;
+  const columnOf = (node: StageNode): readonly Line[] => [
+    [...nodeTitle(node), ...(node.condition === 'paused' ? [' ', roleSpan(node)] : [])],
+    ...node.processes.map(([, state]): Line => [isRunning(node) && state !== 'down' ? styled(state, 'dim') : styled('down', 'down')]),
+    ...(node.pods.length > 0 && node.pods.length <= MAX_NAMED_PODS ? node.pods.map(podLabel) : [storedValues(node, CLIPPED_VALUE_WIDTH)]),
+  ];
+  const groups = tiersOf(model.nodes);
+  // The nodes at the same position in a side share a column, whatever their tier.
+  const positionOf = (node: StageNode): string =>
+    `${node.side} ${model.nodes.filter(({ group, side }) => group === node.group && side === node.side).indexOf(node)}`;
+  const widths = new Map<string, number>();
+  for (const node of model.nodes) widths.set(positionOf(node), Math.max(widths.get(positionOf(node)) ?? 0, widthOf(columnOf(node))));
+  const tiers = groups.map((nodes): Tier => {
+    const length = maxOf(nodes.map((node) => columnOf(node).length));
+    const pad = (node: StageNode): readonly Line[] =>
+      Array.from({ length }, (_, i) => fitLine(columnOf(node)[i] ?? [], widths.get(positionOf(node)) ?? 0));
+    const labels = ['', ...(nodes[0]?.processes ?? []).map(([name]) => name), nodes[0]?.group === 'worker' ? 'running' : 'desired'];
+    return { cells: nodes.map((node) => ({ node, lines: pad(node) })), labels: labels.map((label) => `  ${label} `) };
+  });
+  const lines = arrange(model, tiers, { majority: 'beside' });
+  if (widthOf(lines) > width) return undefined;
+  return model.sides.length > 1 ? [...lines, ['  ', styled(`╳ ${partition}`, 'cut')]] : lines;
+}
+
+/** Draws a row for each node, with a divider between the sides of a partition. */
+function nodeRows(model: StageModel, partition: string, width: number): readonly Line[] {
+  const byName = new Map(model.nodes.map((node) => [node.name, node]));
+  const rowsWith = (limit?: number): readonly (readonly MapRow[])[] =>
+    model.sides.map((side) =>
+      mergeIdentical(
+        side.map((name) => rowOf(name, byName.get(name), limit)),
+        model,
+      ),
+    );
+  const whole = rowsWith();
+  const hasRoom = computeLayout(whole.flat(), width).values >= widthOf(whole.flat().map(({ values }) => values));
+  // A long value is shortened only to leave room for other keys, or for the word that qualifies it.
+  const grouped =
+    hasRoom || model.nodes.every(({ values }) => values.length < 2 && !values[0]?.stale) ? whole : rowsWith(CLIPPED_VALUE_WIDTH);
   const layout = computeLayout(grouped.flat(), width);
   const out: Line[] = [];
   let remaining = MAX_ROWS;
   grouped.forEach((rows, i) => {
-    if (i > 0) out.push([{ text: `  ╌╌╌ ${partitionLabel(overview)} ╌╌╌`, style: 'cut' }]);
+    const majority = model.majoritySide === i ? ' ↓ majority' : model.majoritySide === 0 && i === 1 ? ' ↑ majority' : '';
+    if (i > 0) out.push([styled(`  ╌╌╌ ${partition} ╌╌╌`, 'cut'), styled(majority, 'ok')]);
     for (const row of rows.slice(0, remaining)) out.push(drawRow(row, layout));
     if (rows.length > remaining) out.push([{ text: `  … and ${rows.length - remaining} more rows; state shows each node`, style: 'dim' }]);
     remaining = Math.max(1, remaining - rows.length);
@@ -75,19 +122,16 @@ function clientLines(overview: ClusterOverview, width: number): readonly Line[] 
   return wrapLine(['  ', { text: `clients: ${labels.join(', ')}`, style: 'dim' }], width, 2);
 }
 
-/**
- * Builds the rows for one side of a partition. Clients named in the partition get a row without
- * state.
- */
-function rowsForSide(side: readonly string[], byName: ReadonlyMap<string, NodeOverview>, mergeIdentical: boolean): readonly MapRow[] {
-  const rows = side.map((name) => rowOf(name, byName.get(name)));
-  if (!mergeIdentical) return rows;
+function mergeIdentical(rows: readonly MapRow[], { nodes }: StageModel): readonly MapRow[] {
+  if (nodes.length < MIN_NODES_TO_GROUP) return rows;
+  // A range must not span a node on another side, so the offset is part of the signature.
+  const indexes = new Map(nodes.map(({ name }, i) => [name, i]));
+  const signatures = rows.map(({ name, ...rest }, i) => JSON.stringify([(indexes.get(name) ?? 0) - i, rest]));
   const out: MapRow[] = [];
   for (let i = 0; i < rows.length; ) {
     const first = rows[i] as MapRow;
-    const signature = JSON.stringify({ ...first, name: '' });
     let end = i + 1;
-    while (end < rows.length && JSON.stringify({ ...rows[end], name: '' }) === signature) end += 1;
+    while (signatures[end] === signatures[i]) end += 1;
     if (end - i < 3) pushAll(out, rows.slice(i, end));
     else
       out.push({
@@ -100,17 +144,19 @@ function rowsForSide(side: readonly string[], byName: ReadonlyMap<string, NodeOv
   return out;
 }
 
-function rowOf(name: string, node: NodeOverview | undefined): MapRow {
-  if (node === undefined) return { name, sign: [' '], role: [{ text: 'client', style: 'dim' }], metrics: [], values: [], note: [] };
-  const down = isDown(node);
-  const notes = [...(node.condition === 'paused' ? ['paused'] : []), ...(node.note === undefined ? [] : [node.note])];
+/** A client that a partition names gets a row without state. */
+function rowOf(name: string, node: StageNode | undefined, limit: number | undefined): MapRow {
+  if (node === undefined) return { name, sign: [' '], role: [styled('client', 'dim')], metrics: [], values: [], note: [] };
+  const notes = [node.condition === 'paused' ? 'paused' : '', node.note].filter((text) => text !== '');
+  // A paused node still has its role.
+  const shown: StageNode = node.condition === 'paused' ? { ...node, condition: 'up' } : node;
   return {
     name,
-    sign: down ? [{ text: '✗', style: 'down' }] : node.leads ? [{ text: '★', style: 'leader' }] : [' '],
-    role: [{ text: down ? node.condition : node.role, style: down ? 'down' : node.leads ? 'leader' : 'dim' }],
-    metrics: node.metrics.map(([metric, value]) => `${metric} ${value}`),
-    values: storedValuesLine(node, down ? 'dim' : 'value'),
-    note: notes.length === 0 ? [] : [{ text: notes.join(', '), style: node.condition === 'paused' ? 'down' : 'dim' }],
+    sign: [nodeMark(shown) ?? ' '],
+    role: [roleSpan(shown)],
+    metrics: node.metrics,
+    values: isRunning(node) ? storedValues(node, limit) : [styled(toPlainText(storedValues(node, limit)), 'dim')],
+    note: notes.length === 0 ? [] : [styled(notes.join(', '), node.condition === 'paused' ? 'unknown' : 'dim')],
   };
 }
 
@@ -158,7 +204,8 @@ function drawRow(row: MapRow, layout: Layout): Line {
     ...fitLine(row.role, layout.role),
     gap,
     ...layout.metrics.flatMap((w, i) => [...fitLine([row.metrics[i] ?? ''], w), gap]),
-    ...(layout.values > 0 ? [...fitLine(row.values, layout.values), gap] : []),
+    // Without a note, the values may also use its column.
+    ...(row.note.length === 0 || layout.values === 0 ? row.values : [...fitLine(row.values, layout.values), gap]),
     ...row.note,
   ];
 }

@@ -33,7 +33,7 @@ export const storedKeysOf = ({ values }: StageNode): readonly string[] => [...ne
 
 /** Pod counts read `web: 2 pods`, and other values `x = apple`. */
 export const keyLabel = (node: StageNode, key: string): string =>
-  valueText(node, key) === valueText(node, key, true) ? `${key} = ` : `${key}: `;
+  node.values.some((value) => value.key === key && (value.kind === 'pods' || value.kind === 'desired')) ? `${key}: ` : `${key} = `;
 
 const MAX_DESCRIBED_KEYS = 5;
 
@@ -44,7 +44,7 @@ export function describeNode(model: StageModel, node: StageNode): string {
     node.leadership === 'minority' && 'without a majority',
     sideLabel(model, node),
     node.hidden && 'values hidden until you answer',
-    ...keys.slice(0, MAX_DESCRIBED_KEYS).map((key) => keyLabel(node, key) + valueText(node, key, true)),
+    ...keys.slice(0, MAX_DESCRIBED_KEYS).map((key) => keyLabel(node, key) + valueText(node, key)),
     keys.length > MAX_DESCRIBED_KEYS && `${keys.length - MAX_DESCRIBED_KEYS} more`,
     node.skew && `clock ${node.skew}`,
   ]

@@ -1,29 +1,37 @@
 import { type Line, type StyledSpan, styled } from '../block.ts';
 import { clipLine, lineWidth } from '../line-layout.ts';
+import { formatRoundedTime } from '../rounded-time.ts';
+import { SLOW_LINK_US } from './node-state.ts';
 import type { StageModel, StageNode } from './stage-model.ts';
 import { valueText } from './stage-node.ts';
 
-/** Describes the partition and the cut links, which links between neighbours cannot fully show. */
+/** Describes the partition and the cut links. */
 export function describeNetwork(model: StageModel): readonly StyledSpan[] {
-  const sides = model.sides.length > 1 ? [`partition ${model.sides.map((side) => listNames(side, model)).join(' | ')}`] : [];
+  const names = model.sides.map((side, i) => listNames(side, model) + (i === model.majoritySide ? ' (majority)' : ''));
+  const sides = names.length > 1 ? [`partition ${names.join(' | ')}`] : [];
   const cuts = model.cutLinks.map(({ from, to, oneWay }) => `cut ${from} ${oneWay ? '→' : '↔'} ${to}`);
   return [...sides, ...cuts].map((text) => styled(text, 'cut'));
 }
 
-/** Names the leaders and the nodes that are not running, except those in `labelled`. */
-export function describeLeadersAndOutages(model: StageModel, labelled: readonly StageNode[] = []): readonly StyledSpan[] {
+/** Lists the slow links whose round-trip time is not in the text of the drawing. */
+export function describeSlowLinks({ slowLinks }: StageModel, drawn: string): readonly StyledSpan[] {
+  return slowLinks
+    .filter(({ roundTripUs }) => roundTripUs >= SLOW_LINK_US && !drawn.includes(`═ ${formatRoundedTime(roundTripUs)} ═`))
+    .map(({ between: [a, b], roundTripUs }) => styled(`${a} ═ ${formatRoundedTime(roundTripUs)} ═ ${b}`, 'dim'));
+}
+
+/** Names the leaders and the nodes that are not running. */
+export function describeLeadersAndOutages(model: StageModel): readonly StyledSpan[] {
   const label = ({ condition, leadership, role }: StageNode): string =>
     condition !== 'up' ? condition : leadership !== 'none' ? role : '';
-  return groupNames(model, (node) => (labelled.includes(node) ? '' : label(node))).map(([text, names]) =>
-    styled(`${names} ${text}`, 'strong'),
-  );
+  return groupNames(model, label).map(([text, names]) => styled(`${names} ${text}`, 'strong'));
 }
 
 /** Lists the nodes that hold each value of the most relevant key: `x=apple on a b`. */
 export function describeValues(model: StageModel): readonly StyledSpan[] {
   const [key] = model.keys;
   if (key === undefined) return [];
-  return groupNames(model, (node) => valueText(node, key, true)).map(([text, names], i) =>
+  return groupNames(model, (node) => valueText(node, key)).map(([text, names], i) =>
     styled(`${i === 0 ? `${key}=` : ''}${text} on ${names}`, 'value'),
   );
 }
@@ -40,12 +48,13 @@ function groupNames(model: StageModel, labelOf: (node: StageNode) => string): re
 const MAX_NODES_WITHOUT_RANGES = 9;
 
 /** In a large cluster, shortens four or more consecutive nodes to a range, such as `a…f`. */
-function listNames(names: readonly string[], { nodes }: StageModel): string {
-  if (nodes.length <= MAX_NODES_WITHOUT_RANGES) return names.join(' ');
+export function listNames(names: readonly string[], { nodes }: StageModel): string {
+  if (nodes.length <= MAX_NODES_WITHOUT_RANGES || names.length < 4) return names.join(' ');
   const runs: string[][] = [];
+  const indexes = new Map(nodes.map(({ name }, i) => [name, i]));
   let previous = -1;
   for (const name of names) {
-    const index = nodes.findIndex((node) => node.name === name);
+    const index = indexes.get(name) ?? -1;
     if (previous >= 0 && index === previous + 1) runs.at(-1)?.push(name);
     else runs.push([name]);
     previous = index;

@@ -1,100 +1,145 @@
 import { maxOf } from '../../core/arrays.ts';
-import { lineWidth } from '../line-layout.ts';
-import type { StageNode } from './stage-model.ts';
+import { type Line, styled } from '../block.ts';
+import { fitLine, lineWidth } from '../line-layout.ts';
+import { formatRoundedTime } from '../rounded-time.ts';
+import { SLOW_LINK_US } from './node-state.ts';
+import { type LinkState, linkBetween, type StageModel, type StageNode } from './stage-model.ts';
 
-/**
- * The node fields that the layout may use. Faults and operations never change them, so nodes keep
- * their positions.
- */
-type NodeIdentity = Pick<StageNode, 'name' | 'group'>;
+// The arrangement that all levels of detail share: a column for each side of a partition, and
+// within it a tier for each group of nodes.
+//
+//     desired ╭[cp1: web=3]  ╳  ╭[cp2: web=4]──[cp3★: web=4] majority
+//     running ╰[n1: web ■■]  ╳  ╰[n2: web ■■■]
 
-export interface Slot<Node = StageNode> {
-  readonly node: Node;
-  readonly left: number;
-  readonly width: number;
+/** The drawing of one node, or of several that look alike, of which `node` is the first. */
+export interface Cell {
+  readonly node: StageNode;
+  readonly lines: readonly Line[];
 }
 
-export interface StageLayout<Node = StageNode> {
-  readonly rows: readonly (readonly Slot<Node>[])[];
-  /** The lines per node: 1 for brackets, or at least 3 for a box. */
-  readonly nodeHeight: number;
-  /** The lines per row of nodes, including one for links that bypass a node if there is room. */
-  readonly rowHeight: number;
+/** The cells of one group of nodes. They all have the same height. */
+export interface Tier {
+  readonly cells: readonly Cell[];
+  /** Text to the left of the tier's first lines. */
+  readonly labels?: readonly string[];
 }
 
-const MIN_BOX_WIDTH = 13;
-const MAX_NODE_WIDTH = 34;
-const MAX_BOX_HEIGHT = 7;
-const MAX_NAME_WIDTH = 12;
-
-/**
- * Chooses the most detailed layout that fits, or undefined if even the names do not fit.
- * Auxiliary machines are omitted if they would leave no room for the members' values.
- */
-export function layOutStage<Node extends NodeIdentity>(
-  nodes: readonly Node[],
-  width: number,
-  height: number,
-): StageLayout<Node> | undefined {
-  const name = maxOf(nodes.map(nameWidth), 1);
-  const groups = [...new Set(nodes.map(({ group }) => group))].map((group) => nodes.filter((node) => node.group === group));
-  // Each group gets its own rows if there is room.
-  const arrange = (nodeWidth: number, nodeHeight: number): readonly (readonly Node[])[] | undefined =>
-    [groups, [nodes]]
-      .map((lists) => lists.flatMap((list) => splitEvenly(list, Math.floor((width + 3) / (nodeWidth + 3)))))
-      .find((rows) => nodeWidth <= width && rows.length * nodeHeight <= height);
-  const boxWidth = Math.max(MIN_BOX_WIDTH, name + 7);
-  const boxes = arrange(boxWidth + 5, 4) ?? arrange(boxWidth, 4) ?? arrange(boxWidth, 3);
-  if (boxes !== undefined) {
-    const rowHeight = Math.min(MAX_BOX_HEIGHT + 1, Math.floor(height / boxes.length));
-    return { rows: placeInGrid(boxes, width), nodeHeight: rowHeight > 4 ? rowHeight - 1 : rowHeight, rowHeight };
-  }
-  const brackets = arrange(name + 11, 1);
-  if (brackets !== undefined) return { rows: placeInGrid(brackets, width), nodeHeight: 1, rowHeight: 1 };
-  const rows = splitEvenly(nodes, Math.ceil(nodes.length / height)).map((row) => placeTightly(row, width));
-  const members = nodes.filter(({ group }) => group !== 'auxiliary');
-  const isCramped = rows.some(
-    (row) => row === undefined || row.some((slot) => slot.node.group !== 'auxiliary' && slot.width < nameWidth(slot.node) + 9),
-  );
-  if (isCramped && members.length < nodes.length) return layOutStage(members, width, height);
-  return rows.every((row) => row !== undefined) ? { rows, nodeHeight: 1, rowHeight: 1 } : undefined;
+export interface Arrangement {
+  /** The most cells in a row, for each side. Unlimited if absent. */
+  readonly columns?: readonly number[];
+  /** The line of a cell at which links attach. Without it, no links are drawn. */
+  readonly linkLine?: number;
+  /** Where the majority is marked. */
+  readonly majority?: 'above' | 'beside';
+  /** True to put less space around the dividers. */
+  readonly tight?: boolean;
 }
 
-const nameWidth = ({ name }: NodeIdentity): number => Math.min(MAX_NAME_WIDTH, lineWidth([name]));
+/** The groups of nodes, from top to bottom: members or control plane, workers, auxiliary machines. */
+export const tiersOf = (nodes: readonly StageNode[]): readonly (readonly StageNode[])[] =>
+  ['member', 'worker', 'auxiliary'].map((name) => nodes.filter(({ group }) => group === name)).filter((tier) => tier.length > 0);
+
+export const widthOf = (lines: readonly Line[]): number => maxOf(lines.map(lineWidth), 0);
 
 /** Splits a list into the fewest rows of at most `limit` items. Only the last may be shorter. */
-export function splitEvenly<T>(items: readonly T[], limit: number): readonly (readonly T[])[] {
-  const count = Math.ceil(items.length / Math.max(1, limit));
+function splitEvenly<T>(items: readonly T[], limit: number): readonly (readonly T[])[] {
+  const count = items.length === 0 ? 0 : Math.max(1, Math.ceil(items.length / limit));
   const size = Math.ceil(items.length / count);
   return Array.from({ length: count }, (_, i) => items.slice(i * size, (i + 1) * size));
 }
 
-function placeInGrid<Node>(rows: readonly (readonly Node[])[], available: number): readonly (readonly Slot<Node>[])[] {
-  const columns = maxOf(
-    rows.map((row) => row.length),
-    1,
-  );
-  const widthWith = (gap: number): number => Math.min(MAX_NODE_WIDTH, Math.floor((available + gap) / columns) - gap);
-  const gap = [11, 7, 5].find((candidate) => widthWith(candidate) >= 14 + candidate) ?? 3;
-  const width = widthWith(gap);
-  return rows.map((row) => row.map((node, i) => ({ node, left: i * (width + gap), width })));
+const MAJORITY = styled('majority', 'ok');
+
+export function arrange(model: StageModel, tiers: readonly Tier[], arrangement: Arrangement): readonly Line[] {
+  const { columns, linkLine, majority, tight } = arrangement;
+  const regions: Line[][] = model.sides.map(() => []);
+  // For each side, the lines at which a row of cells begins its links.
+  const joints: number[][] = model.sides.map(() => []);
+  const labels: Line[] = [];
+  let top = majority === 'above' && model.majoritySide !== undefined ? 1 : 0;
+  for (const tier of tiers) {
+    for (const [i, label] of (tier.labels ?? []).entries()) labels[top + i] = [styled(`${label} `, 'dim')];
+    const height = tier.cells[0]?.lines.length ?? 0;
+    const rowCounts = regions.map((region, side) => {
+      const cells = tier.cells.filter(({ node }) => node.side === side);
+      const rows = splitEvenly(cells, columns?.[side] ?? Infinity);
+      for (const [r, row] of rows.entries()) {
+        if (linkLine !== undefined) joints[side]?.push(top + r * height + linkLine);
+        for (const [i, line] of drawRow(model, row, linkLine).entries()) region[top + r * height + i] = line;
+      }
+      return rows.length;
+    });
+    top += height * maxOf(rowCounts, 0);
+  }
+  const blocks = regions.map((region, side): readonly Line[] => {
+    // A side without nodes holds clients that can reach none.
+    if (region.length === 0) region[Math.floor((top - 1) / 2)] = [styled(model.sides[side]?.join(' ') ?? '', 'strong')];
+    const lines = Array.from({ length: top }, (_, i): Line => [railAt(i, joints[side] ?? []), ...(region[i] ?? [])]);
+    if (side !== model.majoritySide || majority === undefined) return lines;
+    return lines.with(0, [...(lines[0] ?? []), majority === 'beside' ? ' ' : '', MAJORITY]);
+  });
+  const space = tight === true ? ' ' : '  ';
+  const widths = blocks.map(widthOf);
+  const labelWidth = widthOf(labels.filter((label) => label !== undefined));
+  return Array.from({ length: top }, (_, i) => [
+    ...fitLine(labels[i] ?? [], labelWidth),
+    ...blocks.flatMap((lines, side): Line => {
+      const line = lines[i] ?? [];
+      return side === blocks.length - 1 ? line : [...fitLine(line, widths[side] ?? 0), space, styled('╳', 'lost'), space];
+    }),
+  ]);
 }
 
-/** The preferred room for a value. A worker's includes a unit, as in `2 pods`. */
-const VALUE_WIDTHS = { member: 8, worker: 12, auxiliary: 0 } as const;
+/** A rail on the left joins the rows of one side, so that they do not look partitioned. */
+function railAt(line: number, joints: readonly number[]): string {
+  const [first = 0, last = 0] = [joints[0], joints.at(-1)];
+  if (joints.length < 2) return '';
+  if (!joints.includes(line)) return line > first && line < last ? '│ ' : '  ';
+  return line === first ? '╭─' : line === last ? '╰─' : '├─';
+}
 
-/** Gives each node room for its name, brackets and mark, and cluster members share the rest. */
-function placeTightly<Node extends NodeIdentity>(row: readonly Node[], available: number): readonly Slot<Node>[] | undefined {
-  const spare = available + 1 - row.reduce((sum, node) => sum + nameWidth(node) + 4, 0);
-  if (spare < 0) return undefined;
-  const wanted = row.reduce((sum, { group }) => sum + VALUE_WIDTHS[group], 0);
-  const valueWidth = ({ group }: Node): number => Math.floor((VALUE_WIDTHS[group] * Math.min(spare, wanted)) / Math.max(1, wanted));
-  const commonShare = Math.floor(Math.max(0, spare - wanted) / row.length);
-  let next = 0;
-  return row.map((node) => {
-    const left = next;
-    const width = Math.min(MAX_NODE_WIDTH, nameWidth(node) + 3 + commonShare + valueWidth(node));
-    next += width + 1;
-    return { node, left, width };
+function drawRow(model: StageModel, cells: readonly Cell[], linkLine: number | undefined): readonly Line[] {
+  const links = cells.map(({ node }, i): Line => {
+    const previous = cells[i - 1]?.node;
+    if (previous === undefined) return [];
+    return linkLine === undefined ? ['  '] : drawLink(linkBetween(model, previous, node));
   });
+  return (cells[0]?.lines ?? []).map((_, line) =>
+    cells.flatMap(({ lines }, i): Line => {
+      const link = links[i] ?? [];
+      return [...(line === linkLine ? link : [' '.repeat(lineWidth(link))]), ...(lines[line] ?? [])];
+    }),
+  );
+}
+
+/** On a one-way cut, the arrow points in the direction that is blocked. */
+export function drawLink({ forward, backward, roundTripUs }: LinkState): Line {
+  if (!forward || !backward) return [styled(forward ? '◀╳─' : backward ? '─╳▶' : '─╳─', 'lost')];
+  return roundTripUs < SLOW_LINK_US ? ['──'] : ['═', styled(` ${formatRoundedTime(roundTripUs)} `, 'dim'), '═'];
+}
+
+/**
+ * The most cells per row for each side with which the drawing fits in `width`, or undefined if
+ * there is no such number. The side with the longest rows is wrapped first.
+ */
+export function fitColumns(
+  model: StageModel,
+  tiers: readonly Tier[],
+  arrangement: Arrangement,
+  width: number,
+): readonly number[] | undefined {
+  const countOn = (side: number): readonly number[] => tiers.map(({ cells }) => cells.filter(({ node }) => node.side === side).length);
+  const columns = model.sides.map((_, side) => maxOf(countOn(side), 0));
+  while (widthOf(arrange(model, tiers, { ...arrangement, columns })) > width) {
+    const most = maxOf(columns);
+    if (most <= 1) return undefined;
+    columns[columns.lastIndexOf(most)] = most - 1;
+  }
+  // Rows are split evenly, so they may be shorter than the limit.
+  return columns.map((limit, side) =>
+    maxOf(
+      countOn(side).map((count) => splitEvenly(Array(count).fill(0), limit)[0]?.length ?? 0),
+      0,
+    ),
+  );
 }

@@ -1,4 +1,5 @@
 import { formatDuration } from '../../core/units.ts';
+import { displayValue } from '../operation-result.ts';
 import { type ClusterOverview, type CutLink, isDown, type NodeOverview, type Pod } from '../view-model.ts';
 import { formatStoredValue, hasMajority, isDeposedLeader, isMinorityLeader } from './node-state.ts';
 
@@ -13,7 +14,7 @@ export interface StageContent {
   readonly lastKey?: string | undefined;
   /** Keys to list directly after `lastKey`, ahead of the remaining keys. */
   readonly keys?: readonly string[];
-  /** True to keep long values whole, and to include the disks of nodes that are down. */
+  /** True to include long values whole, the disks of nodes that are down, and paused nodes' roles. */
   readonly complete?: boolean;
 }
 
@@ -57,8 +58,8 @@ export interface StageNode {
   readonly protocolLines: readonly string[];
   /** Such as `term 3`. */
   readonly metrics: readonly string[];
-  /** Such as `scheduler active`, if the machine runs several processes. */
-  readonly processes: readonly string[];
+  /** The state of each process, if the machine runs several. */
+  readonly processes: readonly (readonly [name: string, state: string])[];
   readonly note: string;
 }
 
@@ -114,7 +115,7 @@ function buildNode(node: NodeOverview, overview: ClusterOverview, content: Stage
   const { name, condition } = node;
   const { hiddenKey, complete = false } = content;
   const isMasked = content.hidden?.has(name) === true;
-  const showsRole = condition === 'up' && !(isMasked && isDeposedLeader(node, overview));
+  const showsRole = (complete ? !isDown(node) : condition === 'up') && !(isMasked && isDeposedLeader(node, overview));
   const isVisible = ({ key }: { readonly key: string }): boolean => !isMasked || (hiddenKey !== undefined && key !== hiddenKey);
   const holdsData = node.auxiliary !== true || node.values.length > 0;
   const mask: readonly StageValue[] =
@@ -133,7 +134,7 @@ function buildNode(node: NodeOverview, overview: ClusterOverview, content: Stage
     skew: formatSkew(node),
     protocolLines,
     metrics: metrics.map((metric) => metric.join(' ')),
-    processes: programs.map((program) => program.join(' ')),
+    processes: programs,
     note,
   };
 }
@@ -150,7 +151,7 @@ function valuesOf(
   const convert = (entries: NodeOverview['values'], kind: StageValue['kind']): readonly StageValue[] =>
     entries.map((entry) => ({
       key: entry.key,
-      text: formatStoredValue(entry, complete ? MAX_COMPLETE_VALUE_WIDTH : MAX_VALUE_WIDTH),
+      text: complete ? formatCompleteValue(entry) : formatStoredValue(entry, MAX_VALUE_WIDTH) || 'empty',
       kind,
       stale: entries === values && stale.has(`${name} ${entry.key}`),
     }));
@@ -161,6 +162,12 @@ function valuesOf(
     ...convert(hints, 'hint'),
   ];
 }
+
+/** Keeps the brackets of a collection, which tell it from a text with commas. */
+const formatCompleteValue = ({ value, siblings }: NodeOverview['values'][number]): string =>
+  (siblings === true && Array.isArray(value) ? value : [value])
+    .map((version) => displayValue(version, MAX_COMPLETE_VALUE_WIDTH))
+    .join(' | ');
 
 function formatSkew({ clock }: NodeOverview): string {
   if (clock === undefined) return '';

@@ -1,6 +1,6 @@
-import { type Line, type StyledSpan, styled, type TextStyle } from '../block.ts';
-import { clipLine, clipToWidth, fitLine, lineWidth } from '../line-layout.ts';
-import type { Slot } from './stage-layout.ts';
+import { type Line, type StyledSpan, styled, type TextStyle, toPlainText } from '../block.ts';
+import { clipLine, clipToWidth, fitLine, joinLines, lineWidth, wrapLine } from '../line-layout.ts';
+import type { Pod } from '../view-model.ts';
 import type { StageModel, StageNode, StageValue } from './stage-model.ts';
 
 /** The symbol after the name of a leader or of a node that is not running. */
@@ -9,126 +9,163 @@ export function nodeMark({ condition, leadership }: StageNode): StyledSpan | und
   return leadership === 'none' ? undefined : styled(leadership === 'leader' ? '★' : '☆', 'leader');
 }
 
-function formatValue({ text, kind }: StageValue, withUnit: boolean): string {
-  if (kind === 'pending') return `(${text})`;
-  if (kind === 'hint') return `hint ${text}`;
-  if (kind === 'pods' && withUnit) return `${text} ${text === '1' ? 'pod' : 'pods'}`;
-  if (kind === 'pods') return `×${text}`;
-  return kind === 'desired' && withUnit ? `desired ${text}` : text;
+export function nodeTitle(node: StageNode, width: number = Infinity): Line {
+  const mark = nodeMark(node);
+  return [styled(clipToWidth(node.name, width - 2), 'node'), ...(mark === undefined ? [] : [' ', mark])];
 }
 
-/** Everything that a node holds for one key, such as `apple (pear)`. */
-export function valueText(node: StageNode, key: string | undefined, withUnit = false): string {
+/** The node's role, or its condition if it is not running. */
+export function roleSpan({ condition, role, leadership }: StageNode): StyledSpan {
+  if (condition !== 'up') return styled(condition, condition === 'paused' ? 'unknown' : 'fail');
+  return styled(role, leadership === 'none' ? 'dim' : 'leader');
+}
+
+const MASK = styled('?', 'unknown');
+const MAX_POD_SYMBOLS = 8;
+
+const podSymbol = ({ status }: Pod): StyledSpan => (status === 'running' ? styled('■', 'ok') : styled('□', 'unknown'));
+export const podLabel = (pod: Pod): Line => [podSymbol(pod), ` ${pod.name}`];
+const podsOf = ({ pods }: StageNode, key: string): readonly Pod[] => pods.filter((pod) => pod.key === key);
+const countPods = (count: string): string => `${count} ${count === '1' ? 'pod' : 'pods'}`;
+
+function drawPods(pods: readonly Pod[]): Line {
+  if (pods.length === 0) return [styled('none', 'dim')];
+  return pods.length > MAX_POD_SYMBOLS ? [styled(countPods(String(pods.length)), 'value')] : pods.map(podSymbol);
+}
+
+/** Truncates the text to `limit` columns, but never the word that qualifies it. */
+function drawValue({ text, kind, stale }: StageValue, limit: number = Infinity): Line {
+  const clipped = clipToWidth(text, limit);
+  if (kind === 'masked') return [MASK];
+  if (stale) return [styled(`${clipped} (stale)`, 'stale')];
+  return kind === 'pending' || kind === 'hint' ? [clipped, styled(` (${kind})`, 'dim')] : [styled(clipped, 'value')];
+}
+
+/** Everything that a node holds for one key, such as `apple (stale) · pear (pending)`. */
+export function valueLine(node: StageNode, key: string, limit?: number): Line {
+  const values = node.values.filter((value) => value.key === key);
+  return joinLines(
+    values.map((value) => (value.kind === 'pods' ? drawPods(podsOf(node, key)) : drawValue(value, limit))),
+    ' · ',
+  );
+}
+
+/** Like `valueLine`, as text in which counts have their unit: `2 pods`, `desired 3`. */
+export function valueText(node: StageNode, key: string): string {
   if (node.hidden) return '?';
-  return node.values
-    .filter((value) => value.key === key)
-    .map((value) => formatValue(value, withUnit))
-    .join(' ');
+  const { kind, text = '' } = node.values.find((value) => value.key === key) ?? {};
+  return kind === 'pods' ? countPods(text) : `${kind === 'desired' ? 'desired ' : ''}${toPlainText(valueLine(node, key))}`;
 }
 
-/** Running pods read `web×2`, to tell them from the desired count `web=2`. */
-const separatorOf = ({ group }: StageNode): string => (group === 'worker' ? '' : '=');
+/** `x=apple`. Pods read `web ■■`, to tell them from the desired count `web=2`. */
+export function labelledValue(node: StageNode, key: string, limit?: number): Line {
+  const value = valueLine(node, key, limit);
+  return value.length === 0 ? [] : [styled(`${key}${node.group === 'worker' ? ' ' : '='}`, 'key'), ...value];
+}
 
 const firstThatFits = (lines: readonly Line[], width: number): Line | undefined => lines.find((line) => lineWidth(line) <= width);
 
-export function roleSpan({ condition, role, leadership }: StageNode): StyledSpan | string {
-  if (condition !== 'up') return styled(condition, condition === 'paused' ? 'unknown' : 'fail');
-  return leadership === 'none' ? role : styled(role, 'leader');
+/** The most detailed form of a key and its value that fits on one line. */
+export function keyValueLine(node: StageNode, key: string, width: number): Line {
+  const value = valueLine(node, key);
+  const kind = node.values.find((entry) => entry.key === key)?.kind;
+  if (kind === undefined) return [];
+  const pods = podsOf(node, key);
+  const named = pods.map(podLabel);
+  const label = styled(key, 'key');
+  const spacious: readonly Line[] =
+    kind !== 'pods'
+      ? [[label, kind === 'desired' ? ': desired ' : node.group === 'worker' ? ' ' : ' = ', ...value]]
+      : pods.length === 0
+        ? [[label, ': ', styled('no pods', 'dim')]]
+        : [joinLines(named, ' '), [label, ' ', ...pods.map(podSymbol), ` ${countPods(String(pods.length))}`]];
+  const whole = firstThatFits([...spacious, labelledValue(node, key)], width);
+  if (whole !== undefined) return whole;
+  // The value matters more than the key, and its qualifier more than its last characters.
+  const room = width - lineWidth(value) - 1;
+  if (room >= 3) return [styled(clipToWidth(key, room), 'key'), node.group === 'worker' ? ' ' : '=', ...value];
+  return firstThatFits([value, ...[16, 8, 4, 2].map((limit) => valueLine(node, key, limit))], width) ?? valueLine(node, key, 2);
 }
 
-/** The levels of detail of a node in brackets, from most to least. */
-const DETAILS = ['role', 'key', 'value', 'clipped'] as const;
-export type BracketDetail = (typeof DETAILS)[number];
-
-/**
- * Chooses the highest level of detail that fits the one-line label of every running node, so that
- * all use the same format.
- */
-export function chooseBracketDetail(slots: readonly Slot[], key: string | undefined): BracketDetail {
-  const running = slots.filter(({ node }) => node.condition === 'up' && (node.group !== 'auxiliary' || node.values.length > 0));
-  const fits = (detail: BracketDetail): boolean =>
-    running.every(({ node, width }) => lineWidth([node.name, ...bracketContent(node, key, detail)]) <= width - 3);
-  return DETAILS.find(fits) ?? 'clipped';
-}
-
-function bracketContent(node: StageNode, key: string | undefined, detail: BracketDetail): Line {
-  if (node.condition !== 'up') return [' ', roleSpan(node)];
-  const text = valueText(node, key);
-  const label = (detail === 'role' || detail === 'key') && !node.hidden ? `${key}${separatorOf(node)}` : '';
-  const value: Line = text === '' ? [] : [' ', styled(label, 'key'), styled(text, node.hidden ? 'unknown' : 'value')];
-  return detail === 'role' ? [' ', roleSpan(node), ...value] : value;
-}
-
-/** True if the brackets have room for a word such as `crashed`. */
-export const fitsCondition = ({ node, width }: Slot): boolean => lineWidth([node.name, ' ', node.condition]) <= width - 3;
-
-/** Draws a node on one line: `[a★ leader x=apple]`. A very narrow member has no brackets. */
-export function drawBrackets({ node, width }: Slot, key: string | undefined, detail: BracketDetail): Line {
-  const title: Line = [styled(clipToWidth(node.name, width - 3), 'node'), nodeMark(node) ?? ' '];
-  const [open, close] = width - lineWidth(title) < 5 && node.group !== 'auxiliary' ? ['', ''] : ['[', ']'];
-  const room = width - lineWidth([open, ...title, close]);
-  const content = bracketContent(node, key, detail);
-  const isUp = node.condition === 'up';
-  const count = styled(valueText(node, key, true), 'value');
-  const hasPods = isUp && node.group === 'worker' && !node.hidden && count.text !== '';
-  const role: readonly Line[] = detail === 'role' ? [[' ', roleSpan(node), ' ', count]] : [];
-  const pods: readonly Line[] = hasPods ? [...role, [' ', styled(`${key}: `, 'key'), count], [' ', count], [count]] : [];
-  return [open, ...title, ...fitLine(firstThatFits([...pods, content], room) ?? (isUp ? content.slice(1) : []), room), close];
-}
-
-/** Draws a node's borders around `body`. `suffix` follows its name. */
-export function drawFrame(node: StageNode, width: number, body: readonly Line[], suffix: Line = [], footer: Line = []): readonly Line[] {
+/** Draws a node's box around `body`. `note` follows the name, and `footer` is in the lower border. */
+export function drawFrame(node: StageNode, width: number, body: readonly Line[], note: Line = [], footer: Line = []): readonly Line[] {
   const isUp = node.condition === 'up';
   const style: TextStyle = isUp ? (node.leadership === 'none' ? 'strong' : 'leader') : 'down';
   const [horizontal, vertical] = isUp ? ['─', '│'] : ['╌', '╎'];
   const inner = width - 4;
   const border = (left: string, label: Line, right: string): Line => {
-    const padded: Line = label.length === 0 ? [] : [' ', ...clipLine(label, inner), ' '];
-    return [styled(left, style), ...padded, styled(horizontal.repeat(width - 2 - lineWidth(padded)) + right, style)];
+    const padded: Line = lineWidth(label) === 0 ? [] : [' ', ...clipLine(label, inner), ' '];
+    return [styled(left, style), ...padded, styled(horizontal.repeat(Math.max(0, width - 2 - lineWidth(padded))) + right, style)];
   };
-  const mark = nodeMark(node);
-  const name: Line = [styled(clipToWidth(node.name, inner - 2), 'strong'), ...(mark === undefined ? [] : [' ', mark])];
+  const title = nodeTitle(node, inner);
   const edge = styled(vertical, style);
   return [
-    border('┌', [...name, ...suffix], '┐'),
+    border('┌', firstThatFits([joinLines([title, note], ' ')], inner) ?? title, '┐'),
     ...body.map((line): Line => [edge, ' ', ...fitLine(line, inner), ' ', edge]),
     border('└', footer, '┘'),
   ];
 }
 
-/** Draws a node as a box, with its clock skew and partition side in the borders. */
-export function drawBox({ node, width }: Slot, height: number, model: StageModel): readonly Line[] {
-  const inner = width - 4;
-  const hasRoleLine = height > 3 || node.condition !== 'up';
-  const header: readonly Line[] = [...(height > 6 ? [[]] : []), ...(hasRoleLine ? [[roleSpan(node)]] : [])];
-  const lines = [...header, ...valueLines(node, model.keys, inner, height - 2 - header.length)];
-  const body = Array.from({ length: height - 2 }, (_, i) => lines[i] ?? []);
-  const side: Line = model.nodes.some((other) => other.side !== node.side) ? [styled(`side ${node.side + 1}`, 'cut')] : [];
-  const clocks = node.skew === '' ? [] : [`clock ${node.skew}`, node.skew];
-  const footers = clocks.map((text): Line => [...side, side.length > 0 ? ' · ' : '', styled(text, 'stale')]);
-  return drawFrame(node, width, body, hasRoleLine ? [] : [' ', roleSpan(node)], firstThatFits(footers, inner) ?? side);
-}
+const MAX_KEYS_IN_BOX = 4;
+const MAX_LINES_PER_VALUE = 3;
 
-/** A key is on the same line in every box. The last line counts the node's remaining keys. */
-function valueLines(node: StageNode, keys: readonly string[], width: number, height: number): readonly Line[] {
-  if (node.hidden) return [[styled('?', 'unknown')]];
-  const shown = keys.slice(0, height).sort();
+/** The most detailed form of a node's role and values that fits in `height` lines of `width` columns. */
+export function boxBody(node: StageNode, keys: readonly string[], width: number, height: number): readonly Line[] {
+  const role: readonly Line[] = roleSpan(node).text === '' || (height === 1 && node.condition === 'up') ? [] : [[roleSpan(node)]];
+  if (node.condition !== 'up' && node.condition !== 'paused') return role;
+  if (node.hidden) return [...role, [MASK]];
+  // Sorting keeps a key on the same line in every box.
+  const shown = keys.slice(0, Math.min(MAX_KEYS_IN_BOX, height - role.length)).sort();
   const omitted = new Set(node.values.map(({ key }) => key).filter((key) => !shown.includes(key))).size;
-  return shown.map((key, i) => {
-    const line = keyValueLine(node, key, width);
-    if (omitted === 0 || i < shown.length - 1) return line;
-    const counts = [` +${omitted} more`, ` +${omitted}`].map(
-      (text): Line => [...fitLine(line, Math.max(lineWidth(line), width - text.length)), styled(text, 'dim')],
-    );
-    return firstThatFits(counts, width) ?? line;
-  });
+  const more: readonly Line[] = omitted === 0 ? [] : [[styled(`+${omitted} more`, 'dim')]];
+  const whole = [...role, ...shown.flatMap((key) => wrapValue(node, key, width)), ...more];
+  if (whole.length <= height) return whole;
+  const lines = [...role, ...shown.map((key) => keyValueLine(node, key, width))];
+  const last = lines.at(-1) ?? [];
+  const counts = omitted === 0 ? [] : [` +${omitted} more`, ` +${omitted}`].map((text): Line => [...last, styled(text, 'dim')]);
+  return [...lines.slice(0, -1), firstThatFits(counts, width) ?? last];
 }
 
-export function keyValueLine(node: StageNode, key: string, width: number): Line {
-  const [short, long] = [valueText(node, key), valueText(node, key, true)];
-  if (short === '') return [];
-  const spacious: Line = [styled(key, 'key'), short === long ? ' = ' : ': ', styled(long, 'value')];
-  // The value matters more than the key, so the key is truncated first.
-  const clippedKey = clipToWidth(key, Math.max(3, width - 1 - lineWidth([short])));
-  return firstThatFits([spacious], width) ?? [styled(clippedKey, 'key'), separatorOf(node), styled(short, 'value')];
+/** Gives each version of a value, or each pod, its own lines if one line would omit something. */
+function wrapValue(node: StageNode, key: string, width: number): readonly Line[] {
+  const line = keyValueLine(node, key, width);
+  const pods = podsOf(node, key).map(podLabel);
+  if (pods.length > 0) return packLines(pods, width) ?? [line];
+  if (lineWidth(labelledValue(node, key)) <= width) return [line];
+  const lines = node.values
+    .filter((value) => value.key === key)
+    .flatMap((value, i) => {
+      const [text, label] = [drawValue(value), i === 0 ? [styled(key, 'key'), ' = '] : []];
+      return wrapLine([...label, ...text], width);
+    });
+  return lines.length <= MAX_LINES_PER_VALUE + 1 ? lines : [line];
+}
+
+/** Fills lines with whole items. Returns undefined if they need too many. */
+function packLines(items: readonly Line[], width: number): readonly Line[] | undefined {
+  const lines: Line[] = [];
+  for (const item of items) {
+    const longer = joinLines([lines.at(-1) ?? [], item], ' ');
+    if (lines.length > 0 && lineWidth(longer) <= width) lines[lines.length - 1] = longer;
+    else lines.push(item);
+  }
+  return lines.length <= MAX_LINES_PER_VALUE && lines.every((line) => lineWidth(line) <= width) ? lines : undefined;
+}
+
+/** Draws a node as a box of `height` lines, with its cut links and clock skew in the lower border. */
+export function drawBox(node: StageNode, model: StageModel, width: number, height: number): readonly Line[] {
+  const body = [...boxBody(node, model.keys, width - 4, height - 2), ...node.protocolLines.map((text) => [styled(text, 'dim')])];
+  const peers = model.cutLinks.flatMap(({ from, to, oneWay }) => (from === node.name ? [to] : to === node.name && !oneWay ? [from] : []));
+  const footer = (cut: string, clock: string): Line =>
+    joinLines(
+      [peers.length === 0 ? [] : [styled(cut + peers.join(' '), 'lost')], node.skew === '' ? [] : [styled(clock + node.skew, 'stale')]],
+      ' · ',
+    );
+  return drawFrame(
+    node,
+    width,
+    Array.from({ length: height - 2 }, (_, i) => body[i] ?? []),
+    height === 3 && node.condition === 'up' ? [roleSpan(node)] : [],
+    firstThatFits([footer('╳ link to ', 'clock '), footer('╳ to ', 'clock ')], width - 4) ?? footer('╳ ', ''),
+  );
 }

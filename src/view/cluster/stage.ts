@@ -1,118 +1,227 @@
-import { type Line, type StyledSpan, styled } from '../block.ts';
-import { Canvas } from '../canvas.ts';
-import { fitLine } from '../line-layout.ts';
-import { formatRoundedTime } from '../rounded-time.ts';
-import type { ClusterOverview } from '../view-model.ts';
-import { SLOW_LINK_US } from './node-state.ts';
-import { describeLeadersAndOutages, describeNetwork, describeValues, layOutCaption } from './stage-caption.ts';
-import { layOutStage, type Slot, type StageLayout, splitEvenly } from './stage-layout.ts';
-import { buildStageModel, type LinkState, linkBetween, type StageContent, type StageModel, type StageNode } from './stage-model.ts';
-import { chooseBracketDetail, drawBox, drawBrackets, fitsCondition, nodeMark } from './stage-node.ts';
+import { maxOf } from '../../core/arrays.ts';
+import { type Line, type StyledSpan, styled, toPlainText } from '../block.ts';
+import { clipToWidth, joinLines, lineWidth } from '../line-layout.ts';
+import {
+  describeLeadersAndOutages,
+  describeNetwork,
+  describeSlowLinks,
+  describeValues,
+  layOutCaption,
+  listNames,
+} from './stage-caption.ts';
+import { type Arrangement, arrange, type Cell, drawLink, fitColumns, type Tier, tiersOf, widthOf } from './stage-layout.ts';
+import type { StageModel, StageNode } from './stage-model.ts';
+import { boxBody, drawBox, labelledValue, nodeMark, roleSpan, valueLine } from './stage-node.ts';
 
-export interface StageOptions extends StageContent {
+export interface PictureOptions {
   readonly width: number;
-  /** The most lines to use. Two suit a small screen, and boxes need at least four. */
+  /** The most lines to use. Boxes need three for each row of nodes. */
   readonly height: number;
+  /** The height that boxes keep even if their contents are shorter. */
+  readonly boxHeight?: number;
+  /** False to leave the roles out of brackets. */
+  readonly roles?: boolean;
+  /** How many of the model's keys brackets should show. Default: one. */
+  readonly keyCount?: number;
 }
 
-interface Drawing {
+export interface Picture {
   readonly lines: readonly Line[];
-  /** Caption items for the details that did not fit in the nodes. */
+  /** What the lines had no room for. */
   readonly notes: readonly StyledSpan[];
 }
 
-/**
- * Draws the cluster diagram of a presentation, followed by a caption that lists the faults. The
- * number of lines and each node's position depend only on the node list and the available space.
- */
-export function drawStage(overview: ClusterOverview, options: StageOptions): readonly Line[] {
-  const { width, height } = options;
+/** Draws the cluster at the highest level of detail that fits: boxes, brackets or only words. */
+export function drawCluster(model: StageModel, options: PictureOptions): Picture {
+  const picture = drawBoxes(model, options) ?? drawBrackets(model, options);
+  if (picture === undefined) {
+    const size = styled(`${model.nodes.length} nodes`, 'dim');
+    return { lines: [], notes: [...describeNetwork(model), ...describeLeadersAndOutages(model), ...describeValues(model), size] };
+  }
+  const drawn = picture.lines.map(toPlainText).join('\n');
+  return { lines: picture.lines, notes: [...picture.notes, ...describeSlowLinks(model, drawn)] };
+}
+
+const STAGE_BOX_HEIGHT = 5;
+
+/** Draws the cluster of a presentation, followed by a caption that lists the faults. */
+export function drawStage(model: StageModel, width: number, height: number): readonly Line[] {
   if (width < 1 || height < 1) return [];
-  const model = buildStageModel(overview, options);
-  // With a single line, the caption goes to the right of the nodes.
-  const [nodesWidth, nodesHeight] = height === 1 ? [Math.ceil((width * 2) / 3), 1] : [width, height - 1];
-  const layout = layOutStage(model.nodes, nodesWidth, nodesHeight);
-  const { lines, notes } = layout === undefined ? drawSymbols(model, nodesWidth, nodesHeight) : drawNodes(model, layout, nodesWidth);
-  const items = [...describeNetwork(model), ...model.faults.map((text) => styled(text, 'cut')), ...notes];
-  if (height > 1) return [...lines, ...layOutCaption(items, width, Math.min(2, height - lines.length))];
-  const captionLeft = Math.min(width, nodesWidth + 1);
-  return [[...fitLine(lines[0] ?? [], captionLeft), ...layOutCaption(items, width - captionLeft, 1).flat()]];
+  const { lines, notes } = drawCluster(model, { width, height: Math.max(1, height - 1), boxHeight: STAGE_BOX_HEIGHT, keyCount: 2 });
+  const all = [...describeNetwork(model), ...model.faults.map((text) => styled(text, 'cut')), ...notes];
+  const items = [...new Map(all.map((item) => [item.text, item])).values()];
+  if (lines.length === height) return [withNotes(lines[0] ?? [], items, width)];
+  const caption = layOutCaption(items, width, lines.length === 0 ? height : Math.min(2, height - lines.length));
+  return [...centre(lines, width), ...caption.flatMap((line) => centre([line], width))];
 }
 
-function drawNodes(model: StageModel, { rows, nodeHeight, rowHeight }: StageLayout, width: number): Drawing {
-  const canvas = new Canvas(width);
-  const [key] = model.keys;
-  const detail = nodeHeight === 1 ? chooseBracketDetail(rows.flat(), key) : undefined;
-  for (const [row, slots] of rows.entries()) {
-    const top = row * rowHeight;
-    for (const [i, slot] of slots.entries()) {
-      const node = detail === undefined ? drawBox(slot, nodeHeight, model) : [drawBrackets(slot, key, detail)];
-      for (const [offset, line] of node.entries()) canvas.put(top + offset, slot.left, line);
-      const next = slots[i + 1];
-      const right = slot.left + slot.width;
-      if (next !== undefined)
-        canvas.put(top + Math.floor((nodeHeight - 1) / 2), right, drawLink(linkBetween(model, slot.node, next.node), next.left - right));
-    }
-    if (rowHeight > nodeHeight) drawBypasses(canvas, top + nodeHeight, slots, model);
-  }
-  const labelled = rows.flat().filter((slot) => detail === undefined || slot.node.condition === 'up' || fitsCondition(slot));
-  const drawn = canvas.lines();
-  const values = detail === 'clipped' ? describeValues(model) : detail === 'value' ? [styled(`values of ${key}`, 'dim')] : [];
-  return {
-    lines: Array.from({ length: rows.length * rowHeight }, (_, i) => drawn[i] ?? []),
-    notes: [
-      ...values,
-      ...describeLeadersAndOutages(
-        model,
-        labelled.map(({ node }) => node),
-      ),
-    ],
-  };
-}
+const centre = (lines: readonly Line[], width: number): readonly Line[] =>
+  lines.map((line) => [' '.repeat(Math.max(0, Math.floor((width - widthOf(lines)) / 2))), ...line]);
 
-/** On a one-way cut, the arrow points in the direction that is blocked. */
-function drawLink({ forward, backward, roundTripUs }: LinkState, width: number): Line {
-  const centre = (label: StyledSpan, wire: string): Line => {
-    const spare = width - label.text.length;
-    return [wire.repeat(Math.floor(spare / 2)), label, wire.repeat(Math.ceil(spare / 2))];
-  };
-  if (forward && backward) {
-    const time = formatRoundedTime(roundTripUs);
-    return roundTripUs < SLOW_LINK_US ? ['─'.repeat(width)] : centre(styled(time.length <= width ? time : '', 'dim'), '═');
-  }
-  return centre(styled(width < 3 ? '╳' : forward ? '◀╳─' : backward ? '─╳▶' : ' ╳ ', 'lost'), '─');
-}
-
-/** Draws working links around a cut, such as the one from a to c in the partition `a c | b`. */
-function drawBypasses(canvas: Canvas, row: number, slots: readonly Slot[], model: StageModel): void {
-  let firstFree = 0;
-  for (const [i, from] of slots.entries()) {
-    if (i < firstFree) continue;
-    const index = slots.findIndex(({ node }, k) => {
-      const { forward, backward } = linkBetween(model, from.node, node);
-      return k > i && forward && backward;
-    });
-    const to = slots[index];
-    if (to === undefined || index === i + 1) continue;
-    const [left, right] = [from.left + from.width - 3, to.left + 2];
-    canvas.put(row, left, `╰${'─'.repeat(right - left - 1)}╯`);
-    firstFree = index;
-  }
+/** Puts as many notes as fit to the right of a line. */
+export function withNotes(line: Line, notes: readonly StyledSpan[], width: number): Line {
+  const room = line.length === 0 ? width : width - lineWidth(line) - 3;
+  return notes.length === 0 || room < 4 ? line : joinLines([line, layOutCaption(notes, room, 1).flat()], '   ');
 }
 
 /**
- * Draws a large cluster with one symbol per node, or per run of nodes if there are too many. During
- * a partition, an ordinary node's symbol is the number of its side.
+ * The sets of nodes to try, from most to fewest. Auxiliary machines are left out first if they
+ * store nothing, and then unless they are down or make up a side of the partition.
  */
-function drawSymbols(model: StageModel, width: number, height: number): Drawing {
-  const runs = splitEvenly(model.nodes, Math.ceil(model.nodes.length / (width * height)));
-  const symbolOf = (run: readonly StageNode[]): StyledSpan | string => {
-    const mark = run.map(nodeMark).find((span) => span !== undefined);
-    if (mark !== undefined || model.sides.length === 1) return mark ?? '●';
-    const [side = 0, other] = new Set(run.map((node) => node.side));
-    return styled(other === undefined && side < 9 ? String(side + 1) : '#', side % 2 === 0 ? 'node' : 'cut');
-  };
-  const size = runs[0]?.length ?? 1;
-  const scale = styled(`${model.nodes.length} nodes${size > 1 ? `, ${size} per symbol` : ''}`, 'dim');
-  return { lines: splitEvenly(runs.map(symbolOf), width), notes: [...describeLeadersAndOutages(model), ...describeValues(model), scale] };
+function nodeSets({ nodes, cutLinks }: StageModel): readonly (readonly StageNode[])[] {
+  const memberSides = new Set(nodes.flatMap(({ group, side }) => (group === 'auxiliary' ? [] : [side])));
+  const cutEnds = new Set(cutLinks.flatMap(({ from, to }) => [from, to]));
+  const isNeeded = ({ name, group, condition, side }: StageNode): boolean =>
+    group !== 'auxiliary' || condition !== 'up' || !memberSides.has(side) || cutEnds.has(name);
+  return [nodes, nodes.filter((node) => isNeeded(node) || node.hidden || node.values.length > 0), nodes.filter(isNeeded)];
+}
+
+const MAX_BOXES = 24;
+const MAX_BOX_WIDTH = 34;
+const MAX_BOX_HEIGHT = 9;
+const MAX_NAME_WIDTH = 12;
+
+function drawBoxes(model: StageModel, options: PictureOptions): Picture | undefined {
+  if (options.height < 3 || model.nodes.length > MAX_BOXES) return undefined;
+  const name = Math.min(MAX_NAME_WIDTH, widthOf(model.nodes.map((node) => [node.name])));
+  const [all = [], ...fewer] = nodeSets(model).map(tiersOf);
+  const narrowest = (groups: readonly (readonly StageNode[])[]): number => Math.max(groups.flat().length > 3 ? 13 : 11, name + 7);
+  // Narrow boxes in one row are better than several rows, which are better with wide boxes.
+  let picture = drawBoxRows(model, all, narrowest(all), all.length, options);
+  for (const groups of fewer)
+    picture ??=
+      drawBoxRows(model, groups, narrowest(groups), groups.length, options) ??
+      drawBoxRows(model, groups, narrowest(groups) + 5, Infinity, options) ??
+      drawBoxRows(model, groups, narrowest(groups), Infinity, options);
+  return picture;
+}
+
+function drawBoxRows(
+  model: StageModel,
+  groups: readonly (readonly StageNode[])[],
+  minWidth: number,
+  maxRows: number,
+  { width, height, boxHeight = 3 }: PictureOptions,
+): Picture | undefined {
+  const blank = groups.map((nodes) => ({ cells: nodes.map((node) => ({ node, lines: [[' '.repeat(minWidth)]] })) }));
+  const probe: Arrangement = { linkLine: 0, tight: width < 60 };
+  const columns = fitColumns(model, blank, probe, width);
+  const outline = columns === undefined ? [] : arrange(model, blank, { ...probe, columns });
+  const rows = outline.length;
+  if (columns === undefined || rows > maxRows || rows * 3 > height) return undefined;
+  const spare = Math.floor((width - widthOf(outline)) / columns.reduce((sum, count) => sum + count));
+  const boxWidth = Math.min(MAX_BOX_WIDTH, minWidth + spare);
+  const hasHeading = model.majoritySide !== undefined && height > rows * Math.min(4, Math.floor(height / rows));
+  const limit = Math.min(MAX_BOX_HEIGHT, Math.floor((height - (hasHeading ? 1 : 0)) / rows));
+  const linesOf = (node: StageNode): number => 2 + boxBody(node, model.keys, boxWidth - 4, limit - 2).length;
+  const tiers = groups.map((group): Tier => {
+    // Either every box has room for its protocol state, or none shows it.
+    const hasRoom = group.every(
+      (node) => linesOf(node) + node.protocolLines.length <= limit && node.protocolLines.every((text) => lineWidth([text]) <= boxWidth - 4),
+    );
+    const nodes = hasRoom ? group : group.map((node) => ({ ...node, protocolLines: [] }));
+    const tierHeight = Math.min(
+      limit,
+      maxOf(
+        nodes.map((node) => linesOf(node) + node.protocolLines.length),
+        boxHeight,
+      ),
+    );
+    return { cells: nodes.map((node) => ({ node, lines: drawBox(node, model, boxWidth, tierHeight) })) };
+  });
+  const lines = arrange(model, tiers, { ...probe, columns, linkLine: 1, ...(hasHeading ? { majority: 'above' } : {}) });
+  return { lines, notes: describeNetwork({ ...model, sides: [] }) };
+}
+
+/** A level of detail for nodes in brackets. */
+interface Detail {
+  readonly roles?: boolean;
+  /** The keys to name at each value. If there are none, the first key is named on the left. */
+  readonly keys?: readonly string[];
+  /** True if nodes that look alike share a pair of brackets. */
+  readonly merged?: boolean;
+  /** The most columns for a value. With 0, the notes list the values instead. */
+  readonly limit?: number;
+}
+
+/** In a larger cluster, nodes that look alike always share their brackets. */
+const MAX_SEPARATE_NODES = 4;
+const MAX_WRAPPED_CELLS = 40;
+const MAX_DRAWN_CUTS = 2;
+
+function drawBrackets(model: StageModel, { width, height, roles = true, keyCount = 1 }: PictureOptions): Picture | undefined {
+  const [keys, first] = [model.keys.slice(0, keyCount).sort(), model.keys.slice(0, 1)];
+  const [, storing = [], needed = []] = nodeSets(model);
+  const whole: readonly Detail[] = [{ roles, keys }, { keys }, { keys: first }, {}, { merged: true }];
+  const clipped: readonly Detail[] = [24, 16, 12, 9, 6].map((limit) => ({ merged: true, limit }));
+  const attempts = [
+    ...whole.map((detail) => ({ detail, nodes: storing, wraps: false })),
+    ...[{ merged: true }, ...clipped, { merged: true, limit: 0 }].flatMap((detail) =>
+      [storing, needed].map((nodes) => ({ detail, nodes, wraps: true })),
+    ),
+  ];
+  const drawsCuts = model.cutLinks.length <= MAX_DRAWN_CUTS;
+  const cuts = (drawsCuts ? model.cutLinks : []).flatMap(
+    ({ from, to, oneWay }): Line => [`   ${from} `, ...drawLink({ forward: false, backward: oneWay, roundTripUs: 0 }), ` ${to}`],
+  );
+  const room = width - lineWidth(cuts);
+  for (const { detail, nodes, wraps } of attempts) {
+    const arrangement: Arrangement = { linkLine: 0, majority: 'beside', tight: wraps || width < 60 };
+    const tiers = bracketTiers(model, nodes, detail, height);
+    const cellCount = tiers.reduce((sum, { cells }) => sum + cells.length, 0);
+    if (cellCount > MAX_WRAPPED_CELLS) continue;
+    const columns = wraps && height > tiers.length ? fitColumns(model, tiers, arrangement, room) : undefined;
+    const lines = arrange(model, tiers, columns === undefined ? arrangement : { ...arrangement, columns });
+    if (lines.length > height || widthOf(lines) > room) continue;
+    const unlabelled = detail.limit === 0 ? [...describeValues(model), ...describeLeadersAndOutages(model)] : [];
+    const notes = [...(drawsCuts ? [] : describeNetwork({ ...model, sides: [] })), ...unlabelled];
+    return { lines: lines.with(0, [...(lines[0] ?? []), ...cuts]), notes };
+  }
+  return undefined;
+}
+
+/** Workers get a row of their own if there is room. Auxiliary machines never do. */
+function bracketTiers(model: StageModel, nodes: readonly StageNode[], detail: Detail, height: number): readonly Tier[] {
+  const workers = nodes.filter(({ group }) => group === 'worker');
+  const isSplit = workers.length > 0 && height > 1;
+  const groups = isSplit ? [nodes.filter(({ group }) => group !== 'worker'), workers] : [nodes];
+  const key = detail.keys === undefined && detail.limit !== 0 ? model.keys[0] : undefined;
+  return groups.map((group, i) => {
+    const label = [key === undefined ? '' : clipToWidth(key, MAX_NAME_WIDTH), isSplit ? ['desired', 'running'][i] : ''].filter(Boolean);
+    return { cells: bracketCells(model, group, detail), labels: label.length === 0 ? [] : [label.join(' ') + (isSplit ? '' : ':')] };
+  });
+}
+
+function bracketCells(model: StageModel, nodes: readonly StageNode[], detail: Detail): readonly Cell[] {
+  const isMerged = detail.merged === true || nodes.length > MAX_SEPARATE_NODES;
+  // Nodes look alike only if their cut and slow links lead to the same peers.
+  const peers = new Map<string, string>();
+  for (const [a, b] of [...model.cutLinks.map(({ from, to }) => [from, to] as const), ...model.slowLinks.map(({ between }) => between)])
+    peers.set(a, `${peers.get(a)} ${b}`).set(b, `${peers.get(b)} ${a}`);
+  const alike = new Map<string, { readonly node: StageNode; readonly names: string[]; readonly rest: Line }>();
+  for (const node of nodes) {
+    const isUp = node.condition === 'up';
+    const role: Line = detail.roles === true && isUp && node.role !== '' ? [' ', roleSpan(node)] : [];
+    const content = detail.limit === 0 ? [] : bracketContent(model, node, detail);
+    const mark = isUp || detail.limit === 0 ? nodeMark(node) : undefined;
+    const rest: Line = [mark ?? '', ...role, ...(content.length === 0 ? [] : [': ', ...content])];
+    const signature = isMerged && node.leadership === 'none' ? `${node.side} ${peers.get(node.name)} ${toPlainText(rest)}` : node.name;
+    const entry = alike.get(signature) ?? { node, names: [], rest };
+    entry.names.push(node.name);
+    alike.set(signature, entry);
+  }
+  return [...alike.values()].map(({ node, names, rest }) => ({
+    node,
+    lines: [['[', styled(listNames(names, model), 'node'), ...rest, ']']],
+  }));
+}
+
+function bracketContent(model: StageModel, node: StageNode, { keys, limit }: Detail): Line {
+  if (node.condition !== 'up') return [roleSpan(node)];
+  if (node.hidden) return [styled('?', 'unknown')];
+  if (keys === undefined) return model.keys.slice(0, 1).flatMap((key) => valueLine(node, key, limit));
+  return joinLines(
+    keys.map((key) => labelledValue(node, key)),
+    '  ',
+  );
 }

@@ -1,3 +1,5 @@
+import { type Block, type Line, styled } from '../block.ts';
+
 export interface PictureSymbol {
   readonly symbol: string;
   readonly meaning: string;
@@ -13,10 +15,10 @@ export const PICTURE_SYMBOLS: readonly PictureSymbol[] = [
   { symbol: '☆', meaning: 'a node that acts as leader but is cut off from a majority' },
   { symbol: '✗', meaning: 'a node that has crashed, lost power or been removed' },
   { symbol: '║', meaning: 'a paused node', terminalOnly: true },
-  { symbol: '──', meaning: 'nodes that can reach each other', terminalOnly: true },
-  { symbol: '══', meaning: 'a slow link, with its round-trip time', terminalOnly: true },
+  { symbol: '── ╭─', meaning: 'nodes that can reach each other', terminalOnly: true },
+  { symbol: '═ 80 ms ═', meaning: 'a slow link, with its round-trip time', terminalOnly: true },
   { symbol: '╳', meaning: 'a partition: no message crosses it', terminalOnly: true },
-  { symbol: 'a ─╳─ c', meaning: 'one cut link; ─╳▶ is cut only in the direction of the arrow', terminalOnly: true },
+  { symbol: 'a ─╳─ c, ╳ to c', meaning: 'one cut link; ─╳▶ is cut only in the direction of the arrow', terminalOnly: true },
   { symbol: 'majority', meaning: 'the side on which most of the voting nodes are running' },
   { symbol: '(stale)', meaning: 'a newer write has been acknowledged' },
   { symbol: '(pending)', meaning: 'stored on the node, but not yet visible to reads' },
@@ -25,4 +27,15 @@ export const PICTURE_SYMBOLS: readonly PictureSymbol[] = [
   { symbol: '?', meaning: 'hidden until you have answered the question' },
   { symbol: 'desired', meaning: 'the number of pods that a control-plane node wants' },
   { symbol: '■ □', meaning: 'a running pod; a pod that is starting or terminating', terminalOnly: true },
+  { symbol: 'so far', meaning: 'judges all operations since the cluster started, not only the last one' },
+  { symbol: 'sandbox', meaning: 'your own copy of the cluster' },
+  { symbol: 'test of your fix', meaning: 'the cluster after the extra faults and writes that checked your solution' },
 ];
+
+const SYMBOL_WIDTH = 18;
+
+/** The table of symbols for a terminal. */
+export function legendBlock(): Block {
+  const lines = PICTURE_SYMBOLS.map(({ symbol, meaning }): Line => [styled(symbol.padEnd(SYMBOL_WIDTH), 'key'), meaning]);
+  return { kind: 'text', lines: [[styled('Symbols in the cluster view', 'strong')], ...lines], hangingIndent: SYMBOL_WIDTH };
+}

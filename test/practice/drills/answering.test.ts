@@ -141,7 +141,7 @@ describe('answering a drill', () => {
   it("does not show the cluster of the section's examples in the header", async () => {
     const { screen } = await readerAt('smallest-quorum');
     expect(screen).toContain('smallest R');
-    expect(screen).not.toMatch(/\[a |cassandra/);
+    expect(screen).not.toMatch(/\[a[ :\]]|cassandra/);
   });
 
   it('says what is wrong with an order', async () => {

@@ -1,8 +1,10 @@
 import { parseTitle } from '../../../book/markdown/fragment.ts';
 import { currentChapter } from '../../../reader/controller/book-state.ts';
-import { fitClusterLines, renderClusterBoxes } from '../../../reader/format/cluster-diagram.ts';
+import { buildBookClusterModel, drawHeaderCluster } from '../../../reader/format/cluster-model.ts';
 import { clusterLabel, diagramOptions, formatChapterProgress, headerSnapshot, hiddenClusterNote } from '../../../reader/wording/header.ts';
 import type { Line } from '../../../view/block.ts';
+import { drawCluster } from '../../../view/cluster/stage.ts';
+import { layOutCaption } from '../../../view/cluster/stage-caption.ts';
 import { lineWidth } from '../../../view/line-layout.ts';
 import { renderLine } from '../../../view/render.ts';
 import { fitToWidth } from '../markdown/ansi-width.ts';
@@ -21,26 +23,29 @@ export function renderTitleRow(state: TuiState, width: number): string {
 }
 
 /**
- * Renders the labelled cluster diagram, with one row per node role. Shows the chapter summary until
+ * Renders the labelled cluster diagram, in one row, or two if it has workers. Shows the chapter summary until
  * a cluster exists.
  */
 export function renderCompactCluster(state: TuiState, width: number): readonly string[] {
   const { snapshot } = headerSnapshot(state);
   if (snapshot === undefined) return renderPlaceholder(state, width);
   const label = clusterLabel(state, snapshot);
-  const [cluster = [], ...more] = fitClusterLines(snapshot.overview, diagramOptions(state, snapshot), width - lineWidth(label) - 4);
+  const [cluster = [], ...more] = drawHeaderCluster(snapshot.overview, diagramOptions(state, snapshot), width - 3, lineWidth(label) + 1);
   const first = justifyRow(cluster, lineWidth(cluster) + lineWidth(label) + 4 > width ? [] : label, width, state.look);
   return [first, ...more.map((line) => renderLine([' ', ...line], state.look))];
 }
+
+const MAX_NOTE_LINES = 4;
 
 /** Renders the larger cluster diagram for the sidebar of a wide screen. */
 export function renderSidebarCluster(state: TuiState, width: number): readonly string[] {
   const { snapshot } = headerSnapshot(state);
   if (snapshot === undefined) return renderPlaceholder(state, width);
-  const options = diagramOptions(state, snapshot);
-  const lines = renderClusterBoxes(snapshot.overview, options, width - 1) ?? fitClusterLines(snapshot.overview, options, width - 1);
+  const model = buildBookClusterModel(snapshot.overview, diagramOptions(state, snapshot));
+  const { lines, notes } = drawCluster(model, { width: width - 1, height: Math.floor(state.size.rows * 0.4) });
+  const caption = layOutCaption(notes, width - 1, MAX_NOTE_LINES).filter((line) => lineWidth(line) > 0);
   return createRowRenderer(width, state.look).indent(1, (draw) =>
-    [clusterLabel(state, snapshot), [], ...lines].flatMap((line) =>
+    [clusterLabel(state, snapshot), [], ...lines, ...caption].flatMap((line) =>
       lineWidth(line) <= draw.width ? [draw.line(line)] : draw.wrap(line, 2),
     ),
   );

@@ -1,6 +1,7 @@
 import { BOOK_COMMANDS, bookUsage } from '../../../lang/book-commands.ts';
 import type { Block, Line } from '../../../view/block.ts';
 import { styled } from '../../../view/block.ts';
+import { legendBlock } from '../../../view/cluster/symbols.ts';
 import { PLAYER_HELP } from '../../terminal/player-keys.ts';
 
 const KEYS: readonly (readonly [string, string])[] = [
@@ -47,5 +48,5 @@ export function keyHelpPage(isPresentation: boolean = false): readonly Block[] {
         [styled('Book commands', 'strong'), " (help lists the simulator's commands)"],
         ...BOOK_COMMANDS.map((command) => row(bookUsage(command), command.help)),
       ];
-  return [{ kind: 'text', lines, hangingIndent: NAME_WIDTH }];
+  return [{ kind: 'text', lines: [...lines, []], hangingIndent: NAME_WIDTH }, legendBlock()];
 }

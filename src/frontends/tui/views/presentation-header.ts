@@ -1,4 +1,3 @@
-import { maxOf } from '../../../core/arrays.ts';
 import { currentChapter } from '../../../reader/controller/book-state.ts';
 import { stageSnapshot } from '../../../reader/presentation/selectors.ts';
 import { currentScene, type Presenting } from '../../../reader/presentation/state.ts';
@@ -6,6 +5,7 @@ import { diagramOptions, hiddenClusterNote } from '../../../reader/wording/heade
 import { positionLabel } from '../../../reader/wording/presentation.ts';
 import { type Line, styled } from '../../../view/block.ts';
 import { drawStage } from '../../../view/cluster/stage.ts';
+import { buildStageModel } from '../../../view/cluster/stage-model.ts';
 import { lineWidth, wrapLine } from '../../../view/line-layout.ts';
 import { renderLine } from '../../../view/render.ts';
 import type { TuiState } from '../state/tui-state.ts';
@@ -26,16 +26,10 @@ export function renderPresentationHeader(state: Presenting<TuiState>, height: nu
   ];
 }
 
-/** The caption in the last two lines is not measured, so that a fault does not move the nodes. */
-function centre(lines: readonly Line[], width: number): readonly Line[] {
-  const margin = lines.length < 5 ? 0 : Math.floor((width - maxOf(lines.slice(0, -2).map(lineWidth))) / 2);
-  return lines.map((line) => [' '.repeat(Math.max(0, Math.min(margin, width - lineWidth(line)))), ...line]);
-}
-
 /** The chapter's title takes the place of the diagram until there is a cluster. */
 function stageLines(state: Presenting<TuiState>, width: number, height: number): readonly Line[] {
   const snapshot = stageSnapshot(state);
-  if (snapshot !== undefined) return centre(drawStage(snapshot.overview, { ...diagramOptions(state, snapshot), width, height }), width);
+  if (snapshot !== undefined) return drawStage(buildStageModel(snapshot.overview, diagramOptions(state, snapshot)), width, height);
   return wrapLine([styled(hiddenClusterNote(state) ?? currentChapter(state).title, 'accent')], width, 0).map((line) => [
     ' '.repeat(Math.max(0, Math.floor((width - lineWidth(line)) / 2))),
     ...line,

@@ -160,9 +160,9 @@ function renderRunPiece(
       state === 'done' && run.lesson !== undefined ? draw.markdown(run.lesson) : [],
     ]);
   }
-  if (line > nextLine && !isAsked) return EMPTY_PIECE;
+  if (line > nextLine && !(isAsked && line <= (recording?.steps[recording.answerStep]?.line ?? Infinity))) return EMPTY_PIECE;
   const isLatest = step.runsLine && step.from.part === part && step.from.line === line;
-  const bar: Line = [styled('▌ ', isLatest ? 'accent' : 'dim')];
+  const bar: Line = [styled(line > nextLine ? '  ' : '▌ ', isLatest ? 'accent' : 'dim')];
   const marker: Line = line === nextLine && state !== 'playing' ? [styled('▶ ', 'accent')] : bar;
   const row = commandRowAt(reading, run, line, true);
   // A trailing comment may reveal the result, so it is hidden until its command has run.

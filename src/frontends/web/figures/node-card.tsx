@@ -63,7 +63,7 @@ function drawValues(node: StageNode, count: number, width: number): readonly Rea
     .slice(0, count)
     .sort()
     .map((key, i) => {
-      const value = valueText(node, key, true);
+      const value = valueText(node, key);
       const separator = keyLabel(node, key).slice(key.length);
       const shortKey = clipLabel(key, Math.max(width / 4, width - labelWidth(`=${value}`)));
       return (
