@@ -85,6 +85,11 @@ describe('the drawing of a step', () => {
       }
   });
 
+  it('marks the row of a pod that is starting', () => {
+    const rows = screensOf(playOf('apply web replicas=2', 'kubernetes')).flat();
+    expect(rows.join('\n')).toMatch(/▶ ?□ web-2/);
+  });
+
   it('has an ASCII form of every symbol', () => {
     expect([election, splitWrite].flatMap((play) => screensOf(play, 80, 24, true).flat()).join('')).toMatch(/^[ ->@-~]+$/);
   });

@@ -1,6 +1,6 @@
 import { type Line, styled, toPlainText } from '../block.ts';
 import type { StageModel, StageNode } from '../cluster/stage-model.ts';
-import { keyValueLine, roleSpan } from '../cluster/stage-node.ts';
+import { keyValueLine, podLabel, roleSpan } from '../cluster/stage-node.ts';
 import { lineWidth, wrapLine } from '../line-layout.ts';
 
 /** One row of text in a node's box. */
@@ -13,16 +13,21 @@ export interface NodeRow {
 type Topics = ReadonlyMap<string, Line>;
 
 const MAX_KEYS = 3;
+/** Up to this many pods get a row each. */
+const MAX_POD_ROWS = 4;
 const MAX_ROWS_PER_TOPIC = 3;
 /** Wide enough that nothing is shortened before it is wrapped. */
 const UNLIMITED = 200;
 
 function topicsOf(node: StageNode | undefined, keys: readonly string[]): Topics {
   if (node === undefined) return new Map();
+  const pods = node.condition === 'up' ? node.pods.filter(({ key }) => keys.includes(key)) : [];
+  const values =
+    pods.length > 0 && pods.length <= MAX_POD_ROWS ? pods.map(podLabel) : keys.map((key) => keyValueLine(node, key, UNLIMITED));
   return new Map<string, Line>([
     ['role', [roleSpan(node)]],
     ...node.protocolLines.map((text, i): [string, Line] => [`protocol ${i}`, [text]]),
-    ...keys.map((key): [string, Line] => [`key ${key}`, keyValueLine(node, key, UNLIMITED)]),
+    ...values.map((line, i): [string, Line] => [`key ${i}`, line]),
     ['skew', node.skew === '' ? [] : [styled(`clock ${node.skew}`, 'stale')]],
   ]);
 }

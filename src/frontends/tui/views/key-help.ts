@@ -34,8 +34,8 @@ const NAME_WIDTH = 18;
 const row = (name: string, help: string): Line => [styled(name.padEnd(NAME_WIDTH), 'key'), help];
 
 export function playerHelpPage(): readonly Block[] {
-  const lines = [[styled('Keys and symbols of the player', 'strong')], ...PLAYER_HELP.map(([key, help]) => row(key, help))];
-  return [{ kind: 'text', lines, hangingIndent: NAME_WIDTH }];
+  const lines = [[styled('Keys and symbols of the player', 'strong')], ...PLAYER_HELP.map(([key, help]) => row(key, help)), []];
+  return [{ kind: 'text', lines, hangingIndent: NAME_WIDTH }, legendBlock()];
 }
 
 export function keyHelpPage(isPresentation: boolean = false): readonly Block[] {
