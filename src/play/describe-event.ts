@@ -64,6 +64,14 @@ const RANK_BY_PROMINENCE = { major: RANKS.decision, minor: RANKS.detail } as con
 /** A caption has room for this many kinds of decision. */
 const MAX_RULES = 2;
 
+const DESCRIBED_KINDS = new Set([TRACE_INVOKED, TRACE_FINISHED, TRACE_FAULT, TRACE_CAPTION, TRACE_REASON, TRACE_AWAITS, TRACE_LOST]);
+
+/** A quick test that `describeEvent` would find nothing, as it does for most events. */
+export function isRoutine({ kind, length }: Trace, first: number): boolean {
+  for (let row = first; row <= length; row++) if (DESCRIBED_KINDS.has(kind[row] as number)) return false;
+  return true;
+}
+
 /** Describes the trace rows from `first` on, or returns undefined if they are routine. */
 export function describeEvent(trace: Trace, first: number, context: EventContext): EventDescription | undefined {
   const decisions: Decision[] = [];

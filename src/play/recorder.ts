@@ -2,9 +2,10 @@ import type { MachineId } from '../core/ids.ts';
 import { buildClusterOverview, nodeOverview } from '../session/cluster-overview.ts';
 import { findStaleValues } from '../session/stale-values.ts';
 import type { SessionState } from '../session/state.ts';
-import { TRACE_FAULT, TRACE_LOST, TRACE_TIMER, type Trace } from '../sim/trace.ts';
-import type { ClusterOverview } from '../view/view-model.ts';
-import { describeEvent, type EventDescription } from './describe-event.ts';
+import type { ProcessSpec } from '../sim/program.ts';
+import { TRACE_FAULT, TRACE_HEARTBEAT, TRACE_LOST, TRACE_TIMER, type Trace } from '../sim/trace.ts';
+import { type ClusterOverview, isDown, type NodeOverview } from '../view/view-model.ts';
+import { describeEvent, type EventDescription, isRoutine } from './describe-event.ts';
 import { type Moment, RANKS, SIMULTANEOUS_US } from './moment.ts';
 import { describeChanges, listStoredData, pictureOf } from './picture-changes.ts';
 import { retryKeyOf } from './sentence.ts';
@@ -17,6 +18,7 @@ const MAX_MOMENTS_PER_NODE = 40;
 const MAX_NODES_TO_REFRESH = 12;
 /** A kind of event that has changed nothing this many times is then only sampled. */
 const ROUTINE_AFTER = 8;
+const HEARTBEAT_ROUTINE_AFTER = 2;
 /** A message is overdue after this time, or far sooner if an earlier command sent it. */
 const OVERDUE_US = 2_000_000;
 
@@ -33,10 +35,12 @@ export class Recorder {
   private readonly state: SessionState;
   private readonly trace: Trace;
   private readonly texts: ReadonlyMap<number, string>;
-  private readonly lowerLayers: ReadonlySet<string>;
+  private readonly specs: ReadonlyMap<string | undefined, ProcessSpec>;
   private cluster: ClusterOverview;
   private pictures: readonly string[];
   private lastRow: number;
+  /** The node of the current event, once it has been inspected. */
+  private inspected: NodeOverview | undefined;
   /** The moments since the picture last changed, into which their retries are folded. */
   private readonly retried = new Map<string, Moment>();
   /** How often each kind of event has occurred since the picture last changed. */
@@ -48,7 +52,7 @@ export class Recorder {
     this.state = state;
     this.trace = trace;
     this.texts = texts;
-    this.lowerLayers = new Set(state.system.program.processes.flatMap(({ name, isLowerLayer }) => (isLowerLayer ? [name] : [])));
+    this.specs = new Map(state.system.program.processes.map((spec) => [spec.name, spec]));
     this.before = buildClusterOverview(state, texts);
     this.cluster = this.before;
     this.pictures = this.before.nodes.map(pictureOf);
@@ -62,24 +66,32 @@ export class Recorder {
     const row = this.lastRow + 1;
     if (row > trace.length) return;
     this.lastRow = trace.length;
-    const lowerLayer = process !== undefined && this.lowerLayers.has(process) ? process : undefined;
+    this.inspected = undefined;
+    const spec = this.specs.get(process);
+    const lowerLayer = spec?.isLowerLayer ? process : undefined;
     if (lowerLayer !== undefined) this.lowerLayerRows.add(row);
     const machine = trace.machine[row] as MachineId;
-    const event = describeEvent(trace, row, {
-      commandText: this.commandText,
-      lowerLayer,
-      isOverdue: this.isOverdue(row),
-      findChange: () => this.findChange(machine),
-      describedWaits: this.describedWaits,
-      lastNode: this.before.nodes.length - 1,
-    });
-    const isChanged = (event !== undefined || this.isWorthInspecting(row, process)) && this.hasChanged(machine);
+    const event = isRoutine(trace, row)
+      ? undefined
+      : describeEvent(trace, row, {
+          commandText: this.commandText,
+          lowerLayer,
+          isOverdue: this.isOverdue(row),
+          findChange: () => this.findChange(machine),
+          describedWaits: this.describedWaits,
+          lastNode: this.before.nodes.length - 1,
+        });
+    const key = event === undefined || event.rank === RANKS.essential ? undefined : `${machine} ${retryKeyOf(event.sentences)}`;
+    const isNews = event !== undefined && (key === undefined || !this.retried.has(key));
+    const isChanged = !spec?.leavesPictureUnchanged && (isNews || this.isWorthInspecting(row, process)) && this.hasChanged(machine);
     if (event === undefined && !isChanged) return;
     if (isChanged || event?.rank === RANKS.essential) {
       this.retried.clear();
       this.routine.clear();
     }
-    this.add(row, machine, event, isChanged);
+    const original = key === undefined ? undefined : this.retried.get(key);
+    if (original === undefined) this.add(row, machine, event, key);
+    else if ((trace.atUs[row] as number) - original.atUs >= SIMULTANEOUS_US) original.times++;
   }
 
   /**
@@ -87,13 +99,15 @@ export class Recorder {
    * therefore inspected less and less often, which can only make a change appear late.
    */
   private isWorthInspecting(row: number, process: string | undefined): boolean {
-    const { kind, machine, ref, data } = this.trace;
+    const { kind, machine, cause, ref, data } = this.trace;
     if (kind[row] === TRACE_LOST) return false;
     const subtype = kind[row] === TRACE_TIMER ? ref[row] : (data[row] as { readonly kind?: unknown } | undefined)?.kind;
     const key = `${machine[row]} ${process} ${kind[row]} ${subtype}`;
     const count = (this.routine.get(key) ?? 0) + 1;
     this.routine.set(key, count);
-    return count <= ROUTINE_AFTER || (count & (count - 1)) === 0;
+    return (
+      count <= (kind[cause[row] as number] === TRACE_HEARTBEAT ? HEARTBEAT_ROUTINE_AFTER : ROUTINE_AFTER) || (count & (count - 1)) === 0
+    );
   }
 
   private isOverdue(row: number): boolean {
@@ -103,23 +117,22 @@ export class Recorder {
     return (atUs[row] as number) - (atUs[sent] as number) > (sent < this.firstRow ? OVERDUE_US / 100 : OVERDUE_US);
   }
 
+  private inspect(name: string, machine: MachineId): NodeOverview {
+    this.inspected ??= nodeOverview(this.state, name, machine);
+    return this.inspected;
+  }
+
   private hasChanged(machine: MachineId): boolean {
     const name = this.state.nodes[machine];
-    return name !== undefined && pictureOf(nodeOverview(this.state, name, machine)) !== this.pictures[machine];
+    return name !== undefined && pictureOf(this.inspect(name, machine)) !== this.pictures[machine];
   }
 
   private findChange(machine: MachineId): readonly string[] {
     const old = this.cluster.nodes[machine];
-    return old === undefined ? [] : listStoredData(old, nodeOverview(this.state, old.name, machine));
+    return old === undefined ? [] : listStoredData(old, this.inspect(old.name, machine));
   }
 
-  private add(row: number, machine: MachineId, event: EventDescription | undefined, isChanged: boolean): void {
-    const key = event === undefined || event.rank === RANKS.essential ? undefined : `${machine} ${retryKeyOf(event.sentences)}`;
-    const original = key === undefined || isChanged ? undefined : this.retried.get(key);
-    if (original !== undefined) {
-      if ((this.trace.atUs[row] as number) - original.atUs >= SIMULTANEOUS_US) original.times++;
-      return;
-    }
+  private add(row: number, machine: MachineId, event: EventDescription | undefined, key: string | undefined): void {
     const previous = this.cluster;
     this.refresh(machine, this.trace.kind[row] === TRACE_FAULT);
     const { roles, data } = describeChanges(previous, this.cluster, event?.effect === 'dropped');
@@ -149,17 +162,20 @@ export class Recorder {
 
   private refresh(machine: MachineId, isFault: boolean): void {
     const { state, cluster, pictures } = this;
-    const name = state.nodes[machine];
+    const isComplete = isFault || state.nodes.length !== pictures.length;
+    const isSmall = state.nodes.length <= MAX_NODES_TO_REFRESH;
+    const nodes = state.nodes.map((name, i) => {
+      const old = cluster.nodes[i];
+      if (i === machine) return this.inspect(name, i);
+      // A node that stays down is the most costly to inspect, because its state is read from disk.
+      const mayDiffer = old === undefined || isComplete || (isSmall && !(isDown(old) && state.world.machines[i]?.up === false));
+      return mayDiffer ? nodeOverview(state, name, i) : old;
+    });
     const nowUs = this.trace.atUs[this.lastRow] as number;
-    if (isFault || state.nodes.length <= MAX_NODES_TO_REFRESH || state.nodes.length !== pictures.length) {
-      this.cluster = { ...buildClusterOverview(state, this.texts), nowUs };
-      this.pictures = this.cluster.nodes.map(pictureOf);
-    } else if (name === undefined) this.cluster = { ...cluster, nowUs, staleValues: findStaleValues(state, cluster.nodes) };
-    else {
-      const node = nodeOverview(state, name, machine);
-      const nodes = cluster.nodes.with(machine, node);
-      this.cluster = { ...cluster, nowUs, nodes, staleValues: findStaleValues(state, nodes) };
-      this.pictures = pictures.with(machine, pictureOf(node));
-    }
+    this.cluster =
+      isComplete || isSmall
+        ? { ...buildClusterOverview(state, this.texts, nodes), nowUs }
+        : { ...cluster, nowUs, nodes, staleValues: findStaleValues(state, nodes) };
+    this.pictures = nodes.map((node, i) => (node === cluster.nodes[i] ? (pictures[i] as string) : pictureOf(node)));
   }
 }

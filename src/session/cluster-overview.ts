@@ -10,10 +10,13 @@ import { findStaleValues } from './stale-values.ts';
 import type { SessionState } from './state.ts';
 
 /** Summarizes the cluster for display. `texts` maps command numbers to their text. */
-export function buildClusterOverview(state: SessionState, texts: ReadonlyMap<number, string>): ClusterOverview {
+export function buildClusterOverview(
+  state: SessionState,
+  texts: ReadonlyMap<number, string>,
+  nodes: readonly NodeOverview[] = state.nodes.map((name, i) => nodeOverview(state, name, i)),
+): ClusterOverview {
   const sides = partitionSidesOf(state);
   const cutBy = sides.length > 1 ? latestPartitionCommand(state) : 0;
-  const nodes = state.nodes.map((name, i) => nodeOverview(state, name, i));
   return {
     system: state.system.name,
     title: state.system.title,
@@ -87,6 +90,12 @@ function machineOf(state: SessionState, machineId: MachineId): Machine {
  * in.
  */
 export function inspectNode(state: SessionState, machineId: MachineId): NodeState {
+  const found = inspectExceptDetails(state, machineId);
+  return { ...found, details: found.details.map(([name, value]) => [substituteNodeNames(state, name), substituteNodeNames(state, value)]) };
+}
+
+/** Leaves the references in `details`, which an overview does not show. */
+function inspectExceptDetails(state: SessionState, machineId: MachineId): NodeState {
   const found = state.system.inspect(machineOf(state, machineId), state.world.config as object, state.world.machines, state.world.nowUs);
   const { note } = found;
   return {
@@ -95,7 +104,6 @@ export function inspectNode(state: SessionState, machineId: MachineId): NodeStat
       entry.version === undefined ? entry : { ...entry, version: substituteNodeNames(state, entry.version) },
     ),
     stats: found.stats.map(([name, value]) => [name, substituteNodeNames(state, value)]),
-    details: found.details.map(([name, value]) => [substituteNodeNames(state, name), substituteNodeNames(state, value)]),
     ...(note === undefined ? {} : { note: substituteNodeNames(state, note) }),
   };
 }
@@ -113,7 +121,7 @@ export function nodeConditionOf(node: Machine): NodeOverview['condition'] {
 
 export function nodeOverview(state: SessionState, name: string, machineId: MachineId): NodeOverview {
   const node = machineOf(state, machineId);
-  const nodeState = inspectNode(state, machineId);
+  const nodeState = inspectExceptDetails(state, machineId);
   const unread = nodeState.entries.filter((held) => held.notYetVisible === true);
   // A fallback node may hold the same value for several replicas.
   const hints = [...new Map(nodeState.hints?.map((hint) => [JSON.stringify(hint), hint])).values()];

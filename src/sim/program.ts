@@ -39,6 +39,8 @@ export interface ProcessSpec {
   readonly exitHookOf?: string;
   /** Marks a layer that the system is built on, which `play` leaves out while it works normally. */
   readonly isLowerLayer?: true;
+  /** Set if its handlers never change a role, value or pod, so that `play` need not check. */
+  readonly leavesPictureUnchanged?: true;
   /** What its leader is called, if the system has other leaders too. Defaults to `leader`. */
   readonly leaderTitle?: string;
   /** Selects this process's part of the cluster configuration. Defaults to all of it. */

@@ -102,8 +102,11 @@ function describeCache({ ready, rv, watchLostUs, cacheDroppedUs }: ApiServerStat
 
 /** Returns the Deployments and StatefulSets stored on an etcd member. */
 function workloadsOf(etcd: StoreState | undefined): readonly StoredObject<Workload>[] {
-  const found = [...(etcd?.store.keys.map ?? [])].filter(([key]) => /^(deployments|statefulsets)\/[^/]+$/.test(key));
-  return found.map(([key, kv]) => decodeObject(key, kv) as StoredObject<Workload>).sort((x, y) => compareCodeUnits(x.key, y.key));
+  const found: StoredObject<Workload>[] = [];
+  etcd?.store.keys.map.forEach((kv, key) => {
+    if (/^(deployments|statefulsets)\/[^/]+$/.test(key)) found.push(decodeObject(key, kv) as StoredObject<Workload>);
+  });
+  return found.sort((x, y) => compareCodeUnits(x.key, y.key));
 }
 
 /** Reports a pod count for each of `workloadNames`, even if it is zero on this worker. */

@@ -40,7 +40,13 @@ export const redis: System = {
   program: {
     processes: [
       { name: 'redis', process: server, timers: redisTimers, silenceUs: 60_000_000 },
-      { name: 'sentinel', process: sentinel, timers: sentinelTimers, runsOn: (_machine, config) => (config as RedisConfig).sentinel },
+      {
+        name: 'sentinel',
+        process: sentinel,
+        timers: sentinelTimers,
+        leavesPictureUnchanged: true,
+        runsOn: (_machine, config) => (config as RedisConfig).sentinel,
+      },
     ],
     client: { name: 'client', process: redisClient, timers: clientTimers },
     periodUs: 2_000_000,
