@@ -13,6 +13,7 @@ import { inputLatencyBenchmark } from './suites/input-latency.ts';
 import { kubernetesBenchmark } from './suites/kubernetes.ts';
 import { lessonsBenchmark } from './suites/lessons.ts';
 import { linearizabilityBenchmark } from './suites/linearizability.ts';
+import { measureEviction, playBenchmark } from './suites/play.ts';
 import { practiceBenchmark } from './suites/practice.ts';
 import { presentationBenchmark } from './suites/presentation.ts';
 import { responsivenessBenchmark } from './suites/responsiveness.ts';
@@ -29,6 +30,7 @@ const benchmarks: readonly Benchmark[] = [
   huntBenchmark,
   idleClusterBenchmark,
   kubernetesBenchmark,
+  playBenchmark,
   inputLatencyBenchmark,
   lessonsBenchmark,
   clusterSizeBenchmark,
@@ -42,10 +44,11 @@ const benchmarks: readonly Benchmark[] = [
 
 type Task = Pick<Benchmark, 'name' | 'title' | 'run'>;
 
-const USAGE = `Usage: npm run bench                      headline ratios
-       npm run bench -- NAME[:PART,...]   one or more suites in full
-       npm run bench -- --all             every suite in full
-       npm run bench -- --against DIR     compare with another built checkout
+const USAGE = `Usage: npm run bench                        headline ratios
+       npm run bench -- NAME[:PART,...]     one or more suites in full
+       npm run bench -- --all               every suite in full
+       npm run bench -- --against DIR       compare with another built checkout
+       npm run bench -- --against DIR play  the same, for a Kubernetes eviction and its diagram
 
 Suites:
 ${benchmarks.map(({ name, title }) => `  ${name.padEnd(12)}${title}`).join('\n')}`;
@@ -68,14 +71,15 @@ function selectSuite(arg: string): Task {
 }
 
 function selectTasks(args: readonly string[]): readonly Task[] {
-  const [first, directory] = args;
+  const [first, directory, suite] = args;
   if (first === undefined) return benchmarks.flatMap(({ name, title, headline }) => (headline ? [{ name, title, run: headline }] : []));
   if (first === '--all' && args.length === 1) return benchmarks;
-  if (first === '--against' && directory !== undefined && args.length === 2) {
+  if (first === '--against' && directory !== undefined && args.length === (suite === 'play' ? 3 : 2)) {
     // npm changes to the package root and records the caller's directory in INIT_CWD.
     const other = resolve(process.env['INIT_CWD'] ?? '.', directory);
     requireBuild(other);
-    return [{ name: 'against', title: `This checkout (new) : ${other} (old)`, run: () => compareCheckouts(process.cwd(), other) }];
+    const compare = suite === 'play' ? measureEviction : compareCheckouts;
+    return [{ name: 'against', title: `This checkout (new) : ${other} (old)`, run: () => compare(process.cwd(), other) }];
   }
   return args.some((arg) => arg.startsWith('-')) ? fail(USAGE) : args.map(selectSuite);
 }
