@@ -206,6 +206,8 @@ describe('the library', () => {
        check(c.history());
        export const leader: boolean | undefined = c.run('show').cluster?.nodes[0].leader;`,
     );
+    const page = readFileSync(join(consumerProject, 'node_modules/cap-tutor/chapters/reference/library.md'), 'utf8');
+    writeFileSync(join(consumerProject, 'first-example.mts'), /^```js\n(.*?)^```/ms.exec(page)?.[1] ?? expect.unreachable());
     const compile = (): SpawnSyncReturns<string> =>
       runProcess(process.execPath, [join(PROJECT_ROOT, 'node_modules/typescript/bin/tsc'), '-p', '.'], consumerProject);
     expect(compile().stdout).toBe('');

@@ -11,7 +11,10 @@ export function didYouMean(typed: string, known: Iterable<string>): string | und
   // and costs two. A single letter is one edit from any other, so it may differ only in case.
   let bestDistance = word.length < 2 ? 1 : Math.max(word.length >= 4 ? 2 : 1, Math.floor(word.length / 3)) + 1;
   for (const candidate of known) {
-    const d = candidate.toLowerCase().startsWith(word) && word.length >= 2 ? 1 : distance(word, candidate.toLowerCase());
+    const lower = candidate.toLowerCase();
+    const edits = lower.startsWith(word) && word.length >= 2 ? 1 : distance(word, lower);
+    // Swapped letters are more likely than two other edits: `dealy` is `delay`, not `heal`.
+    const d = edits === 2 && word.length >= 4 && isMisspelling(word, lower) ? 1.5 : edits;
     if (d < bestDistance) {
       bestDistance = d;
       best = candidate;

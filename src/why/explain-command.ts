@@ -28,6 +28,7 @@ export function explainCommand(input: CommandToExplain): Explanation {
     ...explainLostMessages(builder, lost),
     ...explainClusterEvents(builder, first, last, input.fromUs),
     ...(fault === undefined ? listFinishedOperations(builder, input, first, last) : []),
+    ...(input.dataChanges ?? []).map((change) => tree(line(change))),
   ];
   const title = headline(input, fault !== undefined, roots.length);
   return {

@@ -108,6 +108,8 @@ export interface CommandToExplain extends TraceContext {
   readonly fromUs: number;
   /** The time at which the command finished. */
   readonly toUs: number;
+  /** How the replicas' data changed during a wait. */
+  readonly dataChanges?: readonly string[];
 }
 
 export interface Explanation {

@@ -162,6 +162,12 @@ function parseNodes(reader: ArgumentReader, option: StatementOption | undefined,
 function parseNodeNames(words: readonly WordToken[]): readonly string[] | Problem {
   const names: string[] = [];
   for (const word of words) {
+    if (/^\d+$/.test(word.text) && words.length === 1)
+      return new Problem(
+        `"${clipInput(word.text)}" is not a valid node name`,
+        `to choose the number of nodes, write nodes=${clipInput(word.text)}`,
+        sourceSpanOf(word),
+      );
     const problem = validateName(word, 'node');
     if (problem !== undefined) return problem;
     if (word.text === 'you')

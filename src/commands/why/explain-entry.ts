@@ -20,6 +20,7 @@ import {
   type SourceWrite,
 } from '../../why/index.ts';
 import { findOutcomeInTrace, traceSession } from '../inspect/trace-context.ts';
+import { describeDataChanges } from './data-changes.ts';
 import { isLostWrite, reflectsWrite, replicaValuesAt } from './replica-values.ts';
 import { verifyCauses } from './verified-causes.ts';
 import { NO_SUGGESTIONS, renderSuggestions, suggestVerifiedRemedies } from './verified-remedies.ts';
@@ -70,7 +71,10 @@ function renderExplanation({ summary, headline, roots, gaps }: Explanation, prop
 function* explainFaultOrWait(context: CommandContext, entry: TimelineEntry): Generator<void, Explanation> {
   const { traceContext } = yield* traceSession(context, { traceInFull: [], maxEvents: SURROUNDING_EVENTS });
   const fromUs = entry.prev?.endUs ?? 0;
-  return explainCommand({ ...traceContext, n: entry.n, text: context.session.commandTexts.get(entry.n) ?? '', fromUs, toUs: entry.endUs });
+  const input = { ...traceContext, n: entry.n, text: context.session.commandTexts.get(entry.n) ?? '', fromUs, toUs: entry.endUs };
+  const explanation = explainCommand(input);
+  if (explanation.roots.length > 0 || entry.command.group !== 'time') return explanation;
+  return explainCommand({ ...input, dataChanges: yield* describeDataChanges(context, entry) });
 }
 
 function* explainClientOperation(

@@ -3,6 +3,7 @@ import { clipInput } from '../../core/text.ts';
 import { parseLine } from '../../lang/parse.ts';
 import { originalTextOf, type Statement, type WordToken } from '../../lang/statement.ts';
 import type { System } from '../../systems/index.ts';
+import { inspectNode } from '../cluster-overview.ts';
 import type { ResolvedStatement } from '../command.ts';
 import type { SessionState } from '../state.ts';
 import type { ParseScope } from '../types.ts';
@@ -28,10 +29,12 @@ export function resolveWithTools(
   const written = originalTextOf(typed);
   const prefix = CLIENT_PREFIX.exec(written)?.[0] ?? '';
   const [client = state.currentClient, home] = prefix.match(/[\w./-]+/g) ?? [];
+  const homeName = home ?? scope.nodes?.[0] ?? state.name(state.clients.get(client)?.home ?? 0);
   const caller = {
     client,
     nodes,
-    home: home ?? scope.nodes?.[0] ?? state.name(state.clients.get(client)?.home ?? 0),
+    home: homeName,
+    substitute: scope.nodes === undefined ? findSubstitute(state, homeName) : undefined,
     at: AT_NODE.exec(written)?.[1],
   };
   const translation = translateCommand(written.slice(prefix.length).replace(TOOL_PROMPT, '').replace(AT_NODE, ''), system, caller);
@@ -43,6 +46,14 @@ export function resolveWithTools(
   const resolved = isProblem(parsed) ? parsed : resolve(placeAt(parsed[0] as Statement, typed));
   if (isProblem(resolved)) return new Problem(`${resolved.what} (read as: ${clipInput(command, 100)})`, resolved.remedy, typed.place);
   return { ...resolved, written, tool: { typed, node, note: form.note, endpoints } };
+}
+
+/** If the node is down, returns the leader or else the first server that is up. */
+function findSubstitute(state: SessionState, node: string): string | undefined {
+  const { machines } = state.world;
+  if (machines[state.nodeId(node)]?.up !== false) return undefined;
+  const running = state.servers.filter((name) => machines[state.nodeId(name)]?.up === true);
+  return running.find((name) => inspectNode(state, state.nodeId(name)).leaderTerm !== undefined) ?? running[0];
 }
 
 /** Gives every token the position of the typed command, so that errors point at it. */

@@ -12,6 +12,8 @@ export interface Caller {
   readonly nodes: readonly string[];
   /** The node that the client is at. */
   readonly home: string;
+  /** The node to use if `home` is down and the command needs a running one. */
+  readonly substitute: string | undefined;
   /** The node given as `@node`. */
   readonly at: string | undefined;
 }
@@ -167,7 +169,13 @@ function applyForm(tool: Tool, form: ToolForm, given: Bindings, options: readonl
     named === undefined
       ? (caller.at ?? directory?.split('/').findLast((part) => caller.nodes.includes(part)))
       : nodeOfAddress(tool, named, hostPort, local);
-  const bindings: Bindings = { ...values, client: caller.client, node: local, ...(typeof host === 'string' ? { host, node: host } : {}) };
+  const bindings: Bindings = {
+    ...values,
+    client: caller.client,
+    node: local,
+    running: caller.substitute ?? local,
+    ...(typeof host === 'string' ? { host, node: host, running: host } : {}),
+  };
   if (source !== undefined) {
     const node = nodeOfAddress(tool, source, values['port'], typeof host === 'string' ? host : local);
     if (isProblem(node)) return node;

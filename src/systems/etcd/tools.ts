@@ -26,7 +26,7 @@ export const tools: readonly Tool[] = [
         runs: 'read health @<host> driver=etcdctl',
         note: 'The health check is a linearizable read of the key health.',
       },
-      { typed: 'endpoint status', runs: 'state <node>', note: STATE_VIEW_NOTE },
+      { typed: 'endpoint status', runs: 'state <running>', note: STATE_VIEW_NOTE },
       { typed: 'endpoint status|health --cluster', runs: 'show', note: STATE_VIEW_NOTE },
       { typed: 'member list', runs: 'show', note: STATE_VIEW_NOTE },
       { typed: 'member add <name>', runs: 'member add <name> @<host>' },

@@ -39,7 +39,7 @@ export const tools: readonly Tool[] = [
       { typed: 'SELECT pg_wal_replay_pause()', runs: 'pg_wal_replay_pause <node>' },
       { typed: 'SELECT pg_wal_replay_resume()', runs: 'pg_wal_replay_resume <node>' },
       { typed: 'SELECT pg_is_in_recovery()', runs: 'state <node>', note: STATE_VIEW_NOTE },
-      { typed: 'SELECT * FROM pg_stat_replication', runs: 'state <node>', note: STATE_VIEW_NOTE },
+      { typed: 'SELECT * FROM pg_stat_replication', runs: 'state <running>', note: STATE_VIEW_NOTE },
       {
         typed: 'INSERT INTO kv [(k, v)] VALUES (<key>, <value>) ON CONFLICT (k) DO UPDATE SET v = EXCLUDED.v',
         runs: 'set <key> <value> @<host>',
