@@ -43,7 +43,7 @@ test('a design puzzle can be retried with the keyboard alone', async () => {
   const page = await openAt('one-may-die');
   await button(page.getByRole('group', { name: 'write', exact: true }), 'one').press('Enter');
   await page.keyboard.press('Enter');
-  expect(await feedback(page, false)).toContain('Choose again.');
+  expect(await feedback(page, false)).toContain('Start over to try again.');
   await page.keyboard.type('22');
   expect(await feedback(page, true)).toBe('✓ Correct.');
   expect(await page.getByRole('main').getByRole('button', { pressed: true, name: 'quorum' }).count()).toBe(2);
