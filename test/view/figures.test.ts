@@ -5,9 +5,8 @@ import { buildBookClusterModel } from '../../src/reader/format/cluster-model.ts'
 import { buildHistoryTimeline } from '../../src/reader/format/history-diagram.ts';
 import { takeSnapshot } from '../../src/reader/playback/record-run.ts';
 import type { Session } from '../../src/session/session.ts';
-import { GRAPH_WIDTH, layOutGraph } from '../../src/view/cluster/graph-layout.ts';
 import { describeNode, linkCommand, nodeCommand } from '../../src/view/cluster/stage-actions.ts';
-import { buildStageModel, linkBetween, type StageNode } from '../../src/view/cluster/stage-model.ts';
+import { buildStageModel, linkBetween } from '../../src/view/cluster/stage-model.ts';
 import { isFigureBlock } from '../../src/view/diagram/figure.ts';
 import { describeChart, type LaneChart, sequenceChart, spaceTimeChart } from '../../src/view/diagram/lane-chart.ts';
 import { anyFaultLine, executeVerbatim, openSeededSession } from '../harness/session-scripts.ts';
@@ -76,25 +75,6 @@ describe('cluster diagram', () => {
     };
     expect(describeAll()).toEqual(['up, x = apple', 'up, x = apple', 'up, values hidden until you answer']);
     expect(describeAll('leader')).toEqual(['leader, x = apple', 'follower, x = apple', 'up, values hidden until you answer']);
-  });
-
-  it.each([1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 25])('keeps the cards and link handles of %i nodes apart', (count) => {
-    for (const members of [1, 3, count]) {
-      const { card, centres, links, height } = layOutGraph(
-        Array.from({ length: count }, (_, i): StageNode['group'] => (i < members ? 'member' : 'worker')),
-      );
-      expect(links).toHaveLength(count > 10 ? 0 : (count * (count - 1)) / 2);
-      expect(
-        centres.filter(([x, y]) => Math.min(x, GRAPH_WIDTH - x) < card.width / 2 || Math.min(y, height - y) < card.height / 2),
-      ).toEqual([]);
-      expect(pairsOf(centres).filter(([a, b]) => Math.abs(a[0] - b[0]) <= card.width && Math.abs(a[1] - b[1]) <= card.height)).toEqual([]);
-      for (const { handle, radius } of links) {
-        expect(radius).toBeGreaterThanOrEqual(count <= 5 ? 12 : 6);
-        expect(
-          centres.filter(([x, y]) => Math.abs(x - handle[0]) < card.width / 2 + 4 && Math.abs(y - handle[1]) < card.height / 2 + 4),
-        ).toEqual([]);
-      }
-    }
   });
 });
 

@@ -45,6 +45,18 @@ export function promptTarget(state: BookState): CommandTarget {
 }
 
 /**
+ * Extends the command of a click on the diagram, so that its consequences are played. Extra time
+ * could change the result of an exercise, or show the answer to an open question.
+ */
+export function withAftermath(state: BookState, command: string): string {
+  const { reading, link } = state;
+  const part = currentInteractivePart(reading);
+  const isQuestionOpen =
+    part !== undefined && !isPartFinished(reading, part) && (part.kind === 'exercise' || part.prediction !== undefined);
+  return link === undefined && (isQuestionOpen || promptTarget(state).kind === 'exercise') ? command : `${command}; settle; play`;
+}
+
+/**
  * Handles a submitted line as a book command, or else queues it for the sandbox or the current
  * exercise.
  */

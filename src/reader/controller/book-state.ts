@@ -172,6 +172,8 @@ export interface SandboxOrigin {
 export type BookEffect =
   /** Simulates a run. `prefetch-run` only fills the cache and dispatches no action. */
   | { readonly type: 'record-run' | 'prefetch-run'; readonly scene: Scene; readonly run: RunPart }
+  /** Finds the steps of a finished example that is not a `cap play` block. */
+  | { readonly type: 'find-play'; readonly scene: Scene; readonly run: RunPart; readonly recording: RunRecording }
   | { readonly type: 'compare'; readonly comparisonPart: ComparisonPart }
   | {
       readonly type: 'simulate-exercise';
@@ -233,6 +235,8 @@ export type UserAction =
   | { readonly type: 'close-overlay' }
   /** Shows the steps of an earlier `play` again. */
   | { readonly type: 'open-player'; readonly play: Play }
+  /** Opens the player on a finished example, without a sandbox. */
+  | { readonly type: 'play-example'; readonly run: RunPart }
   | PlayerAction
   /** Closes the topmost open view, such as an overlay or the sandbox panel. */
   | { readonly type: 'dismiss' };
@@ -245,6 +249,7 @@ export type BookAction =
   /** An animation tick, with the elapsed real time. */
   | { readonly type: 'tick'; readonly ms: number }
   | { readonly type: 'run-recorded'; readonly run: RunPart; readonly recording: RunRecording }
+  | { readonly type: 'play-found'; readonly run: RunPart; readonly play: Play }
   | { readonly type: 'comparison-loaded'; readonly comparisonPart: ComparisonPart; readonly comparison: NodeComparison }
   /** `isLoading` is true if the page requested the simulation, and false if an answer did. */
   | {

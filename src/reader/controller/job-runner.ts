@@ -1,8 +1,9 @@
 import type { Question } from '../../book/exercises/generator.ts';
 import type { ClientAccess, ClusterReport, ExerciseCluster } from '../../book/exercises/interaction.ts';
+import { playBlockCommand } from '../../book/run/play.ts';
 import { chapterSessionFactory } from '../../book/run/section-setup.ts';
 import type { Chapter, SessionFactory, Task } from '../../book/types.ts';
-import type { Problem } from '../../core/problem.ts';
+import { isProblem, type Problem } from '../../core/problem.ts';
 import { assertDefined, unreachable } from '../../core/unreachable.ts';
 import type { FileAccess, SessionApi } from '../../session/types.ts';
 import { styled, textBlock } from '../../view/block.ts';
@@ -173,6 +174,8 @@ export class JobRunner {
       case 'record-run':
       case 'prefetch-run':
         return this.play(job.scene, job.run, job.type === 'record-run');
+      case 'find-play':
+        return this.findPlay(job);
       case 'draw-question':
       case 'prefetch-question':
         return this.drawQuestion(job.request, job.type === 'draw-question');
@@ -202,6 +205,12 @@ export class JobRunner {
     this.scenes.set(scene, runner);
     const recording = yield* runner.play(run);
     if (shouldDispatch) this.dispatch({ type: 'run-recorded', run, recording });
+  }
+
+  private *findPlay({ scene, run, recording: { steps } }: JobOf<'find-play'>): Task<void> {
+    const session = yield* new SceneRunner(scene, this.open).createSandbox(run, steps.length);
+    const play = yield* playBlockCommand(session, steps, 'last');
+    this.dispatch(isProblem(play) ? { type: 'notice', text: 'This example has no steps to play.' } : { type: 'play-found', run, play });
   }
 
   private *drawQuestion(request: QuestionRequest, shouldDispatch: boolean): Task<void> {

@@ -1,7 +1,9 @@
 import { findPlay } from '../../view/play/captions.ts';
+import type { Play } from '../../view/view-model.ts';
 import { forwardAction, openPlayer, type PlayerAction, reducePlayer } from '../playback/player.ts';
-import { revealAfterPlay } from '../state/reader-state.ts';
-import type { BookAction, BookState } from './book-state.ts';
+import type { RunPart } from '../state/page-parts.ts';
+import { revealAfterPlay, revealedParts, runStateOf, withRunState } from '../state/reader-state.ts';
+import { type BookAction, type BookState, type ReducerResult, withoutEffects } from './book-state.ts';
 
 /** While the player is open, the actions that would move through the page move through its steps. */
 export function redirectToPlayer({ player, overlay }: BookState, action: BookAction): BookAction {
@@ -15,6 +17,23 @@ export function applyPlayerAction(state: BookState, action: PlayerAction): BookS
   if (state.player === undefined) return state;
   const player = reducePlayer(state.player, action);
   return { ...state, player, reading: player === undefined ? revealAfterPlay(state.reading, state.player.play) : state.reading };
+}
+
+/** An example's steps are found when they are first asked for, and then kept in its recording. */
+export function playExample(state: BookState, run: RunPart): ReducerResult {
+  const { recording, state: runState } = runStateOf(state.reading, run);
+  const scene = state.reading.scenes[state.reading.scene];
+  if (runState !== 'done' || recording === undefined || scene === undefined) return withoutEffects(state);
+  if (recording.play !== undefined) return withoutEffects(showExamplePlay(state, run, recording.play));
+  return { state, effects: [{ type: 'find-play', scene, run, recording }] };
+}
+
+export function showExamplePlay(state: BookState, run: RunPart, play: Play): BookState {
+  const { recording } = runStateOf(state.reading, run);
+  // The reader may have left the page while the steps were being found.
+  if (recording === undefined || !revealedParts(state.reading).includes(run)) return state;
+  const reading = withRunState(state.reading, run, { recording: { ...recording, play }, isPlayed: true });
+  return { ...state, reading, player: openPlayer(play) };
 }
 
 /** The actions with which the reader turns to something else. */

@@ -29,7 +29,7 @@ import { closeLink, closeLinkOnReturn, openLink } from './link-sandbox.ts';
 import { effectsForNewParts } from './load-parts.ts';
 import { dismiss, followLink, tryExample } from './navigation.ts';
 import { moveOverlaySelection, openOverlayItem } from './overlays.ts';
-import { applyPlayerAction, closePlayerFor, openPlayerOnOutput, redirectToPlayer } from './player.ts';
+import { applyPlayerAction, closePlayerFor, openPlayerOnOutput, playExample, redirectToPlayer, showExamplePlay } from './player.ts';
 import { announceDueSkills, gradePractice, isLookingUp, showQuestion, startPractice } from './practice.ts';
 import { showProgress, showSearch } from './reference-pages.ts';
 import { followReviewChapter, showReview } from './review.ts';
@@ -70,6 +70,8 @@ function applyAction(state: BookState, action: BookAction): ReducerResult {
       return withoutEffects({ ...state, reading: advancePlayback(state.reading, action.ms) });
     case 'run-recorded':
       return withoutEffects({ ...state, reading: withRunRecording(state.reading, action.run, action.recording) });
+    case 'play-found':
+      return withoutEffects(showExamplePlay(state, action.run, action.play));
     case 'comparison-loaded':
       return withoutEffects({
         ...state,
@@ -152,6 +154,8 @@ function applyUserAction(state: BookState, action: UserAction): ReducerResult {
       return withoutEffects({ ...state, overlay: undefined });
     case 'open-player':
       return withoutEffects({ ...state, player: openPlayer(action.play) });
+    case 'play-example':
+      return playExample(state, action.run);
     case 'step-player':
     case 'seek-player':
     case 'toggle-player':

@@ -1,6 +1,7 @@
 import { capitalize } from '../../core/text.ts';
 import type { Line } from '../../view/block.ts';
 import type { BookState } from '../controller/book-state.ts';
+import { isLastStep } from '../playback/player.ts';
 import type { PracticeRound } from '../practice/round.ts';
 import { isRoundOver } from '../practice/round.ts';
 import { teachingSection } from '../practice/skills.ts';
@@ -79,7 +80,8 @@ export interface NextStepButton {
 }
 
 /** Returns undefined at the end of the book. */
-export function nextStepButton({ reading, chapters, chapter, reviewing, practice }: BookState): NextStepButton | undefined {
+export function nextStepButton({ reading, chapters, chapter, reviewing, practice, player }: BookState): NextStepButton | undefined {
+  if (player !== undefined) return { label: isLastStep(player) ? 'Continue' : 'Next step', passes: false };
   const next = nextEnterAction(reading);
   switch (next.action) {
     case 'prediction':

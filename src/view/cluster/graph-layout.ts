@@ -1,155 +1,241 @@
-import type { StageNode } from './stage-model.ts';
+import { type Box, boxAround, cheapest } from './graph-geometry.ts';
 
-// The geometry of the graphical cluster diagram. It depends only on which machines exist, so no
-// fault or value moves a node.
+// Places the nodes of the graphical cluster diagram. Each side of a partition is a region. Its
+// members form a ring or, if there is a lower tier such as workers, rows above that tier.
 
-export const GRAPH_WIDTH = 360;
-/** A larger cluster is drawn as a grid without links. */
-const MAX_LINKED_NODES = 10;
-/** With more links than this, the diagram is crowded. */
-export const MAX_SPARSE_LINKS = 10;
-const MARGIN = 9;
-const MAX_HANDLE_RADIUS = 20;
-
-export type Point = readonly [x: number, y: number];
-
-export interface CardSize {
-  readonly width: number;
-  readonly height: number;
-  readonly valueLines: number;
-}
-
-/** A quadratic Bézier curve between two nodes, which are given by index. */
-interface Curve {
-  readonly ends: readonly [number, number];
-  readonly points: readonly [start: Point, control: Point, end: Point];
-}
-
-export interface GraphLink extends Curve {
-  /** The centre of the link's click target, which overlaps no other link's. */
-  readonly handle: Point;
-  readonly radius: number;
-  /** The curve's direction at the handle, as a unit vector. */
-  readonly direction: Point;
+export interface GraphContent {
+  /** A client is among these if a partition has put it on a side. */
+  readonly nodes: readonly { readonly name: string; readonly side: number; readonly isLower: boolean; readonly height: number }[];
+  /** Clients that are on no side are drawn above all regions. */
+  readonly clients: readonly string[];
 }
 
 export interface GraphLayout {
+  readonly width: number;
   readonly height: number;
-  readonly card: CardSize;
-  readonly centres: readonly Point[];
-  readonly links: readonly GraphLink[];
+  /** The cards of the nodes and clients, by name. */
+  readonly boxes: ReadonlyMap<string, Box>;
+  /** One for each side. A healthy cluster has a single region. */
+  readonly regions: readonly (Box & { readonly side: number })[];
+  /** The lines between regions, as boxes without width or without height. */
+  readonly dividers: readonly Box[];
+  /** The top edges of both tiers, if there are two and they span the picture. */
+  readonly tierTops: readonly number[];
+  /** The row of clients counts as half a row. */
+  readonly rowCount: number;
 }
 
-const cardSize = (width: number, valueLines: number): CardSize => ({ width, height: 30 + 15 * valueLines, valueLines });
+/** A larger cluster is drawn as a grid without links. */
+export const MAX_LINKED_NODES = 10;
 
-/** The positions of one to five nodes: the `x` of each card's centre and its top. */
-// biome-ignore format: one polygon per line
-const POLYGONS: readonly (readonly [CardSize, ...Point[]])[] = [
-  [cardSize(200, 3), [180, 0]],
-  [cardSize(140, 3), [73, 0], [287, 0]],
-  [cardSize(140, 2), [73, 0], [287, 0], [180, 108]],
-  [cardSize(136, 2), [71, 0], [289, 0], [289, 116], [71, 116]],
-  [cardSize(116, 1), [61, 82], [180, 0], [299, 82], [256, 172], [104, 172]],
-];
+const CARD_WIDTH = { min: 108, max: 168 };
+const COLUMN_GAP = { min: 26, max: 150 };
+const ROW_GAP = { min: 36, max: 96 };
+const GRID_GAP = 14;
+const CLIENT = { width: 170, height: 28, gap: 32 };
+const REGION = { padding: 10, title: 28, gap: 22 };
+/** Room for a link that has to go around a card. */
+const DETOUR = 22;
+const SCALES = [1.7, 1.6, 1.5, 1.4, 1.3, 1.2, 1.1, 1, 0.95, 0.9, 0.85];
+const MIN_SCALE = 0.8;
+/** A picture is magnified only as far as it keeps this width. */
+const ROOMY_WIDTH = 600;
 
-export function layOutGraph(groups: readonly StageNode['group'][]): GraphLayout {
-  const polygon = POLYGONS[groups.length - 1];
-  if (polygon === undefined) return groups.length <= MAX_LINKED_NODES ? layOutColumns(groups) : layOutGrid(groups.length);
-  const [card, ...tops] = polygon;
-  return assemble(card, tops, (a, b) => straightLink(a, b, card));
+type Rows = readonly (readonly string[])[];
+
+interface Side {
+  readonly side: number;
+  /** The names of the upper tier, and then of the lower one if the cluster has both. */
+  readonly tiers: readonly (readonly string[])[];
 }
 
-/** Two columns with the links between them. Members get their own column if both groups fit. */
-function layOutColumns(groups: readonly StageNode['group'][]): GraphLayout {
-  const card = cardSize(groups.length > 7 ? 104 : 118, 1);
-  const members = groups.findIndex((group) => group !== 'member');
-  const fits =
-    members > 0 &&
-    (groups.includes('worker') || groups.length - members > 1) &&
-    Math.max(members, groups.length - members) <= MAX_LINKED_NODES / 2;
-  const left = fits ? members : Math.ceil(groups.length / 2);
-  const right = groups.length - left;
-  const rows = Math.max(left, right);
-  const step = card.height + (rows > 4 ? 12 : 26);
-  const x = card.width / 2 + 3;
-  const tops = groups.map(
-    (_, i): Point => (i < left ? [x, (i + (rows - left) / 2) * step] : [GRAPH_WIDTH - x, (i - left + (rows - right) / 2) * step]),
-  );
-  const inward = ([px, py]: Point, by: number): Point => [px < GRAPH_WIDTH / 2 ? px + by : px - by, py];
-  return assemble(card, tops, (a, b) => {
-    if (rows <= 4 && a[0] === b[0] && b[1] - a[1] === step) return straightLink(a, b, card);
-    const [start, end] = [inward(a, card.width / 2), inward(b, card.width / 2)];
-    return [start, inward(interpolate(start, end, 0.5), a[0] === b[0] ? Math.abs(a[1] - b[1]) * 0.45 : 0), end];
+/** A side whose tiers are arranged in rows of at most `columns` cards. */
+interface ArrangedSide {
+  readonly side: number;
+  readonly columns: number;
+  readonly tiers: readonly Rows[];
+}
+
+/** The height that a picture asks for at a width, and the least at which it is still readable. */
+export function graphHeights(content: GraphContent, width: number): { readonly preferred: number; readonly least: number } {
+  const heightAt = (scale: number, extraGap: number): number => Math.ceil(layOutGraph(content, width / scale, extraGap).height * scale);
+  return { preferred: heightAt(Math.min(Math.max(1, width / (1.2 * ROOMY_WIDTH)), 1.3), 10), least: heightAt(MIN_SCALE, 0) };
+}
+
+/** The largest picture that fits a frame, with its rows spread over the remaining height. */
+export function fitGraph(content: GraphContent, width: number, height: number): GraphLayout & { readonly scale: number } {
+  const fits = (scale: number): boolean =>
+    (scale <= 1 || width / scale >= ROOMY_WIDTH) && layOutGraph(content, width / scale).height * scale <= height + 1;
+  const scale = SCALES.find(fits) ?? MIN_SCALE;
+  const tight = layOutGraph(content, width / scale);
+  const spare = Math.max(0, height / scale - tight.height) / Math.max(1, tight.rowCount - 1);
+  return { ...layOutGraph(content, width / scale, Math.min(spare, ROW_GAP.max - ROW_GAP.min)), scale };
+}
+
+/** Puts the sides next to each other, unless stacking them saves height. */
+export function layOutGraph(content: GraphContent, width: number, extraGap = 0): GraphLayout {
+  const { nodes } = content;
+  const kinds = [false, true].filter((kind) => nodes.some(({ isLower }) => isLower === kind));
+  const sides = [...new Set(nodes.map(({ side }) => side))].map((side) => ({
+    side,
+    tiers: kinds.map((kind) => nodes.filter((node) => node.side === side && node.isLower === kind).map(({ name }) => name)),
+  }));
+  const abreast = Math.max(1, Math.floor((width + REGION.gap) / (CARD_WIDTH.min + 2 * REGION.padding + REGION.gap)));
+  // Stacking could put a worker above a control-plane node.
+  const choices = kinds.length > 1 ? [abreast] : [abreast, 1];
+  const perBand = cheapest(choices, (count) => placeBands(content, chunk(sides, count), width, 0).height);
+  return placeBands(content, chunk(sides, perBand), width, extraGap);
+}
+
+const chunk = <T>(items: readonly T[], size: number): readonly (readonly T[])[] =>
+  Array.from({ length: Math.ceil(items.length / size) }, (_, i) => items.slice(i * size, (i + 1) * size));
+
+const sum = (numbers: readonly number[]): number => numbers.reduce((total, n) => total + n, 0);
+
+/** Stacks the clients and the bands, each of which is a row of regions. */
+function placeBands(content: GraphContent, bands: readonly (readonly Side[])[], width: number, extraGap: number): GraphLayout {
+  const isSplit = bands.flat().length > 1;
+  const clients = content.clients.filter((client) => !content.nodes.some(({ name }) => name === client));
+  const step = Math.min(width / clients.length, 1.5 * CLIENT.width);
+  const clientBoxes = clients.map((name, i) => {
+    const x = width / 2 + (i - (clients.length - 1) / 2) * step;
+    return [name, boxAround([x, 2 + CLIENT.height / 2], Math.min(CLIENT.width, step - 6), CLIENT.height)] as const;
   });
+  // The title of a region adds to the gap below the clients.
+  let top = clients.length === 0 ? 0 : CLIENT.height + (isSplit ? CLIENT.gap / 2 : CLIENT.gap) + extraGap / 2;
+  const placed = bands.map((band) => {
+    const layout = placeBand(content, band, { top, width, extraGap, isSplit });
+    top = layout.height + REGION.gap;
+    return layout;
+  });
+  const between = placed.slice(0, -1).map(({ height }): Box => ({ x: 0, y: height + REGION.gap / 2, width, height: 0 }));
+  return {
+    width,
+    height: top - REGION.gap,
+    boxes: new Map([...clientBoxes, ...placed.flatMap(({ boxes }) => [...boxes])]),
+    regions: placed.flatMap(({ regions }) => regions),
+    dividers: [...between, ...placed.flatMap(({ dividers }) => dividers)],
+    tierTops: placed.length === 1 ? placed.flatMap(({ tierTops }) => tierTops) : [],
+    rowCount: sum(placed.map(({ rowCount }) => rowCount)) + (clients.length === 0 ? 0 : 0.5),
+  };
 }
 
-function layOutGrid(count: number): GraphLayout {
-  const card = cardSize(112, 1);
-  return assemble(
-    card,
-    Array.from({ length: count }, (_, i): Point => [60 + (i % 3) * 120, Math.floor(i / 3) * (card.height + 12)]),
-  );
+interface BandFrame {
+  readonly top: number;
+  readonly width: number;
+  readonly extraGap: number;
+  /** True if the picture has several regions, which then need padding and titles. */
+  readonly isSplit: boolean;
 }
 
-function assemble(card: CardSize, tops: readonly Point[], connect?: (a: Point, b: Point) => Curve['points']): GraphLayout {
-  const centres = tops.map(([x, y]): Point => [x, MARGIN + y + card.height / 2]);
-  const curves =
-    connect === undefined
-      ? []
-      : centres.flatMap((a, i) => centres.flatMap((b, j): Curve[] => (i < j ? [{ ends: [i, j], points: connect(a, b) }] : [])));
-  return { card, centres, links: placeHandles(curves), height: Math.max(0, ...tops.map(([, y]) => y)) + card.height + 2 * MARGIN };
-}
+/** Lays out the picture from `top` down to the end of one band. */
+function placeBand({ nodes, clients }: GraphContent, band: readonly Side[], { top, width, extraGap, isSplit }: BandFrame): GraphLayout {
+  const isGrid = nodes.length > MAX_LINKED_NODES;
+  const padding = isSplit ? REGION.padding : 2;
+  const rowGap = (isGrid ? GRID_GAP : ROW_GAP.min) + extraGap;
+  const room = width - (band.length - 1) * REGION.gap - band.length * 2 * padding;
+  const sides = shareColumns(band, room, isGrid);
+  const columns = sum(sides.map((side) => side.columns));
+  const columnWidth = (room - sum(sides.map((side) => gapsOf(side, isGrid)))) / columns;
+  // Cards take only part of any surplus, because messages need room between them.
+  const share = columns === sides.length ? 1 : nodes.length > 4 ? 0.45 : 0.65;
+  const cardWidth = Math.min(CARD_WIDTH.max, columnWidth, CARD_WIDTH.min + (columnWidth - CARD_WIDTH.min) * share);
 
-/** Candidate positions of a handle along its curve, in order of preference. */
-const HANDLE_POSITIONS = [0.5, 0.44, 0.56, 0.38, 0.62, 0.32, 0.68, 0.26, 0.74, 0.2, 0.8];
-const PLACEMENT_ROUNDS = 4;
+  const hasTiers = band.some(({ tiers }) => tiers.length > 1);
+  let bottom = top + (isSplit ? REGION.title : 8) + (hasTiers ? DETOUR : 0);
+  const tiers = (hasTiers ? [false, true] : [nodes[0]?.isLower]).map((kind, i) => {
+    const cardHeight = Math.max(...nodes.map(({ isLower, height }) => (isLower === kind ? height : 0)));
+    const tier = { top: bottom, cardHeight, rowCount: rowCountOf(sides, i) };
+    bottom += tier.rowCount * (cardHeight + rowGap);
+    return tier;
+  });
+  bottom += REGION.padding - rowGap;
 
-/** Repeatedly slides each handle along its curve, away from the other handles and curves. */
-function placeHandles(curves: readonly Curve[]): readonly GraphLink[] {
-  const handles = curves.map((curve) => ({ curve, t: 0.5, point: pointAt(curve, 0.5) }));
-  const clearance = (curve: Curve, point: Point): number =>
-    handles.reduce((min, other) => (other.curve === curve ? min : Math.min(min, distance(point, other.point))), 2 * MAX_HANDLE_RADIUS);
-  const crossingDistance = curves.length > MAX_SPARSE_LINKS ? 3 : 12;
-  const isAtCrossing = (curve: Curve, point: Point): boolean =>
-    curves.some((other) => other !== curve && distanceToChord(point, other) < crossingDistance);
-  for (let round = 0; round < PLACEMENT_ROUNDS; round++)
-    for (const handle of handles) {
-      let best = 0;
-      for (const t of HANDLE_POSITIONS) {
-        const point = pointAt(handle.curve, t);
-        const score = clearance(handle.curve, point) * (isAtCrossing(handle.curve, point) ? 0.5 : 1);
-        if (score > best) [best, handle.t, handle.point] = [score, t, point];
+  const boxes = new Map<string, Box>();
+  let left = 0;
+  const regions = sides.map((side) => {
+    const inner = side.columns * columnWidth + gapsOf(side, isGrid);
+    const region = { side: side.side, x: left, y: top, width: inner + 2 * padding, height: bottom - top };
+    for (const [t, tier] of tiers.entries()) {
+      const rows = side.tiers[t] ?? [];
+      for (const [r, row] of rows.entries()) {
+        const y = tier.top + (r + (tier.rowCount - rows.length) / 2) * (tier.cardHeight + rowGap) + tier.cardHeight / 2;
+        for (const [i, name] of row.entries()) {
+          const x = left + region.width / 2 + (i - (row.length - 1) / 2) * stepOf(rows, r, inner, cardWidth, isGrid);
+          boxes.set(name, boxAround([x, y], cardWidth, clients.includes(name) ? CLIENT.height : tier.cardHeight));
+        }
       }
     }
-  return handles.map(({ curve, t, point }) => {
-    const ahead = pointAt(curve, t + 0.01);
-    const length = distance(point, ahead);
-    return {
-      ...curve,
-      handle: point,
-      radius: clearance(curve, point) / 2,
-      direction: [(ahead[0] - point[0]) / length, (ahead[1] - point[1]) / length],
-    };
+    left += region.width + REGION.gap;
+    return region;
+  });
+  return {
+    width,
+    height: bottom,
+    boxes,
+    regions,
+    dividers: regions.slice(1).map(({ x, y, height }) => ({ x: x - REGION.gap / 2, y, width: 0, height })),
+    tierTops: hasTiers ? tiers.map((tier) => tier.top) : [],
+    rowCount: sum(tiers.map(({ rowCount }) => rowCount)),
+  };
+}
+
+const rowCountOf = (sides: readonly ArrangedSide[], tier: number): number =>
+  Math.max(...sides.map(({ tiers }) => tiers[tier]?.length ?? 0));
+
+/** The width that a side needs besides its cards. */
+function gapsOf({ columns, tiers }: ArrangedSide, isGrid: boolean): number {
+  if (isGrid) return (columns - 1) * GRID_GAP;
+  return columns === 1 && tiers.flat().length > 2 ? DETOUR : (columns - 1) * COLUMN_GAP.min;
+}
+
+/** Gives each side one column, and further ones to the tallest side for as long as they fit. */
+function shareColumns(band: readonly Side[], room: number, isGrid: boolean): readonly ArrangedSide[] {
+  const arrange = ({ side, tiers }: Side, limit: number): ArrangedSide => {
+    const isRing = !isGrid && tiers.length === 1;
+    const rows = tiers.map((names) => (isRing ? ringRows(names, limit) : chunk(names, limit)));
+    return { side, tiers: rows, columns: Math.max(...rows.flat().map((row) => row.length)) };
+  };
+  const fits = (sides: readonly ArrangedSide[]): boolean =>
+    sum(sides.map((side) => side.columns * CARD_WIDTH.min + gapsOf(side, isGrid))) <= room;
+  let sides = band.map((side) => arrange(side, 1));
+  for (let limit = 2; limit * CARD_WIDTH.min <= room; limit++) {
+    const heights = sides.map(({ tiers }) => tiers.flat().length);
+    for (const [i, side] of [...band.entries()].sort(([a], [b]) => (heights[b] ?? 0) - (heights[a] ?? 0))) {
+      const wider = sides.with(i, arrange(side, limit));
+      if (fits(wider)) sides = wider;
+    }
+  }
+  // A side needs no more columns than it takes to be as low as its neighbours.
+  const isLowEnough = ({ tiers }: ArrangedSide): boolean => tiers.every((rows, tier) => rows.length <= rowCountOf(sides, tier));
+  return band.map((side, i) => {
+    const options = Array.from({ length: sides[i]?.columns ?? 1 }, (_, fewer) => arrange(side, fewer + 1));
+    return options.find(isLowEnough) ?? arrange(side, options.length);
   });
 }
 
-const interpolate = ([ax, ay]: Point, [bx, by]: Point, t: number): Point => [ax + (bx - ax) * t, ay + (by - ay) * t];
+/** A clockwise ring: a top row, rows with one node on either side, and a bottom row. */
+function ringRows(names: readonly string[], columns: number): Rows {
+  const count = names.length;
+  if (columns === 1 || count <= 2) return chunk(names, columns);
+  if (count <= 4) return [names.slice(0, 2), names.slice(2).reverse()];
+  const bottom = Math.min(columns, Math.ceil((count - 2) / 2));
+  const middle = Math.ceil((count - 2 * bottom) / 2);
+  const top = count - 2 * middle - bottom;
+  return [
+    names.slice(0, top),
+    ...Array.from({ length: middle }, (_, i) => [...names.slice(count - 1 - i, count - i), ...names.slice(top + i, top + i + 1)]),
+    names.slice(top + middle, count - middle).reverse(),
+  ];
+}
 
-const distance = ([ax, ay]: Point, [bx, by]: Point): number => Math.sqrt((ax - bx) * (ax - bx) + (ay - by) * (ay - by));
-
-const distanceToChord = ([x, y]: Point, { points: [a, , b] }: Curve): number =>
-  Math.abs((b[0] - a[0]) * (y - a[1]) - (b[1] - a[1]) * (x - a[0])) / distance(a, b);
-
-const pointAt = ({ points: [start, control, end] }: Curve, t: number): Point =>
-  interpolate(interpolate(start, control, t), interpolate(control, end, t), t);
-
-const straightLink = (a: Point, b: Point, card: CardSize): Curve['points'] => [
-  edgePoint(a, b, card),
-  interpolate(a, b, 0.5),
-  edgePoint(b, a, card),
-];
-
-/** Where the line from a card's centre to `target` leaves the card. */
-function edgePoint(centre: Point, target: Point, { width, height }: CardSize): Point {
-  return interpolate(centre, target, Math.min(width / Math.abs(target[0] - centre[0]), height / Math.abs(target[1] - centre[1])) / 2);
+/** The distance between the centres of a row's cards. The middle rows of a ring are the widest. */
+function stepOf(rows: Rows, index: number, inner: number, cardWidth: number, isGrid: boolean): number {
+  const longest = Math.max(2, ...rows.map((row) => row.length));
+  const widest = (inner - cardWidth) / (longest - 1);
+  if (isGrid) return Math.min(widest, cardWidth + 2 * GRID_GAP);
+  if (rows.length < 3) return Math.min(widest, cardWidth + COLUMN_GAP.max);
+  const span = Math.min(inner - cardWidth, longest * (cardWidth + COLUMN_GAP.max / 2));
+  if (index > 0 && index < rows.length - 1) return span / Math.max(1, (rows[index]?.length ?? 0) - 1);
+  return Math.max(cardWidth + COLUMN_GAP.min, (span * 0.62) / (longest - 1));
 }

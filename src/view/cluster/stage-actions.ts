@@ -1,6 +1,6 @@
 import { formatDuration } from '../../core/units.ts';
 import { SLOW_LINK_US } from './node-state.ts';
-import { type LinkState, linkBetween, type StageModel, type StageNode } from './stage-model.ts';
+import { type LinkEnd, type LinkState, linkBetween, type StageModel, type StageNode } from './stage-model.ts';
 import { valueText } from './stage-node.ts';
 
 // The commands and accessible descriptions of an interactive cluster diagram.
@@ -12,27 +12,27 @@ export function nodeCommand({ name, condition }: StageNode): string | undefined 
 }
 
 /** The command that cuts a working link, or heals one that is blocked in either direction. */
-export function linkCommand(model: StageModel, a: StageNode, b: StageNode): string {
+export function linkCommand(model: StageModel, a: LinkEnd, b: LinkEnd): string {
   const { forward, backward } = linkBetween(model, a, b);
   return `${forward && backward ? 'cut' : 'heal'} ${a.name} ${b.name}`;
 }
 
 export const slowLinkLabel = ({ roundTripUs }: LinkState): string => (roundTripUs < SLOW_LINK_US ? '' : formatDuration(roundTripUs));
 
-export function describeLink(model: StageModel, a: StageNode, b: StageNode): string {
+export function describeLink(model: StageModel, a: LinkEnd, b: LinkEnd): string {
   const link = linkBetween(model, a, b);
   if (link.forward !== link.backward) return `link is cut from ${link.forward ? `${b.name} to ${a.name}` : `${a.name} to ${b.name}`} only`;
   if (!link.forward) return 'link is cut';
   return slowLinkLabel(link) === '' ? 'link is up' : `link is up, ${slowLinkLabel(link)} round trip`;
 }
 
-export const sideLabel = ({ nodes }: StageModel, { side }: StageNode): string =>
+const sideLabel = ({ nodes }: StageModel, { side }: StageNode): string =>
   nodes.some((other) => other.side !== side) ? `side ${side + 1}` : '';
 
-export const storedKeysOf = ({ values }: StageNode): readonly string[] => [...new Set(values.map(({ key }) => key))];
+const storedKeysOf = ({ values }: StageNode): readonly string[] => [...new Set(values.map(({ key }) => key))];
 
 /** Pod counts read `web: 2 pods`, and other values `x = apple`. */
-export const keyLabel = (node: StageNode, key: string): string =>
+const keyLabel = (node: StageNode, key: string): string =>
   node.values.some((value) => value.key === key && (value.kind === 'pods' || value.kind === 'desired')) ? `${key}: ` : `${key} = `;
 
 const MAX_DESCRIBED_KEYS = 5;
@@ -43,6 +43,8 @@ export function describeNode(model: StageModel, node: StageNode): string {
     node.role || node.condition,
     node.leadership === 'minority' && 'without a majority',
     sideLabel(model, node),
+    node.side === model.majoritySide && 'majority',
+    ...(node.condition === 'up' ? node.protocolLines : []),
     node.hidden && 'values hidden until you answer',
     ...keys.slice(0, MAX_DESCRIBED_KEYS).map((key) => keyLabel(node, key) + valueText(node, key)),
     keys.length > MAX_DESCRIBED_KEYS && `${keys.length - MAX_DESCRIBED_KEYS} more`,
@@ -50,4 +52,12 @@ export function describeNode(model: StageModel, node: StageNode): string {
   ]
     .filter(Boolean)
     .join(', ');
+}
+
+/** Virtual time as on a stopwatch, such as `1:05.250`. Hours appear when they are needed. */
+export function formatClock(nowUs: number): string {
+  const ms = Math.floor(nowUs / 1000);
+  const pad = (count: number, digits: number): string => String(Math.floor(count)).padStart(digits, '0');
+  const minutes = ms < 3_600_000 ? pad(ms / 60_000, 1) : `${pad(ms / 3_600_000, 1)}:${pad((ms / 60_000) % 60, 2)}`;
+  return `${minutes}:${pad((ms / 1000) % 60, 2)}.${pad(ms % 1000, 3)}`;
 }

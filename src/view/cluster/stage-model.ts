@@ -182,11 +182,14 @@ export interface LinkState {
   readonly roundTripUs: number;
 }
 
+/** A node or a client. */
+export type LinkEnd = Pick<StageNode, 'name' | 'side'>;
+
 /** The state of the direct link between any two nodes. */
-export function linkBetween(model: StageModel, a: StageNode, b: StageNode): LinkState {
+export function linkBetween(model: StageModel, a: LinkEnd, b: LinkEnd): LinkState {
   const joins = (ends: readonly string[]): boolean => ends.includes(a.name) && ends.includes(b.name);
   const cut = model.cutLinks.find(({ from, to }) => joins([from, to]));
-  const canSend = ({ name }: StageNode): boolean => (cut === undefined ? a.side === b.side : cut.oneWay && cut.from !== name);
+  const canSend = ({ name }: LinkEnd): boolean => (cut === undefined ? a.side === b.side : cut.oneWay && cut.from !== name);
   const { roundTripUs } = model.slowLinks.find(({ between }) => joins(between)) ?? model;
   return { forward: canSend(a), backward: canSend(b), roundTripUs };
 }

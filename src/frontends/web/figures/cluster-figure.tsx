@@ -1,6 +1,10 @@
 // biome-ignore-all lint/suspicious/noArrayIndexKey: the listed elements have no state
 import type { ReactElement } from 'react';
+import { withAftermath } from '../../../reader/controller/book-commands.ts';
+import type { BookState } from '../../../reader/controller/book-state.ts';
 import { buildBookClusterModel } from '../../../reader/format/cluster-model.ts';
+import { playerStep, travelProgress } from '../../../reader/playback/player.ts';
+import type { ClusterSnapshot } from '../../../reader/playback/record-run.ts';
 import {
   clusterLabel,
   diagramOptions,
@@ -9,48 +13,82 @@ import {
   headerWriteStatusLines,
   hiddenClusterNote,
 } from '../../../reader/wording/header.ts';
-import { describeNetwork } from '../../../view/cluster/stage-caption.ts';
+import { formatClock } from '../../../view/cluster/stage-actions.ts';
 import { useBook } from '../book-context.ts';
+import { Icon } from '../layout/icon.tsx';
 import { StyledLine } from '../output/styled-line.tsx';
+import { useReducedMotion } from '../state/use-animation.ts';
 import { ClusterGraph } from './cluster-graph.tsx';
+import { playedPicture, stillPicture } from './cluster-picture.ts';
+import { PlayerControls } from './player-controls.tsx';
 import { RecentHistory } from './recent-history.tsx';
 import '../styles/cluster.css';
 
-/** The live cluster with its faults and verdicts, or a placeholder until a cluster exists. */
+/** The live cluster with its player and verdicts. It fills its container. */
 export function ClusterFigure(): ReactElement {
   const { state, dispatch } = useBook();
   const { snapshot } = headerSnapshot(state);
-  if (snapshot === undefined)
+  if (snapshot === undefined && state.player === undefined)
     return (
       <p className="cluster-placeholder">
         {hiddenClusterNote(state) ?? 'The cluster appears here when you run an example or type a command.'}
       </p>
     );
-  const model = buildBookClusterModel(snapshot.overview, diagramOptions(state, snapshot));
-  const cuts = describeNetwork(model).map(({ text }) => text);
-  const faults = [...cuts, ...model.faults];
   const verdicts = [...headerWriteStatusLines(state), headerVerdictLine(state)].filter((line) => line.length > 0);
-  const run = (line: string): void => dispatch({ type: 'run-command', line });
   return (
     <figure className="cluster-figure" aria-label="Cluster">
+      <ClusterView state={state} snapshot={snapshot} onCommand={(line) => dispatch({ type: 'run-command', line })} />
+      {snapshot !== undefined && state.player === undefined && (
+        <>
+          {verdicts.map((line, i) => (
+            <p key={i} className="cluster-verdict">
+              <StyledLine line={line} />
+            </p>
+          ))}
+          <RecentHistory snapshot={snapshot} />
+        </>
+      )}
+    </figure>
+  );
+}
+
+interface ClusterViewProps {
+  readonly state: BookState;
+  /** The cluster on which clicks act. It is drawn unless the player is open. */
+  readonly snapshot: ClusterSnapshot | undefined;
+  readonly onCommand: (line: string) => void;
+}
+
+/** The title and clock, the diagram, and the player or the list of faults. */
+export function ClusterView({ state, snapshot, onCommand }: ClusterViewProps): ReactElement | null {
+  const { player } = state;
+  const reducedMotion = useReducedMotion();
+  const target = snapshot && buildBookClusterModel(snapshot.overview, diagramOptions(state, snapshot));
+  const picture = player
+    ? playedPicture(player, reducedMotion ? 1 : travelProgress(player))
+    : target && stillPicture(target, snapshot.overview);
+  if (picture === undefined) return null;
+  const run = (command: string): void => onCommand(withAftermath(state, command));
+  return (
+    <>
       <div className="cluster-title">
-        <span>
-          <StyledLine line={clusterLabel(state, snapshot)} />
-        </span>
-        {cuts.length > 0 && (
+        <span>{player ? <code>{player.play.command}</code> : snapshot && <StyledLine line={clusterLabel(state, snapshot)} />}</span>
+        {target !== undefined && (target.sides.length > 1 || target.cutLinks.length > 0) && (
           <button type="button" className="button" onClick={() => run('heal')}>
             Heal network
           </button>
         )}
+        <span className="cluster-clock" role="timer" aria-label="Virtual time" title="Virtual time, which passes only during a command">
+          <Icon name="clock" />
+          {formatClock(picture.nowUs)}
+        </span>
       </div>
-      <ClusterGraph model={model} onCommand={run} />
-      {faults.length > 0 && <p className="cluster-faults">{faults.join(' · ')}</p>}
-      {verdicts.map((line, i) => (
-        <p key={i} className="cluster-verdict">
-          <StyledLine line={line} />
-        </p>
-      ))}
-      <RecentHistory snapshot={snapshot} />
-    </figure>
+      <ClusterGraph picture={picture} target={target} onCommand={run} />
+      {picture.model.faults.length > 0 && <p className="cluster-faults">{picture.model.faults.join(' · ')}</p>}
+      {player && <PlayerControls player={player} />}
+      <p className="visually-hidden" aria-live="polite" aria-atomic="true">
+        {player && `Step ${player.step + 1} of ${player.play.steps.length}. ${playerStep(player).caption.replaceAll('`', '')}`}
+      </p>
+    </>
   );
 }

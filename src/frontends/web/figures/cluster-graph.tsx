@@ -1,128 +1,165 @@
-import { type KeyboardEvent, type ReactElement, type SVGProps, useMemo, useState } from 'react';
+import { type ReactElement, useMemo } from 'react';
 import { assertDefined } from '../../../core/unreachable.ts';
-import { GRAPH_WIDTH, layOutGraph, MAX_SPARSE_LINKS } from '../../../view/cluster/graph-layout.ts';
-import { describeLink, describeNode, linkCommand, nodeCommand, sideLabel } from '../../../view/cluster/stage-actions.ts';
-import { linkBetween, type StageModel, type StageNode } from '../../../view/cluster/stage-model.ts';
+import type { Box } from '../../../view/cluster/graph-geometry.ts';
+import { fitGraph, type GraphContent, type GraphLayout, graphHeights, MAX_LINKED_NODES } from '../../../view/cluster/graph-layout.ts';
+import { type GraphLink, layOutLinks, MAX_SPARSE_LINKS } from '../../../view/cluster/graph-links.ts';
+import { planFlights } from '../../../view/cluster/graph-messages.ts';
+import { describeLink, describeNode, linkCommand, nodeCommand } from '../../../view/cluster/stage-actions.ts';
+import { type LinkEnd, linkBetween, type StageModel } from '../../../view/cluster/stage-model.ts';
+import { ClusterLegend } from './cluster-legend.tsx';
+import type { ClusterPicture } from './cluster-picture.ts';
+import { ClusterRegions } from './cluster-regions.tsx';
+import { boxStyle, pathData } from './graph-drawing.ts';
 import { LinkHandle } from './link-handle.tsx';
+import { MessageLayer } from './message-layer.tsx';
 import { NodeCard } from './node-card.tsx';
-
-interface Control {
-  readonly id: string;
-  readonly command: string | undefined;
-  readonly description: string;
-}
+import { labelWidth } from './text-fit.ts';
+import { useGraphControls } from './use-graph-controls.ts';
+import { useSize } from './use-size.ts';
 
 interface ClusterGraphProps {
-  readonly model: StageModel;
+  readonly picture: ClusterPicture;
+  /** The cluster on which commands would run. The player may be showing an earlier state of it. */
+  readonly target: StageModel | undefined;
   readonly onCommand: (line: string) => void;
 }
 
-const ARROW_STEPS: Readonly<Record<string, number>> = { ArrowRight: 1, ArrowDown: 1, ArrowLeft: -1, ArrowUp: -1 };
+const MAX_LABEL_WIDTH = 170;
+const messageWidth = (label: string): number => Math.min(MAX_LABEL_WIDTH, labelWidth(label) + 14);
 
-/** Nodes and links as a toolbar: it is one tab stop, and the arrow keys move within it. */
-export function ClusterGraph({ model, onCommand }: ClusterGraphProps): ReactElement {
-  const groups = model.nodes.map(({ group }) => group).join();
-  const layout = useMemo(() => layOutGraph(groups.split(',') as StageNode['group'][]), [groups]);
-  const [activeId, setActiveId] = useState<string>();
-  const [focusedId, setFocusedId] = useState<string>();
+/** Nodes, links and messages, laid out for the room that the diagram has. */
+export function ClusterGraph({ picture, target, onCommand }: ClusterGraphProps): ReactElement {
+  const { model, before, clients, messages, progress } = picture;
+  const [frame, size] = useSize();
+  // The geometry is costly and rarely changes, so it is keyed by value.
+  const shape = JSON.stringify(shapeOf(picture));
+  const heights = useMemo(() => size && graphHeights(JSON.parse(shape), size.width), [shape, size]);
+  const { layout, links } = useMemo(() => {
+    const content: Shape = JSON.parse(shape);
+    const fitted = size && size.height > 0 ? fitGraph(content, size.width, size.height) : undefined;
+    return { layout: fitted, links: fitted === undefined ? [] : layOutLinks(fitted, content.pairs) };
+  }, [shape, size]);
+  const flights = useMemo(
+    () => (layout === undefined ? [] : planFlights(layout, links, messages, messageWidth)),
+    [layout, links, messages],
+  );
 
-  const nodes = model.nodes.map((node) => ({ node, id: node.name, command: nodeCommand(node), description: describeNode(model, node) }));
-  const nodeAt = (index: number): StageNode => assertDefined(model.nodes[index], 'a link joins two nodes');
-  const links = layout.links.flatMap((link) => {
-    const [a, b] = [nodeAt(link.ends[0]), nodeAt(link.ends[1])];
-    if (a.condition === 'removed' || b.condition === 'removed') return [];
+  const nodeControls = model.nodes.map((node) => {
+    const current = target?.nodes.find(({ name }) => name === node.name);
+    return { node, id: node.name, command: current && nodeCommand(current), description: describeNode(model, node) };
+  });
+  const linkControls = links.map((link) => {
+    const [a, b] = endsIn(model, link);
+    const isKnown = link.ends.every((name) => target?.sides.flat().includes(name) || clients.some((client) => client.name === name));
     return {
       link,
       state: linkBetween(model, a, b),
-      id: `${a.name} ${b.name}`,
-      command: linkCommand(model, a, b),
+      crosses: a.side !== b.side,
+      id: link.ends.join(' '),
+      command: target !== undefined && isKnown ? linkCommand(target, ...endsIn(target, link)) : undefined,
       description: describeLink(model, a, b),
     };
   });
-  const controls: readonly Control[] = [...nodes, ...links];
-  const active = controls.find(({ id }) => id === activeId);
-  const tabStop = controls.find(({ id }) => id === focusedId) ?? controls[0];
-  const dense = layout.links.length > MAX_SPARSE_LINKS;
-
-  const run = ({ command }: Control): void => {
-    if (command !== undefined) onCommand(command);
-  };
-  const pointerProps = (control: Control): SVGProps<SVGGElement> => ({
-    className: control === active ? 'cluster-control active' : 'cluster-control',
-    onClick: () => run(control),
-    onPointerEnter: () => setActiveId(control.id),
-    onPointerLeave: () => setActiveId(undefined),
-  });
-  const buttonProps = (control: Control): SVGProps<SVGGElement> => ({
-    ...pointerProps(control),
-    role: 'button',
-    'aria-disabled': control.command === undefined,
-    tabIndex: control === tabStop ? 0 : -1,
-    onFocus: () => {
-      setFocusedId(control.id);
-      setActiveId(control.id);
-    },
-    onBlur: () => setActiveId(undefined),
-    onKeyDown: (event) => handleKey(event, () => run(control)),
+  const { active, pointerProps, buttonProps } = useGraphControls([...nodeControls, ...linkControls], onCommand);
+  const dense = links.length > MAX_SPARSE_LINKS;
+  const linkData = ({ id, link, state, crosses }: (typeof linkControls)[number]): object => ({
+    'data-state': state.forward && state.backward ? 'up' : crosses && !state.forward && !state.backward ? 'partitioned' : 'cut',
+    'data-active': id === active?.id,
+    'data-near': link.ends.some((name) => name === active?.id),
   });
 
   return (
     <>
-      <div className="cluster-graph" role="toolbar" aria-label="Nodes and links" data-dense={dense} data-grid={layout.links.length === 0}>
-        <svg role="presentation" viewBox={`0 0 ${GRAPH_WIDTH} ${layout.height}`}>
-          {links.map((control) => {
-            const [start, bend, end] = control.link.points;
-            const path = `M${start}Q${bend} ${end}`;
-            return (
-              <g key={control.id} {...pointerProps(control)}>
-                <path className="link-hit-area" d={path} />
-                <path className="link-line" d={path} data-cut={!(control.state.forward && control.state.backward)} />
-              </g>
-            );
-          })}
-          {links.map((control) => (
-            <g key={control.id} {...buttonProps(control)}>
-              <title>{titleOf(control)}</title>
-              <LinkHandle link={control.link} state={control.state} dense={dense} />
-            </g>
-          ))}
-          {nodes.map((control, i) => (
-            <g key={control.id} {...buttonProps(control)}>
-              <title>{titleOf(control)}</title>
-              <NodeCard
-                node={control.node}
-                centre={assertDefined(layout.centres[i], 'every node has a position')}
-                size={layout.card}
-                side={sideLabel(model, control.node)}
-              />
-            </g>
-          ))}
-        </svg>
+      <div ref={frame} className="cluster-graph" style={{ height: heights?.preferred, minHeight: heights?.least }}>
+        {layout !== undefined && (
+          <div
+            className="cluster-stage"
+            role="toolbar"
+            aria-label="Nodes and links"
+            data-dense={dense}
+            data-playing={before !== undefined}
+            style={{ width: layout.width, height: layout.height, scale: layout.scale }}
+          >
+            <ClusterRegions layout={layout} model={model} />
+            {nodeControls.map((control, i) => (
+              <div key={control.id} className="cluster-node" data-active={control === active} style={boxStyle(boxOf(layout, control.id))}>
+                <NodeCard model={model} node={control.node} before={before?.nodes[i]} />
+                <div className="node-button" title={control.description} {...buttonProps(control)} />
+              </div>
+            ))}
+            <svg role="presentation">
+              {linkControls.map((control) => (
+                <g key={control.id} className="cluster-link" {...linkData(control)} {...pointerProps(control)}>
+                  <path className="link-hit-area" d={pathData(control.link.path)} />
+                  <path className="link-line" d={pathData(control.link.path)} />
+                </g>
+              ))}
+              {linkControls.map((control) => (
+                <g key={control.id} className="cluster-link" {...linkData(control)} {...buttonProps(control)}>
+                  <LinkHandle link={control.link} state={control.state} dense={dense} />
+                </g>
+              ))}
+            </svg>
+            {clients.map(({ name, note }) => (
+              <div key={name} className="cluster-client" style={boxStyle(boxOf(layout, name))}>
+                <b>{name}</b> <span>{note}</span>
+              </div>
+            ))}
+            <MessageLayer flights={flights} progress={progress} />
+          </div>
+        )}
       </div>
-      <p className="cluster-hint">
+      <ClusterLegend>
         {active === undefined ? (
-          `Select a node to crash it${links.length > 0 ? ', or a link to cut it' : ''}.`
+          target && `Select a node to crash it${links.length > 0 ? ', or a link to cut it' : ''}.`
         ) : (
           <>
             <code>{active.command ?? active.id}</code> {active.description}
           </>
         )}
-      </p>
+      </ClusterLegend>
     </>
   );
 }
 
-/** A control's accessible name and tooltip. */
-const titleOf = ({ id, command, description }: Control): string => `${command ?? id} (${description})`;
-
-function handleKey(event: KeyboardEvent<SVGGElement>, activate: () => void): void {
-  if (event.altKey || event.ctrlKey || event.metaKey) return;
-  const step = ARROW_STEPS[event.key];
-  if (step === undefined && event.key !== 'Enter' && event.key !== ' ') return;
-  event.preventDefault();
-  event.stopPropagation();
-  if (step !== undefined) {
-    const buttons = Array.from(event.currentTarget.ownerSVGElement?.querySelectorAll<SVGGElement>('[role="button"]') ?? []);
-    buttons.at((buttons.indexOf(event.currentTarget) + step) % buttons.length)?.focus();
-  } else if (!event.repeat) activate();
+interface Shape extends GraphContent {
+  readonly pairs: readonly GraphLink['ends'][];
 }
+
+/** Everything that the geometry depends on. */
+function shapeOf({ model, clients, cardHeights }: ClusterPicture): Shape {
+  const { nodes, sides, cutLinks } = model;
+  // A single auxiliary machine fits in the ring of the members.
+  const hasTiers = nodes.some(({ group }) => group === 'worker') || nodes.filter(({ group }) => group === 'auxiliary').length > 1;
+  const sidedClients = clients
+    .map(({ name }) => ({ name, side: sideOf(model, name), isLower: false, height: 0 }))
+    .filter(({ side }) => side >= 0);
+  const linked = nodes.length > MAX_LINKED_NODES ? [] : nodes.flatMap(({ name, condition }) => (condition === 'removed' ? [] : [name]));
+  const pairs = linked.flatMap((a, i) => linked.slice(i + 1).map((b) => [a, b] as const));
+  // Other links are drawn only if they are cut.
+  const cuts = cutLinks.map(({ from, to }) => [from, to] as const).filter((ends) => !ends.every((name) => linked.includes(name)));
+  return {
+    nodes: [
+      ...nodes.map(({ name, side, group }) => ({
+        name,
+        side: sides.length > 1 ? side : 0,
+        isLower: hasTiers && group !== 'member',
+        height: cardHeights.get(name) ?? 0,
+      })),
+      ...(sides.length > 1 ? sidedClients : []),
+    ],
+    clients: clients.map(({ name }) => name),
+    pairs: [...pairs, ...cuts.slice(0, MAX_SPARSE_LINKS)],
+  };
+}
+
+const sideOf = ({ sides }: StageModel, name: string): number => sides.findIndex((side) => side.includes(name));
+
+function endsIn(model: StageModel, { ends: [a, b] }: GraphLink): readonly [LinkEnd, LinkEnd] {
+  return [
+    { name: a, side: sideOf(model, a) },
+    { name: b, side: sideOf(model, b) },
+  ];
+}
+
+const boxOf = ({ boxes }: GraphLayout, name: string): Box => assertDefined(boxes.get(name), 'every node and client has a place');

@@ -1,90 +1,102 @@
-import type { ReactElement } from 'react';
-import type { CardSize, Point } from '../../../view/cluster/graph-layout.ts';
-import { keyLabel, storedKeysOf } from '../../../view/cluster/stage-actions.ts';
-import type { StageNode } from '../../../view/cluster/stage-model.ts';
-import { nodeMark, valueText } from '../../../view/cluster/stage-node.ts';
-import { clipLabel, LINE_HEIGHT, labelWidth } from './text-fit.ts';
-
-const PADDING = 8;
-const FIRST_VALUE_Y = 36;
-/** The size of roles and tags relative to other labels. */
-const SMALL_TEXT = 0.86;
+// biome-ignore-all lint/suspicious/noArrayIndexKey: the listed elements have no state
+import type { ReactElement, ReactNode } from 'react';
+import { type CardLine, cardContent } from '../../../view/cluster/graph-cards.ts';
+import type { StageModel, StageNode, StageValue } from '../../../view/cluster/stage-model.ts';
+import type { Pod } from '../../../view/view-model.ts';
 
 interface NodeCardProps {
+  readonly model: StageModel;
   readonly node: StageNode;
-  readonly centre: Point;
-  readonly size: CardSize;
-  /** The label of the node's partition side, or empty if there is no partition. */
-  readonly side: string;
+  /** The node before the player's step. What differs from it is highlighted. */
+  readonly before: StageNode | undefined;
 }
 
-export function NodeCard({ node, centre: [x, y], size, side }: NodeCardProps): ReactElement {
-  const { width, height, valueLines } = size;
-  const inner = width - 2 * PADDING;
-  const star = node.leadership === 'none' ? '' : ` ${nodeMark(node)?.text}`;
-  const name = clipLabel(node.name, inner * 0.8 - labelWidth(star));
-  const roleWidth = (inner - labelWidth(name + star) * 1.25 - 4) / SMALL_TEXT;
-  const isDown = node.condition !== 'up' && node.condition !== 'paused';
-  const more = storedKeysOf(node).length - valueLines;
-  const footer = [node.skew && `clock ${node.skew}`, more > 0 && `+${more} more`].filter(Boolean).join(', ');
+const STARS = { none: '', leader: '★', minority: '☆' } as const;
+/** The count beside a row of pods includes those that are not drawn. */
+const MAX_DRAWN_PODS = 12;
+const MAX_SHORT_KEY = 4;
+
+const roleOf = ({ condition, role }: StageNode): string => (condition === 'paused' ? 'paused' : role);
+
+/** A node as it is drawn. For screen readers, the button that covers it has the same content. */
+export function NodeCard({ model, node, before }: NodeCardProps): ReactElement {
+  const { lines, omitted } = cardContent(model, node);
+  const old = cardContent(model, before ?? node).lines.map((line) => JSON.stringify(line));
+  const changes = lines.map((line) => !old.includes(JSON.stringify(line)));
+  const hasNewRole = roleOf(before ?? node) !== roleOf(node);
+  const footer = [node.skew && `clock ${node.skew}`, omitted > 0 && `+${omitted} more`].filter(Boolean).join(', ');
   return (
-    <g
+    <div
       className="node-card"
+      aria-hidden="true"
+      data-group={node.group}
       data-condition={node.condition}
       data-leadership={node.leadership}
-      transform={`translate(${x - width / 2} ${y - height / 2})`}
+      data-changed={hasNewRole || changes.includes(true) || lines.length !== old.length}
     >
-      <rect className="node-box" width={width} height={height} rx={node.group === 'auxiliary' ? 2 : 9} />
-      <text className="node-name" x={PADDING} y={19}>
-        {name}
-        <tspan>{star}</tspan>
-      </text>
-      {roleWidth > 20 && (
-        <text className="node-role" x={width - PADDING} y={19} textAnchor="end">
-          {clipLabel(node.condition === 'paused' ? 'paused' : node.role, roleWidth)}
-        </text>
-      )}
-      {isDown || node.hidden ? (
-        <text className="node-status" x={PADDING} y={FIRST_VALUE_Y}>
-          {isDown ? `✗ ${node.condition}` : '?'}
-        </text>
-      ) : (
-        drawValues(node, valueLines, inner)
-      )}
-      {side !== '' && <g data-side={node.side % 3}>{drawTag(side, width - 6, -1)}</g>}
-      {footer !== '' && drawTag(clipLabel(footer, inner), width - 6, height + 1)}
-    </g>
+      <div className="node-title">
+        <span className="node-name">{node.name}</span>
+        <span className="node-star">{STARS[node.leadership]}</span>
+        <span className="node-role" data-changed={hasNewRole && roleOf(node) !== ''}>
+          {roleOf(node)}
+        </span>
+      </div>
+      {lines.map((line, i) => (
+        <div key={i} className="node-line" data-kind={line.kind} data-changed={changes[i]}>
+          {drawLine(line)}
+        </div>
+      ))}
+      {footer !== '' && <span className="node-footer">{footer}</span>}
+    </div>
   );
 }
 
-/** Draws the most relevant keys, sorted so that they keep their lines. Keys are truncated first. */
-function drawValues(node: StageNode, count: number, width: number): readonly ReactElement[] {
-  return storedKeysOf(node)
-    .slice(0, count)
-    .sort()
-    .map((key, i) => {
-      const value = valueText(node, key);
-      const separator = keyLabel(node, key).slice(key.length);
-      const shortKey = clipLabel(key, Math.max(width / 4, width - labelWidth(`=${value}`)));
-      return (
-        <text key={key} x={PADDING} y={FIRST_VALUE_Y + i * LINE_HEIGHT}>
-          <tspan className="node-key">{shortKey + separator}</tspan>
-          {clipLabel(value, width - labelWidth(`${shortKey}=`))}
-        </text>
-      );
-    });
-}
-
-const tagWidth = (text: string): number => labelWidth(text) * SMALL_TEXT + 6;
-
-function drawTag(text: string, right: number, y: number): ReactElement {
-  const x = right - tagWidth(text);
+function drawLine(line: CardLine): ReactNode {
+  if (line.kind === 'value') return drawValue(line.value);
+  if (line.kind !== 'pods') return <span>{line.text}</span>;
   return (
-    <g className="node-tag">
-      <rect x={x} y={y - 7} width={tagWidth(text)} height={14} rx={7} />
-      <text x={x + tagWidth(text) / 2} y={y + 3.5} textAnchor="middle">
-        {text}
-      </text>
-    </g>
+    <>
+      {drawKey(line.key)}
+      <span className="node-pods">
+        {line.pods.slice(0, MAX_DRAWN_PODS).map(({ name, status }) => (
+          <PodIcon key={name} status={status} />
+        ))}
+      </span>
+      <span className="node-count">{line.pods.filter(({ status }) => status === 'running').length}</span>
+    </>
   );
 }
+
+const drawKey = (key: string): ReactElement => (
+  <span className="node-key" data-long={key.length > MAX_SHORT_KEY}>
+    {key}
+  </span>
+);
+
+function drawValue({ key, text, kind, stale }: StageValue): ReactNode {
+  const tag = stale ? 'stale' : kind === 'pending' || kind === 'hint' ? kind : undefined;
+  return (
+    <>
+      {drawKey(key)}
+      <span className="node-separator" data-kind={kind}>
+        {kind === 'desired' ? ' desired ' : kind === 'pods' ? ': ' : ' = '}
+      </span>
+      <span className="node-value" data-tag={tag}>
+        {kind === 'pods' ? `${text} ${text === '1' ? 'pod' : 'pods'}` : text}
+      </span>
+      {tag !== undefined && <ValueTag tag={tag} />}
+    </>
+  );
+}
+
+export const ValueTag = ({ tag }: { readonly tag: string }): ReactElement => (
+  <span className="value-tag" data-tag={tag}>
+    {tag}
+  </span>
+);
+
+export const PodIcon = ({ status }: Pick<Pod, 'status'>): ReactElement => (
+  <svg className="pod" data-status={status} viewBox="0 0 12 14" aria-hidden="true">
+    <path d="M6 1l5.2 3v6l-5.2 3l-5.2-3v-6z" />
+  </svg>
+);

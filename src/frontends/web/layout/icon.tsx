@@ -1,6 +1,11 @@
 import type { ReactElement } from 'react';
 
 const PATHS = {
+  clock: 'M3 10a7 7 0 1 0 14 0a7 7 0 1 0-14 0M10 6v4.3l2.7 1.7',
+  pause: 'M7 4.5v11M13 4.5v11',
+  replay: 'M4.3 8a6 6 0 1 1 .2 4.5M4 3.5V8h4.5',
+  left: 'M12.5 5l-5 5l5 5',
+  right: 'M7.5 5l5 5l-5 5',
   menu: 'M3 5h14M3 10h14M3 15h14',
   search: 'M3 8.5a5.5 5.5 0 1 0 11 0a5.5 5.5 0 1 0-11 0M12.5 12.5l4.5 4.5',
   book: 'M10 5.5Q7 3 2.5 4v11.5Q7 14.5 10 17q3-2.5 7.5-1.5V4Q13 3 10 5.5V17',

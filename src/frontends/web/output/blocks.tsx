@@ -3,9 +3,11 @@ import { Fragment, memo, type ReactElement, type ReactNode } from 'react';
 import { unreachable } from '../../../core/unreachable.ts';
 import type { Block, Line } from '../../../view/block.ts';
 import { outcomeLines } from '../../../view/operation-result.ts';
+import { findPlay } from '../../../view/play/captions.ts';
 import { BlockFigure, hasFigure } from '../figures/block-figure.tsx';
 import { OutputTable } from './output-table.tsx';
 import { OutputTree } from './output-tree.tsx';
+import { PlayOutput } from './play-output.tsx';
 import { Preformatted } from './preformatted.tsx';
 import { TextLine } from './text-line.tsx';
 
@@ -31,8 +33,10 @@ function renderBlock(block: Block): ReactNode {
       return <Preformatted lines={block.lines} />;
     case 'verbatim':
       return <Preformatted lines={block.lines.map((line) => [line])} />;
-    case 'drawing':
-      return <Preformatted lines={block.draw(DRAWING_COLUMNS)} />;
+    case 'drawing': {
+      const play = findPlay([block]);
+      return play === undefined ? <Preformatted lines={block.draw(DRAWING_COLUMNS)} /> : <PlayOutput play={play} />;
+    }
     case 'table':
       return <OutputTable columns={block.columns} rows={block.rows} />;
     case 'tree':

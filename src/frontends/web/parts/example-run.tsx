@@ -4,6 +4,7 @@ import type { RunPart } from '../../../reader/state/page-parts.ts';
 import { runStateOf } from '../../../reader/state/reader-state.ts';
 import { commandRows, questionViewOf } from '../../../reader/state/selectors.ts';
 import { useBook } from '../book-context.ts';
+import { ExampleFigure } from '../figures/example-figure.tsx';
 import { Markdown } from '../markdown.tsx';
 import { ActionButton } from './action-button.tsx';
 import { ExampleCommand } from './example-command.tsx';
@@ -14,7 +15,9 @@ import { Prediction } from './prediction.tsx';
 export function ExampleRun({ run, isOpen }: { readonly run: RunPart; readonly isOpen: boolean }): ReactNode {
   const { state: book, dispatch } = useBook();
   const { reading } = book;
-  const { state } = runStateOf(reading, run);
+  const { state, recording } = runStateOf(reading, run);
+  // A fault takes no time, and has no consequences until time passes.
+  const canPlay = recording?.steps.some(({ statement, row }) => statement.verb !== 'use' && (row?.tookUs ?? 0) > 0) === true;
   const question = questionViewOf(reading, run);
   const isSelected = reading.selectedRun === run;
   const tryFromHere = (): void => {
@@ -30,6 +33,7 @@ export function ExampleRun({ run, isOpen }: { readonly run: RunPart; readonly is
             <ExampleCommand key={i} row={row} />
           ))}
         </ol>
+        <ExampleFigure run={run} />
         <div className="example-actions">
           {isSelected && (
             <>
@@ -39,6 +43,9 @@ export function ExampleRun({ run, isOpen }: { readonly run: RunPart; readonly is
               </ActionButton>
               <ActionButton action={{ type: 'dismiss' }}>Done</ActionButton>
             </>
+          )}
+          {!isSelected && state === 'done' && (canPlay || recording?.play !== undefined) && (
+            <ActionButton action={{ type: 'play-example', run }}>Play step by step</ActionButton>
           )}
           {!isSelected && state === 'done' && (
             <button type="button" className="button" onClick={tryFromHere}>

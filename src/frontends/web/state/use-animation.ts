@@ -3,17 +3,23 @@ import { playingRun, runStateOf } from '../../../reader/state/reader-state.ts';
 import type { Book } from '../book-context.ts';
 import { useMediaQuery } from './use-media-query.ts';
 
+export const useReducedMotion = (): boolean => useMediaQuery('(prefers-reduced-motion: reduce)');
+
 /** Advances the playing example on each frame. With reduced motion, shows its result at once. */
 export function useAnimation({ state: { reading }, dispatch }: Book): void {
-  const reducedMotion = useMediaQuery('(prefers-reduced-motion: reduce)');
+  const reducedMotion = useReducedMotion();
   const playing = playingRun(reading);
   const recording = playing && runStateOf(reading, playing).recording;
+  useTicks(recording !== undefined && !reducedMotion, dispatch);
   useEffect(() => {
-    if (recording === undefined) return undefined;
-    if (reducedMotion) {
-      dispatch({ type: 'skip-animation' });
-      return undefined;
-    }
+    if (recording !== undefined && reducedMotion) dispatch({ type: 'skip-animation' });
+  }, [recording, reducedMotion, dispatch]);
+}
+
+/** While `isActive`, reports the real time that has passed on each frame. */
+export function useTicks(isActive: boolean, dispatch: Book['dispatch']): void {
+  useEffect(() => {
+    if (!isActive) return undefined;
     let last: number | undefined;
     let frame = requestAnimationFrame(function tick(now: number): void {
       frame = requestAnimationFrame(tick);
@@ -21,5 +27,5 @@ export function useAnimation({ state: { reading }, dispatch }: Book): void {
       last = now;
     });
     return () => cancelAnimationFrame(frame);
-  }, [recording, reducedMotion, dispatch]);
+  }, [isActive, dispatch]);
 }

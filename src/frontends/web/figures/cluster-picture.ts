@@ -1,0 +1,97 @@
+import { clusterBeforeStep, type PlayerState, playerStep } from '../../../reader/playback/player.ts';
+import { cardHeightsFor } from '../../../view/cluster/graph-cards.ts';
+import { arrivalOf } from '../../../view/cluster/graph-messages.ts';
+import { buildStageModel, type StageModel } from '../../../view/cluster/stage-model.ts';
+import type { ClusterOverview, Play, PlayMessage } from '../../../view/view-model.ts';
+
+/** What the cluster diagram draws at one moment. */
+export interface ClusterPicture {
+  readonly model: StageModel;
+  /** The cluster before the player's step. */
+  readonly before?: StageModel;
+  /** The clients that take part, each with its latest request if it has sent one. */
+  readonly clients: readonly { readonly name: string; readonly note: string }[];
+  readonly cardHeights: ReadonlyMap<string, number>;
+  readonly nowUs: number;
+  readonly messages: readonly PlayMessage[];
+  /** How far the messages have travelled, from 0 to 1. */
+  readonly progress: number;
+}
+
+const NO_MESSAGES: readonly PlayMessage[] = [];
+
+export const stillPicture = (model: StageModel, overview: ClusterOverview): ClusterPicture => ({
+  model,
+  clients: clientsOf(overview, new Set(), NO_MESSAGES),
+  cardHeights: cardHeightsFor([model]),
+  nowUs: overview.nowUs,
+  messages: NO_MESSAGES,
+  progress: 1,
+});
+
+/** The player's step. A node keeps its earlier state until its last message has arrived. */
+export function playedPicture(player: PlayerState, progress: number): ClusterPicture {
+  const { modelOf, cardHeights, participants } = prepare(player.play);
+  const { cluster, messages, atUs } = playerStep(player);
+  const earlier = clusterBeforeStep(player);
+  const sent = player.play.steps.slice(0, player.step + 1).flatMap((step) => step.messages);
+  const [before, after] = [modelOf(earlier), modelOf(cluster)];
+  const nodes = after.nodes.map((node, i) => (progress < arrivalOf(messages, node.name) ? (before.nodes[i] ?? node) : node));
+  return {
+    model: { ...after, nodes },
+    before,
+    clients: clientsOf(cluster, participants, sent),
+    cardHeights,
+    nowUs: earlier.nowUs + (atUs - earlier.nowUs) * progress,
+    messages,
+    progress,
+  };
+}
+
+/** A client is drawn if it sends or receives a message, waits, or is cut off from a node. */
+function clientsOf(
+  { nodes, sides, waits, cutLinks = [] }: ClusterOverview,
+  participants: ReadonlySet<string>,
+  sent: readonly PlayMessage[],
+): ClusterPicture['clients'] {
+  const names = new Set([
+    ...participants,
+    ...waits.map(({ client }) => client),
+    ...sides.flat(),
+    ...cutLinks.flatMap(({ from, to }) => [from, to]),
+  ]);
+  for (const { name } of nodes) names.delete(name);
+  const noteOn = (name: string): string =>
+    sent.findLast(({ from }) => from === name)?.label ?? (waits.some(({ client }) => client === name) ? 'waiting' : 'client');
+  return [...names].map((name) => ({ name, note: noteOn(name) }));
+}
+
+interface PreparedPlay {
+  readonly modelOf: (cluster: ClusterOverview) => StageModel;
+  readonly cardHeights: ReadonlyMap<string, number>;
+  readonly participants: ReadonlySet<string>;
+}
+
+const preparedPlays = new WeakMap<Play, PreparedPlay>();
+
+/** Finds what all steps have in common. The keys that change during the command come first. */
+function prepare(play: Play): PreparedPlay {
+  const cached = preparedPlays.get(play);
+  if (cached !== undefined) return cached;
+  const clusters = [play.before, ...play.steps.map(({ cluster }) => cluster)];
+  const entriesOf = ({ nodes }: ClusterOverview): readonly (readonly [id: string, key: string])[] =>
+    nodes.flatMap(({ name, values, unread = [], hints = [] }) =>
+      [...values, ...unread, ...hints].map(({ key, value }) => [JSON.stringify([name, key, value]), key] as const),
+    );
+  const initial = new Map(entriesOf(play.before));
+  const changed = clusters.flatMap(entriesOf).flatMap(([id, key]) => (initial.has(id) ? [] : [key]));
+  const keys = [...new Set([...play.command.split(/[\s@]+/), ...changed])];
+  const models = new Map(clusters.map((cluster) => [cluster, buildStageModel(cluster, { keys })]));
+  const prepared: PreparedPlay = {
+    modelOf: (cluster) => models.get(cluster) ?? buildStageModel(cluster, { keys }),
+    cardHeights: cardHeightsFor([...models.values()]),
+    participants: new Set(play.steps.flatMap(({ messages }) => messages.flatMap(({ from, to }) => [from, to]))),
+  };
+  preparedPlays.set(play, prepared);
+  return prepared;
+}

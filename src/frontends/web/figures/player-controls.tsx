@@ -1,0 +1,63 @@
+// biome-ignore-all lint/suspicious/noArrayIndexKey: the listed elements have no state
+import type { ReactElement } from 'react';
+import { isLastStep, type PlayerAction, type PlayerState } from '../../../reader/playback/player.ts';
+import { useBook } from '../book-context.ts';
+import { Icon, type IconName } from '../layout/icon.tsx';
+import { Caption } from '../output/play-output.tsx';
+import '../styles/player.css';
+
+/** The caption of the player's step, and the buttons and slider that move between steps. */
+export function PlayerControls({ player }: { readonly player: PlayerState }): ReactElement {
+  const { dispatch } = useBook();
+  const { play, step, isPlaying } = player;
+  const isAtEnd = isLastStep(player);
+  const position = `${step + 1} of ${play.steps.length}`;
+  // `aria-disabled` keeps the focus on a button that has reached the first or last step.
+  const button = (icon: IconName, label: string, key: string, action: PlayerAction, isDisabled = false): ReactElement => (
+    <button
+      type="button"
+      className="icon-button"
+      data-action={action.type}
+      aria-label={label}
+      title={`${label} (${key})`}
+      aria-disabled={isDisabled}
+      onClick={() => dispatch(action)}
+    >
+      <Icon name={icon} />
+    </button>
+  );
+  const [icon, label] = isPlaying
+    ? (['pause', 'Pause'] as const)
+    : isAtEnd
+      ? (['replay', 'Play again'] as const)
+      : (['play', 'Play'] as const);
+  return (
+    // biome-ignore lint/a11y/useSemanticElements: a fieldset is for the fields of a form
+    <div className="player" role="group" aria-label="Player">
+      {/* The other captions reserve the height, so that the buttons stay under the pointer. */}
+      <div className="player-captions">
+        {play.steps.map(({ caption }, i) => (
+          <p key={i} aria-current={i === step ? 'step' : undefined}>
+            <Caption text={caption} />
+          </p>
+        ))}
+      </div>
+      <div className="player-buttons">
+        {button('left', 'Previous step', '←', { type: 'step-player', by: -1 }, step === 0)}
+        {button(icon, label, 'Space', { type: 'toggle-player' })}
+        {button('right', 'Next step', '→', { type: 'step-player', by: 1 }, isAtEnd)}
+        <input
+          type="range"
+          aria-label="Step"
+          aria-valuetext={position}
+          min={1}
+          max={play.steps.length}
+          value={step + 1}
+          onChange={(event) => dispatch({ type: 'seek-player', step: event.currentTarget.valueAsNumber - 1 })}
+        />
+        <span className="player-position">{position}</span>
+        {button('close', 'Close the player', 'Esc', { type: 'close-player' })}
+      </div>
+    </div>
+  );
+}

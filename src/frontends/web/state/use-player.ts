@@ -1,0 +1,63 @@
+import { useEffect } from 'react';
+import type { BookAction } from '../../../reader/controller/book-state.ts';
+import { STEP_MS, TRAVEL_MS, travelProgress } from '../../../reader/playback/player.ts';
+import type { Book } from '../book-context.ts';
+import { useReducedMotion, useTicks } from './use-animation.ts';
+
+/** Starts a player that has just opened, lets its time pass, and gives it the terminal's keys. */
+export function usePlayer({ state: { player }, dispatch }: Book): void {
+  const reducedMotion = useReducedMotion();
+  const play = player?.play;
+  const isAtStart = player?.step === 0 && player.elapsedMs === 0 && !player.isPlaying;
+  const isTravelling = player !== undefined && travelProgress(player) < 1;
+  const restMs = player?.isPlaying === true && !isTravelling ? STEP_MS - player.elapsedMs : undefined;
+
+  useEffect(() => {
+    if (isAtStart && !reducedMotion) dispatch({ type: 'toggle-player' });
+    else if (isTravelling && reducedMotion) dispatch({ type: 'tick', ms: TRAVEL_MS });
+  }, [isAtStart, isTravelling, reducedMotion, dispatch]);
+
+  useTicks(isTravelling && !reducedMotion, dispatch);
+
+  // Nothing moves for the rest of a step, so it needs no frames.
+  useEffect(() => {
+    if (restMs === undefined) return undefined;
+    const timer = setTimeout(() => dispatch({ type: 'tick', ms: restMs }), restMs);
+    return () => clearTimeout(timer);
+  }, [restMs, dispatch]);
+
+  useEffect(() => {
+    if (play === undefined) return undefined;
+    const handleKey = (event: KeyboardEvent): void => {
+      const action = KEYS[event.key];
+      if (action === undefined || event.isComposing || event.ctrlKey || event.metaKey || event.altKey || event.shiftKey) return;
+      if (isUsedByFocus(event.key)) return;
+      event.preventDefault();
+      event.stopPropagation();
+      dispatch(action);
+    };
+    document.addEventListener('keydown', handleKey, { capture: true });
+    return () => document.removeEventListener('keydown', handleKey, { capture: true });
+  }, [play, dispatch]);
+}
+
+const KEYS: Readonly<Record<string, BookAction>> = {
+  ArrowLeft: { type: 'step-player', by: -1 },
+  ArrowRight: { type: 'step-player', by: 1 },
+  PageUp: { type: 'step-player', by: -1 },
+  PageDown: { type: 'step-player', by: 1 },
+  Home: { type: 'seek-player', step: 0 },
+  End: { type: 'seek-player', step: Infinity },
+  Enter: { type: 'advance' },
+  ' ': { type: 'toggle-player' },
+  Escape: { type: 'close-player' },
+};
+
+/** As in the terminal, an empty prompt leaves the keys to the player. */
+function isUsedByFocus(key: string): boolean {
+  const focused = document.activeElement;
+  if (document.querySelector('dialog[open]') !== null || focused?.matches('input:not([type=range]), select')) return true;
+  if (focused instanceof HTMLTextAreaElement) return focused.value !== '';
+  if (key === 'Enter' || key === ' ') return focused?.matches('a, button, summary, [role=button]') === true;
+  return key.startsWith('Arrow') && focused?.matches('[role=toolbar] *') === true;
+}
