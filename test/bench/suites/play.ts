@@ -20,7 +20,9 @@ import {
   runInterleaved,
 } from '../measure.ts';
 
-const ROUNDS = 15;
+const ROUNDS = 21;
+/** Enough for JIT compilation, whose threads count as CPU time, to have mostly finished. */
+const WARMUP_ROUNDS = 20;
 const FRAME_MS = 16;
 const SCREEN = { width: 80, height: 22, colour: true, ascii: false };
 
@@ -49,7 +51,7 @@ function measureScene(name: string, script: string): readonly Metric[] {
       play: () => measureCpuNs(() => drawStep(open(), 0)) / 1e6,
       diagram: () => measureCpuNs(() => render(blocksOf(`diagram ${n}`), SCREEN)) / 1e6,
     },
-    3,
+    WARMUP_ROUNDS,
   );
   const play = open();
   const timeStep = (step: number) => () => measureBlockingNs(() => drawStep(play, step)) / 1e6;
@@ -61,10 +63,11 @@ function measureScene(name: string, script: string): readonly Metric[] {
   ];
 }
 
-const EVICTION_COMMANDS = ['wait 7m', 'diagram 5'];
-const PROCESSES = 7;
+/** The library's first command is its own `use`, so the wait is command 6. */
+const EVICTION_COMMANDS = ['wait 7m', 'diagram 6'];
+const PROCESSES = 5;
 /** Each process runs the commands this many times. */
-const REPEATS = 8;
+const REPEATS = 16;
 
 /**
  * The ways to time the rounds of one process. A user usually waits for the first, in which most of
