@@ -92,9 +92,10 @@ export function describeEvent(trace: Trace, first: number, context: EventContext
         break;
       case TRACE_CAPTION:
       case TRACE_REASON: {
-        replaced.push(...(trace.because(row).rule.replaces ?? []));
         const decision = isWorthTelling(trace, row, op, context) ? describeDecision(trace.because(row), op, context) : undefined;
+        const { replaces = [], isCaptionOnly } = trace.because(row).rule;
         if (decision !== undefined) decisions.push(decision);
+        if (decision !== undefined || !isCaptionOnly) replaced.push(...replaces);
         break;
       }
       case TRACE_AWAITS:

@@ -12,26 +12,31 @@ export const crdtMergeExplanations = defineRules({
     template: 'each node keeps its own count, and the counter is their sum: {parts}',
     summary: 'each node keeps its own count, and the counter is their sum: {parts}',
     effect: 'answered',
+    caption: 'each node had kept its own count, and the counter was their sum: {parts}',
   },
   joined: {
     template: 'the set contains every element with an add that no remove has observed: {parts}',
     summary: 'removing an element cancels only the adds that the remove has seen, so the set contains {parts}',
     effect: 'answered',
+    caption: 'the set held every element whose add had not been seen by a remove',
   },
   fields: {
     template: 'each field of the map is merged according to its type, and a remove cancels only the updates it has seen: {parts}',
     summary: 'each field is merged separately: {parts}',
     effect: 'answered',
+    caption: 'each field of the map had been merged by the rules of its own type',
   },
   latest: {
     template: 'among concurrent writes the highest timestamp wins: {last} won over {others}',
     summary: 'the writes were concurrent, and last-write-wins chose {last} over {others}',
     effect: 'answered',
+    caption: 'the writes were concurrent, so the later timestamp won: {last} over {others}',
   },
   superseded: {
     template: '{value} was superseded by {last}, a concurrent write with a higher timestamp',
     summary: 'the write lost to the value {last}, a concurrent write with a higher timestamp (last-write-wins)',
     effect: 'dropped',
+    caption: null,
   },
 });
 

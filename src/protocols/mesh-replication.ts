@@ -23,7 +23,11 @@ export type MeshMessage<T> =
   { readonly kind: 'follow'; readonly at: MachineId; readonly from: number } | { readonly kind: 'write'; readonly write: T };
 
 export const meshRules = defineRules({
-  reconnecting: { effect: 'detected', template: 'the connection from {peer:node} to {node:node} broke and is being reopened' },
+  reconnecting: {
+    effect: 'detected',
+    template: 'the connection from {peer:node} to {node:node} broke and is being reopened',
+    caption: '{node:node} lost the replication connection to {peer:node}, and kept trying to reopen it',
+  },
 });
 
 type MeshEffects<T> = Pick<Effects<MeshMessage<T>>, 'call' | 'sendOnCall' | 'serving' | 'because'>;

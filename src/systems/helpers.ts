@@ -4,8 +4,9 @@ import { compareCodeUnits } from '../core/order.ts';
 import { isProblem, Problem } from '../core/problem.ts';
 import { nodeReference } from '../core/references.ts';
 import type { ResultMessageFormat } from '../core/result-message-types.ts';
-import { clipInput } from '../core/text.ts';
+import { clipInput, formatCount } from '../core/text.ts';
 import { parseDuration } from '../core/units.ts';
+import type { LogShippingState } from '../protocols/log-shipping/index.ts';
 import type { SqlStatement } from '../protocols/mvcc/sql-statement.ts';
 import type { HandoffHint, QuorumLogRecord, QuorumState } from '../protocols/quorum/types.ts';
 import type { Disk } from '../sim/disk.ts';
@@ -203,6 +204,16 @@ export function inspectQuorumNode<K>(machine: Machine, process: string, view: (c
       version,
       ...(value === null ? { hidden: true } : {}),
     })),
+    protocolLines: [
+      ...keys
+        .slice(0, SHOWN_VERSIONS)
+        .flatMap(({ key, branches }) => branches.map(([, version]) => `${key} ${version}`))
+        .slice(0, SHOWN_VERSIONS),
+      ...formatPeerLines(
+        hintViews.map(({ home }) => home),
+        down,
+      ),
+    ],
     hints: hintViews.map(({ key, value, siblings = false }) => ({ key, value, siblings })),
     details: [
       ['role', role],
@@ -228,6 +239,24 @@ const SHOWN_ENTRIES = 5;
 export function formatLogEnd(entries: readonly { readonly term: number }[], uncommitted: number): string {
   const terms = entries.slice(-SHOWN_ENTRIES).map(({ term }, i, shown) => (shown.length - i > uncommitted ? String(term) : `(${term})`));
   return `log ${entries.length > SHOWN_ENTRIES ? '…' : ''}${terms.join(' ').replaceAll(') (', ' ') || 'empty'}`;
+}
+
+const SHOWN_VERSIONS = 2;
+
+/** The protocol lines of a leaderless node: whom its hints are for, and who it thinks is down. */
+export function formatPeerLines(hintTargets: readonly MachineId[], down: readonly MachineId[]): readonly string[] {
+  return [
+    ...(hintTargets.length === 0 ? [] : [`${formatCount(hintTargets.length, 'hint')} for ${formatNodeList([...new Set(hintTargets)])}`]),
+    ...(down.length === 0 ? [] : [`thinks ${formatNodeList(down)} down`]),
+  ];
+}
+
+/** The protocol line of a log-shipping replica: how many of its source's commits it has not applied. */
+export function formatReplicaLag({ source, applied }: LogShippingState<unknown>, all: readonly Machine[], process: string): string {
+  const upstream = all[source]?.process(process).memory as LogShippingState<unknown> | undefined;
+  if (upstream === undefined) return `${nodeReference(source)} is down`;
+  const behind = upstream.log.length - applied;
+  return `${behind > 0 ? `${behind} behind` : behind < 0 ? 'ahead of' : 'level with'} ${nodeReference(source)}`;
 }
 
 /** The state shown for a node that exposes no data while it is down. */

@@ -1,4 +1,5 @@
 import { type MachineId, NO_MACHINE, NO_OP, type OpId } from '../../core/ids.ts';
+import { compareNumbers } from '../../core/order.ts';
 import type { CloseReason, Env } from '../../sim/process.ts';
 import { commonPrefixLength, type ReplicationLogEntry, termStartsOf } from './log.ts';
 import {
@@ -230,6 +231,7 @@ export class LogShipping<C, S extends LogShippingState<C>, G, M> {
           of,
           count: need === of.length ? '' : `${need} of `,
           level: wait.level,
+          setting: this.hooks.levelOption === undefined ? wait.level : `${this.hooks.levelOption}=${wait.level}`,
           silent: have.length < need ? of.filter((node) => !have.includes(node)) : of,
         });
         effects.awaits?.(wait.op, { need, of, have, what: `acknowledgement that the write was ${STAGE_DESCRIPTIONS[stage]}` });
@@ -409,12 +411,18 @@ export class LogShipping<C, S extends LogShippingState<C>, G, M> {
     const before = memory.flushed;
     // The log may have been truncated during the flush.
     memory.flushed = Math.max(memory.flushed, Math.min(length, memory.log.length));
+    if (effects.because !== undefined && memory.source === env.self) {
+      const replicas = [...memory.replicas.values()].flatMap(({ at, sent }) => (sent < memory.flushed ? [at] : []));
+      if (replicas.length > 0)
+        effects.because(logShippingRules.entriesShipped, { node: env.self, replicas: replicas.sort(compareNumbers) });
+    }
     // A replica may have downstream replicas (cascading replication).
     this.ship(memory, effects, memory.flushed);
     if (memory.source === env.self) this.releaseWaiters(env, memory, effects);
     else {
       this.reportProgress(memory, effects);
       this.replay(env, memory, effects);
+      effects.because?.(logShippingRules.entriesReplayed, { node: env.self, source: memory.source });
       traceForEachOp(effects, memory.log.slice(Math.max(before, memory.applied), memory.flushed), logShippingRules.replayStopped, {
         node: env.self,
       });

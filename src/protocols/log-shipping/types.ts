@@ -11,7 +11,7 @@ export const logShippingRules = defineRules({
     effect: 'waited',
     template: '{node:node} logged the write and waited for {need} of {of:nodes} ({level})',
     summary: '{node:node} stored the write locally but received no acknowledgement from {silent:nodes}',
-    caption: '{node:node} held back its reply until {count}{of:nodes} had acknowledged the write ({level})',
+    caption: '{node:node} held back its reply until {count}{of:nodes} had acknowledged the write ({setting})',
   },
   lacking: {
     effect: 'waited',
@@ -29,13 +29,15 @@ export const logShippingRules = defineRules({
     effect: 'waited',
     template: '{node:node} logged the write, but replay is stopped',
     summary: '{node:node} received the write but did not apply it, because replay is stopped',
+    caption: '{node:node} wrote {change} to its log, but did not apply it, because replay was stopped',
+    replaces: ['entriesReplayed'],
   },
   confirmed: {
     effect: 'answered',
     template: '{have:nodes} acknowledged the write, so {node:node} can reply',
     summary: '{node:node} replied after {have:nodes} had acknowledged the write',
-    caption: '{node:node} received the acknowledgement from {have:nodes}, and replied to the client',
     replaces: ['waits'],
+    caption: '{node:node} received the acknowledgement from {have:nodes}, and so could reply to the client',
   },
   streamingStarted: { effect: 'repaired', template: '{node:node} started replicating from {source:node} at {at}' },
   connectionLost: {
@@ -55,6 +57,8 @@ export const logShippingRules = defineRules({
   errant: {
     effect: 'noted',
     template: '{node:node} executed {at}, but its new source, {source:node}, did not: it remains as an errant transaction',
+    caption: '{node:node} kept a transaction that its source, {source:node}, did not have (an errant transaction)',
+    replaces: ['streamingStarted'],
   },
   fullResyncStarted: {
     effect: 'noted',
@@ -69,6 +73,8 @@ export const logShippingRules = defineRules({
     caption: '{node:node} discarded the writes that its source, {source:node}, did not have',
     replaces: ['streamingStarted'],
   },
+  entriesReplayed: captionOnly('{node:node} received the log from {source:node}, wrote it to disk and replayed {change}'),
+  entriesShipped: captionOnly('{node:node} flushed the log to disk and sent it to {replicas:nodes}'),
 });
 
 /** Records the same reason in the trace of each operation. */
@@ -194,6 +200,8 @@ export interface ReplicationHooks<C, S extends LogShippingState<C>, G, M> {
   /** The timeouts of the replication connection. */
   callTimeouts(config: G): CallTimeouts;
   readonly reconnectDelayUs: readonly [number, number];
+  /** The option that sets a commit's level, if the level's name is unclear without it. */
+  readonly levelOption?: string;
   /**
    * Set if the replication source is not saved to disk, because the server is assigned one after
    * every start.

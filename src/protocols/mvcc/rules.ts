@@ -1,4 +1,4 @@
-import { defineRules } from '../../sim/explanation-rules.ts';
+import { captionOnly, defineRules } from '../../sim/explanation-rules.ts';
 
 /** Explanation templates shared by the SQL servers and their clients. */
 export const sqlRules = defineRules({
@@ -6,19 +6,32 @@ export const sqlRules = defineRules({
     effect: 'refused',
     template: 'no row matched the condition: {key} is {found}',
     summary: 'the condition did not hold ({key} is {found}), so nothing was written',
+    caption: 'no row matched the condition, because {key} was {found}, so nothing was written',
   },
-  notNumber: { effect: 'refused', template: 'cannot add to row {key}: its value, {found}, is not an integer' },
+  notNumber: {
+    effect: 'refused',
+    template: 'cannot add to row {key}: its value, {found}, is not an integer',
+    caption: 'nothing could be added to {key}, because its value, {found}, was not an integer',
+  },
   uncommitted: {
     effect: 'answered',
     template: 'the transaction wrote {key} and holds the row lock until it ends',
     summary: 'the write is not committed yet, and {key} stays locked until the transaction ends',
+    caption: 'the transaction locked {key} and wrote it, but the write was not committed yet',
   },
   connectionGone: {
     effect: 'refused',
     template: "the transaction's connection to {node:node} broke, so the transaction is rolled back",
+    caption: "the transaction's connection to {node:node} had broken, so the transaction was rolled back",
   },
   oneConnection: {
     effect: 'refused',
     template: 'the transaction is bound to one connection, to {node:node}, which runs one statement at a time',
+    caption: 'the transaction had one connection, to {node:node}, which was still running the previous statement',
   },
+  began: captionOnly('{node:node} opened a transaction at the isolation level {isolation}'),
+  rolledBack: captionOnly('{node:node} rolled the transaction back, which discarded its writes and released its locks'),
+  lockGranted: captionOnly('the lock was released, so the statement that {owner:node} had sent could continue'),
+  logged: captionOnly('{node:node} wrote {change} to its {log}, where reads could not see it yet'),
+  committed: captionOnly('{node:node} completed the commit, which made {change} visible to reads'),
 });

@@ -1,6 +1,7 @@
 import type { MachineId } from '../../core/ids.ts';
 import { hashText } from '../hash.ts';
 import { MerkleTree, merkleLeafOf } from '../merkle-tree.ts';
+import { explainMerge } from './explain-merge.ts';
 import { primaryReplicasOf } from './preference-list.ts';
 import { quorumRules as rule } from './rules.ts';
 import { storeReplica } from './storage.ts';
@@ -93,6 +94,8 @@ export function onAntiEntropyRows<K, W, C>(
     state.peersToSync.delete(from);
     effects.because?.(rule.compared, { node: env.self, peer: from, keys: rows.map(([key]) => key).join(', ') });
   }
+  if (effects.because !== undefined)
+    for (const [key, copy] of rows) explainMerge(dialect, env, state, effects, { key, copy }, rule.caughtUp);
   mergePeerRows(dialect, env, state, rows, from);
   // Reply with the merged rows.
   if (!isReply) effects.send(from, rowsFor(dialect, env, state, from, leaves, true));

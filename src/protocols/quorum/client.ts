@@ -1,7 +1,7 @@
 import { SharedMap } from '../../core/copy.ts';
 import type { OpId } from '../../core/ids.ts';
 import { commandReference } from '../../core/references.ts';
-import { defineRules } from '../../sim/explanation-rules.ts';
+import { captionOnly, defineRules } from '../../sim/explanation-rules.ts';
 import type { CallTimeouts, Env, Outcome, Process } from '../../sim/process.ts';
 import { type ClientState, createClientLibrary, type PendingRequest, type ReasonRecorder, type ReplyAction } from '../client-library.ts';
 import { EMPTY_VECTOR, type VersionVector } from '../version-vector.ts';
@@ -13,21 +13,26 @@ export const quorumClientRules = defineRules({
     template: 'the store has {count} concurrent versions of {key}: {parts}',
     summary: 'the store keeps concurrent writes as siblings: {parts}',
     effect: 'answered',
+    caption: 'the client found {count} siblings, which the application had to resolve',
   },
   cartsMerged: {
     template: 'the client merged {count} sibling carts by taking the union of their items: {parts}',
     summary: 'the client merged {count} sibling carts by taking the union of their items: {parts}',
     effect: 'answered',
+    caption: 'the client merged the {count} sibling carts by taking the union of their items',
   },
   noCart: {
     template: '{key} holds {found}, but append and remove work only on carts',
     summary: 'the key {key} holds {found}, which is not a cart',
     effect: 'refused',
+    caption: 'the key {key} held {found}, but append and remove work only on carts',
   },
   replaced: {
     template: 'the write replaced {parts}, which the client had already seen',
     effect: 'noted',
+    caption: null,
   },
+  readFirst: captionOnly('the client had read {key} first, and now sent the write with the version that it had seen (the causal context)'),
 });
 
 export interface QuorumClientRequest {
@@ -166,7 +171,10 @@ function handleReply<Q extends QuorumClientRequest, K, W, C>(
       dialect.cartAction(request) === undefined
         ? undefined
         : (siblings.find(({ value }) => !isCart(value))?.value ?? dialect.describeOtherType?.(copy));
-    if (nonCart === undefined) return { again: 'here' };
+    if (nonCart === undefined) {
+      because?.(quorumClientRules.readFirst, { key });
+      return { again: 'here' };
+    }
     because?.(quorumClientRules.noCart, { key, found: formatValueOrCart(nonCart) });
     return { status: 'fail', error: notACartError(key, nonCart) };
   }

@@ -1,4 +1,5 @@
 import type { MachineId, OpId } from '../../core/ids.ts';
+import { explainMerge } from './explain-merge.ts';
 import { findFallbackNode, isPeerUp, preferenceListOf } from './preference-list.ts';
 import { quorumRules as rule } from './rules.ts';
 import { applyClientUpdate, readWithHints, storeReplica } from './storage.ts';
@@ -52,6 +53,8 @@ export function coordinateRequest<K, W, C>(
   const id = state.nextRequestId++;
   const existing = isReplica ? readWithHints(dialect.store, state, key) : dialect.store.empty;
   const copy = kind === 'put' ? applyClientUpdate(env, dialect.store, state, message, existing) : existing;
+  if (kind === 'put' && effects.because !== undefined) explainMerge(dialect, env, state, effects, { key, copy }, rule.versioned);
+  effects.because?.(kind === 'put' ? rule.writeSent : rule.readSent, { node: env.self, key, places: nodesOf(slots), need: need.all });
   const request: CoordinatedRequest<K> = { id, op, kind, key, need, slots, copy, sinceUs: env.activeUs(), replied: false };
   state.requests.set(id, request);
   if (settings.replicaTimeoutUs > 0) effects.timer(quorumTimers.replicaTimeout, id, settings.replicaTimeoutUs, settings.replicaTimeoutUs);
@@ -295,6 +298,7 @@ export function finishRequest<K, W, C>(
     repaired.push(at);
     const homes = homesAt(request, at);
     if (at === env.self) {
+      explainMerge(dialect, env, state, effects, { key, copy, homes }, rule.selfRepaired);
       storeReplica(env, store, state, key, copy, homes);
       continue;
     }

@@ -11,6 +11,7 @@ import {
   startAntiEntropy,
 } from './anti-entropy.ts';
 import { coordinateRequest, finishRequest, onReplicaResponse, onReplicaTimeout, onRequestTimeout } from './coordinator.ts';
+import { explainMerge } from './explain-merge.ts';
 import { FailureDetector } from './failure-detector.ts';
 import { isPeerUp } from './preference-list.ts';
 import { quorumRules as rule } from './rules.ts';
@@ -104,6 +105,7 @@ class QuorumServer<K, W, C> implements Process<QuorumState<K>, QuorumLogRecord<K
     if (from !== env.self) this.recordContact(env, state, effects, from);
     switch (message.kind) {
       case 'store':
+        explainMerge(dialect, env, state, effects, message, rule.replicaStored);
         scheduleSyncIfReaped(dialect, env, state, message.key);
         storeReplica(env, dialect.store, state, message.key, message.copy, message.homes);
         scheduleSyncOnConflict(dialect, env, state, message.key, message.copy);
@@ -120,6 +122,7 @@ class QuorumServer<K, W, C> implements Process<QuorumState<K>, QuorumLogRecord<K
         this.onReplicaResponse(env, state, effects, state.requests.get(message.id), from, message.copy);
         return;
       case 'repair':
+        explainMerge(dialect, env, state, effects, message, rule.caughtUp);
         scheduleSyncIfReaped(dialect, env, state, message.key);
         storeReplica(env, dialect.store, state, message.key, message.copy, message.homes);
         return;
@@ -129,6 +132,7 @@ class QuorumServer<K, W, C> implements Process<QuorumState<K>, QuorumLogRecord<K
       case 'handoff':
         if (wasReaped(state, message.key) && dialect.isTombstone?.(message.copy, env.config) === false)
           effects.because?.(rule.resurrected, { from, node: env.self, key: message.key });
+        explainMerge(dialect, env, state, effects, message, rule.hintApplied);
         // Sync with the sender too: it may be a primary that has deleted the key but kept the hint.
         mergePeerRows(dialect, env, state, [[message.key, message.copy]]);
         effects.flush();

@@ -175,6 +175,8 @@ export interface QuorumDialect<K, W, C> {
   /** The name of the server process. */
   readonly process: string;
   readonly store: QuorumDataModel<K, W>;
+  /** How the concurrent values of a key are presented, or undefined if it has only one. */
+  readonly resolutionOf: (copy: K, config: C) => 'siblings' | 'last write wins' | undefined;
   settings(config: C): QuorumSettings;
   /** True if a node outside the preference list coordinates a read instead of forwarding it. */
   readonly coordinatesAnyRead?: boolean;

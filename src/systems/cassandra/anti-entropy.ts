@@ -20,13 +20,7 @@ const DEAD_RETRIES = 3;
  * with the others, the coordinator compares them pair by pair, and pairs that differ exchange the
  * rows of the leaves that differ.
  */
-export function onRepair(
-  _env: CassandraEnv,
-  state: CassandraState,
-  effects: CassandraEffects,
-  op: OpId,
-  nodes: readonly MachineId[],
-): void {
+export function onRepair(env: CassandraEnv, state: CassandraState, effects: CassandraEffects, op: OpId, nodes: readonly MachineId[]): void {
   const task: RepairTask = {
     kind: 'repair',
     id: state.nextTaskId++,
@@ -39,6 +33,7 @@ export function onRepair(
     rounds: 0,
   };
   state.tasks.set(task.id, task);
+  effects.because?.(rules.treesRequested, { node: env.self, nodes: task.nodes });
   sendPendingRequests(state, effects, task);
 }
 
@@ -187,6 +182,7 @@ export function onRepairStream(
 ): void {
   // Build the reply before applying the peer's rows, to avoid sending them back.
   if (!message.isReply) streamRows(env, state, effects, from, { ...message, isReply: true });
+  effects.because?.(rules.streamApplied, { node: env.self, from });
   for (const [key, row] of message.rows) applyMutation(env, state, effects, key, row, { kind: 'row', key, row });
   if (message.isReply)
     effects.send(message.coordinator, { kind: 'synced', id: message.id, syncIndex: message.syncIndex, rows: message.rowsSent });
@@ -210,6 +206,7 @@ export function onSyncComplete(
 function finishRepair(state: CassandraState, effects: CassandraEffects, task: RepairTask): void {
   state.tasks.delete(task.id);
   effects.cancel(cassandraTimers.repairTimer, task.id);
+  if (task.syncs.length === 0) effects.because?.(rules.treesMatched, {});
   const note = task.syncs.length === 0 ? 'nothing differed' : `${task.rows} row${task.rows === 1 ? '' : 's'} streamed`;
   effects.reply(task.op, { kind: 'result', status: 'ok', note });
 }

@@ -5,7 +5,7 @@ import { nodeReference } from '../../core/references.ts';
 import { EMPTY_LWW_ROW, isEmptyRow, type LwwRow, mergeLwwRows, NO_TIMESTAMP, newestTimestamp } from '../../protocols/last-write-wins.ts';
 import type { Disk } from '../../sim/disk.ts';
 import type { Machine } from '../../sim/entities.ts';
-import { formatNodeList } from '../helpers.ts';
+import { formatNodeList, formatPeerLines } from '../helpers.ts';
 import type { LogTable, NodeState, StoredEntry } from '../system.ts';
 import type { Hint } from './messages.ts';
 import type { CassandraConfig } from './options.ts';
@@ -41,6 +41,13 @@ function inspectUp(state: CassandraState, disk: Disk<CommitLogRecord>, self: Mac
     role: 'replica',
     stats,
     entries,
+    protocolLines: [
+      ...entries.slice(0, 1).map(({ key, version }) => `${key} ${version}`),
+      ...formatPeerLines(
+        hints.map(({ target }) => target),
+        down,
+      ),
+    ],
     ...(note === undefined ? {} : { note }),
     details: detailRows(state, disk, hints, down),
     json: {

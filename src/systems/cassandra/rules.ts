@@ -1,5 +1,5 @@
 import { EXPLAINS_WINNING_VALUE } from '../../protocols/last-write-wins.ts';
-import { defineRules } from '../../sim/explanation-rules.ts';
+import { captionOnly, defineRules } from '../../sim/explanation-rules.ts';
 
 /** Templates for the explanations that Cassandra nodes record. */
 export const rules = defineRules({
@@ -12,6 +12,8 @@ export const rules = defineRules({
       '{level} needs {required} of the replicas {replicas:nodes}, but {coordinator:node} had marked {down:nodes} ' +
       'down, so it did not attempt the request',
     effect: 'refused',
+    caption:
+      '{coordinator:node} had marked {down:nodes} down, and {level} needed {required} live replicas, so it rejected the request without sending anything',
   },
   dataCentreUnavailable: {
     template:
@@ -20,27 +22,34 @@ export const rules = defineRules({
       '{level} needs {required} of the replicas in {dc} ({replicas:nodes}), but {coordinator:node} had marked ' +
       '{down:nodes} down, so it did not attempt the request',
     effect: 'refused',
+    caption:
+      '{coordinator:node} had marked {down:nodes} down, and {level} needed {required} live replicas in {dc}, so it rejected the request without sending anything',
   },
   tooFewReplicas: {
     template: '{level} needs {required} replicas, but {key} is stored only on {replicas:nodes}',
     summary: '{level} needs {required} replicas, but {key} is stored only on {replicas:nodes}',
     effect: 'refused',
+    caption: '{level} needed {required} replicas, but {key} was stored only on {replicas:nodes}',
   },
   alreadyMarkedDown: {
     template:
       'the failure detector had marked {peer:node} down {for:time} earlier, when its missed heartbeats took phi ' +
       'above phi_convict_threshold',
     effect: 'noted',
+    caption: null,
   },
   // Explanations of how writes are replicated and acknowledged.
   writeSent: {
     template: '{coordinator:node} sent the write with timestamp {ts} to every live replica ({asked:nodes}); {level} waits for {need}',
     effect: 'noted',
+    caption:
+      'as the coordinator, {coordinator:node} sent the write with timestamp {ts} to every live replica ({asked:nodes}), and waited for {need} of them ({level})',
   },
   levelReached: {
     template: '{level} was reached: {have:nodes} acknowledged the write with timestamp {ts}',
     summary: '{have:nodes} acknowledged the write, which satisfies {level}',
     effect: 'answered',
+    caption: '{have:nodes} had acknowledged the write, which was enough for {level}',
   },
   writeTimedOut: {
     template:
@@ -50,6 +59,8 @@ export const rules = defineRules({
       '{level} needs {need} acknowledgements and got {received}, from {have:nodes}; {missing:nodes} did not ' +
       'respond. The write is not rolled back and may replicate later',
     effect: 'waited',
+    caption:
+      'after {timeout:time}, the coordinator had only {received} of the {need} acknowledgements that {level} needed. The write was not undone on {have:nodes}',
   },
   dataCentreTimedOut: {
     template: '{level} needs {need} in {dc} and got {received}; {missing:nodes} did not respond. The write stays on {have:nodes}',
@@ -57,74 +68,120 @@ export const rules = defineRules({
       '{level} needs {need} of the replicas in {dc} and got {received}; {missing:nodes} did not respond. The write ' +
       'is not rolled back and may replicate later',
     effect: 'waited',
+    caption:
+      'the coordinator gave up with {received} of the {need} acknowledgements that {level} needed in {dc}. The write was not undone on {have:nodes}',
   },
   writeUnanswered: {
     template: 'no replica acknowledged within {timeout:time} ({level} needs {need}); {missing:nodes} did not respond',
     summary: 'no replica acknowledged the write: {missing:nodes} did not respond',
     effect: 'waited',
+    caption: 'no replica acknowledged the write within {timeout:time}',
   },
   anyByHint: {
     template: 'no replica of {key} responded, but a stored hint satisfies ANY',
     summary: 'no replica of {key} responded, so the coordinator keeps the write as a hint until it can be delivered',
     effect: 'answered',
+    caption: 'no replica of {key} had the write, but the hint alone was enough for ANY',
   },
   ignoredOlder: {
     ...EXPLAINS_WINNING_VALUE,
     template: '{node:node} ignored a write of {key} with timestamp {ts}: the stored timestamp is {held}, and the last write wins',
     summary: '{node:node} kept the other value after comparing timestamps (last-write-wins)',
     effect: 'dropped',
+    caption: '{node:node} ignored the write to {key}, because its timestamp, {ts}, was older than the stored one, {held} (last write wins)',
   },
-  counterLeader: { template: '{leader:node} leads this update of the counter {key}: its own shard is now {share}', effect: 'stored' },
+  counterLeader: {
+    template: '{leader:node} leads this update of the counter {key}: its own shard is now {share}',
+    effect: 'stored',
+    caption: '{leader:node} changed its own share of the counter {key} to {share}, and sent that share to the other replicas',
+    replaces: ['writeSent'],
+  },
   // Explanations of hinted handoff.
-  hintStored: { template: '{coordinator:node} stored a hint for {target:node}, which {why}', effect: 'stored' },
+  hintStored: {
+    template: '{coordinator:node} stored a hint for {target:node}, which {why}',
+    effect: 'stored',
+    prominence: 'major',
+    caption: '{coordinator:node} kept the write as a hint for {target:node}, which {state}',
+  },
   hintRefused: {
     template: '{coordinator:node} stored no hint for {target:node}: {why}',
     summary: 'hinted handoff skipped {target:node} because {why}',
     effect: 'dropped',
+    caption: '{coordinator:node} kept no hint for {target:node}, because {why}',
   },
-  hintSent: { template: '{coordinator:node} sends {target:node} the hint for {key} with timestamp {ts}', effect: 'repaired' },
+  hintSent: {
+    template: '{coordinator:node} sends {target:node} the hint for {key} with timestamp {ts}',
+    effect: 'repaired',
+    caption: '{coordinator:node} sent {target:node} the missed writes, which it had kept as hints (hinted handoff)',
+  },
   hintDelivered: {
     template: '{target:node} applied the hint for {key}',
     summary: '{target:node} received the write later through hinted handoff',
     effect: 'repaired',
+    caption: '{coordinator:node} deleted the hints that {target:node} had acknowledged',
   },
   hintExpired: {
     template: "{target:node}'s hint for {key} was discarded: at {age:time}, it was older than gc_grace_seconds",
     summary: 'the hint for {target:node} was {age:time} old and had expired, so it was not delivered',
     effect: 'dropped',
+    caption: 'the hint for {target:node} was discarded, because it was older than gc_grace_seconds and might have revived deleted data',
   },
   // Explanations of how reads are coordinated.
   readSent: {
     template: '{coordinator:node} asked {full:node} for the row and {digests:nodes} for a digest: {level} waits for {need}',
     effect: 'noted',
+    caption:
+      'as the coordinator, {coordinator:node} asked {full:node} for the row and {digests:nodes} for a digest of it, because {level} needed {need} replicas',
   },
   servedBy: {
     template: '{from:nodes} answered the read at {level}: the newest timestamp among them is {ts}',
     summary: 'the result came from {from:nodes}',
     effect: 'answered',
+    caption: '{from:nodes} had answered the read, which was enough for {level}',
   },
   keyNotFound: {
     template: '{from:nodes} answered the read at {level}: the key {key} was not found',
     summary: 'the key {key} was not found on {from:nodes}',
     effect: 'answered',
+    caption: '{from:nodes} had answered the read, which was enough for {level}, and had no {key}',
   },
   speculated: {
     template: 'the read was still waiting at the speculative_retry threshold ({after:time}), so {peer:node} is also queried',
     summary: 'the read was still waiting after {after:time}, so {peer:node} was also queried (speculative retry)',
     effect: 'noted',
+    caption: 'the read was still waiting after {after:time}, so the coordinator also asked {peer:node} (speculative retry)',
   },
-  digestMismatch: { template: 'the digests of {from:nodes} differ: their full rows are fetched', effect: 'detected' },
-  reconciled: { template: '{winners:nodes} had the newest row, timestamp {ts}; {losers:nodes} had {old}', effect: 'detected' },
+  digestMismatch: {
+    template: 'the digests of {from:nodes} differ: their full rows are fetched',
+    effect: 'detected',
+    caption: 'the answers of {from:nodes} did not match, so the coordinator fetched their full rows',
+  },
+  reconciled: {
+    template: '{winners:nodes} had the newest row, timestamp {ts}; {losers:nodes} had {old}',
+    effect: 'detected',
+    caption: 'the newest row had timestamp {ts}, but {losers:nodes} had {old}',
+  },
   repairSent: {
     template: '{stale:nodes} must acknowledge the newest row before the read returns (read_repair=BLOCKING)',
     effect: 'repaired',
+    caption: 'the coordinator wrote the newest row to {stale:nodes} before it answered the client (read repair)',
   },
-  repairAcked: { template: '{peer:node} has the newest row now', effect: 'repaired' },
-  repairOff: { template: 'read_repair=NONE: the stale data on {stale:nodes} is not repaired', effect: 'noted' },
+  repairAcked: {
+    template: '{peer:node} has the newest row now',
+    effect: 'repaired',
+    caption: '{peer:node} acknowledged the repair',
+    prominence: 'minor',
+  },
+  repairOff: {
+    template: 'read_repair=NONE: the stale data on {stale:nodes} is not repaired',
+    effect: 'noted',
+    caption: 'the coordinator left the stale row on {stale:nodes} as it was (read_repair=NONE)',
+  },
   readTimedOut: {
     template: '{received} of the {need} responses required by {level} arrived within {timeout:time}; {missing:nodes} did not respond',
     summary: 'the read got {received} of the {need} responses required by {level}: {missing:nodes} did not respond',
     effect: 'waited',
+    caption: 'after {timeout:time}, the coordinator had only {received} of the {need} responses that {level} needed',
   },
   repairTimedOut: {
     template: 'the read repair was not acknowledged by {missing:nodes} within {timeout:time}',
@@ -136,42 +193,75 @@ export const rules = defineRules({
     template: '{node:node} marked {peer:node} down after {silence:time} without a heartbeat (phi {phi})',
     summary: '{node:node} marked {peer:node} down',
     effect: 'detected',
+    caption: '{node:node} marked {peer:node} down, because the gossip had brought no new heartbeat for {silence:time}',
   },
   markedUp: {
     template: '{node:node} marked {peer:node} up again after {down:time}',
     summary: '{node:node} marked {peer:node} up again',
     effect: 'detected',
+    caption: '{node:node} marked {peer:node} up again, because the heartbeats had resumed',
   },
   // Explanations of storage events, such as commit log replay.
-  replayed: { template: '{node:node} replayed its commit log (records: {records})', effect: 'noted' },
+  replayed: {
+    template: '{node:node} replayed its commit log (records: {records})',
+    effect: 'noted',
+    caption: '{node:node} rebuilt its data from its commit log',
+  },
   purged: {
     template: '{node:node} dropped the tombstone of {key}, written {age:time} ago: gc_grace_seconds has elapsed',
     summary: 'the tombstone for {key} was dropped on {node:node}',
     effect: 'dropped',
+    caption: '{node:node} dropped the tombstone of {key}, which was older than gc_grace_seconds, and so forgot the deletion',
   },
   // Explanations of the Paxos rounds of lightweight transactions.
-  promised: { template: '{node:node} promised ballot {ballot}', effect: 'noted' },
-  promiseRefused: { template: '{node:node} refused ballot {ballot}: it has promised {promised}', effect: 'refused' },
-  proposalAccepted: { template: '{node:node} accepted ballot {ballot}', effect: 'noted' },
-  proposalRefused: { template: '{node:node} did not accept ballot {ballot}: it has promised {promised}', effect: 'refused' },
+  promised: {
+    template: '{node:node} promised ballot {ballot}',
+    effect: 'noted',
+    caption: '{node:node} promised to accept no ballot older than {ballot}',
+  },
+  promiseRefused: {
+    template: '{node:node} refused ballot {ballot}: it has promised {promised}',
+    effect: 'refused',
+    caption: '{node:node} refused ballot {ballot}, having already given its promise to a ballot that ranked higher',
+  },
+  proposalAccepted: {
+    template: '{node:node} accepted ballot {ballot}',
+    effect: 'noted',
+    caption: '{node:node} accepted the proposal of ballot {ballot}',
+  },
+  proposalRefused: {
+    template: '{node:node} did not accept ballot {ballot}: it has promised {promised}',
+    effect: 'refused',
+    caption: '{node:node} rejected the proposal of ballot {ballot}, having since given its promise to a ballot that ranked higher',
+  },
   finishesRound: {
     template: '{coordinator:node} found ballot {found} accepted but not committed, and finishes that round first',
     effect: 'noted',
+    caption:
+      '{coordinator:node} learned that ballot {found} had been accepted but not committed, so it proposed that update again before its own',
   },
   commitResent: {
     template: '{peers:nodes} had missed the last commit, so {coordinator:node} resends it and prepares again',
     effect: 'noted',
+    caption: '{peers:nodes} had missed the last commit, so {coordinator:node} sent it again and started over',
+    replaces: ['writeSent'],
   },
-  contention: { template: '{coordinator:node} was pre-empted by a higher ballot, so it backs off and retries', effect: 'waited' },
+  contention: {
+    template: '{coordinator:node} was pre-empted by a higher ballot, so it backs off and retries',
+    effect: 'waited',
+    caption: '{coordinator:node} had lost to a newer ballot, so it paused for a random time before trying again',
+  },
   decided: {
     template: '{have:nodes} accepted ballot {ballot}: it is decided',
     summary: 'a majority ({have:nodes}) accepted the Paxos proposal',
     effect: 'answered',
+    caption: 'a majority had accepted ballot {ballot}, so the proposal was decided',
   },
   conditionFailed: {
     template: 'the condition does not hold: {key} is {seen}, not {expected}',
     summary: 'the value was {seen}, not {expected}, so nothing was changed',
     effect: 'refused',
+    caption: 'the condition did not hold, because {key} was {seen} and not {expected}',
   },
   casDeadlinePassed: {
     template: 'the proposal was sent after {elapsed:time}, beyond write_request_timeout ({timeout:time}), so no response was awaited',
@@ -192,22 +282,79 @@ export const rules = defineRules({
       'the {round} round of ballot {ballot} got {received} of {need} responses within {timeout:time}; {missing:nodes} did not respond',
     summary: 'Paxos reached only {received} of the {need} replicas required: {missing:nodes} did not respond',
     effect: 'waited',
+    caption: 'after {timeout:time}, the {round} phase of Paxos had only {received} of the {need} responses that it needed',
   },
   // Explanations of anti-entropy repair.
-  treesDiffer: { template: 'the Merkle trees of {a:node} and {b:node} differ (leaves: {leaves})', effect: 'detected' },
+  treesDiffer: {
+    template: 'the Merkle trees of {a:node} and {b:node} differ (leaves: {leaves})',
+    effect: 'detected',
+    caption: 'the Merkle trees showed that {a:node} differed from {b:node}',
+  },
   streamed: {
     template: '{from:node} streamed the mismatched ranges to {to:node} (rows: {rows})',
     summary: 'repair streamed the differing rows from {from:node} to {to:node}',
     effect: 'repaired',
+    caption: '{from:node} streamed the rows in the differing ranges to {to:node}',
   },
   repairFailed: {
     template: 'the repair needs {missing:nodes}, which did not respond',
     summary: 'the repair needs {missing:nodes}, which did not respond',
     effect: 'refused',
+    caption: 'the repair failed, because it needed every replica and {missing:nodes} did not respond',
   },
   // Explanations of messages dropped because they arrived too late.
   expired: {
     template: "{node:node} dropped a message that was {age:time} old: the coordinator's timeout is {limit:time}",
     effect: 'dropped',
+    caption: '{node:node} dropped a delayed message, because the coordinator had stopped waiting for it after {limit:time}',
+    prominence: 'minor',
+  },
+  replicaStored: captionOnly('{node:node} stored {change} and acknowledged the write'),
+  replicaRepaired: captionOnly('{node:node} replaced its stale row with {change}'),
+  hintApplied: captionOnly('{node:node} caught up by storing {change} from the hints'),
+  streamApplied: captionOnly('{node:node} caught up by storing {change} from {from:node}'),
+  localRead: {
+    ...captionOnly('{node:node} answered from its own replica without asking another, because {level} needed only one', 'answered'),
+    replaces: ['servedBy', 'keyNotFound'],
+  },
+  rowRequested: {
+    ...captionOnly('as the coordinator, {node:node} asked only {full:node} for the row, because {level} needed only one replica'),
+    replaces: ['readSent'],
+  },
+  digestsRequested: {
+    ...captionOnly(
+      'as the coordinator, {node:node} read its own row and asked {digests:nodes} for a digest (a hash of the row), because {level} needed {need} replicas',
+    ),
+    replaces: ['readSent'],
+  },
+  prepared: {
+    ...captionOnly('{node:node} began a round of Paxos with ballot {ballot}, and asked the replicas for their promises'),
+    replaces: ['promised'],
+  },
+  promisesCollected: {
+    ...captionOnly('{node:node} had promises from a majority, so it read the current value from a quorum'),
+    replaces: ['readSent', 'digestsRequested', 'rowRequested'],
+  },
+  proposed: {
+    ...captionOnly('the condition held, so {node:node} proposed the new value to the replicas'),
+    replaces: ['servedBy', 'keyNotFound', 'proposalAccepted'],
+  },
+  proposedNothing: {
+    ...captionOnly('{node:node} proposed an empty update, so that no earlier proposal could still succeed'),
+    replaces: ['servedBy', 'keyNotFound', 'proposalAccepted'],
+  },
+  commitSent: {
+    ...captionOnly('a majority had accepted the proposal, so {node:node} sent the commit to the replicas'),
+    replaces: ['writeSent', 'decided'],
+  },
+  commitApplied: captionOnly('{node:node} received the commit and stored {change}'),
+  treesRequested: captionOnly('{node:node} asked {nodes:nodes} for Merkle trees, which summarise their data as hashes'),
+  treesMatched: captionOnly('the Merkle trees were equal, so there was nothing to repair', 'answered'),
+  flushed: captionOnly('{node:node} wrote its memtables to disk as SSTables'),
+  coordinatorStored: {
+    ...captionOnly(
+      'as the coordinator, {node:node} stored {change} with timestamp {ts}, sent it to the live replicas, and waited until {count} had it ({level})',
+    ),
+    replaces: ['writeSent'],
   },
 });

@@ -70,6 +70,7 @@ export const server: Process<CassandraState, CommitLogRecord, CassandraMessage, 
       case 'compact':
         return effects.reply(op, { kind: 'result', status: 'ok', dropped: compact(env, state, effects) });
       case 'flush':
+        effects.because?.(rules.flushed, { node: env.self });
         flushMemtables(env, state);
         return effects.reply(op, { kind: 'result', status: 'ok' });
       default:
@@ -81,6 +82,7 @@ export const server: Process<CassandraState, CommitLogRecord, CassandraMessage, 
     if (env.messageAgeUs() > env.config.writeTimeoutUs && isExpired(env, effects, message)) return;
     switch (message.kind) {
       case 'mutate':
+        effects.because?.(message.purpose === 'read repair' ? rules.replicaRepaired : rules.replicaStored, { node: env.self });
         applyMutation(env, state, effects, message.key, message.row, message);
         return acknowledgeWrite(env, effects, from, { kind: 'acked', id: message.id });
       case 'acked':
@@ -179,6 +181,7 @@ function onRareMessage(
 ): void {
   switch (message.kind) {
     case 'hint':
+      effects.because?.(rules.hintApplied, { node: env.self });
       applyMutation(env, state, effects, message.key, message.row, message);
       acknowledgeWrite(env, effects, from, { kind: 'hinted', id: message.id });
       return;
@@ -198,6 +201,7 @@ function onRareMessage(
       onAccept(env, state, effects, from, message);
       return;
     case 'commit':
+      effects.because?.(rules.commitApplied, { node: env.self });
       applyCommit(env, state, effects, message.key, message.proposal);
       acknowledgeWrite(env, effects, from, { kind: 'acked', id: message.id });
       return;

@@ -25,6 +25,17 @@ export function inspect(machine: Machine): NodeState {
       version: `@${lamportTimeOf(version)}`,
       ...(value === null ? { hidden: true } : {}),
     })),
+    protocolLines: [
+      `Lamport time ${state.time}`,
+      ...(pending.length === 0
+        ? []
+        : [
+            `holds back ${pending
+              .slice(0, 3)
+              .map(({ key }) => key)
+              .join(' ')}`,
+          ]),
+    ],
     details: [
       ['role', role],
       ['time', String(state.time)],

@@ -76,7 +76,9 @@ export const server: Process<CopsState, CopsWrite, CopsMessage, object> = {
     makeVisible(env, state, effects, write);
     if (effects.because !== undefined) {
       const after = write.dependencies.map(({ key, version }) => `${key} at time ${lamportTimeOf(version)}`).join(', ');
-      effects.because(rules.wrote, { node: env.self, time: lamportTimeOf(write.version), after: after === '' ? 'nothing' : after });
+      const facts = { node: env.self, time: lamportTimeOf(write.version), after: after === '' ? 'nothing' : after };
+      effects.because(rules.wrote, facts);
+      effects.because(rules.storedLocally, facts);
     }
     effects.reply(call, { kind: 'put done', version: write.version });
     publishWrite(state, effects, write);
@@ -161,7 +163,10 @@ function makeVisible(env: CopsEnv, state: CopsState, effects: CopsEffects, write
       winner: originNodeOf(newer.version),
       winningTimestamp: newer.version,
     });
-  else if (originNodeOf(version) !== env.self) effects.because?.(rules.madeVisible, { node: env.self, key });
+  else if (originNodeOf(version) !== env.self) {
+    effects.because?.(rules.madeVisible, { node: env.self, key });
+    effects.because?.(rules.dependenciesChecked, { node: env.self });
+  }
 }
 
 /** Applies a write by last-writer-wins. Returns the existing write if that one wins. */

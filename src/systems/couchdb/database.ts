@@ -69,7 +69,10 @@ export function applyEdit(env: CouchEnv, state: CouchState, effects: CouchEffect
     });
   else if (edit.value === null && readWinningRevision(state.docs.get(edit.key) ?? EMPTY_TREE).kind === 'document')
     explainPromotedConflict(env, state, effects, edit.key, revision);
-  else if (!env.config.cluster) effects.because?.(rules.stored, { node: env.self, key: edit.key, rev: revision.id });
+  else {
+    if (!env.config.cluster) effects.because?.(rules.stored, { node: env.self, key: edit.key, rev: revision.id });
+    effects.because?.(rules.revisionCreated, { node: env.self, rev: abbreviateRevId(revision.id) });
+  }
   return { kind: 'written', status: edit.value === null ? 200 : 201, rev: revision.id };
 }
 
@@ -119,6 +122,7 @@ export function mergeReplicatedDocs(
     const merged = mergeTrees(tree, incoming);
     if (merged === tree) continue;
     changed.push([key, merged]);
+    effects.because?.(rules.revisionsMerged, { node: env.self });
     if (effects.because !== undefined) explainConflictWinner(env, effects, key, merged);
   }
   if (changed.length > 0) persistDocs(env, state, effects, changed);

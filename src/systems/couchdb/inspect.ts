@@ -30,6 +30,10 @@ export function inspect(machine: Machine): NodeState {
     role,
     stats: conflictCount === 0 ? [] : [['conflicts', String(conflictCount)]],
     entries: docs.map(toStoredEntry),
+    protocolLines: docs
+      .slice(0, 2)
+      .map(toStoredEntry)
+      .map(({ key, version }) => `${key} rev ${version}`),
     details: [...docs.flatMap(([key, tree]) => renderRevisionTree(key, tree)), ...unsyncedRows],
     json: { role, docs: Object.fromEntries(docs.map(([key, tree]) => [key, treeToJson(tree)])) },
     log: () => buildLogTable(records),

@@ -29,6 +29,7 @@ const TIMEOUTS = { dialUs: 30_000_000, silenceUs: 30_000_000 };
 export function beginReplication(state: CouchState, effects: CouchEffects, op: OpId, to: MachineId): void {
   const replication: ActiveReplication = { to, call: 0, attempts: 0, sent: undefined };
   state.replications.set(op, replication);
+  effects.because?.(rules.revisionsOffered, { target: to });
   effects.awaits?.(op, { need: 1, of: [to], have: [], what: 'the list of revisions missing on {to:node}', facts: { to } });
   connect(state, effects, replication);
 }
@@ -76,6 +77,7 @@ export function onReplicationResponse(
       effects.sendOnCall(replication.call, { kind: 'docs', docs });
       return;
     }
+    effects.because?.(rules.nothingMissing, { target: replication.to });
     effects.close(replication.call);
   }
   state.replications.delete(op);

@@ -1,4 +1,4 @@
-import { defineRules } from '../../sim/explanation-rules.ts';
+import { captionOnly, defineRules } from '../../sim/explanation-rules.ts';
 
 /** Templates for the explanations that CouchDB nodes record. */
 export const rules = defineRules({
@@ -7,41 +7,49 @@ export const rules = defineRules({
     effect: 'stored',
     template: '{node:node} created revision {rev} of {key} and flushed it to disk without contacting another database',
     summary: '{node:node} stored the write locally without contacting another database',
+    caption: null,
   },
   conflict: {
     effect: 'refused',
     template: '{node:node} rejected the update of {key}: it was based on {rev}, but {node:node} has {has}',
     summary: 'the update was not based on a current revision: {node:node} now has {value}',
+    caption: '{node:node} rejected the update of {key}, because it was based on a revision that was no longer current',
   },
   absent: {
     effect: 'refused',
     template: '{node:node} has no live revision of {key} to update',
     summary: '{node:node} has no {key}, so nothing was changed',
+    caption: '{node:node} had no live revision of {key}',
   },
   revisionRequired: {
     effect: 'refused',
     template: '{node:node} rejected the update of {key}: it had no _rev, and {node:node} already has {has}',
     summary: '{node:node} already has {value}, which this client has not read: an update must name the revision it replaces',
+    caption: '{node:node} rejected the update, because {key} already existed and the client had not named the revision that it replaced',
   },
   recreatedWithRevision: {
     effect: 'refused',
     template: '{node:node} rejected the update of {key}: it named {rev}, but the document is deleted',
     summary: 'the document {key} is deleted, and can be recreated only by a write that names no revision',
+    caption: '{node:node} rejected the update, because it named a revision although {key} had been deleted',
   },
   resolved: {
     effect: 'stored',
     template: '{node:node} created revision {rev} of {key} and deleted {gone}',
     summary: '{node:node} stored the resolved value and deleted {gone}',
+    caption: '{node:node} resolved the conflict by writing a new revision of {key} and deleting every other branch',
   },
   conflictPromoted: {
     effect: 'dropped',
     template: '{node:node} deleted revision {deleted} of {key}, so the conflicting revision {held} becomes the winner',
     summary: '{node:node} deleted the winning revision, so a conflicting one, {shown}, took its place',
+    caption: '{node:node} deleted the winning revision of {key}, so a conflicting one, with the value {shown}, took its place',
   },
   localRead: {
     effect: 'answered',
     template: '{node:node} answered from its local database without contacting another',
     summary: '{node:node} answered from its local database without contacting another',
+    caption: '{node:node} answered from its own database, without contacting another',
   },
   winnerChosen: {
     effect: 'answered',
@@ -49,6 +57,8 @@ export const rules = defineRules({
     summary:
       '{node:node} has the conflicting values {all} and returns {shown}: the higher revision id wins ({first} ' +
       'over {second}), whichever was written last',
+    caption:
+      '{node:node} had {count} conflicting revisions of {key}, and chose {first} over {second} by revision id, regardless of which was written last',
   },
   // Explanations of replication between databases.
   keptAsConflict: {
@@ -57,58 +67,82 @@ export const rules = defineRules({
     summary:
       '{node:node} kept both revisions and chose {shown}: the higher revision id wins ({first} over {second}), ' +
       'whichever was written last',
+    caption:
+      '{node:node} kept both revisions of {key} as a conflict, and chose {first} over {second} as the winner by revision id, not by time',
   },
   missing: {
     effect: 'noted',
     template: '{target:node} was missing {count} of the leaf revisions on {node:node}',
+    caption: '{node:node} learned that {target:node} lacked {count} of its latest revisions',
   },
   replicationRetried: {
     effect: 'noted',
     template: '{target:node} {why}, so {node:node} retries',
     unansweredSummary: '{node:node} could not reach {target:node}',
+    caption: '{target:node} {why}, so {node:node} tried again',
   },
   // Explanations of requests in cluster mode.
   coordinated: {
     effect: 'noted',
     template: '{node:node} contacts the replicas of {key} ({copies:nodes}) and waits for {need}',
+    caption: 'as the coordinator, {node:node} sent the request to the replicas of {key} ({copies:nodes}), and waited for {need} of them',
   },
   written: {
     effect: 'answered',
     template: '{have:nodes} flushed the write to disk (w={need})',
     summary: '{have:nodes} acknowledged the write, which met the write quorum',
+    caption: '{have:nodes} had written the revision to disk, which met the write quorum of {need}',
   },
   read: {
     effect: 'answered',
     template: '{have:nodes} responded (r={need})',
     summary: 'the result came from {have:nodes}',
+    caption: '{have:nodes} had answered, which met the read quorum of {need}',
   },
   accepted: {
     effect: 'answered',
     template: 'only {have:nodes} stored the write (w={need}): 202 Accepted. Internal replication will update {missing:nodes}',
     summary: 'only {have:nodes} stored the write. CouchDB accepts it without a quorum and updates the other replicas later',
+    caption:
+      'only {have:nodes} had stored the write, short of the quorum of {need}. CouchDB accepted it anyway (202), and left {missing:nodes} to internal replication',
   },
   quorumExceedsReplicas: {
     effect: 'answered',
     template: 'every replica ({have:nodes}) stored the write, but w={need}: 202 Accepted',
     summary: 'every replica stored the write, but w={need} exceeds their number, so the status is 202 Accepted',
+    caption: 'every replica had stored the write, but the quorum of {need} exceeded their number, so the status was 202 Accepted',
   },
   noReplica: {
     effect: 'refused',
     template: '{node:node} has no connection to any replica of {key} ({down:nodes})',
     summary: 'the document {key} is stored only on {down:nodes}, which {node:node} could not reach',
     unansweredSummary: 'the document {key} is stored only on {down:nodes}, which {node:node} could not reach',
+    caption: '{node:node} could not reach any replica of {key} ({down:nodes})',
   },
   readQuorumMissed: {
     effect: 'answered',
     template: '{have:nodes} responded (r={need}): {node:node} returns the winner among the revisions it received',
     summary: 'only {have:nodes} responded, so CouchDB returned a result without a read quorum',
+    caption: 'only {have:nodes} had answered, short of the quorum of {need}, but {node:node} returned a result anyway',
   },
   nodeDown: { effect: 'detected', template: '{node:node} marked {peer:node} down after {for:time} without a response' },
-  pushed: { effect: 'repaired', template: '{node:node} replicated revisions of {keys} to {peer:node}' },
+  pushed: {
+    effect: 'repaired',
+    template: '{node:node} replicated revisions of {keys} to {peer:node}',
+    caption: '{node:node} pushed its revisions to {peer:node} (internal replication)',
+    prominence: 'minor',
+  },
   replicasTimedOut: {
     effect: 'refused',
     template: 'too few replicas of {key} responded to {node:node} within {limit:time}',
     summary: 'too few replicas of {key} responded to {node:node}',
     unansweredSummary: 'too few replicas of {key} responded to {node:node}',
+  },
+  revisionCreated: captionOnly('{node:node} wrote {change} to disk as revision {rev}'),
+  revisionsOffered: captionOnly('the replicator asked {target:node} which of the latest revisions it lacked'),
+  revisionsMerged: captionOnly('{node:node} added the revisions that it had lacked, which gave it {change}'),
+  nothingMissing: {
+    ...captionOnly('{target:node} already had every revision, so there was nothing to send', 'answered'),
+    replaces: ['missing'],
   },
 });

@@ -32,6 +32,7 @@ export const server = createQuorumServer<DynamoSiblings, DynamoPut, DynamoConfig
     vectorOf: ({ context }) => context,
     serialize: ({ versions }) => versions.map(versionIdOf).join(' '),
   },
+  resolutionOf: (copy) => (liveVersions(copy).length > 1 ? 'siblings' : undefined),
   settings: (config) => config,
   refusal(_config, kind, { all }, available) {
     if (available >= all) return undefined;

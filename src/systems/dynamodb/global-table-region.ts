@@ -54,6 +54,7 @@ export const globalTableRegion: Process<RegionState, TimestampedItem, DdbMessage
       storeItem(env, state, { key, value, ts, region: env.self, by: effects.op });
       effects.flush();
       effects.because?.(rules.localRegionWrite, { node: env.self, key, ts });
+      effects.because?.(rules.regionStored, { node: env.self, ts });
       effects.reply(call, { kind: 'changed' });
       scheduleReplication(env, state, effects, [key]);
     }
@@ -128,6 +129,7 @@ function mergeReplicatedItem(env: RegionEnv, state: RegionState, effects: DdbEff
     return;
   }
   // This may be an ordinary overwrite, so it does not explain later reads as a conflict.
+  effects.because?.(rules.streamApplied, { node: env.self, from: item.region });
   if (old !== undefined && old.region !== item.region) explainLostWrite(env, effects, old, item);
   storeItem(env, state, item);
 }

@@ -6,6 +6,7 @@ import { lastIndex } from '../../protocols/raft/log.ts';
 import { describeRaftMessage as describeLog } from '../../protocols/raft/message-labels.ts';
 import type { RaftEntry, RaftRecord } from '../../protocols/raft/types.ts';
 import type { Machine } from '../../sim/entities.ts';
+import { formatLogEnd, formatNodeList } from '../helpers.ts';
 import type { LeaderProbe, LogTable, NodeState } from '../system.ts';
 import { evaluateMutation, isReply } from './mutations.ts';
 import { PARTITION_PROCESSES } from './partitions.ts';
@@ -45,6 +46,7 @@ function inspectReplica(machine: Machine, partition: string): NodeState {
       ['log', String(last)],
     ],
     entries: items.map(([key, value]) => ({ key, value })),
+    protocolLines: [`term ${term}`, formatLogEnd(replica?.raft.log.entries.items ?? entries, last - commit)],
     details: [
       ['role', role],
       ['term', String(term)],
@@ -104,6 +106,10 @@ function inspectRegion(machine: Machine): NodeState {
     role,
     stats: unreplicated.length === 0 ? [] : [['pending for', unreplicated.map(([peer]) => nodeReference(peer)).join(' ')]],
     entries: items.map(({ key, value, ts }) => ({ key, value, version: `@${ts}`, ...(value === null ? { hidden: true } : {}) })),
+    protocolLines: [
+      ...items.slice(0, 1).map(({ key, ts }) => `${key} @${ts}`),
+      ...(unreplicated.length === 0 ? [] : [`unsent to ${formatNodeList(unreplicated.map(([peer]) => peer))}`]),
+    ],
     details: [
       ['role', role],
       ...items.map(

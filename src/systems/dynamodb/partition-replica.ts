@@ -240,6 +240,7 @@ function applyEntry(
   const refused = isReply(value);
   if (value === null) store.delete(change.key);
   else if (!refused) store.set(change.key, value);
+  if (from !== env.self) effects.because?.(rules.commitLearned, { node: env.self });
   if (from !== env.self || !pendingWrites.delete(op)) return;
   effects.serving(op);
   if (refused && value.kind === 'exception') effects.because?.(rules.refused, { node: env.self, index, error: value.error });

@@ -1,5 +1,5 @@
 import { EXPLAINS_WINNING_VALUE } from '../../protocols/last-write-wins.ts';
-import { defineRules } from '../../sim/explanation-rules.ts';
+import { captionOnly, defineRules } from '../../sim/explanation-rules.ts';
 
 /**
  * Templates for the explanations that DynamoDB's routers and replicas record, in addition to
@@ -10,69 +10,87 @@ export const rules = defineRules({
     effect: 'noted',
     template: "{node:node} routed the request to the partition's leader, {leader:node}",
     unansweredSummary: '{node:node} routed the request to the leader, {leader:node}, and got no response',
+    caption: "{node:node} routed the request to the partition's leader, {leader:node}",
   },
   attemptFailed: {
     effect: 'noted',
     template: 'the SDK retried the request after an error: {error}',
     summary: 'the SDK got no response from {unreachable:node} and retried',
+    caption: 'the SDK got no response from {unreachable:node}, and retried the request',
   },
   noLeader: {
     effect: 'refused',
     template: '{node:node} has no leader for the partition: the old lease must expire before another replica can be elected',
     summary: '{node:node} knew of no leader, and only the leader can serve this request',
     unansweredSummary: '{node:node} knew of no leader, and only the leader can serve this request',
+    caption: '{node:node} knew of no leader, and only the leader could serve this request',
   },
   leaderUnresponsive: {
     effect: 'refused',
     template: '{node:node} routed the request to the leader, {leader:node}, which {why}',
     summary: 'only the leader, {leader:node}, can serve this request, and it {why}',
     unansweredSummary: 'only the leader, {leader:node}, can serve this request, and it {why}',
+    caption: 'the leader, {leader:node}, {why}, and no other replica could serve this request',
   },
   leadershipLost: {
     effect: 'refused',
     template: '{node:node} is no longer the leader, so the outcome of its pending requests is unknown',
     unansweredSummary: '{node:node} lost its leadership before a majority acknowledged the request',
+    caption: '{node:node} was no longer the leader, so it could not tell whether its pending requests would succeed',
   },
-  applied: { effect: 'answered', template: '{node:node} applied entry {index} and replied' },
+  applied: {
+    effect: 'answered',
+    template: '{node:node} applied entry {index} and replied',
+    caption: '{node:node} applied {change} and replied to the client',
+  },
   refused: {
     effect: 'answered',
     template: '{node:node} applied entry {index}, which changed nothing: {error}',
     summary: 'the item did not have the expected value or type, so nothing was changed',
+    caption: '{node:node} applied the entry, which changed nothing, because the item did not have the expected value or type',
   },
   beingModified: {
     effect: 'refused',
     template: '{leader:node} rejected the write: a write to {key} from region {region:node} is not committed yet',
     summary: 'the same item was being modified in region {region:node}',
+    caption: '{leader:node} rejected the write, because a write to {key} from region {region:node} was not committed yet',
   },
   leaseRead: {
     effect: 'answered',
     template: '{leader:node} served the read locally: no other replica can become leader until its lease expires in {left:time}',
     summary: '{leader:node} holds the leader lease, so it served the read without contacting another replica',
+    caption: '{leader:node} answered without asking another replica, because its lease ruled out any other leader for another {left:time}',
   },
   leaseExpired: {
     effect: 'waited',
     template: '{leader:node} has no valid lease: a majority has not renewed it within {lease:time}, so another replica may be the leader',
     unansweredSummary: '{leader:node} could not renew its leader lease with a majority',
+    caption:
+      '{leader:node} could not answer, because a majority had not renewed its lease within {lease:time}, and another replica might have become the leader',
   },
   voteBlockedByLease: {
     effect: 'refused',
     template: '{voter:node} cannot vote yet: a lease that it may have granted is valid for another {left:time}',
+    caption: "{voter:node} would not vote yet, because the old leader's lease might still have been valid",
   },
   localRead: {
     effect: 'answered',
     template: '{node:node} served the read locally, without checking that its data was up to date',
     summary: '{node:node} served the read locally, without checking that its data was up to date',
+    caption: '{node:node} answered from its own replica, without checking that it was up to date (an eventually consistent read)',
   },
   // Explanations for global tables with eventual consistency.
   localRegionWrite: {
     effect: 'answered',
     template: '{node:node} wrote {key} with timestamp {ts} and replied; replication to other regions normally takes about a second',
     summary: '{node:node} acknowledged the write without waiting for another region',
+    caption: null,
   },
   conditionFailed: {
     effect: 'answered',
     template: '{node:node} checked its local replica and rejected the write: {error}',
     summary: 'the item did not have the expected value or type, so nothing was changed',
+    caption: '{node:node} rejected the write, because the item in its own region did not have the expected value or type',
   },
   lastWriter: {
     ...EXPLAINS_WINNING_VALUE,
@@ -80,6 +98,16 @@ export const rules = defineRules({
     template: '{node:node} discarded the write to {key} with timestamp {ts} in favour of one with timestamp {held} (last writer wins)',
     summary:
       'the merge between regions discarded the write in favour of one made at {winner:node}, which had the later timestamp (last writer wins)',
+    caption:
+      '{node:node} discarded the write to {key} with timestamp {ts}, because the one from {winner:node} had the later timestamp {held} (last writer wins)',
   },
-  streamFailed: { effect: 'noted', template: '{node:node} could not replicate {keys} to {peer:node} and will retry' },
+  streamFailed: {
+    effect: 'noted',
+    template: '{node:node} could not replicate {keys} to {peer:node} and will retry',
+    caption: '{node:node} could not replicate its writes to {peer:node}, and kept them for another attempt',
+    prominence: 'major',
+  },
+  commitLearned: captionOnly('{node:node} learned that the write was committed, and applied {change}'),
+  regionStored: captionOnly('{node:node} stored {change} with timestamp {ts}, and replied without waiting for another region', 'answered'),
+  streamApplied: captionOnly('{node:node} received {change} from {from:node} (asynchronous replication)'),
 });

@@ -2,6 +2,7 @@ import type { OpId } from '../../core/ids.ts';
 import { WRITE_BACK_US } from '../../sim/disk.ts';
 import type { Process } from '../../sim/process.ts';
 import { timerKinds } from '../../sim/program.ts';
+import { rules } from './rules.ts';
 import { type HBaseConfig, type HBaseMessage, WAL_FILES_PER_EPOCH, type WalEdit, type WalFile } from './types.ts';
 
 /** The region's current WAL file, and the highest owner epoch that has requested its lease. */
@@ -59,12 +60,13 @@ export const dataNode: Process<DataNodeState, WalPacket, HBaseMessage, HBaseConf
     return { writers: new Map(), dirty: false };
   },
 
-  onCall({ disk, config }, state, effects, call, message) {
+  onCall({ self, disk, config }, state, effects, call, message) {
     const { writers } = state;
     if (message.kind === 'recover') {
       // Fencing: a write needs every DataNode of its file, so the old owner cannot complete one
       // after this reply.
       for (const [writer, file] of writers) if (file === message.file && writers.delete(writer)) effects.close(writer);
+      effects.because?.(rules.fenced, { node: self });
       effects.reply(call, { kind: 'edits', edits: editsInFile(disk.records, message.file) });
       return;
     }
@@ -73,6 +75,7 @@ export const dataNode: Process<DataNodeState, WalPacket, HBaseMessage, HBaseConf
     if (file === undefined || !('edits' in message)) return;
     if (message.edits.length > 0) {
       disk.write({ file, edits: message.edits });
+      effects.because?.(rules.edited, { node: self });
       if (!state.dirty) effects.timer(dataNodeTimers.writeBack, 0, WRITE_BACK_US, WRITE_BACK_US);
       state.dirty = true;
       // Always flush a new file's initial edits: they model the store files, which hold all older

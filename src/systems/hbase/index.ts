@@ -23,7 +23,7 @@ const zooKeeper = createZkServer(({ servers }: HBaseConfig) =>
 const processes: readonly ProcessSpec[] = [
   { name: 'regionserver', process: regionServer, timers: regionServerTimers },
   { name: 'master', process: master, timers: masterTimers },
-  { name: 'zookeeper', process: zooKeeper, timers: zooKeeperTimers, leaderTitle: 'ZooKeeper leader' },
+  { name: 'zookeeper', process: zooKeeper, timers: zooKeeperTimers, leaderTitle: 'ZooKeeper leader', isLowerLayer: true },
   { name: 'namenode', process: nameNode },
   { name: 'datanode', process: dataNode, timers: dataNodeTimers },
   { name: 'hbase-daemon.sh', process: znodeCleanup, timers: cleanupTimers, exitHookOf: 'regionserver' },

@@ -26,14 +26,20 @@ export function inspect(machine: Machine, config: object): NodeState {
   if (process === 'zookeeper') return buildNodeState(process, { 'region server znodes': String((state as ZkState).tree.nodes.size) });
   if (process === 'namenode')
     return buildNodeState(process, { 'WAL stored on': formatNodeList((disk.records.at(-1) as WalLease).file.nodes) });
-  if (process === 'master') return buildNodeState(process, assignmentDetails(disk.records[0] as RegionAssignment));
+  if (process === 'master') {
+    const assignment = disk.records[0] as RegionAssignment;
+    return { ...buildNodeState(process, assignmentDetails(assignment)), protocolLines: [formatOwner(assignment)] };
+  }
   const { wal, region, assignment } = state as RegionServerState;
   const role = wal?.online === true ? 'primary' : wal !== undefined ? 'opening' : region === undefined ? 'empty' : 'secondary';
   return {
     ...buildNodeState(role, assignment === undefined ? {} : assignmentDetails(assignment), region),
+    protocolLines: assignment === undefined ? [] : [formatOwner(assignment)],
     ...(wal?.online === true ? { leaderTerm: wal.epoch } : {}),
   };
 }
+
+const formatOwner = ({ at }: RegionAssignment): string => (at === NO_MACHINE ? 'region unassigned' : `region on ${formatNodeList([at])}`);
 
 const assignmentDetails = ({ at }: RegionAssignment): Record<string, string> => ({
   'region assigned to': at === NO_MACHINE ? 'no server' : formatNodeList([at]),

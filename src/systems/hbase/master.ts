@@ -103,6 +103,7 @@ function reassign(env: MasterEnv, state: MasterState, effects: HBaseEffects): vo
   const servers = [...state.servers.values()].sort((a, b) => a.at - b.at || b.session - a.session);
   const nextOwner = servers.find(({ at }) => at > old.at) ?? servers[0] ?? { at: NO_MACHINE, session: 0 };
   env.disk.rewrite([{ ...nextOwner, epoch: old.epoch + 1 }]);
+  effects.because?.(nextOwner.at === NO_MACHINE ? rules.unassigned : rules.assigned, { server: nextOwner.at });
   for (const call of calls) effects.sendOnCall(call, { kind: 'assigned', ...currentAssignment(env) });
   watchOwner(env, state, effects);
 }

@@ -1,4 +1,4 @@
-import { defineRules } from '../../sim/explanation-rules.ts';
+import { captionOnly, defineRules } from '../../sim/explanation-rules.ts';
 
 const NOT_ONLINE = '{server:node} could not serve the region, because {why}';
 
@@ -10,84 +10,100 @@ export const rules = defineRules({
     effect: 'answered',
     template: '{server:node} has the region open and answered from its memstore',
     summary: '{server:node} had the region open, so it answered from memory without contacting another node',
+    caption: '{server:node} owned the region, so it answered from memory without contacting another node',
   },
   servedWithoutMaster: {
     effect: 'elected',
     template: '{server:node} has no connection to the master and assumes that it still owns the region',
     summary: '{server:node} had lost contact with the master, so it could not learn of a reassignment',
+    caption: '{server:node} had lost contact with the master, and assumed that it still owned the region',
   },
   fromSecondary: {
     effect: 'answered',
     template: '{server:node} answered from a secondary replica of the region',
     summary: '{server:node} answered from a secondary replica, which may be stale, as consistency=timeline allows',
+    caption: '{server:node} answered from its secondary replica of the region, which can lag behind the primary',
   },
   walAppendStarted: {
     effect: 'noted',
     template: '{server:node} appends the write to its write-ahead log in HDFS',
     unansweredSummary: '{server:node} must append each write to its write-ahead log in HDFS, and HDFS did not confirm this one in time',
+    caption: '{server:node} first had to append the write to its write-ahead log (WAL) in HDFS',
   },
   walAppended: {
     effect: 'answered',
     template: 'the WAL entry is {where} on {nodes:nodes}, so {server:node} applied and acknowledged the write',
     summary: '{server:node} acknowledged the write once its write-ahead log entry was {where} on {nodes:nodes}',
+    caption: '{nodes:nodes} had the WAL entry {where}, so {server:node} could reply',
   },
   checkFailed: {
     effect: 'refused',
     template: '{server:node} checked {key} and found {value}',
     summary: 'the key {key} did not have the expected value: {server:node} found {value}',
+    caption: '{server:node} changed nothing, because {key} did not have the expected value',
   },
   notNumber: {
     effect: 'refused',
     template: '{server:node} cannot increment {key}: it holds {value}',
     summary: 'only a number can be incremented, and {key} is {value}',
+    caption: '{server:node} could not increment {key}, which held {value}',
   },
   notOnline: {
     effect: 'refused',
     template: 'the region is not online on {server:node}',
     summary: NOT_ONLINE,
     unansweredSummary: NOT_ONLINE,
+    caption: '{server:node} could not serve the region, because {why}',
   },
   rolled: {
     effect: 'noted',
     template: '{server:node} lost its connection to {node:node} and rolls its WAL',
     summary: '{server:node} lost its connection to DataNode {node:node} and had to start a new write-ahead log file',
+    caption: '{server:node} lost its connection to {node:node}, and had to start a new WAL file',
   },
   aborted: {
     effect: 'detected',
     template: '{server:node} aborted and was restarted: {why}',
     summary: '{server:node} aborted and was restarted, because {why}',
+    caption: null,
   },
   sessionExpired: {
     effect: 'stepped-down',
     template: 'the ZooKeeper session of {server:node} expired after {limit:time}: the master reassigns the region',
     summary: 'the region stayed assigned to {server:node} until its ZooKeeper session expired, after {limit:time} without a heartbeat',
+    caption: 'ZooKeeper told the master that the session of {server:node} had expired after {limit:time} without a heartbeat',
   },
   znodeDeleted: {
     effect: 'stepped-down',
     template: "the start script on {server:node} deleted the dead server's znode: the master reassigns the region",
     summary: 'the region server on {server:node} died and its start script deleted its znode, so the master began recovery at once',
+    caption: "the start script on {server:node} had deleted the dead server's znode, so the master learned of the failure at once",
   },
   znodeMissing: {
     effect: 'stepped-down',
     template: 'the znode of {server:node} no longer exists: the master reassigns the region',
     summary: 'the master found that {server:node} no longer had a znode in ZooKeeper, so it began recovery',
+    caption: 'the master found that {server:node} no longer had a znode in ZooKeeper',
   },
   serverReplaced: {
     effect: 'stepped-down',
     template: 'a new region server registered from {server:node}, so the old one is dead: the master reassigns the region',
     summary: 'the region server on {server:node} restarted, so the master reassigned its region',
+    caption: 'a new region server registered from {server:node}, which told the master that the old one was dead',
   },
   masterUnreachable: {
     effect: 'detected',
     template: '{server:node} has lost contact with both the owner of the region and the master',
     summary: 'only the master can reassign the region, and {server:node} could not reach it',
     decides: BLOCKS_REGION,
+    caption: 'only the master could reassign the region, and {server:node} could not reach it',
   },
   zooKeeperUnreachable: {
     effect: 'detected',
     template: '{server:node} has lost contact with both the owner of the region and ZooKeeper',
     summary: 'the master needs ZooKeeper to detect a failed server, and ZooKeeper was unreachable',
     decides: BLOCKS_REGION,
+    caption: 'the master needed ZooKeeper to detect a failed server, and ZooKeeper was unreachable',
   },
   recoveryBlocked: {
     effect: 'detected',
@@ -100,6 +116,7 @@ export const rules = defineRules({
     template: 'a WAL sync on {server:node} timed out after {limit:time}',
     summary: '{server:node} aborted and closed the region after a write had waited {limit:time} for its write-ahead log',
     decides: BLOCKS_REGION,
+    caption: null,
   },
   editLost: {
     effect: 'dropped',
@@ -111,5 +128,14 @@ export const rules = defineRules({
     effect: 'elected',
     template: '{server:node} recovered the WAL, replayed it (edits: {edits}) and opened the region',
     summary: '{server:node} replayed the write-ahead log and opened the region',
+    caption: '{server:node} replayed the old WAL, opened the region and began to serve it',
   },
+  edited: captionOnly('{node:node} appended {change} to the WAL file'),
+  copied: captionOnly('{node:node} copied {change} from the primary, for timeline reads'),
+  assigned: captionOnly('the master assigned the region to {server:node}', 'elected'),
+  unassigned: captionOnly('no region server was left to take over the region', 'detected'),
+  recovering: captionOnly('{server:node} could not open the region until it had recovered the old WAL from HDFS', 'detected'),
+  fenced: captionOnly('{node:node} closed the old WAL file, so that the previous owner could no longer write to it (fencing)', 'detected'),
+  restarted: captionOnly('{server:node} aborted and was restarted with empty memory, because {why}', 'dropped'),
+  applied: captionOnly('{server:node} applied {change} to the region'),
 });

@@ -79,6 +79,7 @@ export const regionServer: Process<RegionServerState, number, HBaseMessage, HBas
     else if (call === server.primary && message.kind === 'edits') {
       if (server.awaitsSnapshot || region === undefined) server.region = regionFromEdits(message.edits);
       else applyEdits(region, message.edits);
+      effects.because?.(rules.copied, { node: env.self });
       server.awaitsSnapshot = false;
     } else if (wal?.calls.has(call) === true) {
       if (message.kind === 'lease lost') abort(env, server, effects, 'another server had taken over its write-ahead log');
@@ -177,6 +178,7 @@ function onAssigned(env: ServerEnv, server: RegionServerState, effects: HBaseEff
   connect(env, server, effects);
   if (assignment.session !== server.zk.session) return;
   server.wal = newWal(assignment.epoch);
+  effects.because?.(rules.recovering, { server: env.self });
   effects.timer(regionServerTimers.leaseRecovery, 0, LEASE_RECOVERY_US, LEASE_RECOVERY_US);
 }
 
@@ -187,6 +189,7 @@ function onAssigned(env: ServerEnv, server: RegionServerState, effects: HBaseEff
 function abort(env: ServerEnv, server: RegionServerState, effects: HBaseEffects, why: string): void {
   const { zk, master, primary, wal } = server;
   effects.because?.(rules.aborted, { server: env.self, why });
+  effects.because?.(rules.restarted, { server: env.self, why });
   if (wal !== undefined) closeWal(effects, wal);
   const waiting = [...(wal?.batch.map(([pending]) => pending) ?? []), ...(wal?.queue ?? [])].map(({ call }) => call);
   for (const call of [zk.call, master, primary, ...waiting, ...(wal?.secondaries ?? [])]) if (call !== NO_OP) effects.close(call);

@@ -5,6 +5,7 @@ import { inspectRows } from '../../protocols/mvcc/row-versions.ts';
 import { describeSqlMessage } from '../../protocols/mvcc/sql-server.ts';
 import type { Disk } from '../../sim/disk.ts';
 import type { Machine } from '../../sim/entities.ts';
+import { formatReplicaLag } from '../helpers.ts';
 import type { LeaderProbe, LogTable, NodeState, StoredEntry } from '../system.ts';
 import { binlog, loadErrantTransactions, recoverState } from './binlog.ts';
 import { replicaStatus, type StatusFields, secondsBehindSource, sourceStatus } from './replication-status.ts';
@@ -47,7 +48,7 @@ function formatRanges(numbers: readonly number[]): string {
     .join(':');
 }
 
-export function inspect(machine: Machine, systemConfig: object, _all: unknown, worldUs: number): NodeState {
+export function inspect(machine: Machine, systemConfig: object, all: readonly Machine[], worldUs: number): NodeState {
   const nowUs = machine.monotonicUs(worldUs);
   const config = systemConfig as MysqlConfig;
   const { state, up } = serverStateOf(machine);
@@ -68,6 +69,7 @@ export function inspect(machine: Machine, systemConfig: object, _all: unknown, w
     ...(up && isSource ? { leaderTerm: termNumberOf(state.term) } : {}),
     stats: [['gtid', gtids === '' ? 'none' : gtids]],
     entries: storedValues(state, machine),
+    protocolLines: [`GTIDs ${gtids === '' ? 'none' : gtids}`, ...(up && !isSource ? [formatReplicaLag(state, all, 'mysqld')] : [])],
     ...(up && !isSource && secondsBehindSource(state, nowUs) === null ? { note: 'not replicating' } : {}),
     ...(waiting > 0 ? { note: waiting === 1 ? '1 commit waiting' : `${waiting} commits waiting` } : {}),
     details: [['role', role], ...Object.entries(status).map(([name, value]): [string, string] => [name, String(value ?? 'NULL')])],

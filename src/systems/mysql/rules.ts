@@ -1,4 +1,4 @@
-import { defineRules } from '../../sim/explanation-rules.ts';
+import { captionOnly, defineRules } from '../../sim/explanation-rules.ts';
 
 const NOT_RECEIVING = { topic: 'I/O thread', explains: ['stale'], local: true } as const;
 const NOT_APPLYING = { topic: 'SQL thread', explains: ['stale'], local: true } as const;
@@ -9,11 +9,13 @@ export const rules = defineRules({
     effect: 'answered',
     template: '{node:node} served the read locally',
     summary: '{node:node} served the read from its local data, without contacting another node',
+    caption: '{node:node} answered from its own data, without contacting another node',
   },
   snapshot: {
     effect: 'answered',
     template: "{node:node} served the read from the snapshot taken at the transaction's first read, which excludes later commits",
     summary: 'the transaction reads from the snapshot that {node:node} took at its first read',
+    caption: "{node:node} answered from the transaction's snapshot, which excluded everything that was committed after its first read",
   },
   dirty: {
     effect: 'answered',
@@ -24,39 +26,51 @@ export const rules = defineRules({
     effect: 'refused',
     template: '{node:node} is a replica with super_read_only=ON: it applies only writes from its source',
     summary: '{node:node} is a read-only replica (super_read_only=ON)',
+    caption: '{node:node} rejected the write, because it was a read-only replica (super_read_only=ON)',
   },
   writable: {
     effect: 'stored',
     template:
       '{node:node} is a replica with super_read_only=OFF: it accepted the write, which is not replicated to its source, {source:node}',
     summary: '{node:node} is a replica but is not read-only: it accepted the write, which is not replicated to {source:node}',
+    caption: '{node:node} was a replica but was not read-only, so it accepted a write that {source:node} would never receive',
   },
   asynchronous: {
     effect: 'answered',
     template: '{node:node} commits without waiting for a replica (asynchronous replication)',
     summary: '{node:node} committed the write without waiting for a replica',
+    caption: '{node:node} did not wait for a replica (asynchronous replication)',
   },
   replicated: {
     effect: 'answered',
     template: 'enough replicas acknowledged the write, so {node:node} can reply',
     summary: '{node:node} logged the write and waited for a replica to acknowledge it',
+    caption: null,
   },
   semiSyncDisabled: {
     effect: 'answered',
     template: 'too few replicas acknowledged the write within {limit:time}, so {node:node} fell back to asynchronous replication',
     summary: '{node:node} waited {limit:time} for a replica, then fell back to asynchronous replication and acknowledged the write anyway',
+    caption: '{node:node} gave up waiting for a replica after {limit:time}, and fell back to asynchronous replication',
   },
-  semiSyncResumed: { effect: 'repaired', template: 'semi-synchronous replication resumed because a replica caught up with {node:node}' },
+  semiSyncResumed: {
+    effect: 'repaired',
+    template: 'semi-synchronous replication resumed because a replica caught up with {node:node}',
+    caption: '{node:node} went back to semi-synchronous replication, because a replica had caught up',
+  },
   killIgnored: {
     effect: 'noted',
     template: '{node:node} received KILL QUERY, which does not interrupt a commit',
     summary: 'cancelling does not interrupt a commit',
+    caption: '{node:node} ignored KILL QUERY, which cannot interrupt a commit',
   },
   connectFailed: {
     effect: 'noted',
     template: '{node:node} could not connect to {unreachable:node} (attempt {attempts})',
     summary: '{node:node} failed to connect to {unreachable:node}, and waits 60 s between attempts',
     decides: NOT_RECEIVING,
+    caption: '{node:node} could not connect to {unreachable:node}, and waited 60 s before the next attempt',
+    prominence: 'major',
   },
   retriesExhausted: {
     effect: 'detected',
@@ -64,57 +78,78 @@ export const rules = defineRules({
     summary:
       '{node:node} gave up connecting to {unreachable:node} after attempt {attempts} (source_retry_count), and receives nothing until `start_replica {node:node}`',
     decides: NOT_RECEIVING,
+    caption:
+      '{node:node} gave up connecting to {unreachable:node} after attempt {attempts} (source_retry_count), and stopped its I/O thread',
   },
   ioThreadStopped: {
     effect: 'answered',
     template: '{node:node} stopped its I/O thread',
     summary: 'the I/O thread of {node:node} was stopped, so it receives nothing from its source',
     decides: NOT_RECEIVING,
+    caption: '{node:node} stopped its I/O thread, and so received nothing more from the source',
   },
   ioThreadConnected: {
     effect: 'noted',
     template: 'the I/O thread of {node:node} is connected',
     decides: { topic: NOT_RECEIVING.topic, local: true },
+    caption: null,
   },
   promoted: {
     effect: 'elected',
     template: '{node:node} was promoted to source; promotion does not fence the old source',
     summary: '{node:node} stopped replicating when it was promoted',
     decides: NOT_RECEIVING,
+    caption: '{node:node} stopped replicating and became a source itself. Nothing stopped the old source from accepting writes',
   },
   errantTransactions: {
     effect: 'noted',
     template: '{node:node} has errant transactions that its former source never had; its replicas will now receive them',
+    caption: '{node:node} had errant transactions that the old source never had, and began to pass them on to its replicas',
   },
   conflict: {
     effect: 'detected',
     template: '{node:node} could not apply a transaction from the source, so the SQL thread stopped: {text}',
     summary: "the SQL thread of {node:node} stopped with an error, because its rows differ from the source's",
     decides: NOT_APPLYING,
+    caption: '{node:node} could not apply a transaction, because its rows differed from those on the source, so its SQL thread stopped',
   },
   sqlThreadStopped: {
     effect: 'answered',
     template: '{node:node} stopped its SQL thread',
     summary: 'the SQL thread of {node:node} was stopped',
     decides: NOT_APPLYING,
+    caption: '{node:node} stopped its SQL thread: it went on receiving transactions, but no longer applied them',
   },
-  sqlThreadStarted: { effect: 'noted', template: '{node:node} started its SQL thread', decides: APPLYING },
+  sqlThreadStarted: {
+    effect: 'noted',
+    template: '{node:node} started its SQL thread',
+    decides: APPLYING,
+    caption: '{node:node} started its SQL thread, which applies the transactions that it has received',
+  },
   rowLocked: {
     effect: 'waited',
     template: 'row {key} is locked until the transaction started by {holder:node} ends',
     summary: 'the transaction started by {holder:node} holds the lock on {key} until it commits or rolls back',
+    caption: 'the statement had to wait, because {holder:node} had an open transaction that held the lock on {key}',
   },
   deadlock: {
     effect: 'refused',
     template: '{node:node} detected a deadlock and rolled back the transaction that had done the least work',
     summary: "transactions were waiting for each other's locks (a deadlock), so {node:node} rolled one back",
+    caption:
+      '{node:node} found that the transactions were waiting for each other, and rolled back the one that had done the least work, which {owner:node} had started',
   },
   lockTimeout: {
     effect: 'refused',
     template: 'the lock wait timed out after {limit:time}: only the statement is rolled back, not its transaction',
     summary: 'the statement timed out after waiting {limit:time} for a row lock',
+    caption: 'the wait for the lock timed out after {limit:time}, which rolled back the statement but not its transaction',
   },
-  notReplica: { effect: 'refused', template: '{node:node} is a source, not a replica; the follow command makes it one' },
+  notReplica: {
+    effect: 'refused',
+    template: '{node:node} is a source, not a replica; the follow command makes it one',
+    caption: '{node:node} was a source, so it had no replication threads',
+  },
   status: {
     effect: 'answered',
     template: '{node:node} computed its lag from its own relay log, without contacting the source',
@@ -124,5 +159,15 @@ export const rules = defineRules({
     effect: 'repaired',
     template: '{node:node} recovered from its binlog: every transaction in it is committed, even if it was never acknowledged',
     decides: APPLYING,
+    caption: '{node:node} replayed its binary log, which restored every transaction in it, acknowledged or not',
   },
+  sourceChanged: {
+    ...captionOnly('{node:node} was pointed at {source:node}, and began to replicate from it', 'stepped-down'),
+    replaces: ['sqlThreadStarted'],
+  },
+  cloned: {
+    ...captionOnly('{node:node} erased its own data, in order to copy everything from {source:node}', 'dropped'),
+    replaces: ['sqlThreadStarted'],
+  },
+  ioThreadStarted: captionOnly('{node:node} started its I/O thread, which fetches transactions from the source'),
 });

@@ -146,6 +146,7 @@ function onQuery(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, call: 
   if (openTxn !== undefined && (statement.kind === 'commit' || statement.kind === 'rollback')) effects.close(openTxn.session);
   switch (statement.kind) {
     case 'begin':
+      effects.because?.(sqlRules.began, { node: env.self, isolation: query.isolation });
       // START TRANSACTION implicitly commits the open transaction.
       if (openTxn !== undefined) commit(env, state, effects, openTxn, call, { status: 'ok', txn: beginTxn(state, call, query).id });
       else sendResult(effects, call, { status: 'ok', txn: beginTxn(state, call, query).id });
@@ -155,6 +156,7 @@ function onQuery(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, call: 
       else commit(env, state, effects, openTxn, call, { status: 'ok' });
       return;
     case 'rollback':
+      if (openTxn !== undefined) effects.because?.(sqlRules.rolledBack, { node: env.self });
       if (openTxn !== undefined) abort(env, state, effects, openTxn);
       sendResult(effects, call, { status: 'ok' });
       return;
@@ -273,6 +275,7 @@ function changeSource(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, s
   state.failedConnects = 0;
   state.sqlStopped = false;
   effects.because?.(rules.sqlThreadStarted, { node: env.self });
+  effects.because?.(clone ? rules.cloned : rules.sourceChanged, { node: env.self, source });
   binlog.follow(env, state, effects, source);
   binlog.releaseWaiters(env, state, effects);
 }
@@ -292,7 +295,10 @@ function controlReplicaThreads(
         }
       : { status: 'ok' };
   if (which !== 'io') state.sqlStopped = !start;
-  if (which !== 'sql' && start && state.ioStopped) state.failedConnects = 0;
+  if (which !== 'sql' && start && state.ioStopped) {
+    state.failedConnects = 0;
+    effects.because?.(rules.ioThreadStarted, { node: env.self });
+  }
   if (which !== 'sql') state.ioStopped = !start;
   if (which !== 'sql' && !start) effects.because?.(rules.ioThreadStopped, { node: env.self, causedBy });
   if (start ? which !== 'io' : which === 'sql')

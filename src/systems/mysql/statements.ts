@@ -112,7 +112,7 @@ function waitForLock(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, tx
   const victimTxn = state.txns.get(victim);
   if (waiting === undefined || victimTxn === undefined) return;
   effects.serving(waiting.call);
-  effects.because?.(rules.deadlock, { node: env.self });
+  effects.because?.(rules.deadlock, { node: env.self, owner: victimTxn.client });
   abort(env, state, effects, victimTxn);
   sendResult(effects, waiting.call, { status: 'fail', error: DEADLOCK, transactionEnded: true });
 }
@@ -123,6 +123,7 @@ export function resumeStatement(env: MysqlEnv, state: MysqlState, effects: Mysql
   const txn = state.txns.get(id);
   if (waiting === undefined || txn === undefined) return;
   effects.serving(waiting.call);
+  effects.because?.(sqlRules.lockGranted, { owner: txn.client });
   executeWithLock(env, state, effects, txn, waiting.call, waiting.query.statement as RowStatement);
 }
 

@@ -1,6 +1,7 @@
 import type { OpId } from '../../core/ids.ts';
 import { cancelLockWaits, releaseLocks } from '../../protocols/mvcc/locks.ts';
 import { latestRowVersion } from '../../protocols/mvcc/row-versions.ts';
+import { sqlRules } from '../../protocols/mvcc/rules.ts';
 import { createTxn, publishWrites, type StatementResult, sendResult, wakeLockWaiters } from '../../protocols/mvcc/sql-server.ts';
 import { binlog, saveErrantTransactions, WAIT_LOCAL_FLUSH, WAIT_SEMI_SYNC } from './binlog.ts';
 import { rules } from './rules.ts';
@@ -52,6 +53,7 @@ export function commit(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, 
     effects.send(env.self, { kind: 'safe', call });
     return;
   }
+  effects.because?.(sqlRules.logged, { node: env.self, log: 'binary log' });
   const at = binlog.append(env, state, effects, change);
   state.committing.set(call, { txn: txn.id, at, result });
   binlog.waitForReplicas(env, state, effects, at, WAIT_LOCAL_FLUSH, call);
@@ -108,6 +110,7 @@ function commitInEngine(env: MysqlEnv, state: MysqlState, effects: MysqlEffects,
   const txn = state.txns.get(id);
   if (txn === undefined) return;
   publishWrites(state, txn);
+  effects.because?.(sqlRules.committed, { node: env.self });
   endTxn(env, state, effects, txn);
 }
 

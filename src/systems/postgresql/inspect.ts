@@ -1,11 +1,13 @@
 import type { Json } from '../../core/json-value-type.ts';
 import { nodeReference } from '../../core/references.ts';
+import { formatCount } from '../../core/text.ts';
 import type { ConnectedReplica, ReplicationLogEntry } from '../../protocols/log-shipping/index.ts';
 import { termNumberOf } from '../../protocols/log-shipping/log.ts';
 import { inspectRows } from '../../protocols/mvcc/row-versions.ts';
 import { describeSqlMessage } from '../../protocols/mvcc/sql-server.ts';
 import type { Disk } from '../../sim/disk.ts';
 import type { Machine } from '../../sim/entities.ts';
+import { formatReplicaLag } from '../helpers.ts';
 import type { LeaderProbe, LogTable, NodeState, StoredEntry } from '../system.ts';
 import { recoverState } from './server/server.ts';
 import { type CommitRecord, currentTimeline, formatLsn, type PgConfig, type PgMessage, type PgState } from './server/types.ts';
@@ -81,6 +83,7 @@ export function inspect(machine: Machine, config: object, all: readonly Machine[
       ['lsn', lsn],
     ],
     entries: storedValues(state, machine),
+    protocolLines: [`LSN ${lsn}`, up && !primary ? formatReplicaLag(state, all, 'postgres') : `timeline ${timeline}`],
     ...(up && !primary && state.stream < 0 ? { note: 'not streaming' } : {}),
     ...(waiting.length > 0 ? { note: `${waiting.length} ${waiting.length === 1 ? 'commit' : 'commits'} waiting` } : {}),
     details: [['role', role], ['timeline', String(timeline)], ['lsn', lsn], ...(roleDetails?.details ?? [])],
@@ -94,8 +97,22 @@ export function inspectSingleNode(machine: Machine): NodeState {
   const { state, up } = serverStateOf(machine);
   const json = { role: up ? 'server' : 'down', lsn: formatLsn(state.log.length), transactions: state.txns.size };
   const details = Object.entries(json).map(([name, value]) => [name, String(value)] as const);
-  return { role: json.role, stats: [['lsn', json.lsn]], entries: storedValues(state, machine), details, json, log: () => logOf(state) };
+  const protocolLines = [`LSN ${json.lsn}`, ...formatTransactionLines(state)];
+  return {
+    role: json.role,
+    stats: [['lsn', json.lsn]],
+    entries: storedValues(state, machine),
+    protocolLines,
+    details,
+    json,
+    log: () => logOf(state),
+  };
 }
+
+const formatTransactionLines = ({ txns, blocked }: PgState): readonly string[] => [
+  ...(txns.size === 0 ? [] : [formatCount(txns.size, 'transaction')]),
+  ...(blocked.length === 0 ? [] : [`${blocked.length} waiting for a lock`]),
+];
 
 type RoleDetails = Pick<NodeState, 'details' | 'json'>;
 

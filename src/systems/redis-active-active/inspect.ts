@@ -23,6 +23,7 @@ export function inspect(machine: Machine): NodeState {
       const value = readValue(crdt);
       return { key, value, version: formatVersionVector(crdt.clock), ...(value === null ? { hidden: true } : {}) };
     }),
+    protocolLines: keys.slice(0, 2).map(([key, { clock }]) => `${key} ${formatVersionVector(clock)}`),
     details: [
       ['role', role],
       ...keys.flatMap(([key, crdt]) =>

@@ -12,7 +12,7 @@ import {
 } from '../../protocols/crdt.ts';
 import { explainLastWriteWins, explainMergedValue } from '../../protocols/crdt-merge-explanations.ts';
 import { followPeer, hasPendingReconnect, onFollowRequest, onMeshDisconnect, publishWrite } from '../../protocols/mesh-replication.ts';
-import { vectorCountOf } from '../../protocols/version-vector.ts';
+import { descendsFrom, vectorCountOf } from '../../protocols/version-vector.ts';
 import type { Process } from '../../sim/process.ts';
 import { buildReply, commandToCrdtUpdate, readValue, redisTypeOf } from './data-types.ts';
 import { rules } from './rules.ts';
@@ -58,6 +58,10 @@ export const server: Process<InstanceState, ReplicatedUpdate, ActiveActiveMessag
     effects.flush();
     effects.serving(by);
     effects.because?.(rules.merged, { node: env.self, from, key });
+    if (effects.because !== undefined && merged !== stored) {
+      const isConcurrent = !descendsFrom(write.crdt.clock, stored.clock);
+      effects.because(isConcurrent ? rules.concurrentMerged : rules.replicated, { node: env.self, from, key, how: describeMerge(merged) });
+    }
     if (effects.because !== undefined && merged !== stored && merged !== write.crdt)
       explainLastWriteWins(effects.because, merged, (loser) => effects.serving(loser));
     // Attribute the flush to this update's operation; explaining the merge may have switched to
@@ -104,11 +108,18 @@ function executeCommand(env: InstanceEnv, instance: InstanceState, effects: Inst
   const effect: ReplicatedUpdate = { from: env.self, key, crdt: after, by };
   env.disk.write(effect);
   effects.because?.(name === 'DEL' ? rules.deleted : rules.wrote, { node: env.self, key });
+  effects.because?.(rules.applied, { node: env.self });
   effects.reply(call, buildReply(command, crdt, after));
   // The client already has its reply. Replicate only once the write is durable, or a power loss
   // could erase an update that peers have.
   effects.flush();
   effects.send(env.self, { kind: 'stored', effect });
+}
+
+function describeMerge(crdt: DottedCrdt): string {
+  if (itemsOfKind(crdt, 'set').length > 0) return 'keeping every add that no remove had seen';
+  if (itemsOfKind(crdt, 'counter').length > 0) return "adding up the instances' increments";
+  return itemsOfKind(crdt, 'register').length > 1 ? 'keeping the later timestamp' : 'keeping any write that a delete had not seen';
 }
 
 /** Records which writes contribute to a read's result and which were overridden. */

@@ -24,6 +24,7 @@ export const riakClientRules = defineRules({
     template: 'the read that precedes a delete did not find {key}, so no tombstone was written',
     summary: 'the delete did not find {key} on the replicas that responded, so it wrote no tombstone',
     effect: 'answered',
+    caption: 'the client read {key} first and did not find it, so it wrote no tombstone',
   },
 });
 

@@ -3,7 +3,7 @@ import { createQuorumServer } from '../../protocols/quorum/server.ts';
 import type { QuorumRequirement } from '../../protocols/quorum/types.ts';
 import { formatVersionVector } from '../../protocols/version-vector.ts';
 import type { RiakConfig } from './options.ts';
-import { applyPut, isTombstone, type RiakPut } from './riak-object.ts';
+import { applyPut, isTombstone, type RiakPut, siblingsOf } from './riak-object.ts';
 
 const EMPTY_OBJECT = new DottedCrdt();
 
@@ -17,6 +17,10 @@ export const server = createQuorumServer<DottedCrdt, RiakPut, RiakConfig>({
     usesActorEpochs: true,
     serialize: ({ clock, items }) =>
       `${formatVersionVector(clock)} ${items.map(({ path, value, dot }) => JSON.stringify([path, value, dot.count])).join(' ')}`,
+  },
+  resolutionOf(object, { allowMult }) {
+    if (siblingsOf(object).length < 2) return undefined;
+    return allowMult ? 'siblings' : 'last write wins';
   },
   settings: (config) => config,
   coordinatesAnyRead: true,

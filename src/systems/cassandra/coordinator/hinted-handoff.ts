@@ -25,7 +25,12 @@ export function storeHint(
   }
   const id = state.nextHintId++;
   state.hints.set(id, { id, target, key, row, storedAtUs: env.clockUs(), op });
-  effects.because?.(rules.hintStored, { coordinator: env.self, target, why });
+  effects.because?.(rules.hintStored, {
+    coordinator: env.self,
+    target,
+    why,
+    state: state.peers.isUp(target) ? 'had not acknowledged it in time' : 'was marked down',
+  });
   return true;
 }
 
@@ -67,7 +72,7 @@ function sendHint(effects: CassandraEffects, env: CassandraEnv, hint: Hint): voi
 export function onHintAck(env: CassandraEnv, state: CassandraState, effects: CassandraEffects, from: MachineId, id: number): void {
   const hint = state.hints.get(id);
   if (hint === undefined) return;
-  effects.because?.(rules.hintDelivered, { target: from, key: hint.key });
+  effects.because?.(rules.hintDelivered, { coordinator: env.self, target: from, key: hint.key });
   deleteHint(env, state, id);
 }
 

@@ -131,6 +131,7 @@ function broadcast(
   message: CassandraMessage,
   handleLocally: () => CassandraMessage,
 ): void {
+  if (task.round === 'prepare') effects.because?.(rules.prepared, { node: env.self, ballot: task.ballot.ts });
   for (const peer of task.contacted) if (peer !== env.self) effects.send(peer, message);
   if (effects.because !== undefined && (!task.contacted.includes(env.self) || env.config.commitlogSync === 'batch'))
     recordWait(effects, task);
@@ -187,7 +188,10 @@ export function onPromise(
       return;
     case 'free':
       if (task.cas === undefined) propose(env, state, effects, task, 'nothing', EMPTY_LWW_ROW);
-      else read(env, state, effects, task);
+      else {
+        effects.because?.(rules.promisesCollected, { node: env.self });
+        read(env, state, effects, task);
+      }
   }
 }
 
@@ -255,6 +259,7 @@ function propose(
     finishTransaction(state, effects, task, timeoutResult(task, 0, task.contacted.length));
     return;
   }
+  if (round !== 'finish') effects.because?.(round === 'propose' ? rules.proposed : rules.proposedNothing, { node: env.self });
   broadcast(env, state, effects, task, { kind: 'propose', id, key, proposal }, () => onPropose(env, state, effects, id, key, proposal));
 }
 
@@ -311,6 +316,7 @@ function onDecided(env: CassandraEnv, state: CassandraState, effects: CassandraE
         return;
       }
       startRound(env, state, effects, task, 'commit', false);
+      effects.because?.(rules.commitSent, { node: env.self });
       startWrite(env, state, effects, {
         op: task.op,
         message: commit(),

@@ -42,6 +42,7 @@ export function startRead(
   if (required === 1 && replicas[0] === env.self && callback === undefined && env.config.speculativeRetry !== 'ALWAYS') {
     const row = readLocalRow(env, state, key);
     if (effects.because !== undefined) explainReadResult(effects, [env.self], level, key, row);
+    effects.because?.(rules.localRead, { node: env.self, level });
     effects.reply(op, { kind: 'result', status: 'ok', value: rowValue(row) });
     return undefined;
   }
@@ -73,6 +74,9 @@ export function startRead(
     level,
     need: required,
   });
+  if (contactedCount === 1) effects.because?.(rules.rowRequested, { node: env.self, full: replicas[0] as MachineId, level });
+  else if (replicas[0] === env.self)
+    effects.because?.(rules.digestsRequested, { node: env.self, digests: replicas.slice(1, contactedCount), level, need: required });
   for (let i = 0; i < contactedCount; i++)
     if (replicas[i] !== env.self) effects.send(replicas[i] as MachineId, { kind: 'fetch', id: task.id, key, digest: i > 0 });
   // Handle the local response last: it either completes the read or records which responses are

@@ -1,4 +1,5 @@
 import type { MachineId, OpId } from '../../../core/ids.ts';
+import { formatCount } from '../../../core/text.ts';
 import { type LwwRow, newestTimestamp } from '../../../protocols/last-write-wins.ts';
 import { blockFor, type ConsistencyLevel, countedReplicas, decidingDataCentre, localQuorum } from '../consistency-levels.ts';
 import { OK_RESULT, unavailableError, writeTimeoutError } from '../errors.ts';
@@ -42,6 +43,13 @@ export function onWrite(
     return;
   }
   const message: MutationMessage = { kind: 'mutate', id: state.nextTaskId++, key, row, purpose: 'write' };
+  if (live.length > 1)
+    effects.because?.(rules.coordinatorStored, {
+      node: env.self,
+      ts: newestTimestamp(row),
+      count: formatCount(required, 'replica'),
+      level,
+    });
   startWrite(env, state, effects, { op, message, level, live, required, replyTo: TO_CLIENT });
 }
 

@@ -1,74 +1,92 @@
-import { defineRules } from '../../../sim/explanation-rules.ts';
+import { captionOnly, defineRules } from '../../../sim/explanation-rules.ts';
 
 export const rules = defineRules({
   localRead: {
     effect: 'answered',
     template: '{node:node} served the read locally, as of LSN {lsn}',
     summary: '{node:node} served the read from its local data, without contacting another node',
+    caption: '{node:node} answered from its own data, without contacting another node',
   },
   noFailover: {
     effect: 'refused',
     template: '{node:node} is a read-only standby with no replication connection to {source:node}; it stays one until it is promoted',
     summary: '{node:node} is a read-only standby and has lost its connection to {source:node}, but PostgreSQL has no automatic failover',
+    caption:
+      '{node:node} had lost its connection to {source:node}, but remained a read-only standby, because PostgreSQL has no automatic failover',
   },
   snapshot: {
     effect: 'answered',
     template: "{node:node} served the read from the transaction's snapshot, which excludes later commits",
     summary: 'the transaction reads from the snapshot that {node:node} took at its first statement',
+    caption: "{node:node} answered from the transaction's snapshot, which excluded everything that was committed after its first statement",
   },
   readOnly: {
     effect: 'refused',
     template: "{node:node} is a read-only standby: it only replays the primary's WAL",
     summary: '{node:node} is a read-only standby; only a primary accepts writes',
+    caption: '{node:node} rejected the write, because it was a read-only standby',
   },
   localFlush: {
     effect: 'answered',
     template: '{node:node} flushes its WAL and does not wait for a standby',
     summary: '{node:node} committed the write to its own disk without waiting for a standby',
+    caption: null,
   },
   asynchronousCommit: {
     effect: 'answered',
     template: '{node:node} acknowledged the commit before flushing its WAL (synchronous_commit=off)',
     summary: '{node:node} acknowledged the write before flushing it to disk (synchronous_commit=off)',
+    caption:
+      '{node:node} replied before it had flushed the write-ahead log, so a crash could still lose the write (synchronous_commit=off)',
   },
   notSerializable: {
     effect: 'refused',
     template: '{node:node} is a standby and cannot track reads on the primary, which serializable isolation requires',
+    caption: '{node:node} refused serializable isolation, because a standby cannot track the reads on the primary',
   },
   primary: {
     effect: 'refused',
     template: '{node:node} is not in recovery',
     summary: '{node:node} is a primary, and this command works only on a standby',
+    caption: '{node:node} rejected the command, because it was a primary and not a standby',
   },
   cancelled: {
     weakensAcknowledgement: true,
     effect: 'answered',
     template: 'the wait on {node:node} was cancelled: the transaction stays committed, whether or not it was replicated',
     summary: 'the wait for a standby was cancelled, but {node:node} had already committed the write locally',
+    caption: '{node:node} stopped waiting for a standby, but could not undo the commit, which was already in its write-ahead log',
   },
   promoted: {
     effect: 'elected',
     template: '{node:node} was promoted and started timeline {timeline}; promotion does not fence the old primary',
     summary: '{node:node} was promoted to primary, which does not stop the old primary from accepting writes',
+    caption:
+      '{node:node} stopped following the primary and became a primary itself, on timeline {timeline}. Nothing stopped the old primary from accepting writes',
   },
   rowLocked: {
     effect: 'waited',
     template: 'row {key} is locked until the transaction started by {holder:node} ends',
     summary: 'the transaction started by {holder:node} holds the lock on {key} until it commits or rolls back',
+    caption: 'the statement had to wait, because {holder:node} had an open transaction that held the lock on {key}',
   },
   deadlock: {
     effect: 'refused',
     template: 'after 1 s (deadlock_timeout) {node:node} found a cycle of lock waits and aborted this transaction',
     summary: "transactions were waiting for each other's locks (a deadlock), so after 1 s {node:node} aborted this one",
+    caption:
+      'after 1 s (deadlock_timeout), {node:node} found that the transactions were waiting for each other, and aborted the one that {owner:node} had started',
   },
   aborted: {
     effect: 'refused',
     template: 'an earlier statement failed and aborted the transaction: {node:node} rejects further statements until it is rolled back',
+    caption: 'an earlier error had aborted the transaction, so {node:node} could only roll it back',
   },
   concurrent: {
     effect: 'refused',
     template: 'another transaction changed {key} after this one took its snapshot: the first updater wins',
     summary: 'another transaction changed {key} while this one was running, and the first updater wins',
+    caption: "another transaction had changed {key} after this one's snapshot was taken, so this one was aborted (the first updater wins)",
   },
   pivot: {
     effect: 'refused',
@@ -76,9 +94,17 @@ export const rules = defineRules({
       '{node:node} found read/write dependencies between concurrent transactions that might not be serializable, and aborted this one',
     summary:
       'concurrent transactions changed rows that others had read. The result might not be serializable, so {node:node} aborted this one',
+    caption:
+      '{node:node} aborted the transaction, because concurrent transactions had changed rows that the others had read, and the result might not have been serializable',
   },
   recovered: {
     effect: 'repaired',
     template: '{node:node} recovered from its WAL: every transaction with a commit record is committed, even if it was never acknowledged',
+    caption: '{node:node} replayed its write-ahead log, which restored every commit in it, acknowledged or not',
   },
+  noStandbyAwaited: captionOnly('{node:node} waited only for its own disk, and not for a standby (asynchronous replication)'),
+  walWritten: captionOnly('{node:node} wrote its buffered write-ahead log to disk', 'repaired'),
+  rewound: captionOnly('{node:node} was restarted as a read-only standby of {source:node}', 'stepped-down'),
+  replayPaused: captionOnly('{node:node} paused replay: it went on receiving the write-ahead log, but no longer applied it'),
+  replayResumed: captionOnly('{node:node} resumed replaying the write-ahead log that it had received'),
 });

@@ -95,8 +95,10 @@ export const pgServer: Process<PgState, ReplicationLogEntry<CommitRecord>, PgMes
   },
 
   onTimer(env, state, effects, kind, tag) {
-    if (kind === pgTimers.walWriter) wal.write(env, state, effects);
-    else if (kind === pgTimers.deadlock) onDeadlockTimer(env, state, effects, tag);
+    if (kind === pgTimers.walWriter) {
+      if (env.disk.length < state.log.length) effects.because?.(rules.walWritten, { node: env.self });
+      wal.write(env, state, effects);
+    } else if (kind === pgTimers.deadlock) onDeadlockTimer(env, state, effects, tag);
     else wal.onTimer(env, state, effects, kind, tag);
   },
 
@@ -132,14 +134,17 @@ function onQuery(env: PgEnv, state: PgState, effects: PgEffects, call: OpId, que
     else if (isolation === 'serializable' && state.source !== env.self) {
       effects.because?.(rules.notSerializable, { node: env.self });
       sendResult(effects, call, { status: 'fail', error: 'ERROR:  cannot use serializable mode in a hot standby' });
-    } else sendResult(effects, call, { status: 'ok', txn: beginTxn(state, call, query).id });
+    } else {
+      effects.because?.(sqlRules.began, { node: env.self, isolation });
+      sendResult(effects, call, { status: 'ok', txn: beginTxn(state, call, query).id });
+    }
     return;
   }
   if (statement.kind === 'commit' || statement.kind === 'rollback') {
     if (openTxn !== undefined) effects.close(openTxn.session);
     if (openTxn === undefined) sendResult(effects, call, { status: 'ok', note: 'WARNING:  there is no transaction in progress' });
     else if (openTxn.failed || statement.kind === 'rollback') {
-      if (statement.kind === 'commit') effects.because?.(rules.aborted, { node: env.self });
+      effects.because?.(statement.kind === 'commit' ? rules.aborted : sqlRules.rolledBack, { node: env.self });
       abort(env, state, effects, openTxn);
       // PostgreSQL answers COMMIT in a failed transaction with ROLLBACK instead of an error.
       sendResult(effects, call, statement.kind === 'rollback' ? { status: 'ok' } : { status: 'fail', error: 'ROLLBACK' });
@@ -160,6 +165,7 @@ function onCancel(env: PgEnv, state: PgState, effects: PgEffects, call: OpId): v
 
 function onAdmin(env: PgEnv, state: PgState, effects: PgEffects, call: OpId, admin: AdminCommand): void {
   if (admin.kind === 'standby') {
+    effects.because?.(rules.rewound, { node: env.self, source: admin.source });
     rewindAndFollow(env, state, effects, admin.source);
     sendResult(effects, call, { status: 'ok' });
     return;
@@ -172,6 +178,7 @@ function onAdmin(env: PgEnv, state: PgState, effects: PgEffects, call: OpId, adm
   }
   if (admin.kind === 'replay') {
     state.paused = admin.paused;
+    effects.because?.(admin.paused ? rules.replayPaused : rules.replayResumed, { node: env.self });
     wal.replay(env, state, effects);
   } else {
     state.paused = false;

@@ -191,6 +191,7 @@ export function resumeStatement(env: PgEnv, state: PgState, effects: PgEffects, 
   state.blocked = state.blocked.filter((waiter) => waiter !== blocked);
   effects.cancel(pgTimers.deadlock, id);
   effects.serving(blocked.call);
+  effects.because?.(sqlRules.lockGranted, { owner: txn.client });
   writeWithLock(env, state, effects, txn, blocked.call, blocked.query, blocked.query.statement as WriteStatement);
 }
 
@@ -203,7 +204,7 @@ export function onDeadlockTimer(env: PgEnv, state: PgState, effects: PgEffects, 
   const txn = state.txns.get(id);
   if (blocked === undefined || txn === undefined || findDeadlockCycle(state.locks, id).length === 0) return;
   effects.serving(blocked.call);
-  effects.because?.(rules.deadlock, { node: env.self });
+  effects.because?.(rules.deadlock, { node: env.self, owner: txn.client });
   failTransaction(env, state, effects, txn, blocked.call, 'ERROR:  deadlock detected');
 }
 

@@ -1,5 +1,6 @@
 import type { OpId } from '../../../core/ids.ts';
 import { releaseLocks } from '../../../protocols/mvcc/locks.ts';
+import { sqlRules } from '../../../protocols/mvcc/rules.ts';
 import { createTxn, publishWrites, type StatementResult, sendResult, wakeLockWaiters } from '../../../protocols/mvcc/sql-server.ts';
 import { rules } from './rules.ts';
 import { abortSerializable, commitSerializable } from './serializable-snapshot.ts';
@@ -54,7 +55,11 @@ export function commit(
     finishCommit(env, state, effects, call, undefined);
     return;
   }
-  if (level === 'local' || env.config.standbys.required === 0) effects.because?.(rules.localFlush, { node: env.self });
+  effects.because?.(sqlRules.logged, { node: env.self, log: 'write-ahead log' });
+  if (level === 'local' || env.config.standbys.required === 0) {
+    effects.because?.(rules.localFlush, { node: env.self });
+    if (env.size > 1) effects.because?.(rules.noStandbyAwaited, { node: env.self });
+  }
   wal.waitForReplicas(env, state, effects, wal.append(env, state, effects, change, call), level);
 }
 
@@ -68,6 +73,7 @@ export function finishCommit(env: PgEnv, state: PgState, effects: PgEffects, cal
   if (waiting === undefined || txn === undefined) return;
   state.committing.delete(call);
   publishWrites(state, txn);
+  effects.because?.(sqlRules.committed, { node: env.self });
   sendResult(effects, call, note === undefined ? waiting.result : { ...waiting.result, note });
   endTxn(env, state, effects, txn);
 }

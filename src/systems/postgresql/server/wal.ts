@@ -30,6 +30,7 @@ export const wal = new LogShipping<CommitRecord, PgState, PgConfig, PgMessage>({
   // A walsender sends only WAL that has been flushed locally.
   eager: false,
   formatPosition: formatLsn,
+  levelOption: 'synchronous_commit',
   quorum: (env, state, wait) => quorumOf(env, state, wait),
   onReplicated: (env, _pg, effects, { op }) => effects.send(env.self, { kind: 'safe', call: op }),
   apply(state, { op, change: { writes } }) {
