@@ -251,7 +251,7 @@ export function formatPeerLines(hintTargets: readonly MachineId[], down: readonl
   ];
 }
 
-/** The protocol line of a log-shipping replica: how many of its source's commits it has not applied. */
+/** The protocol line of a replica: how many entries of its source's log it has not applied. */
 export function formatReplicaLag({ source, applied }: LogShippingState<unknown>, all: readonly Machine[], process: string): string {
   const upstream = all[source]?.process(process).memory as LogShippingState<unknown> | undefined;
   if (upstream === undefined) return `${nodeReference(source)} is down`;
