@@ -137,5 +137,5 @@ export const rules = defineRules({
   recovering: captionOnly('{server:node} could not open the region until it had recovered the old WAL from HDFS', 'detected'),
   fenced: captionOnly('{node:node} closed the old WAL file, so that the previous owner could no longer write to it (fencing)', 'detected'),
   restarted: captionOnly('{server:node} aborted and was restarted with empty memory, because {why}', 'dropped'),
-  applied: captionOnly('{server:node} applied {change} to the region'),
+  regionUpdated: captionOnly('{server:node} applied {change} to the region'),
 });

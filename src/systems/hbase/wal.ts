@@ -184,7 +184,7 @@ function commitBatch(env: ServerEnv, { region }: RegionServerState, effects: HBa
     if (outcome.status === 'ok') effects.because?.(rules.walAppended, { server: env.self, nodes: [...wal.calls.values()], where });
     effects.reply(call, { kind: 'outcome', outcome });
   }
-  if (batch.length > 0) effects.because?.(rules.applied, { server: env.self });
+  if (batch.length > 0) effects.because?.(rules.regionUpdated, { server: env.self });
   wal.edits = [];
   wal.batch = [];
 }
