@@ -14,14 +14,14 @@ export function renderWriteStatus(
   trackedWrites: readonly TrackedWrite[],
   hideOutcome: boolean,
 ): readonly Line[] {
-  const writes = checkTrackedWrites(overview, rows, trackedWrites).map(({ text, write, retainedBy, instead }): Line => {
-    if (hideOutcome) return [text];
+  const tracked = checkTrackedWrites(overview, rows, trackedWrites);
+  // Replica counts and blocked clients would also reveal the answer to the open question.
+  if (hideOutcome) return tracked.length === 0 ? [] : [[styled('acknowledged: ', 'dim'), tracked.map(({ text }) => text).join(', ')]];
+  const writes = tracked.map(({ text, write, retainedBy, instead }): Line => {
     const leader = retainedBy.length === 0 ? undefined : findLeaderMissingWrite(overview, write.key, retainedBy);
     if (retainedBy.length > 0 && leader === undefined) return [`${text}: `, styled(describeHolders(overview, retainedBy), 'ok')];
     return [`${text}, `, styled(`but ${leader === undefined ? instead : `leader ${leader} lacks the write`}`, 'lost')];
   });
-  // Replica counts and blocked clients would reveal the answer to the open question.
-  if (hideOutcome) return writes;
   const replicaCounts = replicaCountsOf(overview).map(renderReplicaCount);
   const waiting = overview.waits.map(({ client, what, sinceUs }): Line => [`${client}: `, describeWait(what, overview.nowUs - sinceUs)]);
   return [...writes, ...replicaCounts, ...waiting];

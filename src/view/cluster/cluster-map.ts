@@ -59,8 +59,8 @@ const storedValues = (node: StageNode, limit?: number): Line =>
 
 const isRunning = ({ condition }: StageNode): boolean => condition === 'up' || condition === 'paused';
 
-/** A worker with more pods counts them instead of naming them. */
-const MAX_NAMED_PODS = 5;
+/** More pods than this are drawn without their names, so that the table fits on a screen. */
+const MAX_NAMED_PODS = 2;
 
 /** Draws a column for each machine and a line for each process, if it has several and they fit. */
 function processColumns(model: StageModel, partition: string, width: number): readonly Line[] | undefined {

@@ -115,11 +115,13 @@ function drawBoxRows(
   const limit = Math.min(MAX_BOX_HEIGHT, Math.floor((height - (hasHeading ? 1 : 0)) / rows));
   const linesOf = (node: StageNode): number => 2 + boxBody(node, model.keys, boxWidth - 4, limit - 2).length;
   const tiers = groups.map((group): Tier => {
+    const split = (text: string): readonly string[] => (lineWidth([text]) <= boxWidth - 4 ? [text] : text.split(', '));
+    const wrapped = group.map((node) => ({ ...node, protocolLines: node.protocolLines.flatMap(split) }));
     // Either every box has room for its protocol state, or none shows it.
-    const hasRoom = group.every(
-      (node) => linesOf(node) + node.protocolLines.length <= limit && node.protocolLines.every((text) => lineWidth([text]) <= boxWidth - 4),
+    const hasRoom = wrapped.every(
+      (node) => linesOf(node) + node.protocolLines.length <= limit && widthOf(node.protocolLines.map((text) => [text])) <= boxWidth - 4,
     );
-    const nodes = hasRoom ? group : group.map((node) => ({ ...node, protocolLines: [] }));
+    const nodes = hasRoom ? wrapped : group.map((node) => ({ ...node, protocolLines: [] }));
     const tierHeight = Math.min(
       limit,
       maxOf(
