@@ -88,7 +88,7 @@ export function describeEvent(trace: Trace, first: number, context: EventContext
         found = { rank: RANKS.essential, sentences: [], ...found, result: op };
         break;
       case TRACE_FAULT:
-        found ??= { rank: RANKS.essential, sentences: [describeFault(trace.fault(row), context)] };
+        found = { rank: RANKS.essential, ...found, sentences: [...(found?.sentences ?? []), describeFault(trace.fault(row), context)] };
         break;
       case TRACE_CAPTION:
       case TRACE_REASON: {

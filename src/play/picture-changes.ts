@@ -25,9 +25,9 @@ export interface PictureChanges {
 
 /**
  * Describes how the nodes differ. Of a node that went down or came back, only that is said.
- * `isRollback` is true if the values changed because writes were discarded.
+ * A rollback has its own wording. A fault in one process may hide values without changing them.
  */
-export function describeChanges(before: ClusterOverview, after: ClusterOverview, isRollback: boolean = false): PictureChanges {
+export function describeChanges(before: ClusterOverview, after: ClusterOverview, cause?: 'rollback' | 'fault'): PictureChanges {
   const roles: Sentence[] = [];
   const data: Sentence[] = [];
   for (const [machine, node] of after.nodes.entries()) {
@@ -43,7 +43,8 @@ export function describeChanges(before: ClusterOverview, after: ClusterOverview,
       continue;
     }
     if (old.role !== node.role) roles.push([[machine], ` changed its role from "${old.role}" to "${node.role}"`]);
-    data.push(...(node.pods === undefined ? describeData(machine, old, node, isRollback) : describePods(machine, old.pods, node.pods)));
+    if (node.pods !== undefined) data.push(...describePods(machine, old.pods, node.pods));
+    else if (cause !== 'fault') data.push(...describeData(machine, old, node, cause === 'rollback'));
   }
   return { roles, data };
 }

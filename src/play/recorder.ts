@@ -134,8 +134,10 @@ export class Recorder {
 
   private add(row: number, machine: MachineId, event: EventDescription | undefined, key: string | undefined): void {
     const previous = this.cluster;
-    this.refresh(machine, this.trace.kind[row] === TRACE_FAULT);
-    const { roles, data } = describeChanges(previous, this.cluster, event?.effect === 'dropped');
+    const isFault = this.trace.kind[row] === TRACE_FAULT;
+    this.refresh(machine, isFault);
+    const cause = isFault ? 'fault' : event?.effect === 'dropped' ? 'rollback' : undefined;
+    const { roles, data } = describeChanges(previous, this.cluster, cause);
     const stated = event?.sentences ?? [];
     // A decision or fault explains a new role better than the name of the role does.
     const explained = stated.length === 0 ? roles : stated;

@@ -61,7 +61,7 @@ export function mergeSentences(
   if (differing.some(([x, y]) => String(x) !== String(a) || String(y) !== String(b))) return undefined;
   // A list cannot take the place of a name in "b's log", "b, which was down", "the leader, b" or "its replica b".
   const isSingular = (sentence: Sentence, k: number): boolean =>
-    /^('s|, which)/.test(String(sentence[k + 1])) ||
+    /^('s|, which|, whose)/.test(String(sentence[k + 1])) ||
     /\b(the|its) (\w+ )?(leader|master|primary|source|replica|standby),? $/.test(String(sentence[k - 1]));
   const isMerged = (i: number, k: number): boolean => String(first[i]?.[k]) !== String(second[i]?.[k]);
   if (first.some((sentence, i) => sentence.some((_, k) => isMerged(i, k) && isSingular(sentence, k)))) return undefined;
@@ -100,20 +100,25 @@ export function formatCaption(sentences: readonly Sentence[], names: (machine: M
   // Only the first of several sentences about a lower layer names it.
   return condensed
     .map((sentence, i) => (namesLayer(sentence) && sentence[0] === condensed[i - 1]?.[0] ? sentence.slice(1) : sentence))
-    .map((sentence, i, all) => formatSentence(takesPronoun(sentence, all[i - 1] ?? []) ? ['it', ...sentence.slice(1)] : sentence, names))
+    .map((sentence, i, all) => formatSentence(withPronoun(sentence, all[i - 1] ?? []), names))
     .join(' ');
 }
 
 const namesLayer = ([opening]: Sentence): boolean => /^in \S+, $/.test(String(opening));
 
 /** A pronoun is clear only if the previous sentence had the same subject and named no other node. */
-function takesPronoun([subject, predicate]: Sentence, [earlier, ...rest]: Sentence): boolean {
-  if (!isNodes(subject) || subject.length > 1 || subject.some(isClient) || !String(predicate).startsWith(' ')) return false;
-  return isNodes(earlier) && String(earlier) === String(subject) && !rest.some(isNodes);
+function withPronoun(sentence: Sentence, previous: Sentence): Sentence {
+  const length = isProgramOnNode(sentence) ? 2 : 1;
+  const [node, predicate] = sentence.slice(length - 1);
+  if (!isNodes(node) || node.length > 1 || node.some(isClient) || !String(predicate).startsWith(' ')) return sentence;
+  const isSameSubject = JSON.stringify(sentence.slice(0, length)) === JSON.stringify(previous.slice(0, length));
+  return isSameSubject && !previous.slice(length).some(isNodes) ? ['it', ...sentence.slice(length)] : sentence;
 }
 
+const isProgramOnNode = ([opening]: Sentence): boolean => String(opening).endsWith('(s) on ');
+
 function formatSentence(sentence: Sentence, names: (machine: MachineId) => string): string {
-  const subjectAt = namesLayer(sentence) || String(sentence[0]).endsWith('(s) on ') ? 1 : 0;
+  const subjectAt = namesLayer(sentence) || isProgramOnNode(sentence) ? 1 : 0;
   const text = sentence
     .map((part, i) => {
       if (typeof part !== 'string') return isNodes(part) ? formatNameList(part.map(names)) : escapeForTerminal(formatItems(part));
@@ -140,7 +145,8 @@ function agreeWithPlural(text: string, predicate: Sentence): string {
   const plural = text.replace(/^ (was|is|has|does)\b/, (_, verb: string) => ` ${PLURAL_VERBS[verb]}`);
   if (
     !predicate.some(
-      (part) => typeof part === 'string' && /\b(it (had|was|could|needed)|its|itself|a (follower|replica|master|candidate))\b/.test(part),
+      (part) =>
+        typeof part === 'string' && /\b(it (had|was|did|knew|could|needed)|its|itself|a (follower|replica|master|candidate))\b/.test(part),
     )
   )
     return plural;

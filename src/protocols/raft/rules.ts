@@ -5,31 +5,31 @@ export const raftRules = defineRules({
   voteGranted: {
     effect: 'noted',
     template: '{voter:node} granted {candidate:node} a {kind} for term {term}',
-    caption:
-      '{voter:node} granted {candidate:node} a {kind} for term {term}, because the log of {candidate:node} was at least as up to date as its own',
     prominence: 'major',
     replaces: ['higherTerm'],
+    caption: '{voter:node} gave its {kind} for term {term} to {candidate:node}, whose log was at least as up to date as its own',
   },
   alreadyVoted: {
     effect: 'refused',
     template: "{voter:node} rejected {candidate:node}'s {kind} request, having already voted for {votedFor:node} in term {term}",
-    caption: '{voter:node} refused {candidate:node} a {kind}, because it had already voted for {votedFor:node} in term {term}',
+    caption:
+      '{voter:node} rejected the {kind} request from {candidate:node}, because it had already voted for {votedFor:node} in term {term}',
   },
   voteHasLeader: {
     effect: 'refused',
     template: "{voter:node} rejected {candidate:node}'s {kind} request: {leader:node} is already the leader of term {term}",
-    caption: '{voter:node} refused {candidate:node} a {kind}, because {leader:node} was already the leader of term {term}',
+    caption: '{voter:node} rejected the {kind} request from {candidate:node}, because {leader:node} was already the leader of term {term}',
   },
   voteLogBehind: {
     effect: 'refused',
     template:
       "{voter:node} rejected {candidate:node}'s {kind} request: the candidate's log (last entry {theirIndex}, term {theirTerm}) is less up to date than the voter's (last entry {index}, term {term})",
-    caption: '{voter:node} refused {candidate:node} a {kind}, because the log of {candidate:node} was less up to date than its own',
+    caption: '{voter:node} rejected the {kind} request from {candidate:node}, whose log was less up to date than its own',
   },
   voteOldTerm: {
     effect: 'refused',
     template: "{voter:node} rejected {candidate:node}'s {kind} request for term {asked}: the current term is {term}",
-    caption: '{voter:node} refused {candidate:node} a {kind} for term {asked}, because it was already in term {term}',
+    caption: '{voter:node} rejected the {kind} request from {candidate:node} for term {asked}, because it was already in term {term}',
   },
   voteInLease: {
     effect: 'refused',

@@ -117,7 +117,7 @@ export const zkRules = defineRules({
     summary: "{leader:node} expired the owner's session after {limit:time} without a heartbeat and deleted its ephemeral nodes: {keys}",
     decides: { topic: 'session expiry', explains: ['unavailable', 'slow', 'ok'], sharedFact: 'expiredSession' },
     caption:
-      "the leader, {leader:node}, had heard nothing from a client's session for {limit:time}, so it expired the session and proposed deleting its ephemeral znodes ({keys})",
+      "the leader, {leader:node}, had heard nothing from {owner} for {limit:time}, so it expired that client's session and proposed deleting its ephemeral znodes ({keys})",
     replaces: ['proposed'],
   },
   expiredSessionRejected: {

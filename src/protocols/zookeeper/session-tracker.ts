@@ -1,4 +1,5 @@
 import { FIRST_CLIENT_ID, type MachineId, NO_MACHINE } from '../../core/ids.ts';
+import { nodeReference } from '../../core/references.ts';
 import { clientOfSession, type DataTree, ephemeralsOf, ownerSessionsOf } from './data-tree.ts';
 import { zkRules } from './rules.ts';
 import type { ZnodeChange } from './transaction.ts';
@@ -37,6 +38,7 @@ export function expireSessions(env: ZkEnv, { tree }: ZkState, effects: ZkEffects
       limit: env.config.sessionUs,
       keys: keys.join(', '),
       expiredSession: session,
+      owner: env.config.embedded === true ? 'a client' : nodeReference(FIRST_CLIENT_ID + clientOfSession(session)),
       unreachable: [FIRST_CLIENT_ID + clientOfSession(session), ...(at === NO_MACHINE ? [] : [at])],
     });
     out.push({ kind: 'close', session, keys });

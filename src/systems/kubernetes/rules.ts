@@ -46,6 +46,7 @@ export const rules = defineRules({
     summary:
       'the API server on {node:node} dropped its watch cache when its etcd member had no leader for over 30 s, and rejects cached lists until it has rebuilt the cache',
     caption: 'the API server on {node:node} had no watch cache, and replied 429 TooManyRequests',
+    prominence: 'minor',
   },
   cacheBypassed: {
     effect: 'refused',
@@ -71,11 +72,13 @@ export const rules = defineRules({
     template: 'the etcd member on {node:node} returned an error: {error}',
     unansweredSummary: 'the API server on {node:node} sent the write to etcd, but a quorum of {all:nodes} did not acknowledge it in time',
     caption: 'the etcd member on {node:node} returned the error "{error}"',
+    prominence: 'minor',
   },
   etcdDown: {
     effect: 'refused',
     template: 'the API server on {node:node} could not connect to its local etcd member',
     unansweredSummary: 'the API server on {node:node} uses only its local etcd member, which is down',
+    prominence: 'minor',
   },
   leaseWon: {
     effect: 'elected',

@@ -97,10 +97,7 @@ export const rules = defineRules({
     '{node:node} became a candidate in term {term}, voted for itself and asked the others for their votes',
     'detected',
   ),
-  voteGranted: captionOnly(
-    '{node:node} voted for {candidate:node} in {election}, because the oplog of {candidate:node} was at least as recent as its own',
-    'noted',
-  ),
+  voteGranted: captionOnly('{node:node} voted in {election} for {candidate:node}, whose oplog was at least as recent as its own', 'noted'),
   writable: captionOnly('{node:node} was as up to date as any member that it could reach, and began to accept writes', 'elected'),
   voteDenied: {
     effect: 'refused',

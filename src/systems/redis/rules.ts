@@ -1,4 +1,4 @@
-import { defineRules } from '../../sim/explanation-rules.ts';
+import { captionOnly, defineRules } from '../../sim/explanation-rules.ts';
 
 const NO_FAILOVER = { topic: 'sentinel failover', explains: ['unavailable'], local: true } as const;
 const FAILOVER_UNBLOCKED = { topic: NO_FAILOVER.topic, local: true } as const;
@@ -134,6 +134,10 @@ export const rules = defineRules({
     summary: 'the Sentinel on {node:node} had no reply from {server:node} for {limit:time}',
     caption: 'the Sentinel(s) on {node:node} had no reply from {server:node} for {limit:time}, and suspected a failure (+sdown)',
   },
+  quorumMissing: captionOnly(
+    'the Sentinel(s) on {node:node} could not start a failover, because fewer than {need} Sentinels agreed that {master:node} was down',
+    'detected',
+  ),
   odown: {
     effect: 'detected',
     template: 'Sentinel {node:node}: +odown {server:node} #quorum {have}/{need}',

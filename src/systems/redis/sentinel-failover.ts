@@ -41,11 +41,7 @@ export function advanceFailover(env: SentinelEnv, state: SentinelState, effects:
   }
   if (state.servers.get(state.master)?.down !== true) return;
   const agreeing = agreeingSentinels(env, state).length;
-  const mayTry =
-    state.stage === 'none' &&
-    env.monotonicUs() - state.failoverStartUs > 2 * env.config.failoverTimeoutUs &&
-    env.monotonicUs() >= state.tiltUntilUs;
-  if (agreeing >= env.config.quorum && mayTry) {
+  if (agreeing >= env.config.quorum && mayStartFailover(env, state)) {
     effects.because?.(rules.odown, { node: env.self, server: state.master, have: agreeing, need: env.config.quorum });
     startFailover(env, state, effects, false);
   }
@@ -53,10 +49,20 @@ export function advanceFailover(env: SentinelEnv, state: SentinelState, effects:
   effects.timer(sentinelTimers.tick, 0, ASK_PERIOD_US, ASK_PERIOD_US);
 }
 
+const mayStartFailover = (env: SentinelEnv, { stage, failoverStartUs, tiltUntilUs }: SentinelState): boolean =>
+  stage === 'none' && env.monotonicUs() - failoverStartUs > 2 * env.config.failoverTimeoutUs && env.monotonicUs() >= tiltUntilUs;
+
 /** This Sentinel and those that recently reported the master down. */
 function agreeingSentinels(env: SentinelEnv, { downReports }: SentinelState): readonly MachineId[] {
   const oldestUs = env.activeUs() - REPORT_VALIDITY_US;
   return env.peers.filter((peer) => peer === env.self || (downReports.get(peer) ?? Number.NEGATIVE_INFINITY) >= oldestUs);
+}
+
+/** Records that asking the other Sentinels has not brought a quorum. */
+export function explainMissingQuorum(env: SentinelEnv, state: SentinelState, effects: SentinelEffects): void {
+  if (effects.because === undefined || !mayStartFailover(env, state) || state.servers.get(state.master)?.down !== true) return;
+  if (agreeingSentinels(env, state).length < env.config.quorum)
+    effects.because(rules.quorumMissing, { node: env.self, master: state.master, need: env.config.quorum });
 }
 
 /** Records why this Sentinel still directs clients to a master that it cannot reach. */

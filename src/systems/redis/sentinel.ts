@@ -2,7 +2,14 @@ import { type MachineId, NO_MACHINE, NO_OP, type OpId } from '../../core/ids.ts'
 import { US_PER_S } from '../../core/units.ts';
 import type { CloseReason, Process } from '../../sim/process.ts';
 import { rules } from './rules.ts';
-import { advanceFailover, explainMissingFailover, onIsMasterDownReply, onIsMasterDownRequest, startFailover } from './sentinel-failover.ts';
+import {
+  advanceFailover,
+  explainMissingFailover,
+  explainMissingQuorum,
+  onIsMasterDownReply,
+  onIsMasterDownRequest,
+  startFailover,
+} from './sentinel-failover.ts';
 import {
   checkServerRole,
   HELLO_PERIOD_US,
@@ -138,6 +145,7 @@ export const sentinel: Process<SentinelState, never, SentinelMessage | SentinelR
         reconfigureServer(env, state, effects, tag);
         return;
       default:
+        explainMissingQuorum(env, state, effects);
         advanceFailover(env, state, effects, kind === sentinelTimers.electionTimeout);
     }
   },
