@@ -69,6 +69,10 @@ describe('the cluster diagram', () => {
   it('draws the pods of Kubernetes on its workers', async () => {
     const page = await openScript('use kubernetes;apply shop replicas=3;wait 10s');
     expect(await page.locator('[data-group="worker"] .pod[data-status="running"]').count()).toBe(3);
+    await page.locator('textarea').fill('play');
+    await page.keyboard.press('Enter');
+    await slider(page).press('End');
+    await page.locator('.cluster-verdict', { hasText: '3 pods desired, 3 running' }).waitFor();
   });
 
   it('keeps long keys and values inside their cards', async () => {

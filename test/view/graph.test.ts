@@ -89,7 +89,8 @@ describe('the messages of a step', () => {
   it('have labels that cover no card and no other label', () => {
     const layout = layOutGraph(clusterOf([0, 0, 0], 3, ['you']), 340);
     const messages = [message('you', 'a'), message('a', 'b'), message('a', 'c'), message('b', 'a')];
-    const labels = planFlights(layout, [], messages, () => 90).flatMap(({ label }) => label ?? []);
+    const distinct = messages.map((sent, i) => ({ ...sent, label: `ping ${i}` }));
+    const labels = planFlights(layout, [], distinct, () => 90).flatMap(({ label }) => label ?? []);
     expect(labels).toHaveLength(4);
     expect(pairsOf([...labels, ...layout.boxes.values()]).filter(([a, b]) => overlapArea(a, b) > 90)).toEqual([]);
   });

@@ -22,10 +22,11 @@ export function renderWriteStatus(
     if (retainedBy.length > 0 && leader === undefined) return [`${text}: `, styled(describeHolders(overview, retainedBy), 'ok')];
     return [`${text}, `, styled(`but ${leader === undefined ? instead : `leader ${leader} lacks the write`}`, 'lost')];
   });
-  const replicaCounts = replicaCountsOf(overview).map(renderReplicaCount);
   const waiting = overview.waits.map(({ client, what, sinceUs }): Line => [`${client}: `, describeWait(what, overview.nowUs - sinceUs)]);
-  return [...writes, ...replicaCounts, ...waiting];
+  return [...writes, ...renderPodCounts(overview), ...waiting];
 }
+
+export const renderPodCounts = (overview: ClusterOverview): readonly Line[] => replicaCountsOf(overview).map(renderReplicaCount);
 
 const MAX_NAMED_HOLDERS = 4;
 

@@ -31,13 +31,15 @@ export const MAX_LINKED_NODES = 10;
 const CARD_WIDTH = { min: 108, max: 168 };
 const COLUMN_GAP = { min: 26, max: 150 };
 const ROW_GAP = { min: 36, max: 96 };
+/** The height that a picture would like to add to its gaps. */
+const BREATHING_ROOM = 40;
 const GRID_GAP = 14;
 const CLIENT = { width: 170, height: 28, gap: 32 };
 const REGION = { padding: 10, title: 28, gap: 22 };
 /** Room for a link that has to go around a card. */
 const DETOUR = 22;
-const SCALES = [1.7, 1.6, 1.5, 1.4, 1.3, 1.2, 1.1, 1, 0.95, 0.9, 0.85];
-const MIN_SCALE = 0.8;
+const SCALES = [1.7, 1.6, 1.5, 1.4, 1.3, 1.2, 1.1, 1, 0.95, 0.9, 0.85, 0.8];
+const MIN_SCALE = 0.75;
 /** A picture is magnified only as far as it keeps this width. */
 const ROOMY_WIDTH = 600;
 
@@ -59,7 +61,8 @@ interface ArrangedSide {
 /** The height that a picture asks for at a width, and the least at which it is still readable. */
 export function graphHeights(content: GraphContent, width: number): { readonly preferred: number; readonly least: number } {
   const heightAt = (scale: number, extraGap: number): number => Math.ceil(layOutGraph(content, width / scale, extraGap).height * scale);
-  return { preferred: heightAt(Math.min(Math.max(1, width / (1.2 * ROOMY_WIDTH)), 1.3), 10), least: heightAt(MIN_SCALE, 0) };
+  const scale = Math.min(Math.max(1, width / (1.2 * ROOMY_WIDTH)), 1.3);
+  return { preferred: heightAt(scale, BREATHING_ROOM / layOutGraph(content, width / scale).rowCount), least: heightAt(MIN_SCALE, 0) };
 }
 
 /** The largest picture that fits a frame, with its rows spread over the remaining height. */
@@ -131,7 +134,7 @@ interface BandFrame {
 /** Lays out the picture from `top` down to the end of one band. */
 function placeBand({ nodes, clients }: GraphContent, band: readonly Side[], { top, width, extraGap, isSplit }: BandFrame): GraphLayout {
   const isGrid = nodes.length > MAX_LINKED_NODES;
-  const padding = isSplit ? REGION.padding : 2;
+  const padding = isSplit ? REGION.padding : 4;
   const rowGap = (isGrid ? GRID_GAP : ROW_GAP.min) + extraGap;
   const room = width - (band.length - 1) * REGION.gap - band.length * 2 * padding;
   const sides = shareColumns(band, room, isGrid);

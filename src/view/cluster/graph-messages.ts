@@ -25,14 +25,15 @@ export interface Flight {
   /** When the message leaves and arrives, as shares of the time that all messages take. */
   readonly start: number;
   readonly end: number;
-  /** Where the label rests afterwards. A large broadcast is labelled once. */
+  /** Where the label rests afterwards. A broadcast is usually labelled once. */
   readonly label: Box | undefined;
 }
 
 const LABEL_HEIGHT = 18;
 /** A request and its reply pass each other at twice this distance. */
 const LANE_OFFSET = 5;
-const MAX_REPEATED_LABELS = 2;
+/** Two messages that are alike are both labelled in a picture of this width. */
+const WIDTH_FOR_REPEATS = 480;
 const LABEL_POSITIONS = [0.5, 0.4, 0.6, 0.3, 0.7, 0.2, 0.8];
 const LABEL_SHIFTS = [0, 13, -13, 26, -26, 39, -39, 52, -52, 65, -65];
 
@@ -67,7 +68,9 @@ export function planFlights(
   return routed.map(({ message, path }, i) => {
     const round = rounds[i] ?? 0;
     const alike = messages.filter((other, j) => other.label === message.label && rounds[j] === round);
-    const isLabelled = alike.length <= MAX_REPEATED_LABELS || message === (alike.find(({ lostAt }) => lostAt === undefined) ?? alike[0]);
+    const isLabelled =
+      alike.length <= (layout.width < WIDTH_FOR_REPEATS ? 1 : 2) ||
+      message === (alike.find(({ lostAt }) => lostAt === undefined) ?? alike[0]);
     const label = isLabelled ? placeLabel(layout, path, widthOf(message.label), taken) : undefined;
     if (label !== undefined) taken.push(label, label);
     return { message, path, start: round / roundCount, end: (round + 1) / roundCount, label };

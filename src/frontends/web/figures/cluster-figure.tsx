@@ -3,6 +3,7 @@ import type { ReactElement } from 'react';
 import { withAftermath } from '../../../reader/controller/book-commands.ts';
 import type { BookState } from '../../../reader/controller/book-state.ts';
 import { buildBookClusterModel } from '../../../reader/format/cluster-model.ts';
+import { renderPodCounts } from '../../../reader/format/write-status.ts';
 import { playerStep, travelProgress } from '../../../reader/playback/player.ts';
 import type { ClusterSnapshot } from '../../../reader/playback/record-run.ts';
 import {
@@ -13,7 +14,9 @@ import {
   headerWriteStatusLines,
   hiddenClusterNote,
 } from '../../../reader/wording/header.ts';
+import type { Line } from '../../../view/block.ts';
 import { formatClock } from '../../../view/cluster/stage-actions.ts';
+import { describeNetwork } from '../../../view/cluster/stage-caption.ts';
 import { useBook } from '../book-context.ts';
 import { Icon } from '../layout/icon.tsx';
 import { StyledLine } from '../output/styled-line.tsx';
@@ -24,7 +27,7 @@ import { PlayerControls } from './player-controls.tsx';
 import { RecentHistory } from './recent-history.tsx';
 import '../styles/cluster.css';
 
-/** The live cluster with its player and verdicts. It fills its container. */
+/** The live cluster with its player and recent operations. It fills its container. */
 export function ClusterFigure(): ReactElement {
   const { state, dispatch } = useBook();
   const { snapshot } = headerSnapshot(state);
@@ -34,20 +37,10 @@ export function ClusterFigure(): ReactElement {
         {hiddenClusterNote(state) ?? 'The cluster appears here when you run an example or type a command.'}
       </p>
     );
-  const verdicts = [...headerWriteStatusLines(state), headerVerdictLine(state)].filter((line) => line.length > 0);
   return (
     <figure className="cluster-figure" aria-label="Cluster">
       <ClusterView state={state} snapshot={snapshot} onCommand={(line) => dispatch({ type: 'run-command', line })} />
-      {snapshot !== undefined && state.player === undefined && (
-        <>
-          {verdicts.map((line, i) => (
-            <p key={i} className="cluster-verdict">
-              <StyledLine line={line} />
-            </p>
-          ))}
-          <RecentHistory snapshot={snapshot} />
-        </>
-      )}
+      {snapshot !== undefined && state.player === undefined && <RecentHistory snapshot={snapshot} />}
     </figure>
   );
 }
@@ -59,7 +52,7 @@ interface ClusterViewProps {
   readonly onCommand: (line: string) => void;
 }
 
-/** The title and clock, the diagram, and the player or the list of faults. */
+/** The title and clock, the diagram, the faults and verdicts, and the player. */
 export function ClusterView({ state, snapshot, onCommand }: ClusterViewProps): ReactElement | null {
   const { player } = state;
   const reducedMotion = useReducedMotion();
@@ -68,6 +61,8 @@ export function ClusterView({ state, snapshot, onCommand }: ClusterViewProps): R
     ? playedPicture(player, reducedMotion ? 1 : travelProgress(player))
     : target && stillPicture(target, snapshot.overview);
   if (picture === undefined) return null;
+  const cuts = describeNetwork({ ...picture.model, sides: [] }).map(({ text }) => text);
+  const faults = [...cuts, ...picture.model.faults];
   const run = (command: string): void => onCommand(withAftermath(state, command));
   return (
     <>
@@ -84,11 +79,23 @@ export function ClusterView({ state, snapshot, onCommand }: ClusterViewProps): R
         </span>
       </div>
       <ClusterGraph picture={picture} target={target} onCommand={run} />
-      {picture.model.faults.length > 0 && <p className="cluster-faults">{picture.model.faults.join(' · ')}</p>}
+      {faults.length > 0 && <p className="cluster-faults">{faults.join(' · ')}</p>}
+      {statusLines(state, snapshot).map((line, i) => (
+        <p key={i} className="cluster-verdict">
+          <StyledLine line={line} />
+        </p>
+      ))}
       {player && <PlayerControls player={player} />}
       <p className="visually-hidden" aria-live="polite" aria-atomic="true">
         {player && `Step ${player.step + 1} of ${player.play.steps.length}. ${playerStep(player).caption.replaceAll('`', '')}`}
       </p>
     </>
   );
+}
+
+/** Verdicts judge the latest state, so a step of the player or an earlier example has none. */
+function statusLines(state: BookState, snapshot: ClusterSnapshot | undefined): readonly Line[] {
+  if (state.player !== undefined) return renderPodCounts(playerStep(state.player).cluster);
+  if (snapshot !== headerSnapshot(state).snapshot) return [];
+  return [...headerWriteStatusLines(state), headerVerdictLine(state)].filter((line) => line.length > 0);
 }

@@ -68,7 +68,7 @@ export function ClusterLegend({ children }: { readonly children: ReactNode }): R
         </button>
       </div>
       <dl id={id} className="cluster-legend" hidden={!isOpen}>
-        {[...SYMBOLS, ...SHAPES].map(([symbol, meaning]) => (
+        {[...SHAPES, ...SYMBOLS].map(([symbol, meaning]) => (
           <div key={meaning}>
             <dt>{symbol}</dt>
             <dd>{meaning}</dd>
