@@ -71,6 +71,13 @@ it.each([LAPTOP, PHONE])('gives a diagram room at $width px, keeps its headings 
   await page.locator('.cluster-panel .cluster-figure').waitFor();
 });
 
+it.each([LAPTOP, PHONE])('shows a short answer whole at $width px', async (viewport) => {
+  const page = await openScene('#pods', viewport);
+  await run(page, 'wait 5s; get pods @cp2');
+  const [log, entry] = [await page.getByRole('log').boundingBox(), await page.locator('.log-entry').boundingBox()];
+  expect(log.height).toBeGreaterThanOrEqual(Math.floor(entry.height));
+});
+
 it('suggests the views first, shows the rest on request, and suggests nothing from another scene', async () => {
   const page = await openScene('#2', LAPTOP);
   expect((await suggestions(page).allInnerTexts()).slice(0, 3)).toEqual(['play', 'why', 'show']);

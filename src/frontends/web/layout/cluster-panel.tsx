@@ -1,5 +1,4 @@
 import { type ReactElement, type RefObject, useEffect, useId, useLayoutEffect, useRef, useState } from 'react';
-import { findPlay } from '../../../view/play/captions.ts';
 import { useBook } from '../book-context.ts';
 import { ClusterFigure } from '../figures/cluster-figure.tsx';
 import { SandboxPanel } from '../prompt/sandbox-panel.tsx';
@@ -10,6 +9,8 @@ import '../styles/cluster-panel.css';
 
 /** In a small window, output taller than this many pixels takes the diagram's place. */
 const TALL_OUTPUT = 130;
+/** In a large window, the diagram shrinks to give output up to this many pixels. */
+const MAX_RESERVED = 260;
 
 /**
  * The diagram and the prompt: a column on a wide screen, and otherwise a collapsible panel. As the
@@ -65,9 +66,12 @@ export function ClusterPanel(): ReactElement {
   );
 }
 
-/** Folds the diagram away while the latest output needs its room. Also returns how to undo that. */
+/**
+ * Reserves room for the latest output, and folds the diagram away if both cannot fit. Also returns
+ * how to show it again.
+ */
 function useFoldedDiagram(body: RefObject<HTMLElement | null>, expanded: boolean): readonly [boolean, () => void] {
-  const { panel, link, view } = useBook().state;
+  const { panel, link, view, player } = useBook().state;
   const latest = (link ?? panel).log.at(-1);
   const isPlayground = view === 'playground';
   const isSmall = useMediaQuery(isPlayground ? '(width < 60rem)' : '(width < 60rem), (height < 50rem)');
@@ -76,11 +80,12 @@ function useFoldedDiagram(body: RefObject<HTMLElement | null>, expanded: boolean
   // biome-ignore lint/correctness/useExhaustiveDependencies: see above
   useLayoutEffect(() => {
     const height = body.current?.querySelector<HTMLElement>('.log-entry:last-child')?.offsetHeight ?? 0;
-    setFolded(isSmall && height > TALL_OUTPUT && findPlay(latest?.blocks ?? []) === undefined);
+    body.current?.style.setProperty('--output-height', `${Math.min(height, isSmall ? TALL_OUTPUT : MAX_RESERVED)}px`);
+    setFolded(isSmall && height > TALL_OUTPUT);
   }, [body, latest, isSmall, expanded]);
   const unfold = (): void => {
     setFolded(false);
     requestAnimationFrame(() => body.current?.querySelector<HTMLElement>('.cluster-panel-figure')?.focus());
   };
-  return [isFolded, unfold];
+  return [isFolded && player === undefined, unfold];
 }
