@@ -233,7 +233,7 @@ export function inspectQuorumNode<K>(machine: Machine, process: string, view: (c
   };
 }
 
-const SHOWN_ENTRIES = 5;
+const SHOWN_ENTRIES = 4;
 
 /** The terms of a log's last entries. The `uncommitted` ones at its end are in parentheses. */
 export function formatLogEnd(entries: readonly { readonly term: number }[], uncommitted: number): string {

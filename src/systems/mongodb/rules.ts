@@ -44,7 +44,7 @@ export const rules = defineRules({
     summary: "{node:node} rolled back the write because it was not in the new primary's oplog",
     caption:
       '{node:node} rolled back its changes to {key:item}, which the new primary did not have, and saved the documents in a rollback file',
-    replaces: ['dropped', 'streamingStarted'],
+    replaces: ['dropped', 'streamingStarted', 'entriesApplied'],
   },
   // Explanations of reads and read concerns.
   localRead: {
