@@ -27,6 +27,18 @@ The survivors elected a leader.
 ~~~cap
 use etcd; set x 1
 ~~~
+
+## Exercise
+
+~~~exercise
+kind: do
+slug: overwrite
+title: Overwrite x
+question: Make b store 2.
+setup: use etcd; set x 1
+goal: expect x@b = 2
+solution: set x 2; settle
+~~~
 `;
 
 const openLesson = async (fragment: string, options?: PageOptions): Promise<Page> =>
@@ -97,9 +109,12 @@ describe('the cluster diagram', () => {
     await expect.poll(() => page.locator('[data-leadership="leader"]').count()).toBe(0);
   });
 
-  it('lets no time pass after a click while a question is open', async () => {
-    const page = await openLesson('election');
-    await page.locator('.choice').first().waitFor();
+  it.each([
+    { place: 'while a question is open', scene: 'election', ready: '.choice' },
+    { place: 'in an exercise', scene: 'exercise', ready: '.checklist' },
+  ])('lets no time pass after a click $place', async ({ scene, ready }) => {
+    const page = await openLesson(scene);
+    await page.locator(ready).first().waitFor();
     await button(page, /^crash b /).click();
     expect(await page.locator('.log-command').innerText()).toMatch(/crash b$/);
   });
@@ -176,5 +191,9 @@ describe('the player', () => {
     await button(page, 'Play step by step').click();
     expect(await caption(page)).toContain('set x 1');
     expect(await page.locator('.log-entry').count()).toBe(0);
+    const focused = page.locator(':focus');
+    await expect.poll(() => focused.getAttribute('aria-label')).toBe('Play');
+    await page.keyboard.press('Escape');
+    await expect.poll(() => focused.innerText()).toBe('Play step by step');
   });
 });

@@ -26,6 +26,8 @@ export function usePlayer({ state: { player }, dispatch }: Book): void {
     return () => clearTimeout(timer);
   }, [restMs, dispatch]);
 
+  useEffect(() => (play === undefined ? undefined : lendFocus()), [play]);
+
   useEffect(() => {
     if (play === undefined) return undefined;
     const handleKey = (event: KeyboardEvent): void => {
@@ -39,6 +41,21 @@ export function usePlayer({ state: { player }, dispatch }: Book): void {
     document.addEventListener('keydown', handleKey, { capture: true });
     return () => document.removeEventListener('keydown', handleKey, { capture: true });
   }, [play, dispatch]);
+}
+
+/**
+ * Moves the focus from a button that opened the player to its play button, so that Space pauses
+ * instead of starting again. Returns how to give the focus back once the player has gone.
+ */
+function lendFocus(): (() => void) | undefined {
+  const opener = document.activeElement;
+  if (!(opener instanceof HTMLElement) || !opener.matches('.example-actions *, .play-output *')) return undefined;
+  const selector = '[data-action="toggle-player"]';
+  const button = opener.closest('.example')?.querySelector<HTMLElement>(selector) ?? document.querySelector<HTMLElement>(selector);
+  button?.focus({ preventScroll: true });
+  return () => {
+    if (document.activeElement === document.body) opener.focus({ preventScroll: true });
+  };
 }
 
 const KEYS: Readonly<Record<string, BookAction>> = {
