@@ -137,3 +137,31 @@ export const REQUIRED_EXERCISES: Readonly<Record<number, Readonly<Record<string,
     design: 'second-hall',
   },
 };
+
+/**
+ * The mechanisms that must be shown step by step: for each lesson file, the names of its `cap play`
+ * blocks, each with a pattern for the caption that tells the mechanism.
+ */
+export const REQUIRED_PLAYS: Readonly<Record<string, Readonly<Record<string, RegExp>>>> = {
+  '01-cap-theorem.md': { 'told-free': /stale/ },
+  '03-quorums-and-pacelc.md': { 'read-index': /ReadIndex/ },
+  '04-replication.md': { night: /asynchronous replication/, 'both-standbys': /held back its reply/ },
+  '05-consistency-models.md': { 'two-hours': /hinted handoff/, 'read-repair': /read repair/ },
+  '06-conflict-resolution.md': { 'fast-clock': /last write wins/, 'siblings-form': /as siblings/ },
+  '07-kubernetes.md': { eviction: /for deletion/ },
+  '08-consensus.md': {
+    election: /became a candidate/,
+    'log-repair': /went back in its log/,
+    'healthy-commit': /committed/,
+    'paxos-phases': /promise/,
+  },
+  '09-locks-and-leases.md': { twice: /expired .*session/, 'one-server': /fencing/, 'redis-lock': /became a master/ },
+  '10-durability.md': { 'rolled-back': /rolled back/ },
+  'workshops/cap-60.md': {
+    etcd: /was lost/,
+    failover: /asynchronous replication/,
+    skew: /last write wins/,
+    siblings: /as siblings/,
+    pods: /for deletion/,
+  },
+};
