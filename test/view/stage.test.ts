@@ -41,6 +41,10 @@ describe('the presentation diagram', () => {
     expect(draw(session, 58, 2)[0]).toMatch(/\] +a ─╳─ c$/);
   });
 
+  it('shows the roles in low boxes while nothing is stored', () => {
+    expect(draw(run('use etcd'), 40, 4)[1]).toMatch(/leader.*follower.*follower/);
+  });
+
   it('joins the rows of a healthy cluster', () => {
     expect(draw(run('use etcd a b c d e; set x 1; settle'), 50, 7).slice(0, 6)).toEqual([
       '  ┌ a ★ leader ┐  ┌ b follower ┐  ┌ c follower ┐'.padStart(49),

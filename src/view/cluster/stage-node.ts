@@ -109,9 +109,13 @@ export function drawFrame(node: StageNode, width: number, body: readonly Line[],
 const MAX_KEYS_IN_BOX = 4;
 const MAX_LINES_PER_VALUE = 3;
 
+/** A box with a single line needs it for a value, if there is one. */
+const isRoleInTitle = ({ condition, hidden }: StageNode, keys: readonly string[], height: number): boolean =>
+  height === 1 && condition === 'up' && (hidden || keys.length > 0);
+
 /** The most detailed form of a node's role and values that fits in `height` lines of `width` columns. */
 export function boxBody(node: StageNode, keys: readonly string[], width: number, height: number): readonly Line[] {
-  const role: readonly Line[] = roleSpan(node).text === '' || (height === 1 && node.condition === 'up') ? [] : [[roleSpan(node)]];
+  const role: readonly Line[] = roleSpan(node).text === '' || isRoleInTitle(node, keys, height) ? [] : [[roleSpan(node)]];
   if (node.condition !== 'up' && node.condition !== 'paused') return role;
   if (node.hidden) return [...role, [MASK]];
   // Sorting keeps a key on the same line in every box.
@@ -165,7 +169,7 @@ export function drawBox(node: StageNode, model: StageModel, width: number, heigh
     node,
     width,
     Array.from({ length: height - 2 }, (_, i) => body[i] ?? []),
-    height === 3 && node.condition === 'up' ? [roleSpan(node)] : [],
+    isRoleInTitle(node, model.keys, height - 2) ? [roleSpan(node)] : [],
     firstThatFits([footer('╳ link to ', 'clock '), footer('╳ to ', 'clock ')], width - 4) ?? footer('╳ ', ''),
   );
 }

@@ -24,7 +24,7 @@ export const PICTURE_SYMBOLS: readonly PictureSymbol[] = [
   { symbol: '(pending)', meaning: 'stored on the node, but not yet visible to reads' },
   { symbol: '(hint)', meaning: 'held for a replica that cannot be reached' },
   { symbol: '1 | 2', meaning: 'siblings: concurrent versions of one value' },
-  { symbol: 'log …1 2 (2)', meaning: 'the terms of the last log entries; those in parentheses are not known to be committed' },
+  { symbol: 'log …1 2 (2)', meaning: 'the terms of the last log entries, with uncommitted ones in parentheses' },
   { symbol: '?', meaning: 'hidden until you have answered the question' },
   { symbol: 'desired', meaning: 'the number of pods that a control-plane node wants' },
   { symbol: '■ □', meaning: 'a running pod; a pod that is starting or terminating', terminalOnly: true },
