@@ -156,7 +156,7 @@ describe('the player', () => {
   });
 
   it.each(['light', 'dark'] as const)('shows losses and changes without accessibility faults in the %s theme', async (colorScheme) => {
-    const page = await openScript('use etcd;set x 1;settle;partition c;set x 2;play', { colorScheme });
+    const page = await openScript('use etcd;set x 1;settle;delay a b 20ms;partition c;set x 2;play', { colorScheme });
     await button(page, 'Legend').click();
     await stepUntil(page, async () => (await messagesOf(page)).includes('a c lost'));
     expect(await seriousFindings(page)).toEqual([]);

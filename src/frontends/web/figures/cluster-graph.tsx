@@ -10,7 +10,7 @@ import { ClusterLegend } from './cluster-legend.tsx';
 import type { ClusterPicture } from './cluster-picture.ts';
 import { ClusterRegions } from './cluster-regions.tsx';
 import { boxStyle, pathData } from './graph-drawing.ts';
-import { LinkHandle } from './link-handle.tsx';
+import { LinkHandle, LinkLatency } from './link-handle.tsx';
 import { MessageLayer } from './message-layer.tsx';
 import { NodeCard } from './node-card.tsx';
 import { labelWidth } from './text-fit.ts';
@@ -96,9 +96,10 @@ export function ClusterGraph({ picture, target, onCommand }: ClusterGraphProps):
               ))}
               {linkControls.map((control) => (
                 <g key={control.id} className="cluster-link" {...linkData(control)} {...buttonProps(control)}>
-                  <LinkHandle link={control.link} state={control.state} dense={dense} />
+                  <LinkHandle link={control.link} state={control.state} />
                 </g>
               ))}
+              {!dense && linkControls.map(({ id, link, state }) => <LinkLatency key={id} link={link} state={state} />)}
             </svg>
             {clients.map(({ name, note }) => (
               <div key={name} className="cluster-client" style={boxStyle(boxOf(layout, name))}>
