@@ -304,6 +304,8 @@ export class LogShipping<C, S extends LogShippingState<C>, G, M> {
     const upTo = this.isEager(env) ? memory.log.length : Math.max(common, memory.flushed);
     if (common === length && common < upTo && !waited)
       effects.because?.(logShippingRules.catchUpRequested, { node: at, source: env.self, at: this.hooks.formatPosition(common) });
+    if (common < length && !waited)
+      effects.because?.(logShippingRules.divergenceFound, { node: at, source: env.self, at: this.hooks.formatPosition(common) });
     effects.sendOnCall(call, { kind: 'entries', after: common, entries: memory.log.slice(common, upTo) });
     memory.replicas.set(call, { ...replica, sent: upTo });
     this.releaseWaiters(env, memory, effects, at);

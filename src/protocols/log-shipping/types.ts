@@ -48,6 +48,7 @@ export const logShippingRules = defineRules({
   },
   sourceLost: captionOnly('{node:node} lost the replication connection to {source:node}, which {state}', 'detected'),
   catchUpRequested: captionOnly('{node:node} connected to {source:node}, and asked for everything after {at}', 'repaired'),
+  divergenceFound: captionOnly('{node:node} connected to {source:node}, and their logs turned out to differ after {at}', 'detected'),
   entriesApplied: captionOnly('{node:node} received {change} from {source:node}'),
   forked: {
     effect: 'refused',

@@ -159,7 +159,7 @@ export const rules = defineRules({
   reconciled: {
     template: '{winners:nodes} had the newest row, timestamp {ts}; {losers:nodes} had {old}',
     effect: 'detected',
-    caption: 'the newest row had timestamp {ts}, but {losers:nodes} had {old}',
+    caption: 'the row with the highest timestamp won, and {losers:nodes} did not have it',
   },
   repairSent: {
     template: '{stale:nodes} must acknowledge the newest row before the read returns (read_repair=BLOCKING)',
