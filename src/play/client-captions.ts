@@ -34,7 +34,7 @@ export function describeResult(client: MachineId, row: ResultRecord, namesComman
   if (row.table !== undefined) return [[client], ` received ${formatCount(row.table.length, 'row')}${subject}${after}`];
   if (row.answered === undefined || row.value === undefined) return [[client], ` received the acknowledgement${subject}${after}`];
   const value = row.value === null ? 'an empty result' : `the value ${displayValue(row.value, MAX_VALUE_WIDTH)}`;
-  const latest = row.latest === undefined || row.latest === null ? 'a deletion' : displayValue(row.latest, MAX_VALUE_WIDTH);
+  const latest = row.latest === undefined || row.latest === null ? 'a deletion' : `a write of ${displayValue(row.latest, MAX_VALUE_WIDTH)}`;
   return [
     [client],
     ` received ${value}${subject}${after}${row.stale === true ? `, which is stale: ${latest} had already been acknowledged` : ''}`,

@@ -7,7 +7,7 @@ export const raftRules = defineRules({
     template: '{voter:node} granted {candidate:node} a {kind} for term {term}',
     prominence: 'major',
     replaces: ['higherTerm'],
-    caption: '{voter:node} gave its {kind} for term {term} to {candidate:node}, whose log was at least as up to date as its own',
+    caption: '{voter:node} granted a {kind} for term {term} to {candidate:node}, whose log was at least as up to date as its own',
   },
   alreadyVoted: {
     effect: 'refused',

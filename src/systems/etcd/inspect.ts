@@ -39,8 +39,9 @@ function inspectMemory(memory: EtcdState, disk: Disk<unknown>): NodeState {
       ['rev', String(store.rev)],
     ],
     entries: [...storedValues(store), ...unappliedWrites(memory, disk)],
+    // A candidate has voted for itself, even if Raft counts that vote only once it is on disk.
     protocolLines: [
-      `term ${raft.term}${campaigning ? `, ${granted}/${quorum} ${voteKind}` : raft.vote < 0 || raft.role === 'leader' ? '' : `, voted ${nodeReference(raft.vote)}`}`,
+      `term ${raft.term}${campaigning ? `, ${Math.max(1, granted)}/${quorum} ${voteKind}` : raft.vote < 0 || raft.role === 'leader' ? '' : `, voted ${nodeReference(raft.vote)}`}`,
       formatLogEnd(raft.log.entries.items, lastIndex(raft.log) - raft.commit),
     ],
     details: detailRows(memory),

@@ -6,7 +6,8 @@ import type { RaftRecord } from '../../protocols/raft/types.ts';
 import type { Disk } from '../../sim/disk.ts';
 import type { Machine } from '../../sim/entities.ts';
 import type { LeaderProbe, LogTable, NodeState, StoredEntry } from '../system.ts';
-import type { Informer } from './client-go/informer.ts';
+import { listNodes } from './client-go/indexer.ts';
+import { type Informer, listCached } from './client-go/informer.ts';
 import type { ApiServerState } from './control-plane/apiserver.ts';
 import type { SchedulerState } from './control-plane/scheduler.ts';
 import type { ControllerManagerState } from './controllers/manager-state.ts';
@@ -71,8 +72,8 @@ function inspectControlPlane(machine: Machine, eventual: boolean): NodeState {
     ...(raft?.role === 'leader' ? { leaderTerm: raft.term } : {}),
     stats: [['revision', rv]],
     protocolLines: [
-      ...activeComponents.map((component) => `${component} active`),
-      ...(raft === undefined ? [] : [`etcd term ${raft.term}`]),
+      ...(activeComponents.length === 0 ? [] : [activeComponents.join(', ')]),
+      ...(manager?.candidate.isLeader === true ? describeUnhealthy(manager) : []),
     ],
     entries,
     ...(activeComponents.length === 0 ? {} : { note: activeComponents.join(', ') }),
@@ -93,6 +94,27 @@ function inspectControlPlane(machine: Machine, eventual: boolean): NodeState {
     },
     log: () => (eventual ? buildReplicaLogTable(machine) : buildLogTable(machine)),
   };
+}
+
+/**
+ * The nodes and pods that are not running normally, as the active controllers know them. Their own
+ * writes count at once, so that the picture changes in the step that decides on them.
+ */
+function describeUnhealthy({ informer, pendingWrites, health }: ControllerManagerState): readonly string[] {
+  const written = [...pendingWrites.expectedRevisions.keys()];
+  // The only write to a Node that is Ready and untainted is the one that marks it NotReady.
+  const notReady = listNodes(informer).filter(
+    ({ key, object }) => object.ready !== 'True' || (!object.unreachable && written.includes(key)),
+  );
+  const pods = listCached<Pod>(informer, 'pods').map(({ object }) => object);
+  const terminating = pods.filter(({ deleting, at }) => deleting || health.evictionDue.has(at));
+  const created = written.filter((key) => key.startsWith('pods/') && !informer.items.has(key));
+  const pending = created.length + pods.filter((pod) => pod.phase === 'Pending' && !terminating.includes(pod)).length;
+  const counts = [terminating.length > 0 && `${terminating.length} Terminating`, pending > 0 && `${pending} Pending`];
+  const nodes = notReady.length > 2 ? `${notReady.length} nodes` : notReady.map(({ key }) => objectNameOf(key)).join(' ');
+  return [notReady.length > 0 ? `${nodes} NotReady` : '', counts.filter((count) => count !== false).join(', ')].filter(
+    (line) => line !== '',
+  );
 }
 
 function describeCache({ ready, rv, watchLostUs, cacheDroppedUs }: ApiServerState): string {
