@@ -34,6 +34,7 @@ export function LinkHandle({ link, state: { forward, backward } }: LinkProps): R
 export function LinkLatency({ link, state }: LinkProps): ReactElement | null {
   const label = state.forward && state.backward ? slowLinkLabel(state) : '';
   return label === '' ? null : (
+    // biome-ignore lint/a11y/noAriaHiddenOnFocusable: this group takes no focus
     <g className="link-handle" style={atHandle(link)} aria-hidden="true">
       <text y={-8} textAnchor="middle">
         {label}
