@@ -61,6 +61,8 @@ export interface Statement {
     readonly endpoints: readonly string[] | undefined;
     readonly node: string | undefined;
     readonly note: string | undefined;
+    /** Checks the cluster's state just before the command runs. */
+    readonly check: () => Problem | undefined;
   };
 }
 

@@ -6,6 +6,8 @@ import { type Bindings, fillToolForm, type Word } from './forms.ts';
 export interface ToolArguments {
   readonly words: Word[];
   readonly bindings: Bindings;
+  /** The value of each query flag. */
+  readonly queries: string[];
   /** Options to append to the translated command. */
   readonly options: string[];
   /** Flags and environment variables that the tool does not declare. */
@@ -14,7 +16,7 @@ export interface ToolArguments {
 
 /** Separates a program's flags and environment variables from its other arguments. */
 export function readArguments(tool: Tool, environment: readonly Word[], args: readonly Word[]): ToolArguments | Problem {
-  const result: ToolArguments = { words: [], bindings: {}, options: [], unsupported: [] };
+  const result: ToolArguments = { words: [], bindings: {}, queries: [], options: [], unsupported: [] };
   const meanings = new Map(Object.entries(tool.flags ?? {}).flatMap(([names, to]) => names.split(' ').map((name) => [name, to] as const)));
   const harmless = tool.harmless?.split(' ') ?? [];
   const all = [...environment, ...args];
@@ -51,25 +53,35 @@ function splitFlag(text: string, meanings: ReadonlyMap<string, string>, tool: To
 function applyFlag(result: ToolArguments, name: string, meaning: string, value: string, harmless: readonly string[]): void {
   const { bindings } = result;
   if (meaning === 'ignored' || harmless.includes(`${name}=${value}`)) return;
-  if (meaning === 'unsupported') result.unsupported.push(`${name}=${value}`);
+  if (meaning === 'unsupported' || (meaning === 'hostName' && /[:=@]/.test(value))) result.unsupported.push(`${name}=${value}`);
+  else if (meaning === 'hostName') applyFlag(result, name, 'host', value, harmless);
+  else if (meaning === 'query') result.queries.push(value);
   else if (meaning.includes('=')) result.options.push(fillToolForm(meaning, { value }));
-  else bindings[meaning] = meaning in bindings ? `${bindings[meaning]}${meaning === 'query' ? ';' : ','}${value}` : value;
+  else bindings[meaning] = meaning in bindings ? `${bindings[meaning]},${value}` : value;
 }
 
 const ADDRESS = /^(?:[a-z+]+:\/\/)?(?:[^@/]*@)?([\w.-]+)(?::(\d+))?(?:\/(?:0|[a-z][\w-]*)?)?$/i;
 const CONNECTION_STRING = /^(?: *(?:host|port|user|dbname|password|sslmode)=\S+(?= |$))+$/;
 
-/** The node in `b`, `b:2379`, a URL or `host=b port=5432`. `localNode` stands for localhost. */
-export function nodeOfAddress(tool: Tool, address: string, port: string | undefined, localNode: string): string | Problem {
+export interface Endpoint {
+  readonly node: string;
+  readonly port: number | undefined;
+}
+
+/** Reads `b`, `b:2379`, a URL or `host=b port=5432`. `localNode` stands for localhost. */
+export function parseAddress(ports: readonly number[], address: string, port: string | undefined, localNode: string): Endpoint | Problem {
   if (address.includes(',')) return new Problem('a simulated request goes to one endpoint', 'name one node');
   const field = (name: string): string | undefined => new RegExp(`\\b${name}=(\\S+)`).exec(address)?.[1];
-  const [host, givenPort = port] = CONNECTION_STRING.test(address)
+  const [host = '', givenPort = port] = CONNECTION_STRING.test(address)
     ? [field('host'), field('port')]
     : (ADDRESS.exec(address)?.slice(1) ?? []);
-  if (host === 'localhost' || host === '127.0.0.1')
-    return givenPort === undefined || tool.ports?.includes(Number(givenPort)) === true
-      ? localNode
-      : new Problem(`port ${clipInput(givenPort)} does not identify a simulated node`, `use a node name as the host, such as ${localNode}`);
-  if (host !== undefined && /^[a-z]/i.test(host)) return host;
-  return new Problem(`the address "${clipInput(address)}" is not simulated`, `use a node name without parameters, such as ${localNode}`);
+  const isLocal = host === 'localhost' || host === '127.0.0.1';
+  if (!isLocal && !/^[a-z]/i.test(host))
+    return new Problem(`the address "${clipInput(address)}" is not simulated`, `use a node name without parameters, such as ${localNode}`);
+  if (givenPort !== undefined && !ports.map(String).includes(givenPort))
+    return new Problem(
+      `port ${clipInput(givenPort)} is not simulated`,
+      `use a node name as the host, with ${ports.length === 0 ? 'no port' : `port ${ports.join(' or ')}`}`,
+    );
+  return { node: isLocal ? localNode : host, port: givenPort === undefined ? ports[0] : Number(givenPort) };
 }

@@ -1,6 +1,6 @@
 import { formatValue } from '../../lang/format.ts';
 import { quote } from '../../lang/quoted-strings.ts';
-import type { Tool, ToolForm } from '../../systems/system.ts';
+import type { Options, Tool, ToolForm } from '../../systems/system.ts';
 
 export interface Word {
   readonly text: string;
@@ -28,8 +28,12 @@ export function splitToolWords(source: string, syntax: Tool['syntax']): readonly
 }
 
 /** Finds the first form that matches all of the words. */
-export function matchForm({ forms, syntax }: Tool, words: readonly Word[]): { form: ToolForm; bindings: Bindings } | undefined {
-  for (const form of forms)
+export function matchForm(
+  { forms, syntax }: Tool,
+  words: readonly Word[],
+  settings: Options,
+): { form: ToolForm; bindings: Bindings } | undefined {
+  for (const form of forms.filter(({ when }) => when?.(settings) ?? true))
     for (const variant of expandOptionalParts(form.typed)) {
       const bindings = bind(splitToolWords(variant, syntax), words, syntax);
       if (bindings !== undefined) return { form, bindings };

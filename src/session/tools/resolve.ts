@@ -2,13 +2,13 @@ import { isProblem, Problem } from '../../core/problem.ts';
 import { clipInput } from '../../core/text.ts';
 import { parseLine } from '../../lang/parse.ts';
 import { originalTextOf, type Statement, type WordToken } from '../../lang/statement.ts';
-import type { System } from '../../systems/index.ts';
+import type { NodeState, System } from '../../systems/system.ts';
 import { inspectNode } from '../cluster-overview.ts';
 import type { ResolvedStatement } from '../command.ts';
-import type { SessionState } from '../state.ts';
+import type { SessionClient, SessionState } from '../state.ts';
 import type { ParseScope } from '../types.ts';
 import { CLIENT_PREFIX } from './parse-line.ts';
-import { translateCommand } from './translate.ts';
+import { type Caller, translateCommand } from './translate.ts';
 
 const TOOL_PROMPT = /^\w+> +/;
 const AT_NODE = /(?:\s|(?<=\bget [\w./:-]{1,256}))@([\w./-]+)$/i;
@@ -30,22 +30,38 @@ export function resolveWithTools(
   const prefix = CLIENT_PREFIX.exec(written)?.[0] ?? '';
   const [client = state.currentClient, home] = prefix.match(/[\w./-]+/g) ?? [];
   const homeName = home ?? scope.nodes?.[0] ?? state.name(state.clients.get(client)?.home ?? 0);
-  const caller = {
+  const caller: Caller = {
     client,
     nodes,
     home: homeName,
     substitute: scope.nodes === undefined ? findSubstitute(state, homeName) : undefined,
     at: AT_NODE.exec(written)?.[1],
+    settings: state.options,
+    sessionSettings: state.clients.get(client)?.options ?? {},
+    isRunning: (name) => isRunning(state, name),
+    hasSession: (name) => hasSession(state.clients.get(name)),
   };
   const translation = translateCommand(written.slice(prefix.length).replace(TOOL_PROMPT, '').replace(AT_NODE, ''), system, caller);
   if (translation === undefined) return native;
   if (isProblem(translation)) return translation.withSpan(typed.place);
-  const { command, node, form, routingClient, endpoints } = translation;
+  const { command, node, form, bindings, routingClient, separateClient, endpoints } = translation;
   if (isProblem(native) && prefix + command === typed.text) return native;
-  const parsed = parseLine((routingClient === undefined ? prefix : `${prefix === '' ? routingClient : client}@${node}: `) + command);
+  const runner = separateClient ?? (routingClient !== undefined && prefix !== '' ? client : routingClient);
+  const parsed = parseLine((runner === undefined ? prefix : `${runner}@${node ?? homeName}: `) + command);
   const resolved = isProblem(parsed) ? parsed : resolve(placeAt(parsed[0] as Statement, typed));
   if (isProblem(resolved)) return new Problem(`${resolved.what} (read as: ${clipInput(command, 100)})`, resolved.remedy, typed.place);
-  return { ...resolved, written, tool: { typed, node, note: form.note, endpoints } };
+  const inspect = (name = ''): NodeState | undefined => (state.nodes.includes(name) ? inspectNode(state, state.nodeId(name)) : undefined);
+  const check = (): Problem | undefined => form.check?.({ settings: state.options, values: bindings, inspect });
+  return { ...resolved, written, tool: { typed, node, note: form.note, endpoints, check } };
+}
+
+function hasSession(client: SessionClient | undefined): boolean {
+  return client !== undefined && (client.txn !== undefined || Object.keys(client.options).length > 0);
+}
+
+function isRunning(state: SessionState, node: string): boolean {
+  const machine = state.world.machines[state.nodeId(node)];
+  return machine === undefined || (machine.up && !machine.paused);
 }
 
 /** If the node is down, returns the leader or else the first server that is up. */
@@ -80,7 +96,7 @@ export function checkToolNode({ tool, verb, place }: Statement, state: SessionSt
       `name one node, or all of ${state.servers.join(',')}`,
       place,
     );
-  if (tool?.node === undefined) return undefined;
+  if (tool?.node === undefined) return tool?.check()?.withSpan(place);
   const machine = state.world.machines[state.nodeId(tool.node)];
   if (machine === undefined)
     return new Problem(
@@ -90,5 +106,5 @@ export function checkToolNode({ tool, verb, place }: Statement, state: SessionSt
     );
   if (verb === 'config' && !machine.up)
     return new Problem(`${tool.node} is down`, `connect to another node, or restart ${tool.node}`, place);
-  return undefined;
+  return tool.check()?.withSpan(place);
 }

@@ -1,9 +1,9 @@
 import { isProblem, Problem } from '../../core/problem.ts';
 import { clipInput } from '../../core/text.ts';
 import { formatValue } from '../../lang/format.ts';
-import type { System, Tool, ToolForm } from '../../systems/system.ts';
+import type { Options, System, Tool, ToolForm } from '../../systems/system.ts';
 import { findOptionSpec } from '../options.ts';
-import { nodeOfAddress, readArguments, type ToolArguments } from './arguments.ts';
+import { parseAddress, readArguments, type ToolArguments } from './arguments.ts';
 import { type Bindings, fillToolForm, matchForm, splitToolWords, type Word } from './forms.ts';
 import { PROGRAM, systemOfProgram } from './parse-line.ts';
 
@@ -16,6 +16,13 @@ export interface Caller {
   readonly substitute: string | undefined;
   /** The node given as `@node`. */
   readonly at: string | undefined;
+  readonly settings: Options;
+  /** The settings of the client's own connection. */
+  readonly sessionSettings: Options;
+  /** False if the node is down or paused. */
+  readonly isRunning: (node: string) => boolean;
+  /** True if the client has an open transaction or settings of its own. */
+  readonly hasSession: (client: string) => boolean;
 }
 
 export interface Translation {
@@ -25,8 +32,13 @@ export interface Translation {
   /** The nodes named, if the tool was given several. */
   readonly endpoints?: readonly string[];
   readonly form: ToolForm;
+  readonly bindings: Bindings;
+  /** The port that the command's program would connect to. */
+  readonly port: number | undefined;
   /** If set, a client of this name at `node` runs the command and chooses the server itself. */
   readonly routingClient?: string;
+  /** If set, this client runs the command, because the caller's session must not affect it. */
+  readonly separateClient?: string;
 }
 
 /** Translates a command of one of the system's tools. Returns undefined for any other text. */
@@ -41,8 +53,9 @@ export function translateCommand(source: string, system: System, caller: Caller)
     const words = splitQueries(source, tool).flat();
     // `set x wait=1` is our command with its value missing, not a write of "wait=1".
     if (tool.syntax === 'shell' && words.some(({ text, quoted }) => !quoted && /[=@|<>]/.test(text))) continue;
-    const match = matchForm(tool, words);
-    if (match !== undefined) return applyForm(tool, match.form, match.bindings, [], caller);
+    const match = matchForm(tool, words, caller.settings);
+    if (match === undefined) continue;
+    return applyForm(tool, match.form, match.bindings, [], caller);
   }
   const owner = systemOfProgram(source);
   if (owner === undefined) return undefined;
@@ -60,32 +73,83 @@ function translateProgram(
   const args = readArguments(tool, splitToolWords(environment, 'shell'), words);
   if (isProblem(args)) return args;
   const unchanged = tool.ownVerbs === true && environment === '' && args.words.length === words.length;
-  if (unchanged && matchForm(tool, words) === undefined) return undefined;
+  if (unchanged && matchForm(tool, words, caller.settings) === undefined) return undefined;
   const stray = words.find(({ text, quoted }) => !quoted && /^(?:["'“‘]$|\||\d?>|<)/.test(text));
   if (stray !== undefined)
     return new Problem(`unexpected ${clipInput(stray.text)}`, 'close every quote, and leave out pipes and redirections');
   const result = tool.syntax === 'query' ? translateQueries(tool, args, system, caller) : translateWords(tool, args, system, caller);
   const [flag] = args.unsupported;
-  const redirects = words.slice(0, -args.words.length).some(({ text }) => text === tool.redirectFlag);
-  if (flag === undefined) return redirects && !isProblem(result) ? followRedirects(result, tool, system) : result;
+  if (flag === undefined) {
+    const flags = words.slice(0, -args.words.length).map(({ text }) => text);
+    return isProblem(result) ? result : connect(result, tool, flags, system, caller);
+  }
   const remedy =
     tool.flagRemedies?.[flag.split('=')[0] ?? ''] ?? (isProblem(result) ? result.remedy : `nearest equivalent: ${result.command}`);
   return new Problem(`${tool.programs[0]} ${clipInput(flag)} is not simulated`, remedy);
 }
 
-function followRedirects(translation: Translation, { programs: [routingClient = ''] }: Tool, system: System): Translation {
-  const { command, node } = translation;
-  const isDataOperation = system.operations.some(({ verb, kind }) => kind !== 'admin' && command.startsWith(`${verb} `));
-  return node === undefined || !isDataOperation ? translation : { ...translation, command: command.replace(/ @\S+$/, ''), routingClient };
+/** Applies what follows from starting a program: its port, its defaults and its own connection. */
+function connect(translation: Translation, tool: Tool, flags: readonly string[], system: System, caller: Caller): Translation | Problem {
+  const { form, node, port, endpoints } = translation;
+  const {
+    programs: [program = ''],
+    ports = [],
+    redirects,
+  } = tool;
+  const expectedPort = form.port ?? ports[0];
+  if (port !== expectedPort)
+    return new Problem(`this is not simulated on port ${port}`, `use port ${expectedPort}; nearest equivalent: ${translation.command}`);
+  const [verb = ''] = translation.command.split(' ');
+  const operation = system.operations.find((spec) => spec.verb === verb);
+  if (operation?.transaction !== undefined)
+    return new Problem(
+      `a transaction would end when ${program} exits, so this is not simulated`,
+      `leave out ${program}; nearest equivalent: ${translation.command}`,
+    );
+  const target = node ?? caller.home;
+  const isRunning = caller.isRunning(target);
+  const separateClient = tool.syntax === 'query' && caller.hasSession(caller.client) ? findFreeClient(program, caller) : undefined;
+  if (form === CONNECT_FORM)
+    return separateClient === undefined ? translation : { ...translation, command: `as ${separateClient} @${target}` };
+  const settings = { ...caller.settings, ...(separateClient === undefined ? caller.sessionSettings : {}) };
+  const command = addDefaults(translation.command, tool, system, settings);
+  const isDataOperation = operation !== undefined && operation.kind !== 'admin';
+  if (redirects !== undefined && flags.includes(redirects.flag) && settings[redirects.setting] === 'true' && isDataOperation && isRunning)
+    return node === undefined
+      ? { ...translation, command }
+      : { ...translation, command: command.replace(` @${node}`, ''), routingClient: program };
+  const isUnaddressed = node === undefined && endpoints === undefined && form.runs?.includes('@<host>') === true;
+  const at = isUnaddressed && tool.staysLocal?.(settings, isRunning) === true ? ` @${target}` : '';
+  return { ...translation, command: command + at, ...(separateClient === undefined ? {} : { separateClient }) };
 }
+
+/** Returns the first of `psql`, `psql2`, … that has no session. */
+function findFreeClient(program: string, caller: Caller): string {
+  let name = program;
+  for (let n = 2; caller.hasSession(name); n++) name = `${program}${n}`;
+  return name;
+}
+
+/** Spells out each of the program's defaults that the command would not otherwise get. */
+function addDefaults(command: string, { defaults = {} }: Tool, system: System, settings: Options): string {
+  const [verb = '', ...words] = splitToolWords(command, 'shell').flatMap(({ text, quoted }) => (quoted ? [] : [text]));
+  const needed = Object.entries(defaults).filter(([name, value]) => {
+    const spec = findOptionSpec(system, name, verb);
+    const isGiven = words.some((word) => word.startsWith(`${name}=`));
+    return spec !== undefined && !isGiven && (settings[spec.name] ?? spec.default ?? value) !== value;
+  });
+  return [command, ...needed.map(([name, value]) => `${name}=${value}`)].join(' ');
+}
+
+/** A program that is started without a command opens its prompt on the node. */
+const CONNECT_FORM: ToolForm = { typed: '', runs: 'as <client> @<node>' };
 
 function translateWords(tool: Tool, { words, bindings, options }: ToolArguments, system: System, caller: Caller): Translation | Problem {
   if (tool.clusterFlag !== undefined && bindings['host']?.includes(',') === true)
-    return translateEndpointList(tool, { words, bindings, options, unsupported: [] }, system, caller);
-  const match = matchForm(tool, words);
+    return translateEndpointList(tool, { words, bindings, options, queries: [], unsupported: [] }, system, caller);
+  const match = matchForm(tool, words, caller.settings);
   if (match !== undefined) return applyForm(tool, match.form, { ...bindings, ...match.bindings }, options, caller);
-  if (words.length === 0 && options.length === 0 && tool.interactive === true)
-    return applyForm(tool, { typed: '', runs: 'as <client> @<node>' }, bindings, [], caller);
+  if (words.length === 0 && options.length === 0 && tool.interactive === true) return applyForm(tool, CONNECT_FORM, bindings, [], caller);
   const [verb = '', ...rest] = words.map(({ text }) => text);
   if (tool.ownVerbs === true && system.verbs.includes(verb)) {
     const args = rest.map((text) => (/^[\w-]+=[\w.:/-]+$/.test(text) ? text : formatValue(text)));
@@ -105,19 +169,21 @@ function translateEndpointList(tool: Tool, args: ToolArguments, system: System, 
   const { host = '', ...bindings } = args.bindings;
   const endpoints: string[] = [];
   for (const address of host.split(',')) {
-    const node = nodeOfAddress(tool, address, undefined, caller.home);
-    if (isProblem(node)) return node;
-    endpoints.push(node);
+    const endpoint = parseAddress(tool.ports ?? [], address, undefined, caller.home);
+    if (isProblem(endpoint)) return endpoint;
+    endpoints.push(endpoint.node);
   }
   const { clusterFlag = '' } = tool;
   const clusterWide = [...args.words, { text: clusterFlag, quoted: false }];
-  const words = matchForm(tool, clusterWide)?.form.typed.endsWith(clusterFlag) === true ? clusterWide : args.words;
+  const words = matchForm(tool, clusterWide, caller.settings)?.form.typed.endsWith(clusterFlag) === true ? clusterWide : args.words;
   const result = translateWords(tool, { ...args, words, bindings }, system, caller);
   return isProblem(result) ? result : { ...result, endpoints, form: { note: ENDPOINT_LIST_NOTE, ...result.form } };
 }
 
 /** Translates a call such as `cqlsh b -e "CONSISTENCY ALL; SELECT …"`. */
 function translateQueries(tool: Tool, args: ToolArguments, system: System, caller: Caller): Translation | Problem {
+  const refusal = tool.checkQueries?.(args.queries);
+  if (refusal !== undefined) return refusal;
   const bindings = { ...args.bindings };
   for (const [i, text] of [...args.words.map((word) => word.text), bindings['database'] ?? ''].entries()) {
     const meaning = /[:=/]/.test(text) ? 'host' : tool.positionals?.[i];
@@ -128,8 +194,8 @@ function translateQueries(tool: Tool, args: ToolArguments, system: System, calle
   }
   const settings: string[] = [];
   const words: Word[] = [];
-  for (const query of splitQueries(bindings['query'] ?? '', tool)) {
-    const setting = words.length === 0 ? matchForm(tool, query) : undefined;
+  for (const query of splitQueries(args.queries.join(';'), tool)) {
+    const setting = words.length === 0 ? matchForm(tool, query, caller.settings) : undefined;
     if (setting?.form.runs?.startsWith(SESSION_SETTING) === true)
       settings.push(...fillToolForm(setting.form.runs.slice(SESSION_SETTING.length), setting.bindings).split(' '));
     else words.push(...(words.length === 0 ? [] : [{ text: ';', quoted: false }]), ...query);
@@ -137,7 +203,7 @@ function translateQueries(tool: Tool, args: ToolArguments, system: System, calle
   if (words.length === 0 && settings.length > 0)
     return new Problem('this setting would end with the connection', `nearest equivalent: ${SESSION_SETTING}${settings.join(' ')}`);
   // A session setting affects only some operations: a read has no commit level.
-  const verb = matchForm(tool, words)?.form.runs?.split(' ')[0] ?? '';
+  const verb = matchForm(tool, words, caller.settings)?.form.runs?.split(' ')[0] ?? '';
   const options = [
     ...args.options,
     ...settings.filter((setting) => findOptionSpec(system, setting.split('=')[0] ?? '', verb) !== undefined),
@@ -161,14 +227,19 @@ function splitQueries(source: string, { syntax }: Tool): readonly (readonly Word
 
 function applyForm(tool: Tool, form: ToolForm, given: Bindings, options: readonly string[], caller: Caller): Translation | Problem {
   const { host: address, hostPort, directory, source, ...values } = given;
-  const { keyspace = '' } = values;
-  if (caller.nodes.includes(keyspace)) return new Problem(`${keyspace} would be read as a keyspace`, `name the node with -h ${keyspace}`);
+  const misread = ['keyspace', 'database'].find((role) => caller.nodes.includes(values[role] ?? ''));
+  if (misread !== undefined)
+    return new Problem(
+      `${values[misread]} would be read as a ${misread}`,
+      `name the node as the host: ${hostFlagOf(tool)} ${values[misread]}`,
+    );
+  const { ports = [] } = tool;
   const local = caller.at ?? caller.home;
   const named = address ?? (hostPort === undefined ? undefined : 'localhost');
-  const host =
-    named === undefined
-      ? (caller.at ?? directory?.split('/').findLast((part) => caller.nodes.includes(part)))
-      : nodeOfAddress(tool, named, hostPort, local);
+  const endpoint = named === undefined ? undefined : parseAddress(ports, named, hostPort, local);
+  const unnamedHost = caller.at ?? directory?.split('/').findLast((part) => caller.nodes.includes(part));
+  const host = isProblem(endpoint) ? endpoint : (endpoint?.node ?? unnamedHost);
+  const port = (isProblem(endpoint) ? undefined : endpoint?.port) ?? ports[0];
   const bindings: Bindings = {
     ...values,
     client: caller.client,
@@ -177,9 +248,9 @@ function applyForm(tool: Tool, form: ToolForm, given: Bindings, options: readonl
     ...(typeof host === 'string' ? { host, node: host, running: host } : {}),
   };
   if (source !== undefined) {
-    const node = nodeOfAddress(tool, source, values['port'], typeof host === 'string' ? host : local);
-    if (isProblem(node)) return node;
-    bindings['source'] = node;
+    const upstream = parseAddress(ports.slice(0, 1), source, values['port'], typeof host === 'string' ? host : local);
+    if (isProblem(upstream)) return upstream;
+    bindings['source'] = upstream.node;
   }
   if (form.runs === undefined)
     return new Problem(form.note ?? 'this command is not simulated', `nearest equivalent: ${fillToolForm(form.nearest ?? '', bindings)}`);
@@ -187,10 +258,18 @@ function applyForm(tool: Tool, form: ToolForm, given: Bindings, options: readonl
   if (isProblem(host)) return new Problem(host.what, `${host.remedy}; nearest equivalent: ${command}`);
   if (caller.at !== undefined && host !== caller.at)
     return new Problem('a command can be sent to only one node', `leave out @${caller.at} or the host`);
-  if (directory === undefined || host !== undefined) return { command, node: host, form };
+  const translation = { command, node: host, form, bindings, port };
+  if (directory === undefined || host !== undefined) return translation;
   return {
-    command,
-    node: host,
+    ...translation,
     form: { ...form, note: `The data directory names no node, so this ran on ${local}. ${form.note ?? ''}`.trim() },
   };
+}
+
+function hostFlagOf({ flags = {} }: Tool): string {
+  return (
+    Object.keys(flags)
+      .find((names) => ['host', 'hostName'].includes(flags[names] ?? ''))
+      ?.split(' ')[0] ?? ''
+  );
 }

@@ -82,6 +82,7 @@ export const tools: readonly Tool[] = [
   {
     programs: ['pg_rewind'],
     syntax: 'shell',
+    ports: [5432],
     flags: { '-D --target-pgdata': 'directory', '--source-server': 'source' },
     harmless: '-P --progress',
     otherwise: 'follow a b',

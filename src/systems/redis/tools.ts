@@ -15,7 +15,7 @@ export const tools: readonly Tool[] = [
       '-a --user --pass --cacert --cert --key REDISCLI_AUTH': 'ignored',
       '-n -r -i -t': 'unsupported',
     },
-    redirectFlag: '-c',
+    redirects: { flag: '-c', setting: 'cluster-enabled' },
     harmless: '-c -n=0 --raw --no-raw --tls --no-auth-warning',
     otherwise: 'set, read, delete, add, replicaof, failover, config, state',
     forms: [
@@ -29,7 +29,7 @@ export const tools: readonly Tool[] = [
       { typed: 'REPLICAOF|SLAVEOF NO ONE', runs: 'replicaof <node> no one' },
       { typed: 'REPLICAOF|SLAVEOF <source> <port>', runs: 'replicaof <node> <source>' },
       { typed: 'FAILOVER', runs: 'failover @<host>' },
-      { typed: 'SENTINEL FAILOVER <master>', runs: 'failover @<host>', note: 'Without sentinel=true, this runs FAILOVER.' },
+      { typed: 'SENTINEL FAILOVER <master>', port: 26379, runs: 'failover @<host>', note: 'Without sentinel=true, this runs FAILOVER.' },
       { typed: 'CLUSTER FAILOVER TAKEOVER', runs: 'failover @<node> takeover=true' },
       { typed: 'CONFIG SET <name> <setting>', runs: 'config <name>=<setting>', note: CLUSTER_WIDE_NOTE },
       { typed: 'SENTINEL SET <master> <name> <setting>', runs: 'config <name>=<setting>', note: CLUSTER_WIDE_NOTE },
