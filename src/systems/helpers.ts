@@ -34,7 +34,11 @@ export function parseMillisOption(name: string, text: string): number | Problem 
  * configuration file.
  */
 export function parseDurationOption(name: string, text: string, unit: 'ms' | 's'): number | Problem {
-  const us = parseDuration(/^\d+$/.test(text) ? `${text}${unit}` : text);
+  if (/^\d+$/.test(text)) {
+    const us = parseDuration(`${text}${unit}`);
+    return isProblem(us) ? new Problem(`${name} cannot be longer than a hundred years`, 'choose a shorter time') : us;
+  }
+  const us = parseDuration(text);
   const unitName = unit === 's' ? 'seconds' : 'milliseconds';
   return isProblem(us)
     ? new Problem(`${name} cannot be "${clipInput(text)}"`, `write ${unitName}: ${name}=${unit === 's' ? 5 : 5000}`)

@@ -120,7 +120,8 @@ function* runOperation(context: CommandContext, args: OperationArgs): Generator<
   // An administrative command runs on the node that it names.
   const target = pinned ?? (call.kind === 'admin' ? call.nodes?.[0] : undefined);
   const machine = args.spec.startsNode === true && target !== undefined ? context.state.world.machines[target] : undefined;
-  if (machine?.power === true && !machine.up) restartMachine(context.state.world, machine.self, context.n);
+  if (machine?.power === true && !machine.up)
+    restartMachine(context.state.world, machine.self, context.n, undefined, { command: context.n, options: {} });
   context.beginOperation(call, client, target ?? client.home, target !== undefined, request);
   if (context.statement.background) return { blocks: [textBlock([{ text: `[${context.n}] started`, style: 'dim' }])] };
   const blocker = args.spec.mayBlock?.(call) === true ? yield* findOperationBlocker(context, context.n) : undefined;

@@ -1,9 +1,10 @@
 import { US_PER_S } from '../../core/units.ts';
-import { createClientLibrary } from '../client-library.ts';
+import { createClientLibrary, type PendingRequest } from '../client-library.ts';
 import { majoritySize } from '../raft/follower-progress.ts';
 import { isMemberChange } from '../raft/membership.ts';
 import { etcdErrors } from './errors.ts';
 import { grantedTtlUs } from './leases.ts';
+import { etcdRules } from './rules.ts';
 import type { EtcdConfig, EtcdReply, EtcdRequest } from './types.ts';
 
 /**
@@ -27,6 +28,15 @@ const ERROR_TEXTS = {
   clientTimeout: etcdErrors.deadline,
 } as const;
 
+/** The `note` of a put with a TTL once the first of its two requests has succeeded. */
+const LEASE_GRANTED = 1;
+
+type Pending = PendingRequest<EtcdRequest, null>;
+
+function awaitsLease(pending: Pending): pending is Pending & { readonly request: { readonly kind: 'put' } } {
+  return pending.request.kind === 'put' && pending.request.ttlUs !== undefined && pending.note !== LEASE_GRANTED;
+}
+
 /**
  * etcd's client (clientv3). It talks to one server at a time and never resends a write that may
  * have arrived. It has no timeout of its own: a request ends with a reply, a broken connection, a
@@ -40,16 +50,22 @@ export const etcdClient = createClientLibrary<EtcdRequest, EtcdReply, EtcdConfig
   session: () => null,
   timeoutUs: (request) => request.timeoutUs,
   isRetryable: (request) => request.kind === 'range',
-  message: ({ request }) => request,
+  message: (pending): EtcdRequest =>
+    awaitsLease(pending) ? { kind: 'grant', key: pending.request.key, preliminary: true, timeoutUs: 0 } : pending.request,
   errorText: (reason) => ERROR_TEXTS[reason],
   probe: { kind: 'ping' },
   cancelledText: etcdErrors.cancelled,
 
-  handleReply(reply, { request, attempts }, env) {
+  handleReply(reply, pending, env, because) {
+    const { request, attempts } = pending;
     switch (reply.kind) {
       case 'found':
         return { status: 'ok', value: reply.value };
       case 'written':
+        if (awaitsLease(pending)) {
+          pending.note = LEASE_GRANTED;
+          return { again: 'here' };
+        }
         if (!reply.succeeded) return { status: 'fail', compared: true, error: etcdErrors.failure };
         if (isMemberChange(request)) return { status: 'ok', note: `members: ${reply.count}, majority: ${majoritySize(reply.count)}` };
         if (request.kind === 'put' && request.ttlUs !== undefined)
@@ -57,6 +73,7 @@ export const etcdClient = createClientLibrary<EtcdRequest, EtcdReply, EtcdConfig
         return request.kind === 'delete' && reply.count === 0 ? { status: 'ok', note: '0 deleted' } : { status: 'ok' };
       case 'error': {
         const { text, definite } = reply;
+        if (awaitsLease(pending)) because?.(etcdRules.leaseNotGranted, {});
         // A read is safe to retry after `leader changed` or any other error. They all have the gRPC
         // code Unavailable, which the Go client retries (client/v3/retry.go,
         // isSafeRetryImmutableRPC).

@@ -6,6 +6,8 @@ export function describeEtcdMessage(m: EtcdMessage): string {
   switch (m.kind) {
     case 'put':
       return `put ${m.key} ${m.value}`;
+    case 'grant':
+      return 'LeaseGrant';
     case 'delete':
       return `delete ${m.key}`;
     case 'cas':

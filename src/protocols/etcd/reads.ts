@@ -249,7 +249,7 @@ export function serveConfirmedReads(env: EtcdEnv, memory: EtcdState, effects: Et
   }
 }
 
-const NO_CONFIRMATION = { id: 0, index: 0 } as const;
+export const NO_CONFIRMATION = { id: 0, index: 0 } as const;
 
 function traceWaitForApply(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects): void {
   const { index } = memory.reads;

@@ -36,6 +36,28 @@ export const etcdRules = defineRules({
     caption: '{node:node} applied the change: the members were now {members:nodes}, with a quorum of {need}',
   },
   memberRefused: { effect: 'refused', template: '{node:node} rejected the membership change: {why}' },
+  notReady: {
+    effect: 'waited',
+    template: '{node:node} has just started, and serves no client until it has announced itself to a quorum',
+    unansweredSummary: 'a member that has just started serves no request until it has reached a quorum, and {node:node} had not',
+    caption: '{node:node} had just started, so it held the request back until it had reached a quorum and caught up',
+  },
+  neverReady: {
+    effect: 'refused',
+    template: '{node:node} was still not serving clients after {limit:time}',
+    caption: 'after {limit:time}, {node:node} had still not reached a quorum, and the client gave up',
+  },
+  leaseGranted: {
+    effect: 'noted',
+    template: '{node:node} applied entry {index} and granted the lease',
+    caption: '{node:node} granted the lease, so the client could send the write',
+  },
+  leaseNotGranted: {
+    effect: 'refused',
+    template: 'the request for a lease failed, so the client never sent the write',
+    summary: 'the request for a lease failed, so the client never sent the write',
+    unansweredSummary: 'the request for a lease failed, so the client never sent the write',
+  },
   leaseRevoked: {
     effect: 'detected',
     template: '{node:node} found the lease on {key} expired and proposed its revocation',

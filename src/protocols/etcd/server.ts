@@ -1,6 +1,6 @@
 import { SharedList, SharedMap } from '../../core/copy.ts';
-import { NO_MACHINE } from '../../core/ids.ts';
-import type { Process } from '../../sim/process.ts';
+import { NO_MACHINE, type OpId } from '../../core/ids.ts';
+import type { Process, Reachability } from '../../sim/process.ts';
 import { bootstrapRaft } from '../raft/bootstrap.ts';
 import { compactDisk, persistAndSend, restoreRaftState } from '../raft/durability.ts';
 import { setVoters } from '../raft/follower-progress.ts';
@@ -24,8 +24,19 @@ import {
   serveConfirmedReads,
   traceWaitForLeader,
 } from './reads.ts';
+import { announceMember, holdRequest, isAnnounced, onHeldRequestTimeout } from './startup.ts';
 import { createEtcdStore, restoreStore, snapshotStore } from './store.ts';
-import { type EtcdConfig, type EtcdEffects, type EtcdEnv, type EtcdMessage, type EtcdReply, type EtcdState, etcdTimers } from './types.ts';
+import {
+  type EtcdConfig,
+  type EtcdEffects,
+  type EtcdEnv,
+  type EtcdMessage,
+  type EtcdReply,
+  type EtcdRequest,
+  type EtcdState,
+  etcdTimers,
+  type Startup,
+} from './types.ts';
 import { cancelLeaderlessWatches, markChangedSince, notifyWatchers, onWatch } from './watches.ts';
 import { applyCommand, onWrite, onWriteTimer, recordPeerContact, submitBlockedProposals } from './writes.ts';
 
@@ -63,32 +74,17 @@ export const etcdServer: Process<EtcdState, RaftRecord, EtcdMessage, EtcdConfig>
 
   onCall(env, memory, effects, op, message) {
     // A watch's first response must not be deferred, or later notifications could overtake it.
-    if (message.kind !== 'watch') waitForDisk(env, memory, effects);
-    switch (message.kind) {
-      case 'range':
-        onRange(env, memory, effects, op, message);
-        break;
-      case 'put':
-      case 'delete':
-      case 'cas':
-        onWrite(env, memory, effects, op, message);
-        break;
-      case 'add-member':
-      case 'remove-member':
-        onMemberRequest(env, memory, effects, op, message);
-        break;
-      case 'txn':
-        onWrite(env, memory, effects, op, message);
-        break;
-      case 'watch':
-        onWatch(memory, effects, op, message);
-        return;
-      case 'ping':
-        effects.reply(op, { kind: 'pong' });
-        return;
-      default:
-        throw new Error(`a client sent ${message.kind}, which only servers send`);
+    if (message.kind === 'watch') {
+      onWatch(memory, effects, op, message);
+      return;
     }
+    waitForDisk(env, memory, effects);
+    if (message.kind === 'ping') {
+      effects.reply(op, { kind: 'pong' });
+      return;
+    }
+    if (memory.startup === undefined) onRequest(env, memory, effects, op, message);
+    else holdRequest(env, memory, memory.startup, effects, op, message as EtcdRequest);
     processReady(env, memory, effects);
   },
 
@@ -118,6 +114,7 @@ export const etcdServer: Process<EtcdState, RaftRecord, EtcdMessage, EtcdConfig>
   onClose(_env, memory, effects, call) {
     memory.pendingWrites.delete(call);
     memory.watches.delete(call);
+    if (memory.startup?.held.delete(call) === true) effects.cancel(etcdTimers.heldRequest, call);
     cancelRead(memory, call);
     // The closed call is one that this server forwarded to the leader.
     if (effects.op !== call) effects.reply(effects.op, { kind: 'error', text: etcdErrors.timeoutConnectionLost, definite: false });
@@ -133,12 +130,16 @@ export const etcdServer: Process<EtcdState, RaftRecord, EtcdMessage, EtcdConfig>
         if (memory.store.recovery !== undefined) rejectRemovedMembers(env, effects, memory.store.recovery);
         waitForDisk(env, memory, effects);
         tickRaft(env, memory.raft, effects);
+        announceMember(env, memory, effects);
         if (memory.watches.size > 0) cancelLeaderlessWatches(env, memory, effects);
         if (effects.because !== undefined && memory.raft.elapsed === 0 && memory.raft.role !== 'leader')
           traceElection(env, memory, effects);
         break;
       case etcdTimers.leaseExpiry:
         onLeaseExpiry(env, memory, effects, tag);
+        break;
+      case etcdTimers.heldRequest:
+        onHeldRequestTimeout(env, memory, effects, tag);
         break;
       case etcdTimers.writeDeadline:
         onWriteTimer(env, memory, effects);
@@ -155,10 +156,44 @@ export const etcdServer: Process<EtcdState, RaftRecord, EtcdMessage, EtcdConfig>
   // Check the peer's etcd process, since its machine can be up while etcd is down.
   pendingWork: (env, memory, reach) =>
     pendingRaftWork(env, memory, (peer) => reach(peer, env.self, 'etcd')) ??
+    (memory.startup !== undefined && exchangesWithLeader(env, memory, reach) ? 'the start of a member' : undefined) ??
     (memory.changedKeys.length > 0 ? 'a watch notification' : undefined) ??
     (memory.watches.size > 0 && memory.raft.lead === NO_MACHINE ? 'the cancellation of a watch' : undefined),
   busy: isRaftBusy,
 };
+
+function onRequest(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, op: OpId, message: EtcdMessage): void {
+  switch (message.kind) {
+    case 'range':
+      onRange(env, memory, effects, op, message);
+      break;
+    case 'put':
+    case 'grant':
+    case 'delete':
+    case 'cas':
+    case 'txn':
+      onWrite(env, memory, effects, op, message);
+      break;
+    case 'add-member':
+    case 'remove-member':
+      onMemberRequest(env, memory, effects, op, message);
+      break;
+    default:
+      throw new Error(`a client sent ${message.kind}, which only servers send`);
+  }
+}
+
+/** Ends the start-up of a member, and serves the requests that were waiting for it. */
+function startServing(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, { held }: Startup): void {
+  memory.startup = undefined;
+  const previousOp = effects.op;
+  for (const [op, request] of held) {
+    effects.serving(op);
+    effects.cancel(etcdTimers.heldRequest, op);
+    onRequest(env, memory, effects, op, request);
+  }
+  effects.serving(previousOp);
+}
 
 /**
  * etcd's Raft loop (etcdserver/raft.go) waits for the write-ahead log before sending further
@@ -168,6 +203,9 @@ export const etcdServer: Process<EtcdState, RaftRecord, EtcdMessage, EtcdConfig>
 function waitForDisk(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects): void {
   if (isStalled(env, memory)) effects.flush();
 }
+
+const exchangesWithLeader = ({ self }: EtcdEnv, { raft: { lead } }: EtcdState, reach: Reachability): boolean =>
+  lead !== NO_MACHINE && reach(lead, self, 'etcd') && reach(self, lead, 'etcd');
 
 const isStalled = (env: EtcdEnv, memory: EtcdState): boolean => memory.stalledSyncAt > env.disk.durable;
 
@@ -181,13 +219,15 @@ function bootstrapEntries({ peers }: EtcdEnv): readonly MemberChange[] {
 function createState(env: EtcdEnv, raft: RaftState, isFirstBoot: boolean): EtcdState {
   const nowUs = env.activeUs();
   const snapshot = lastSnapshot(env.disk.records);
+  const nextId = env.monotonicUs() + 1;
   return {
+    startup: isFirstBoot ? undefined : { firstId: nextId, index: undefined, held: new Map() },
     raft,
     store: snapshot === undefined ? createEtcdStore(env.config.restored) : restoreStore(snapshot.state),
     lead: raft.lead,
     previousLead: NO_MACHINE,
     electedUs: Number.NEGATIVE_INFINITY,
-    nextId: env.monotonicUs() + 1,
+    nextId,
     pendingWrites: new Map(),
     blocked: new SharedList<RaftProposal>(),
     watches: new Set(),
@@ -223,6 +263,10 @@ function processReady(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects): vo
   if (raft.lead !== memory.lead) updateLeader(env, memory, effects);
   if (raft.incoming !== null) installSnapshot(memory, raft.incoming);
   if (raft.applied < raft.commit) applyCommitted(env, memory, effects);
+  if (memory.startup !== undefined && isAnnounced(memory, memory.startup)) {
+    startServing(env, memory, effects, memory.startup);
+    if (raft.applied < raft.commit) applyCommitted(env, memory, effects);
+  }
   // Hold notifications back during a stall: a deferred one could be overtaken by the next.
   if (memory.changedKeys.length > 0 && !isStalled(env, memory)) notifyWatchers(memory, effects);
   if (raft.confirmed.id !== 0 || memory.reads.stage === 'applying') serveConfirmedReads(env, memory, effects);
@@ -248,6 +292,7 @@ function updateLeader(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects): vo
     // a lost connection.
     memory.lastContactUs.fill(nowUs);
   } else memory.lastContactUs[raft.lead] = nowUs;
+  announceMember(env, memory, effects);
   onLeaderChanged(env, memory, effects);
   submitBlockedProposals(env, memory, effects);
 }
@@ -316,6 +361,7 @@ function compactLogs(env: EtcdEnv, memory: EtcdState): void {
 /** Records the election's progress for every operation that is waiting for a leader. */
 function traceElection(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects): void {
   if (memory.raft.lead !== NO_MACHINE) return;
+  for (const op of memory.startup?.held.keys() ?? []) traceWaitForLeader(env, memory, effects, op);
   for (const proposal of memory.blocked.items)
     if (memory.pendingWrites.has(proposal.op)) traceWaitForLeader(env, memory, effects, proposal.op);
   if (memory.reads.stage === 'confirming') for (const read of memory.reads.batch) traceWaitForLeader(env, memory, effects, read.op);

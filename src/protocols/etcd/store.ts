@@ -36,6 +36,9 @@ export function applyToStore(store: EtcdStore, command: EtcdWriteCommand): Apply
       else put(store, key, value);
       return 1;
     }
+    // A lease has no effect until a key is attached to it.
+    case 'grant':
+      return 0;
     case 'revoke':
       return store.keys.get(command.key)?.mod === command.mod ? remove(store, command.key) : 0;
     case 'delete':

@@ -20,10 +20,11 @@ export interface EtcdConfig extends RaftConfig {
   readonly restored?: Readonly<Record<string, string>>;
 }
 
-/** A client request. The client library sends it to the server unchanged. */
+/** A client request. */
 export type EtcdRequest =
-  /** With `ttlUs`, also grants a lease and attaches the key to it. */
+  /** With `ttlUs`, the client first sends a `grant`, and then attaches the key to that lease. */
   | { readonly kind: 'put'; readonly key: string; readonly value: string; readonly timeoutUs: number; readonly ttlUs?: number }
+  | { readonly kind: 'grant'; readonly key: string; readonly preliminary: true; readonly timeoutUs: number }
   | { readonly kind: 'delete'; readonly key: string; readonly timeoutUs: number }
   /**
    * A Txn: if the value of `key` is `expected` (null: if there is no such key, create_revision 0),
@@ -176,7 +177,18 @@ export interface ReadLoop {
   armed: boolean;
 }
 
+/** The state of a member that has started but does not serve clients yet. */
+export interface Startup {
+  /** The id of its first ReadIndex request. Lower ids are from before the restart. */
+  readonly firstId: number;
+  /** The log index that it must apply, once a quorum has confirmed one. */
+  index: number | undefined;
+  readonly held: Map<OpId, EtcdRequest>;
+}
+
 export interface EtcdState {
+  /** Undefined once the member serves clients. */
+  startup: Startup | undefined;
   raft: RaftState;
   store: EtcdStore;
   /**
@@ -232,6 +244,7 @@ export const etcdTimers = timerKinds({
   writeDeadline: 'background',
   readIndexRetry: 'background',
   leaseExpiry: 'once',
+  heldRequest: 'once',
 });
 
 /**

@@ -102,7 +102,7 @@ export function applyCommand(env: EtcdEnv, memory: EtcdState, effects: EtcdEffec
     else if (count < 0 && command.kind === 'txn') effects.because?.(rules.modifiedConcurrently, { ...facts, key: command.key });
     else if (isMemberChange(command))
       effects.because?.(rules.membersChanged, { ...facts, members: memory.raft.voters, need: majoritySize(count) });
-    else effects.because?.(rules.applied, facts);
+    else effects.because?.(command.kind === 'grant' ? rules.leaseGranted : rules.applied, facts);
   }
   if (count < 0 && command.kind === 'txn') effects.reply(entry.op, { kind: 'differs', now: store.keys.get(command.key) ?? null });
   else effects.reply(entry.op, { kind: 'written', rev: store.rev, count: Math.max(0, count), succeeded: count >= 0 });
@@ -191,7 +191,7 @@ export function recordPeerContact(env: EtcdEnv, memory: EtcdState, from: Machine
 
 /** The approximate wire size of a request: keys and values in UTF-8, plus framing. */
 function sizeOf(command: EtcdWriteCommand, limit: number): number {
-  const value = command.kind === 'delete' || command.kind === 'revoke' ? '' : (command.value ?? '');
+  const value = 'value' in command ? (command.value ?? '') : '';
   const expected = command.kind === 'cas' ? (command.expected ?? '') : '';
   const units = command.key.length + value.length + expected.length;
   // A UTF-16 unit needs at most three bytes, so short requests cannot exceed the limit and need no

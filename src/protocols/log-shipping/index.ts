@@ -286,7 +286,11 @@ export class LogShipping<C, S extends LogShippingState<C>, G, M> {
       return;
     }
     const common = commonPrefixLength(memory.log, termStarts, length);
-    const text = common < length && !rewinds ? this.hooks.divergenceError?.(common, length, termStarts) : undefined;
+    const text =
+      common < length
+        ? (this.hooks.rewindError?.(env, memory, effects, follow) ??
+          (rewinds ? undefined : this.hooks.divergenceError?.(common, length, termStarts)))
+        : undefined;
     if (text !== undefined) {
       effects.because?.(logShippingRules.forked, { node: at, source: env.self, text });
       effects.reply(call, { kind: 'forked', text });
@@ -323,6 +327,7 @@ export class LogShipping<C, S extends LogShippingState<C>, G, M> {
     memory.retryingAfterReset = false;
     memory.diverged = message.kind === 'forked';
     if (memory.diverged) {
+      memory.rewinds = false;
       memory.stream = NO_OP;
       effects.timer(logShippingTimers.replicaReconnect, 0, ...this.hooks.reconnectDelayUs);
       return;

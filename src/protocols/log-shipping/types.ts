@@ -254,6 +254,13 @@ export interface ReplicationHooks<C, S extends LogShippingState<C>, G, M> {
    * its log instead.
    */
   divergenceError?(common: number, length: number, marks: readonly TermStart[]): string | undefined;
+  /** The error for a divergence that even `follow` cannot repair, if this is one. */
+  rewindError?(
+    env: Env<ReplicationLogEntry<C>, G>,
+    memory: S,
+    effects: LogShippingEffects<C, M>,
+    follow: FollowRequest,
+  ): string | undefined;
   /**
    * Clears the applied state after a truncation, so that the common prefix is replayed. If omitted,
    * truncated entries stay applied.

@@ -141,7 +141,9 @@ function traceCommitted(env: RaftEnv, raft: RaftState, effects: RaftEffects, bef
   for (let i = before + 1; i <= raft.commit; i++) {
     const entry = entryAt(raft.log, i);
     if (entry === undefined || entry.op === NO_OP) continue;
-    traceForOp(effects, entry.op, rules.committed, { index: i, have: nodesWithEntry(raft, i), need: majoritySize(raft.voters.length) });
+    // A command marked `preliminary` only prepares for its operation's write.
+    const rule = entry.command !== null && 'preliminary' in entry.command ? rules.preliminaryCommitted : rules.committed;
+    traceForOp(effects, entry.op, rule, { index: i, have: nodesWithEntry(raft, i), need: majoritySize(raft.voters.length) });
     if (entry.from !== env.self)
       effects.awaits?.(entry.op, {
         need: 1,

@@ -105,6 +105,11 @@ export const raftRules = defineRules({
     summary: 'the write was committed once a majority ({have:nodes}) had stored it',
     caption: 'a majority ({have:nodes}) had entry {index} on disk, so the leader committed it',
   },
+  preliminaryCommitted: {
+    effect: 'noted',
+    template: 'entry {index}, which prepares for the write, is committed: it is on disk on {have:nodes} (quorum: {need})',
+    caption: 'a majority ({have:nodes}) had entry {index} on disk, so the leader committed it',
+  },
   oldTermWaits: {
     effect: 'waited',
     template:

@@ -109,7 +109,7 @@ export const options: readonly OptionSpec[] = [
     on: CLUSTER_COMMANDS,
     values: 'duration',
     default: '3h',
-    help: 'how long a node can be down before coordinators stop storing hints for it',
+    help: 'a coordinator stops storing hints for a node that has been down, or has had a hint waiting, for this long',
   },
   {
     name: 'phi_convict_threshold',

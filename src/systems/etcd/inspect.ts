@@ -198,6 +198,8 @@ function formatEntry(entry: RaftEntry): string {
       return `remove member ${nodeReference(command.member)}`;
     case 'put':
       return `put ${command.key} ${command.value}`;
+    case 'grant':
+      return `grant a lease for ${command.key}`;
     case 'revoke':
       return `revoke the lease on ${command.key}`;
     case 'delete':

@@ -136,6 +136,7 @@ export function configure(settings: Options, names: readonly string[]): KubeConf
     // The server's WatchList gate is off in these versions, so clients fall back to an ordinary
     // list.
     watchList: settings['WatchListClient'] === 'true' && settings['version'] !== '1.31' && settings['version'] !== '1.33',
+    retryAfterGrows: settings['version'] !== '1.31' && settings['version'] !== '1.32',
   };
 }
 

@@ -24,6 +24,8 @@ export interface KubeConfig {
   readonly notReadyTolerationUs: number;
   /** If true, informers start from a consistent list (client-go's WatchListClient feature gate). */
   readonly watchList: boolean;
+  /** If true, Retry-After grows while an API server has no watch cache. Before 1.33 it is 1 s. */
+  readonly retryAfterGrows: boolean;
 }
 
 /**

@@ -20,7 +20,7 @@ export const mysql: System = {
     '`state b` shows fields of SHOW REPLICA STATUS. `Seconds_Behind_Source` measures only the lag in applying transactions that the replica has already received. It grows with `slow disk b 5s`, but stays at 0 during a partition. It becomes NULL when the replica detects the lost connection (`replica_net_timeout`, 60 s) or a replication thread stops.',
     'A replica that loses its source tries to reconnect every 60 s. After ten failures (`source_retry_count`) it stops until `start_replica` or a restart. `cancel` (KILL QUERY) ends a lock wait, but not a semi-synchronous wait.',
     "Failover is manual, and the old source is not fenced. `promote b` makes `b` a source, and `follow a b` turns node `a` into its replica. Transactions executed only on the old source remain there as errant transactions and spread to any node that later replicates from it (MariaDB would stop with error 1236). `clone a b` replaces a's data with b's.",
-    'Not modelled: tables and range scans (so no gap locks), Group Replication, delayed and filtered replicas, purged binary logs.',
+    'Not modelled: tables and range scans (so no gap locks), Group Replication, delayed and filtered replicas, purged binary logs (they expire after 30 days), `max_connections`, the closing of idle connections (`wait_timeout`).',
   ],
   hasLeader: true,
   options,

@@ -23,7 +23,7 @@ export const options: readonly OptionSpec[] = [
   defineVariable('rpl_semi_sync_source_timeout', {
     values: 'text',
     default: '10000',
-    help: 'how long a commit waits (in ms, or with a unit) before the source falls back to asynchronous replication until a replica catches up',
+    help: 'how long a commit waits (in ms, or with a unit) before the source falls back to asynchronous replication until a replica catches up; a number of ms beyond a hundred years means never',
   }),
   defineVariable('rpl_semi_sync_source_wait_point', {
     values: ['AFTER_SYNC', 'AFTER_COMMIT'],
@@ -103,7 +103,7 @@ export const options: readonly OptionSpec[] = [
 const US_PER_S = 1_000_000;
 
 export function configure(settings: Options, names: readonly string[]): MysqlConfig | Problem {
-  const semiSyncTimeoutUs = parseDurationOption('rpl_semi_sync_source_timeout', settings['rpl_semi_sync_source_timeout'] ?? '10000', 'ms');
+  const semiSyncTimeoutUs = parseSemiSyncTimeout(settings['rpl_semi_sync_source_timeout'] ?? '10000');
   if (isProblem(semiSyncTimeoutUs)) return semiSyncTimeoutUs;
   return {
     requiredAcks:
@@ -116,4 +116,13 @@ export function configure(settings: Options, names: readonly string[]): MysqlCon
     lockWaitTimeoutUs: Number(settings['innodb_lock_wait_timeout'] ?? '50') * US_PER_S,
     names,
   };
+}
+
+/**
+ * MySQL has no value for "never", so configurations use a huge number of milliseconds. One that is
+ * too long to simulate gives Infinity.
+ */
+function parseSemiSyncTimeout(text: string): number | Problem {
+  const us = parseDurationOption('rpl_semi_sync_source_timeout', text, 'ms');
+  return isProblem(us) && /^\d+$/.test(text) ? Number.POSITIVE_INFINITY : us;
 }

@@ -75,7 +75,7 @@ export function onBinlogFlushed(env: MysqlEnv, state: MysqlState, effects: Mysql
     return;
   }
   if (waitAfterCommit) commitInEngine(env, state, effects, committing.txn);
-  effects.timer(mysqlTimers.semiSync, call, semiSyncTimeoutUs, semiSyncTimeoutUs);
+  if (Number.isFinite(semiSyncTimeoutUs)) effects.timer(mysqlTimers.semiSync, call, semiSyncTimeoutUs, semiSyncTimeoutUs);
   binlog.waitForReplicas(env, state, effects, committing.at, WAIT_SEMI_SYNC, call);
 }
 

@@ -55,8 +55,10 @@ export const pgClient = createSqlClient<PgRequest, QueryResult, PgConfig>({
   role: ({ command }) => (isAdmin(command) ? 'outside' : command.kind === 'commit' || command.kind === 'rollback' ? 'ends' : undefined),
   connectionLostText: CONNECTION_CLOSED_ERROR,
   connectionBusyText: 'another command is already in progress',
-  message: ({ request: { command, txn, client, level, isolation } }): Query | AdminCommand =>
-    isAdmin(command) ? (command as AdminCommand) : { kind: 'query', statement: command as SqlStatement, txn, client, level, isolation },
+  message: ({ request: { command, txn, client, level, isolation }, op }): Query | AdminCommand =>
+    isAdmin(command)
+      ? { ...(command as AdminCommand), ...(command.kind === 'standby' ? { issuedBy: op } : {}) }
+      : { kind: 'query', statement: command as SqlStatement, txn, client, level, isolation },
   handleReply: ({ kind: _, txn: __, ...outcome }) => outcome,
   cancel: () => ({ kind: 'cancel' }),
 });

@@ -61,8 +61,8 @@ export const operations: readonly OperationSpec[] = [
     params: ['node', 'node'],
     help: 'stop the first node, discard its divergent WAL (pg_rewind) and restart it as a standby of the second',
     example: 'follow a b',
-    // This works on a node that is down: pg_rewind needs a stopped server, and runs crash recovery
-    // first if necessary.
+    // This works on a primary that is down: pg_rewind needs a stopped server, and runs crash
+    // recovery first if necessary.
     startsNode: true,
     buildRequest: requestBuilder(({ nodes = [] }) =>
       nodes[0] === nodes[1]

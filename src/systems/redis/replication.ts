@@ -1,10 +1,10 @@
 import type { MachineId } from '../../core/ids.ts';
 import { US_PER_S } from '../../core/units.ts';
-import { LogShipping } from '../../protocols/log-shipping/index.ts';
+import { type ConnectedReplica, LogShipping } from '../../protocols/log-shipping/index.ts';
 import { timerKinds } from '../../sim/program.ts';
 import { shardOfNode } from './hash-slots.ts';
 import { rules } from './rules.ts';
-import type { RedisConfig, RedisMessage, RedisState, ReplicatedWrite } from './types.ts';
+import type { RedisConfig, RedisEnv, RedisMessage, RedisState, ReplicatedWrite } from './types.ts';
 
 /** How long a replication link may be silent before it is dropped (Redis's repl-timeout). */
 const REPL_TIMEOUT_US = 60_000_000;
@@ -75,6 +75,15 @@ export const logShipping = new LogShipping<ReplicatedWrite, RedisState, RedisCon
   },
   needsFullResync: ({ needsFullResync }) => needsFullResync,
 });
+
+/** The replicas that a master lists in `INFO replication`. */
+export function connectedReplicas(
+  env: RedisEnv,
+  { replicas, initialReplicas }: RedisState,
+): readonly Pick<ConnectedReplica, 'at' | 'received' | 'lastReportUs'>[] {
+  const initial = env.activeUs() < REPL_TIMEOUT_US ? initialReplicas.filter((at) => env.connected(at)) : [];
+  return [...replicas.values(), ...initial.map((at) => ({ at, received: 0, lastReportUs: 0 }))];
+}
 
 export function formatWaitReply(have: number): string {
   return `WAIT: (integer) ${have}`;

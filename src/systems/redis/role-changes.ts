@@ -1,6 +1,6 @@
 import { type MachineId, NO_MACHINE, NO_OP, type OpId } from '../../core/ids.ts';
 import { nodeReference } from '../../core/references.ts';
-import { logShipping, replicationInfo } from './replication.ts';
+import { connectedReplicas, logShipping, replicationInfo } from './replication.ts';
 import { rules } from './rules.ts';
 import { makeReplicationId, type RedisEffects, type RedisEnv, type RedisState, replicationIdEpoch } from './types.ts';
 
@@ -23,6 +23,7 @@ export function setReplicationSource(env: RedisEnv, state: RedisState, effects: 
   } else {
     effects.because?.(rules.demoted, { node: self, master: source === NO_MACHINE ? self : source });
     unblockWaitingClients(state, effects);
+    state.initialReplicas = [];
     // An isolated master's pings advanced its offset beyond the new master's history, so it needs a
     // full resync.
     if (wasDown && state.source === self) state.needsFullResync = true;
@@ -56,7 +57,7 @@ export function onFailover(env: RedisEnv, state: RedisState, effects: RedisEffec
     reply('ERR FAILOVER already in progress.');
     return;
   }
-  const best = [...state.replicas.values()].sort((a, b) => b.received - a.received || a.at - b.at)[0];
+  const best = connectedReplicas(env, state).toSorted((a, b) => b.received - a.received || a.at - b.at)[0];
   if (best === undefined && state.successor === NO_MACHINE) {
     effects.because?.(rules.noFailoverTarget, { node: env.self });
     reply('ERR FAILOVER requires connected replicas.');

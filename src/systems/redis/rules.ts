@@ -174,6 +174,13 @@ export const rules = defineRules({
     decides: { topic: 'master', explains: ['lost'] },
     caption: 'the Sentinel on {node:node} chose {server:node} for promotion, because no reachable replica had more of the data',
   },
+  selectedFormerMaster: {
+    effect: 'elected',
+    template: 'Sentinel {node:node}: +selected-slave {server:node}, which still reports the master role',
+    summary: 'the Sentinels could reach no replica, so they chose {server:node}, a former master that was not replicating',
+    decides: { topic: 'master', explains: ['lost', 'stale'] },
+    caption: 'the Sentinel on {node:node} could reach no replica, so it chose {server:node}, a former master that was not replicating',
+  },
   switched: {
     effect: 'detected',
     template: 'Sentinel {node:node}: +switch-master {old:node} {new:node}',

@@ -1,6 +1,8 @@
 import { type MachineId, NO_MACHINE, NO_OP } from '../../core/ids.ts';
+import { nodeReference } from '../../core/references.ts';
 import { rules } from './rules.ts';
 import {
+  type MonitoredServer,
   publishHello,
   type SentinelEffects,
   type SentinelEnv,
@@ -163,12 +165,16 @@ function countVotes(env: SentinelEnv, state: SentinelState, effects: SentinelEff
   startPromotion(state, effects);
 }
 
-/** Picks the live replica with the highest offset. The smaller run id breaks ties. */
+/**
+ * Picks the live replica with the highest offset. The smaller run id breaks ties. A former master is
+ * listed as a replica too, but reports no replica offset, so it comes last (sentinelSelectSlave).
+ */
 function selectBestReplica({ servers, master }: SentinelState): MachineId {
   const alive = [...servers].filter(
-    ([server, { down, disconnected, info }]) => server !== master && !down && !disconnected && info !== undefined && !info.master,
+    ([server, { down, disconnected, info }]) => server !== master && !down && !disconnected && info !== undefined,
   );
-  alive.sort(([, a], [, b]) => (b.info?.offset ?? 0) - (a.info?.offset ?? 0) || (a.info?.runId ?? 0) - (b.info?.runId ?? 0));
+  const offsetOf = ({ info }: MonitoredServer): number => (info?.master === false ? info.offset : -1);
+  alive.sort(([, a], [, b]) => offsetOf(b) - offsetOf(a) || (a.info?.runId ?? 0) - (b.info?.runId ?? 0));
   return alive[0]?.[0] ?? NO_MACHINE;
 }
 
@@ -195,7 +201,10 @@ function advancePromotion(env: SentinelEnv, state: SentinelState, effects: Senti
       return;
     }
     state.chosen = next;
-    effects.because?.(rules.selected, {
+    const isFormerMaster = servers.get(next)?.info?.master === true;
+    // Its role will not change, so the server has nothing to announce.
+    if (isFormerMaster) effects.announce?.('failover', `${nodeReference(next)} was promoted to master`);
+    effects.because?.(isFormerMaster ? rules.selectedFormerMaster : rules.selected, {
       node: env.self,
       server: next,
       unreachable: state.servers.get(state.master)?.down === true ? [state.master] : [],

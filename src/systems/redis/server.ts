@@ -56,7 +56,8 @@ export const server: Process<RedisState, ReplicationLogEntry<ReplicatedWrite>, R
     else if (place.source === env.self) logShipping.becomePrimary(env, state, effects, place.term);
     else logShipping.follow(env, state, effects, place.source);
     state.replicationIds = [state.term];
-    state.warmStart = start !== undefined;
+    if (start !== undefined && place.source === env.self)
+      state.initialReplicas = env.peers.filter((peer) => peer !== env.self && (!env.config.cluster || shardOfNode(peer) === env.self));
     effects.timer(redisTimers.serverCron, 0, US_PER_S, US_PER_S);
     scheduleFsync(env, effects);
     return state;
@@ -79,6 +80,7 @@ export const server: Process<RedisState, ReplicationLogEntry<ReplicatedWrite>, R
         return;
       case 'follow':
       case 'progress':
+        if (message.kind === 'follow') state.initialReplicas = state.initialReplicas.filter((replica) => replica !== message.at);
         if (message.kind === 'follow' && lacksMasterLink(env, state, message.at)) effects.close(call);
         else logShipping.onCall(env, state, effects, call, message as LogShippingMessage<ReplicatedWrite>);
         if (state.source === env.self && state.replicas.size > 0) state.needsFullResync = false;
@@ -224,7 +226,7 @@ export function recoverState(
     successor: NO_MACHINE,
     failoverCall: NO_OP,
     needsFullResync: false,
-    warmStart: false,
+    initialReplicas: [],
     cluster: undefined,
   };
 }

@@ -138,9 +138,10 @@ export interface RedisState extends LogShippingState<ReplicatedWrite> {
    */
   needsFullResync: boolean;
   /**
-   * True if the server has run since the simulation began, when all replicas count as connected.
+   * The replicas of a new cluster whose handshake has not arrived. A new cluster is already
+   * replicating, so they count as connected, and as last heard from at time 0.
    */
-  warmStart: boolean;
+  initialReplicas: readonly MachineId[];
   /** This server's view of its Redis Cluster, or undefined if cluster mode is off. */
   cluster: ClusterState | undefined;
 }

@@ -1,5 +1,5 @@
 import { NO_MACHINE, type OpId } from '../../core/ids.ts';
-import { logShipping, redisTimers } from './replication.ts';
+import { connectedReplicas, logShipping, redisTimers } from './replication.ts';
 import { rules } from './rules.ts';
 import type { RedisCommand, RedisEffects, RedisEnv, RedisState, ReplicatedWrite } from './types.ts';
 
@@ -10,9 +10,6 @@ const NOT_AN_INTEGER = 'ERR value is not an integer or out of range';
 
 /** Redis computes replica lag once a second, in whole seconds. */
 const ROUNDING_US = 500_000;
-
-/** In a new cluster, replicas count as connected before their first acknowledgement. */
-const STARTUP_GRACE_US = 1_000_000;
 
 export function executeWrite(
   env: RedisEnv,
@@ -41,15 +38,15 @@ export function executeWrite(
 }
 
 /** Returns the error with which this server currently rejects writes, if any. */
-function writeRejection(env: RedisEnv, { source, replicas, warmStart }: RedisState, effects: RedisEffects): string | undefined {
+function writeRejection(env: RedisEnv, state: RedisState, effects: RedisEffects): string | undefined {
+  const { source } = state;
   const { minReplicas, maxLagUs } = env.config;
   if (source !== env.self) {
     effects.because?.(source === NO_MACHINE ? rules.replicaOfItself : rules.readOnly, { node: env.self, master: source });
     return READ_ONLY;
   }
   if (minReplicas === 0 || maxLagUs === 0) return undefined;
-  const goodReplicas = [...replicas.values()].filter(({ lastReportUs }) => env.activeUs() - lastReportUs <= maxLagUs + ROUNDING_US).length;
-  const have = warmStart && env.activeUs() < STARTUP_GRACE_US ? env.size - 1 : goodReplicas;
+  const have = connectedReplicas(env, state).filter(({ lastReportUs }) => env.activeUs() - lastReportUs <= maxLagUs + ROUNDING_US).length;
   if (have >= minReplicas) return undefined;
   effects.because?.(rules.tooFewReplicas, { node: env.self, have, need: minReplicas, lag: maxLagUs });
   return NO_REPLICAS;

@@ -37,8 +37,14 @@ export function storeHint(
 function reasonToSkipHint(env: CassandraEnv, state: CassandraState, target: MachineId): string | undefined {
   if (!env.config.hints) return 'hinted_handoff_enabled=false';
   const downSinceUs = state.peers.downSinceUs[target] as number;
-  const windowExceeded = downSinceUs !== -1 && env.monotonicUs() - downSinceUs > env.config.maxHintWindowUs;
-  return windowExceeded ? 'it was down for longer than max_hint_window' : undefined;
+  const { maxHintWindowUs } = env.config;
+  if (downSinceUs !== -1 && env.monotonicUs() - downSinceUs > maxHintWindowUs) return 'it was down for longer than max_hint_window';
+  // hint_window_persistent_enabled (StorageProxy.shouldHint). Hints are kept oldest first.
+  for (const hint of state.hints.map.values()) {
+    if (hint.target !== target) continue;
+    return env.clockUs() - hint.storedAtUs > maxHintWindowUs ? 'its oldest undelivered hint was older than max_hint_window' : undefined;
+  }
+  return undefined;
 }
 
 /**

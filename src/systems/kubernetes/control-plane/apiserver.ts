@@ -113,12 +113,18 @@ export const apiserver: Process<ApiServerState, never, KubeMessage, KubeEnv['con
     if (storageOp?.call !== call) return;
     const result = handleEtcdReply(env, api.cache, effects, storageOp, reply);
     if (result === undefined) return;
+    const { request } = storageOp;
     if (result === 'again') {
       const pauseUs = readRetryBackoffUs(storageOp.attempts, env.machinesRunning('etcd').length);
       effects.timer(apiServerTimers.storageRetry, effects.op, ...pauseUs);
     } else if (storageOp.pendingWatch !== undefined && result.kind === 'items') {
       discardStorageOp(api, effects, effects.op);
       serveFromCache(env, api, effects, effects.op, storageOp.pendingWatch, result.rv);
+    } else if (result.kind === 'items' && request.verb === 'get' && request.rv !== undefined && request.rv > result.rv) {
+      // etcd has not reached the requested revision either, so the read is treated like any other
+      // that is ahead of the cache.
+      discardStorageOp(api, effects, effects.op);
+      serveFromCache(env, api, effects, effects.op, request, request.rv);
     } else {
       if (result.kind === 'items') explainNodeHealth(env, effects, api.cache.map, result.items);
       finishRequest(api, effects, effects.op, result);
@@ -297,7 +303,10 @@ function requiresCache(request: ApiRequest): boolean {
 
 function rejectWithoutCache(env: KubeEnv, effects: KubeEffects, op: OpId, droppedUs: number): void {
   effects.because?.(rules.noCache, { node: env.self });
-  effects.reply(op, { kind: 'too-many-requests', retryAfterUs: retryAfterUs(env.monotonicUs() - droppedUs) });
+  effects.reply(op, {
+    kind: 'too-many-requests',
+    retryAfterUs: retryAfterUs(env.config.retryAfterGrows ? env.monotonicUs() - droppedUs : 0),
+  });
 }
 
 /**

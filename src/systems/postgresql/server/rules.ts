@@ -64,6 +64,21 @@ export const rules = defineRules({
     caption:
       '{node:node} stopped following the primary and became a primary itself, on timeline {timeline}. Nothing stopped the old primary from accepting writes',
   },
+  sameTimeline: {
+    effect: 'refused',
+    template: '{node:node} and {source:node} both have a timeline {timeline}, so pg_rewind found nothing to rewind',
+    summary:
+      '{node:node} cannot replicate from {source:node}: two promotions each started a timeline {timeline}, so pg_rewind did not notice that the histories differ',
+    decides: { topic: 'timeline', explains: ['stale'], sharedFact: 'node' },
+    replaces: ['forked'],
+  },
+  crashedStandby: {
+    effect: 'refused',
+    template: '{node:node} is a standby, so pg_rewind could not run crash recovery on it',
+    summary:
+      'a standby that crashed cannot be recovered by pg_rewind. {node:node} was started with its old primary instead, and `follow` works now that it is running',
+    caption: '{node:node} was a standby that had not been shut down cleanly, so pg_rewind failed',
+  },
   rowLocked: {
     effect: 'waited',
     template: 'row {key} is locked until the transaction started by {holder:node} ends',

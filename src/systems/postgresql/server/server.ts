@@ -40,16 +40,18 @@ export function recoverState(log: readonly ReplicationLogEntry<CommitRecord>[], 
     ssi: newSsiState(),
     paused: false,
     walTimeoutUs: 0,
+    startedBy: NO_OP,
   };
 }
 
 /** A PostgreSQL server, primary or standby. */
 export const pgServer: Process<PgState, ReplicationLogEntry<CommitRecord>, PgMessage, PgConfig> = {
-  boot(env, effects, start) {
+  boot(env, effects, start, flags) {
     const initial = { source: start === undefined || start.leader < 0 ? (env.peers[0] ?? env.self) : start.leader, term: 0 };
     const replication = wal.loadSource(env, { ...initial, term: encodeTerm(1, initial.source) });
     const state = recoverState(env.disk.records, replication.source, replication.term);
     state.walTimeoutUs = env.config.walTimeoutUs;
+    state.startedBy = flags?.command ?? NO_OP;
     wal.start(env, state, effects);
     if (start !== undefined) wal.saveSource(env, effects, replication);
     else effects.because?.(rules.recovered, { node: env.self });
@@ -164,6 +166,12 @@ function onCancel(env: PgEnv, state: PgState, effects: PgEffects, call: OpId): v
 }
 
 function onAdmin(env: PgEnv, state: PgState, effects: PgEffects, call: OpId, admin: AdminCommand): void {
+  if (admin.kind === 'standby' && state.source !== env.self && state.startedBy === admin.issuedBy) {
+    // pg_rewind runs crash recovery in single-user mode, which a standby does not support.
+    effects.because?.(rules.crashedStandby, { node: env.self });
+    sendResult(effects, call, { status: 'fail', error: 'FATAL:  standby mode is not supported by single-user servers' });
+    return;
+  }
   if (admin.kind === 'standby') {
     effects.because?.(rules.rewound, { node: env.self, source: admin.source });
     rewindAndFollow(env, state, effects, admin.source);

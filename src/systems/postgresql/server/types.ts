@@ -32,7 +32,8 @@ export interface Query extends SqlQuery<IsolationLevel> {
 
 export type AdminCommand =
   | { readonly kind: 'promote' }
-  | { readonly kind: 'standby'; readonly source: MachineId }
+  /** `issuedBy` is the user's command. */
+  | { readonly kind: 'standby'; readonly source: MachineId; readonly issuedBy?: OpId }
   | { readonly kind: 'replay'; readonly paused: boolean };
 
 export type PgMessage = SqlMessage<Query> | AdminCommand | LogShippingMessage<CommitRecord>;
@@ -53,6 +54,8 @@ export interface PgState extends LogShippingState<CommitRecord>, SqlState<Txn, Q
   paused: boolean;
   /** The value of wal_sender_timeout at the last configuration reload. */
   walTimeoutUs: number;
+  /** The `follow` command that started this server after a crash, if one did. */
+  startedBy: OpId;
 }
 
 export type PgEnv = Env<ReplicationLogEntry<CommitRecord>, PgConfig>;

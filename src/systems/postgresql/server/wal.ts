@@ -2,8 +2,18 @@ import { SharedMap } from '../../../core/copy.ts';
 import { type CommitQuorum, type CommitWaiter, LogShipping } from '../../../protocols/log-shipping/index.ts';
 import { termNumberOf } from '../../../protocols/log-shipping/log.ts';
 import { addRowVersion, oldestSnapshot } from '../../../protocols/mvcc/row-versions.ts';
+import { rules } from './rules.ts';
 import { describeMissingStandbys } from './synchronous-standbys.ts';
-import { type CommitRecord, formatLsn, type PgConfig, type PgEnv, type PgMessage, type PgState, pgTimers } from './types.ts';
+import {
+  type CommitRecord,
+  currentTimeline,
+  formatLsn,
+  type PgConfig,
+  type PgEnv,
+  type PgMessage,
+  type PgState,
+  pgTimers,
+} from './types.ts';
 
 /** The defaults of wal_receiver_status_interval and wal_retrieve_retry_interval. */
 const STATUS_INTERVAL_US = 10_000_000;
@@ -40,6 +50,17 @@ export const wal = new LogShipping<CommitRecord, PgState, PgConfig, PgMessage>({
   isReplayPaused: ({ paused }) => paused,
   divergenceError: (common, _length, marks) =>
     `requested starting point ${formatLsn(common + 1)} on timeline ${termNumberOf(marks.at(-1)?.term ?? 0)} is not in this server's history`,
+  // pg_rewind compares timeline numbers, and two standbys that were promoted separately choose the
+  // same one.
+  rewindError({ self }, state, effects, { at, length, termStarts }) {
+    const timeline = currentTimeline(state);
+    const term = termStarts.at(-1)?.term ?? 0;
+    if (termNumberOf(term) !== timeline || term === (state.log.at(state.log.length - 1)?.term ?? term)) return undefined;
+    effects.because?.(rules.sameTimeline, { node: at, source: self, timeline });
+    return length > state.log.length
+      ? `requested starting point ${formatLsn(length)} is ahead of the WAL flush position of this server ${formatLsn(state.log.length)}`
+      : `record with incorrect prev-link ${formatLsn(length - 1)} at ${formatLsn(length)}`;
+  },
   resetAppliedState(state) {
     (state as { rows: PgState['rows'] }).rows = new SharedMap();
   },
