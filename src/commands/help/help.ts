@@ -133,7 +133,8 @@ function systemHelp(system: System): readonly Block[] {
     ...renderGuarantees(system),
     textBlock([styled('operations', 'heading')]),
     twoColumns(system.operations.map((op) => [['  ', styled(op.example, 'command')], [op.help]])),
-    ...(system.tools ?? []).flatMap(renderTool),
+    // Programs that share their forms are listed once.
+    ...(system.tools ?? []).filter((tool, i, all) => tool.forms !== all[i - 1]?.forms).flatMap(renderTool),
     textBlock([styled('options', 'heading')]),
     ...optionList(
       system.options.filter((option) => option.hidden !== true),

@@ -65,6 +65,7 @@ export function applyTxn(tree: DataTree, { zxid, op, change }: ZkTxn, logPositio
       nodes.set(key, { ...old, value: change.value, version: old.version + 1, mzxid: zxid });
       return EMPTY_RESULT;
     case 'set':
+      if (old === undefined && change.mustExist === true) return { ...EMPTY_RESULT, error: zkErrors.noNode };
       if (old === undefined) nodes.set(key, { value: change.value, version: 0, mzxid: zxid, owner: 0, logPosition, call: NO_OP });
       else nodes.set(key, { ...old, value: change.value, version: old.version + 1, mzxid: zxid });
       return EMPTY_RESULT;

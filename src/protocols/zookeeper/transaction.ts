@@ -25,8 +25,8 @@ export interface ZkTxn {
 
 /** A transaction's change to the data tree. `session` is the requesting session. */
 export type ZnodeChange =
-  /** Creates the znode if it does not exist. */
-  | { readonly kind: 'set'; readonly key: string; readonly value: string; readonly session: number }
+  /** Creates the znode if it does not exist, unless `mustExist` is set. */
+  | { readonly kind: 'set'; readonly key: string; readonly value: string; readonly mustExist?: boolean; readonly session: number }
   /**
    * Models a client that loops over getData and a versioned setData until there is no version
    * conflict.

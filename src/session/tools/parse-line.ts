@@ -3,16 +3,13 @@ import { parseLine } from '../../lang/parse.ts';
 import { MAX_LINE_LENGTH } from '../../lang/scanner.ts';
 import type { SourceLocation, Statement } from '../../lang/statement.ts';
 import { TOOL_PROGRAMS } from '../../systems/catalog.ts';
+import { removePrompt } from './prompts.ts';
 
 export const CLIENT_PREFIX = /^[\w./-]+(?:@[\w./-]+)?:\s*/;
 /** Matches `sudo`, environment variables (group 1) and a program's name (group 2). */
 export const PROGRAM = /^(?:sudo\s+(?:-i?u\s+\S+\s+)?)?(?:env\s+|export\s+)?((?:[A-Z_]+=\S*(?:\s+|$))*)(?:[\w./-]*\/)?(\S*)/;
 const QUERY = /^(?:(?:select|insert|update|alter|change|clone|delete from|replace into|set global)\s|set @@|(?:db|rs)\.)/i;
 const COMMAND = /([\s$>]*)((?:"(?:[^"\\]|\\.)*"|(?<!\w)'(?:[^']|'')*'|(?<=[^\s;&])#|[^;&#])*)([;&]|#.*|$)/g;
-/** The prompts of psql, mysql, cqlsh, redis-cli, mongosh and zkCli that name no particular node. */
-const LOCAL_PROMPT =
-  /^\s*(?:\w+=[*!]?[#>]|mysql>|(?:\w+@)?cqlsh(?::\w+)?>|(?:127\.0\.0\.1|localhost):6379>|\w+ \[primary\] \w+>|\[zk: localhost:2181\(CONNECTED\) \d+\])(?=\s|$)/;
-const ADDRESS_PROMPT = /^\s*[\w.-]+:\d+>(?=\s)/;
 /** Each command of a rejected line is parsed again at its own column, which is quadratic. */
 const MAX_COMMANDS = 100;
 
@@ -27,15 +24,14 @@ export function systemOfProgram(command: string): string | undefined {
  * They are translated or refused later, when the system is known.
  */
 export function parseLineWithTools(line: string, location: SourceLocation = {}): readonly Statement[] | Problem {
-  // Spaces keep the columns that errors point at.
-  const source = line.replace(LOCAL_PROMPT, (prompt) => ' '.repeat(prompt.length));
-  const address = ADDRESS_PROMPT.exec(source)?.[0];
-  if (address !== undefined)
-    return new Problem('a prompt cannot choose the node', 'leave out the prompt and end the command with @node', {
-      from: 0,
-      to: address.length,
-      ...location,
-    });
+  const prompted = removePrompt(line, location);
+  if (isProblem(prompted)) return prompted;
+  const { source, host } = prompted;
+  const statements = parseCommands(source, location);
+  return isProblem(statements) || host === undefined ? statements : statements.map((statement) => ({ ...statement, promptHost: host }));
+}
+
+function parseCommands(source: string, location: SourceLocation): readonly Statement[] | Problem {
   const whole = parseLine(source, location);
   if (!isProblem(whole) && !(source.includes("'") && whole.some(endsInsideString))) return whole;
   if (source.length > MAX_LINE_LENGTH || /(?!\t|\r$)[\p{Cc}\p{Cs}]/u.test(source)) return whole;

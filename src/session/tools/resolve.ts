@@ -29,7 +29,8 @@ export function resolveWithTools(
   const written = originalTextOf(typed);
   const prefix = CLIENT_PREFIX.exec(written)?.[0] ?? '';
   const [client = state.currentClient, home] = prefix.match(/[\w./-]+/g) ?? [];
-  const homeName = home ?? scope.nodes?.[0] ?? state.name(state.clients.get(client)?.home ?? 0);
+  const shellNode = nodes.find((node) => node === typed.promptHost);
+  const homeName = home ?? shellNode ?? scope.nodes?.[0] ?? state.name(state.clients.get(client)?.home ?? 0);
   const caller: Caller = {
     client,
     nodes,
@@ -41,7 +42,15 @@ export function resolveWithTools(
     isRunning: (name) => isRunning(state, name),
     hasSession: (name) => hasSession(state.clients.get(name)),
   };
-  const translation = translateCommand(written.slice(prefix.length).replace(TOOL_PROMPT, '').replace(AT_NODE, ''), system, caller);
+  const source = written.slice(prefix.length).replace(TOOL_PROMPT, '').replace(AT_NODE, '');
+  let translation = translateCommand(source, system, caller);
+  if (
+    shellNode !== undefined &&
+    translation !== undefined &&
+    !isProblem(translation) &&
+    (translation.node ?? translation.endpoints) === undefined
+  )
+    translation = translateCommand(source, system, { ...caller, at: homeName });
   if (translation === undefined) return native;
   if (isProblem(translation)) return translation.withSpan(typed.place);
   const { command, node, form, bindings, routingClient, separateClient, endpoints } = translation;

@@ -46,6 +46,7 @@ export function translateCommand(source: string, system: System, caller: Caller)
   const [head = '', environment = '', name = ''] = PROGRAM.exec(source) ?? [];
   const tools = system.tools ?? [];
   const program = tools.find(({ programs }) => programs.includes(name.toLowerCase()));
+  if (program?.forms.length === 0) return new Problem(`${name} is not simulated`, `nearest equivalent: ${program.otherwise}`);
   if (program !== undefined) return translateProgram(program, environment, source.slice(head.length), system, caller);
   if (name === '' && environment !== '' && source.startsWith('export'))
     return new Problem('there is no shell to keep a variable', 'put NAME=value before the program, on the same line');
@@ -55,7 +56,11 @@ export function translateCommand(source: string, system: System, caller: Caller)
     if (tool.syntax === 'shell' && words.some(({ text, quoted }) => !quoted && /[=@|<>]/.test(text))) continue;
     const match = matchForm(tool, words, caller.settings);
     if (match === undefined) continue;
-    return applyForm(tool, match.form, match.bindings, [], caller);
+    const result = applyForm(tool, match.form, match.bindings, [], caller);
+    const settings = { ...caller.settings, ...caller.sessionSettings };
+    if (isProblem(result) || tool.defaultsAtPrompt !== true || Object.keys(tool.defaults ?? {}).some((option) => option in settings))
+      return result;
+    return { ...result, command: addDefaults(result.command, tool, system, settings) };
   }
   const owner = systemOfProgram(source);
   if (owner === undefined) return undefined;
@@ -72,6 +77,7 @@ function translateProgram(
   const words = splitToolWords(rest, 'shell');
   const args = readArguments(tool, splitToolWords(environment, 'shell'), words);
   if (isProblem(args)) return args;
+  args.bindings['program'] = tool.programs[0] ?? '';
   const unchanged = tool.ownVerbs === true && environment === '' && args.words.length === words.length;
   if (unchanged && matchForm(tool, words, caller.settings) === undefined) return undefined;
   const stray = words.find(({ text, quoted }) => !quoted && /^(?:["'“‘]$|\||\d?>|<)/.test(text));
@@ -133,10 +139,14 @@ function findFreeClient(program: string, caller: Caller): string {
 /** Spells out each of the program's defaults that the command would not otherwise get. */
 function addDefaults(command: string, { defaults = {} }: Tool, system: System, settings: Options): string {
   const [verb = '', ...words] = splitToolWords(command, 'shell').flatMap(({ text, quoted }) => (quoted ? [] : [text]));
+  if (!system.verbs.includes(verb)) return command;
   const needed = Object.entries(defaults).filter(([name, value]) => {
     const spec = findOptionSpec(system, name, verb);
     const isGiven = words.some((word) => word.startsWith(`${name}=`));
-    return spec !== undefined && !isGiven && (settings[spec.name] ?? spec.default ?? value) !== value;
+    if (spec === undefined || isGiven) return false;
+    const current = settings[spec.name] ?? spec.default;
+    // An unset number means none, whereas an unset keyword is derived from other options.
+    return current === undefined ? typeof spec.values !== 'string' : current !== value;
   });
   return [command, ...needed.map(([name, value]) => `${name}=${value}`)].join(' ');
 }
@@ -242,6 +252,7 @@ function applyForm(tool: Tool, form: ToolForm, given: Bindings, options: readonl
   const port = (isProblem(endpoint) ? undefined : endpoint?.port) ?? ports[0];
   const bindings: Bindings = {
     ...values,
+    ...(address === undefined ? {} : { address }),
     client: caller.client,
     node: local,
     running: caller.substitute ?? local,

@@ -1,7 +1,7 @@
 import type { MachineId, OpId } from '../../core/ids.ts';
 import { isEmptyRow, type LwwRow, purgeTombstones } from '../../protocols/last-write-wins.ts';
 import { hashRow, MerkleTree, merkleLeafOf } from '../../protocols/merkle-tree.ts';
-import type { RepairStream } from './messages.ts';
+import type { ClientMessage, RepairStream } from './messages.ts';
 import { applyMutation } from './replica/storage.ts';
 import { rules } from './rules.ts';
 import { type CassandraEffects, type CassandraEnv, type CassandraState, cassandraTimers, type RepairTask } from './state.ts';
@@ -20,12 +20,23 @@ const DEAD_RETRIES = 3;
  * with the others, the coordinator compares them pair by pair, and pairs that differ exchange the
  * rows of the leaves that differ.
  */
-export function onRepair(env: CassandraEnv, state: CassandraState, effects: CassandraEffects, op: OpId, nodes: readonly MachineId[]): void {
+export function onRepair(
+  env: CassandraEnv,
+  state: CassandraState,
+  effects: CassandraEffects,
+  op: OpId,
+  { nodes, localRanges }: Extract<ClientMessage, { kind: 'repair' }>,
+): void {
+  const { ring } = env.config;
+  const ranges = Array.from({ length: ring.size }, (_, range) => range).filter(
+    (range) => !localRanges || ring.replicasOfRange(range).includes(env.self),
+  );
   const task: RepairTask = {
     kind: 'repair',
     id: state.nextTaskId++,
     op,
-    nodes,
+    nodes: nodes.filter((node) => ranges.some((range) => ring.replicasOfRange(range).includes(node))),
+    ranges,
     trees: new Map(),
     syncs: [],
     pendingSyncs: 0,
@@ -116,7 +127,7 @@ export function onMerkleTrees(
   task.trees.set(from, trees);
   recordWaitForTrees(effects, task);
   if (task.trees.size < task.nodes.length) return;
-  for (let range = 0; range < env.config.ring.size; range++) compareRange(env, effects, task, range);
+  for (const range of task.ranges) compareRange(env, effects, task, range);
   if (task.pendingSyncs === 0) finishRepair(state, effects, task);
   else sendPendingRequests(state, effects, task);
 }

@@ -128,7 +128,7 @@ function buildMessage(env: ClientEnv, request: CassandraRequest, ts: number | un
         commit: request.commit,
       };
     case 'repair':
-      return { kind: 'repair', nodes: request.nodes };
+      return { kind: 'repair', nodes: request.nodes, localRanges: request.localRanges };
     case 'compact':
     case 'flush':
       return { kind: request.kind };

@@ -13,7 +13,7 @@ export type ClientMessage =
   | { readonly kind: 'add'; readonly key: string; readonly delta: number; readonly level: ConsistencyLevel }
   | { readonly kind: 'compact' }
   | { readonly kind: 'flush' }
-  | { readonly kind: 'repair'; readonly nodes: readonly MachineId[] };
+  | { readonly kind: 'repair'; readonly nodes: readonly MachineId[]; readonly localRanges: boolean };
 
 /** `UPDATE … SET v = value IF v = expected`. A null `expected` means IF NOT EXISTS. */
 export interface CasRequest {

@@ -37,7 +37,7 @@ export type CassandraRequest = { readonly timeoutUs: number } & (
       readonly serial: ConsistencyLevel;
       readonly commit: ConsistencyLevel;
     }
-  | { readonly kind: 'compact' | 'flush' | 'repair'; readonly nodes: readonly MachineId[] }
+  | { readonly kind: 'compact' | 'flush' | 'repair'; readonly nodes: readonly MachineId[]; readonly localRanges: boolean }
 );
 
 export const operations: readonly OperationSpec[] = [
@@ -119,7 +119,7 @@ function adminRequest(call: OperationCall, size: number, timeoutUs: number): Cas
   const kind = call.verb === 'repair' ? 'repair' : call.verb === 'flush' ? 'flush' : 'compact';
   const named = call.nodes ?? [];
   const nodes = named.length > 0 ? [...new Set(named)] : Array.from({ length: size }, (_, i) => i);
-  return { kind, nodes, timeoutUs: Math.max(timeoutUs, ADMIN_TIMEOUT_US) };
+  return { kind, nodes, localRanges: call.options['ranges'] === 'local', timeoutUs: Math.max(timeoutUs, ADMIN_TIMEOUT_US) };
 }
 
 /** nodetool's timeout, which is longer than any simulated repair session. */

@@ -49,6 +49,13 @@ export const options: readonly OptionSpec[] = [
     help: 'the write timestamp, in microseconds (USING TIMESTAMP)',
   },
   {
+    name: 'ranges',
+    on: ['repair'],
+    values: ['all', 'local'],
+    default: 'all',
+    help: "local repairs only the keys that the client's node stores, as one run of nodetool repair does",
+  },
+  {
     name: 'timeout',
     on: [...CLUSTER_COMMANDS, 'set', 'read', 'delete', 'cas', 'add', 'append', 'remove'],
     values: 'duration',

@@ -66,7 +66,7 @@ export const server: Process<CassandraState, CommitLogRecord, CassandraMessage, 
       case 'add':
         return onCounterAdd(env, state, effects, op, message.key, message.delta, message.level);
       case 'repair':
-        return onRepair(env, state, effects, op, message.nodes);
+        return onRepair(env, state, effects, op, message);
       case 'compact':
         return effects.reply(op, { kind: 'result', status: 'ok', dropped: compact(env, state, effects) });
       case 'flush':

@@ -144,6 +144,7 @@ export interface RepairTask {
   readonly id: number;
   readonly op: OpId;
   readonly nodes: readonly MachineId[];
+  readonly ranges: readonly number[];
   readonly trees: Map<MachineId, ReadonlyMap<number, MerkleTree>>;
   readonly syncs: {
     readonly a: MachineId;

@@ -1,5 +1,34 @@
+import { Problem } from '../../core/problem.ts';
+import { clipInput } from '../../core/text.ts';
 import { CLUSTER_WIDE_NOTE, STATE_VIEW_NOTE, UNSUPPORTED_STATEMENT_FORMS } from '../helpers.ts';
-import type { Tool } from '../system.ts';
+import type { Tool, ToolTarget } from '../system.ts';
+
+const TABLE_OPTIONS = ['gc_grace_seconds', 'read_repair', 'speculative_retry'];
+
+/** The one simulated keyspace may have any name, except that of a system keyspace. */
+function checkSchema({ values: { keyspace = '', table = 'kv' } }: ToolTarget): Problem | undefined {
+  if ([keyspace, table].some((name) => /^system(?:$|[_.])/i.test(name)))
+    return new Problem('system keyspaces are not simulated', 'name another keyspace, such as ks');
+  return /^(?:\w+\.)?kv$/i.test(table) ? undefined : new Problem(`the table "${clipInput(table)}" is not simulated`, 'name the table kv');
+}
+
+function checkTableOption(target: ToolTarget): Problem | undefined {
+  const { name = '' } = target.values;
+  if (TABLE_OPTIONS.includes(name.toLowerCase())) return checkSchema(target);
+  return new Problem(
+    `${clipInput(name)} is not a simulated table option`,
+    `use one of ${TABLE_OPTIONS.join(', ')}; config changes the other settings`,
+  );
+}
+
+/** `rf` counts replicas in each data centre, whereas SimpleStrategy counts them in the whole ring. */
+function checkSimpleStrategy(target: ToolTarget): Problem | undefined {
+  if (target.settings['dc']?.includes('|') !== true) return checkSchema(target);
+  return new Problem(
+    'SimpleStrategy is not simulated with several data centres',
+    `nearest equivalent: config rf=${target.values['n']}, which is NetworkTopologyStrategy with that many replicas in each`,
+  );
+}
 
 export const tools: readonly Tool[] = [
   {
@@ -7,10 +36,14 @@ export const tools: readonly Tool[] = [
     syntax: 'query',
     interactive: true,
     ports: [9042],
+    defaults: { level: 'ONE', 'commit-level': 'ONE' },
+    defaultsAtPrompt: true,
+    staysLocal: () => true,
     positionals: ['host', 'hostPort'],
     flags: {
       '-e --execute': 'query',
-      CQLSH_HOST: 'host',
+      CQLSH_HOST: 'hostName',
+      CQLSH_PORT: 'hostPort',
       '--request-timeout': 'timeout=<value>s',
       '-u --username -p --password -k --keyspace': 'ignored',
     },
@@ -18,21 +51,27 @@ export const tools: readonly Tool[] = [
     otherwise: 'set, read, delete, cas, config',
     forms: [
       { typed: 'CONSISTENCY <level>', runs: 'config session level=<level> commit-level=<level>' },
-      { typed: 'CONSISTENCY', runs: 'config show level' },
+      { typed: 'CONSISTENCY', runs: 'config show level', note: 'If no level has been set, CQL statements use ONE, as in cqlsh.' },
       { typed: 'SELECT v|* FROM kv WHERE k = <key>', runs: 'read <key> @<host>' },
       { typed: 'DELETE FROM kv WHERE k = <key>', runs: 'delete <key> @<host>' },
       { typed: 'INSERT INTO kv (k, v) VALUES (<key>, <value>) [USING TIMESTAMP <n>]', runs: 'set <key> <value> @<host> ts=<n>' },
       { typed: 'INSERT INTO kv (k, v) VALUES (<key>, <value>) IF NOT EXISTS', runs: 'cas <key> none <value> @<host>' },
       { typed: 'UPDATE kv [USING TIMESTAMP <n>] SET v = <value> WHERE k = <key>', runs: 'set <key> <value> @<host> ts=<n>' },
       { typed: 'UPDATE kv SET v = <value> WHERE k = <key> IF v = <old>', runs: 'cas <key> <old> <value> @<host>' },
-      { typed: 'ALTER TABLE <table> WITH <name> = <setting>', runs: 'config <name>=<setting>' },
+      { typed: 'ALTER TABLE <table> WITH <name> = <setting>', runs: 'config <name>=<setting>', check: checkTableOption },
       {
         typed: "ALTER KEYSPACE <keyspace> WITH replication = {'class': 'SimpleStrategy', 'replication_factor': <n>}",
         runs: 'config rf=<n>',
+        check: checkSimpleStrategy,
+      },
+      {
+        typed: "ALTER KEYSPACE <keyspace> WITH replication = {'class': 'NetworkTopologyStrategy', 'replication_factor': <n>}",
+        runs: 'config rf=<n>',
+        check: checkSchema,
       },
       { typed: 'ALTER KEYSPACE ...', nearest: 'config rf=3' },
       { typed: 'ALTER|DESCRIBE|DESC ...', nearest: 'config' },
-      { typed: 'SERIAL CONSISTENCY ...', nearest: 'read x level=SERIAL' },
+      { typed: 'SERIAL CONSISTENCY [<level>]', nearest: 'cas KEY OLD NEW level=<level>' },
       { typed: 'TRACING ...', nearest: 'diagram, after the operation' },
       {
         typed: 'SELECT ...',
@@ -46,8 +85,9 @@ export const tools: readonly Tool[] = [
     programs: ['nodetool'],
     syntax: 'shell',
     ports: [7199],
+    staysLocal: () => true,
     flags: {
-      '-h --host': 'host',
+      '-h --host': 'hostName',
       '-p --port': 'hostPort',
       '-u --username -pw --password': 'ignored',
       '-dc --in-dc -hosts --in-hosts -st -et': 'unsupported',
@@ -55,9 +95,14 @@ export const tools: readonly Tool[] = [
     harmless: '-full --full',
     otherwise: 'repair, compact, flush, config, state',
     forms: [
-      { typed: 'repair [<keyspace> [<table>]]', runs: 'repair @<host>', note: 'A simulated repair is a full repair of all data.' },
-      { typed: 'compact [<keyspace> [<table>]]', runs: 'compact <node>' },
-      { typed: 'flush [<keyspace> [<table>]]', runs: 'flush <node>' },
+      {
+        typed: 'repair [<keyspace> [<table>]]',
+        runs: 'repair @<host> ranges=local',
+        note: 'A simulated repair is always a full repair.',
+        check: checkSchema,
+      },
+      { typed: 'compact [<keyspace> [<table>]]', runs: 'compact <node>', check: checkSchema },
+      { typed: 'flush [<keyspace> [<table>]]', runs: 'flush <node>', check: checkSchema },
       { typed: 'status [<keyspace>]', runs: 'show', note: STATE_VIEW_NOTE },
       { typed: 'info|gossipinfo [<keyspace>]', runs: 'state <node>', note: STATE_VIEW_NOTE },
       { typed: 'disablehandoff', runs: 'config hinted_handoff_enabled=false', note: CLUSTER_WIDE_NOTE },

@@ -10,6 +10,7 @@ import { controller, controllerTimers } from './controller.ts';
 import { describeMessage, inspect, leaderProbe } from './inspect.ts';
 import { CONTROLLER_NAMES, configure, options } from './options.ts';
 import { rules } from './rules.ts';
+import { tools } from './tools.ts';
 import { brokerTimers, type KafkaConfig } from './types.ts';
 
 const isBroker = (machine: number, config: unknown): boolean => machine < (config as KafkaConfig).brokers;
@@ -31,6 +32,7 @@ export const kafka: System = {
   auxiliaryNodes: CONTROLLER_NAMES,
   options,
   operations,
+  tools,
   guarantees: [
     { model: 'no-lost-write', with: '', unless: 'powerloss' },
     { model: 'no-lost-write', with: 'min.insync.replicas=2 flush.messages=1' },

@@ -1,79 +1,10 @@
 import { isProblem, Problem } from '../../core/problem.ts';
 import { clipInput } from '../../core/text.ts';
 import type { OperationCall, OperationSpec, Options, SystemRequest } from '../system.ts';
-import { isWorkload, parseResourceType, resourceTypes } from './kubectl/resource-types.ts';
+import { parseArgs } from './kubectl/arguments.ts';
+import { isUnsimulatedType, isWorkload, parseResourceType, resourceTypes } from './kubectl/resource-types.ts';
 import type { KubectlRequest } from './kubectl/state.ts';
 import { timeoutOf } from './options.ts';
-
-/**
- * kubectl arguments, normalised from forms such as `deployment/web`, `deployment web`,
- * `-f web.yaml` and `pods -o wide`.
- */
-interface ParsedArgs {
-  readonly positionals: readonly string[];
-  readonly options: Options;
-}
-
-const VALUE_FLAGS: Readonly<Record<string, string>> = {
-  '-o': 'output',
-  '--output': 'output',
-  '-n': 'namespace',
-  '--namespace': 'namespace',
-  '--replicas': 'replicas',
-  '--image': 'image',
-  '--grace-period': 'grace-period',
-  '--request-timeout': 'timeout',
-  '--raw': 'raw',
-};
-/** Flags that are accepted but have no effect in the simulation. */
-const IGNORED_FLAGS = new Set(['-a', '-A', '--all-namespaces', '--ignore-daemonsets', '--delete-emptydir-data', '--now']);
-
-function parseArgs({ verb, rest = [], options }: OperationCall): ParsedArgs | Problem {
-  const positionals: string[] = [];
-  const flags: Record<string, string> = { ...options };
-  for (let i = 0; i < rest.length; i++) {
-    const arg = rest[i] as string;
-    const flag = VALUE_FLAGS[arg];
-    if (flag !== undefined) {
-      const value = rest[++i];
-      if (value === undefined) return new Problem(`error: flag needs an argument: ${arg}`, `put a value after the flag; see help ${verb}`);
-      flags[flag] = value;
-    } else if (arg === '--force') flags['force'] = 'true';
-    else if (arg === '-f' || arg === '--filename') positionals.push((rest[++i] ?? '').replace(/\.(ya?ml|json)$/, ''));
-    else if (arg === '-owide') flags['output'] = 'wide';
-    else if (arg.startsWith('-') && !IGNORED_FLAGS.has(arg))
-      return new Problem(`error: unknown flag: ${clipInput(arg)}`, `help ${verb} lists the supported options`);
-    else if (!IGNORED_FLAGS.has(arg)) positionals.push(...(positionals.length === 0 ? arg.split('/') : [arg]));
-  }
-  if (flags['output'] !== undefined && !['wide', 'name'].includes(flags['output']))
-    return new Problem(
-      `error: unable to match a printer suitable for the output format "${clipInput(flags['output'])}"`,
-      'use -o wide or -o name',
-    );
-  const { namespace = 'default', raw } = flags;
-  if (namespace !== 'default')
-    return new Problem(
-      `namespace "${clipInput(namespace)}" is not simulated`,
-      'all objects, including leases, are in the default namespace',
-    );
-  // The tokenizer splits an unquoted path at `=`, so join it again.
-  return raw === undefined ? { positionals, options: flags } : parseRawPath([raw, ...positionals].join(''), flags);
-}
-
-const API_PATH = /^\/(?:api|apis\/[\w.]+)\/v1(?:\/namespaces\/default)?\/([\w./-]+)(?:\?resourceVersion=(\d{1,9}))?$/;
-
-/**
- * Parses the path of `get --raw`, the only way to read at a resourceVersion with the real kubectl.
- */
-function parseRawPath(path: string, options: Options): ParsedArgs | Problem {
-  const [, resourcePath, resourceVersion] = API_PATH.exec(path) ?? [];
-  if (resourcePath === undefined)
-    return new Problem(
-      'Error from server (NotFound): the server could not find the requested resource',
-      'for example: get --raw "/api/v1/pods?resourceVersion=0"',
-    );
-  return { positionals: resourcePath.split('/'), options: resourceVersion === undefined ? options : { ...options, resourceVersion } };
-}
 
 function refineCall(call: OperationCall, kind: OperationCall['kind'], options: Options, key?: string): OperationCall {
   return { ...call, kind, options, ...(key === undefined ? {} : { key }) };
@@ -119,6 +50,8 @@ function parseWorkloadCommand(call: OperationCall): OperationCall | Problem {
     options['kind'] === undefined
       ? named
       : resourceTypes.find((resource) => resource.kind.toLowerCase() === options['kind']?.toLowerCase());
+  if (isUnsimulatedType(options['kind'] ?? ''))
+    return new Problem(`kind "${clipInput(options['kind'] ?? '')}" is not simulated`, 'use kind=Deployment or kind=StatefulSet');
   if (options['kind'] !== undefined && kind === undefined)
     return new Problem(
       `error: resource mapping not found for name: "${clipInput(name)}": no matches for kind "${clipInput(options['kind'])}" in version "apps/v1"`,
@@ -143,7 +76,9 @@ function validateSpec(verb: string, title: string, name: string, { replicas, ima
   const count = replicas === undefined || !/^-?\d{1,9}$/.test(replicas) ? Number.NaN : Number(replicas);
   if (verb === 'scale' && replicas === undefined)
     return new Problem('error: required flag(s) "replicas" not set', 'for example: scale web replicas=3');
-  if (verb === 'scale' && !(count >= 0))
+  if (verb === 'scale' && Number.isNaN(count))
+    return new Problem(`replicas must be a whole number, not "${clipInput(replicas ?? '')}"`, 'for example: scale web replicas=3');
+  if (verb === 'scale' && count < 0)
     return new Problem(
       'error: The --replicas=COUNT flag is required, and COUNT must be greater than or equal to 0',
       'for example: scale web replicas=3',
@@ -179,8 +114,22 @@ function parseDelete(call: OperationCall): OperationCall | Problem {
   if (resource === undefined || name === undefined)
     return new Problem('error: resource(s) were provided, but no name was specified', 'for example: delete pod web-1');
   if (extra.length > 0) return new Problem(`unexpected second name "${clipInput(extra[0] as string)}"`, 'delete one object at a time');
+  const conflict = validateGracePeriod(parsed.options);
+  if (conflict !== undefined) return conflict;
   const options = { ...parsed.options, resource: resource.plural, name };
   return isWorkload(resource) ? refineCall(call, 'delete', options, name) : refineCall(call, 'admin', options);
+}
+
+/** The combinations that `kubectl delete` rejects. `--now` means a grace period of 1 s. */
+function validateGracePeriod({ force, now, 'grace-period': seconds = '-1' }: Options): Problem | undefined {
+  if (now !== undefined && Number(seconds) !== -1)
+    return new Problem('error: --now and --grace-period cannot be specified together', 'keep one of them');
+  if (force === 'true' && (now !== undefined || Number(seconds) > 0))
+    return new Problem(
+      'error: --force and --grace-period greater than 0 cannot be specified together',
+      'leave out --force to let the pod stop first, or use --force alone',
+    );
+  return undefined;
 }
 
 /** Parses commands such as `drain n1` and `cordon node/n1`. */
@@ -188,10 +137,15 @@ function parseNodeCommand(call: OperationCall): OperationCall | Problem {
   const parsed = parseArgs(call);
   if (isProblem(parsed)) return parsed;
   const name = parsed.positionals.at(-1);
+  if (!/^(?:nodes?|no|)$/i.test(parsed.positionals.slice(0, -1).join(' ')))
+    return new Problem(`the simulated ${call.verb} takes one node`, `for example: ${call.verb} n1`);
   return name === undefined
     ? new Problem(`error: USAGE: ${call.verb} NODE [flags]`, `for example: ${call.verb} n1`)
     : refineCall(call, 'admin', { ...parsed.options, resource: 'nodes', name });
 }
+
+/** The flags of curl that cannot change whether a simulated request succeeds. */
+const HARMLESS_CURL_FLAG = /^(?:-[sSviIfLk4]+|--(?:silent|show-error|verbose|include|head|fail|location|insecure))$/;
 
 /**
  * Parses `curl` and `nslookup`. Only the Service name is kept from a URL such as
@@ -201,6 +155,10 @@ function parseInPodCommand(call: OperationCall): OperationCall | Problem {
   const args = call.rest ?? [];
   const timeoutIndex = args.findIndex((_, i) => args[i - 1] === '-m' || args[i - 1] === '--max-time');
   const [url, ...extra] = args.filter((arg, i) => i !== timeoutIndex && !arg.startsWith('-'));
+  const flag = args.find((arg, i) => arg.startsWith('-') && i !== timeoutIndex - 1 && !HARMLESS_CURL_FLAG.test(arg));
+  if (flag !== undefined) return new Problem(`${call.verb} ${clipInput(flag)} is not simulated`, `for example: ${call.verb} web@n1`);
+  if (/^https:|^(?:http:\/\/)?[\w.-]+:(?!80\b)\d/.test(url ?? ''))
+    return new Problem('only HTTP on port 80 is simulated', `for example: ${call.verb} web@n1`);
   const name = url
     ?.replace(/^https?:\/\//, '')
     .replace(/[:/].*$/, '')
@@ -230,7 +188,8 @@ function buildRequest({ verb, key, options }: OperationCall): SystemRequest | Pr
     name,
     timeoutUs,
     output,
-    force: force === 'true',
+    // `drain --force` concerns pods without a controller. Only a grace period of 0 skips the kubelet.
+    force: verb === 'drain' ? Number(options['grace-period']) === 0 : force === 'true',
     ...(resource === undefined ? {} : { resource }),
     ...(hasVersion ? { rv: Number(resourceVersion) } : {}),
     fields: { ...(replicas === undefined ? {} : { replicas: Number(replicas) }), ...(image === undefined ? {} : { image }) },

@@ -85,9 +85,16 @@ export const options: readonly OptionSpec[] = [
     default: 'false',
     help: 'on delete, remove the pod object without waiting for the kubelet to stop the pod',
   },
-  { name: 'grace-period', on: ['delete', 'drain'], values: 'integer', range: [-1, 1_000_000], help: 'accepted but ignored' },
+  {
+    name: 'grace-period',
+    on: ['delete', 'drain'],
+    values: 'integer',
+    range: [-1, 1_000_000],
+    help: 'seconds that a pod gets to stop; simulated pods need less than 1. On drain, 0 removes pods without waiting for the kubelet',
+  },
   { name: 'wait', on: ['delete'], values: ['false'], help: 'the simulated delete never waits for the pod to stop' },
   { name: 'namespace', aliases: ['n'], on: [...API_VERBS], values: ['default'], help: 'only the default namespace is simulated' },
+  { name: 'request-timeout', on: [...API_VERBS], values: 'text', help: "timeout in kubectl's notation: 5, 1m30s, or 0 for none" },
   {
     name: 'timeout',
     aliases: ['request-timeout', 'max-time'],

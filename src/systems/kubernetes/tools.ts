@@ -6,15 +6,18 @@ export const tools: readonly Tool[] = [
     syntax: 'shell',
     ownVerbs: true,
     ports: [6443],
-    precedes: /\b(?:kubectl|k) (?:.* )?(?:-s|--server|--insecure-skip-tls-verify|--token|--context|--kubeconfig)\b/,
+    precedes: /\b(?:kubectl|k) (?:.* )?(?:-s|--server|--insecure-skip-tls-verify|--token|--context|--kubeconfig|--timeout)\b/,
     flags: {
       '-s --server': 'host',
       '-n --namespace': 'namespace=<value>',
-      '--request-timeout': 'timeout=<value>',
+      '--request-timeout': 'request-timeout=<value>',
       '--token --certificate-authority --client-certificate --client-key': 'ignored',
-      '--context --kubeconfig KUBECONFIG': 'unsupported',
+      '--context --kubeconfig KUBECONFIG --timeout': 'unsupported',
     },
-    harmless: '--insecure-skip-tls-verify --insecure-skip-tls-verify=true',
+    harmless: '--insecure-skip-tls-verify --insecure-skip-tls-verify=true --timeout=0 --timeout=0s',
+    flagRemedies: {
+      '--timeout': 'it limits the wait for pods, and the simulated command does not wait; to limit the request, use --request-timeout',
+    },
     otherwise: 'apply, get, scale, delete, cordon, drain, state',
     forms: [
       { typed: 'create deployment|deploy <name> ...', nearest: 'apply <name> replicas=2 image=nginx @<host>' },

@@ -6,8 +6,8 @@ const indefiniteError = (error: string): CommandResult => ({ kind: 'result', out
 const retryable = (result: CommandResult): CommandResult => ({ ...result, retryable: true });
 
 /**
- * Errors in the form `codeName (code): errmsg`, as observed on a MongoDB 8.3.7 replica set; 13435
- * and 13436 come from its source. A write concern error does not undo the write.
+ * Errors in the form `codeName (code): errmsg`, as observed on a MongoDB 8.3.7 replica set; 11000,
+ * 13435 and 13436 come from its source. A write concern error does not undo the write.
  */
 export const errors = {
   notPrimary: retryable(definiteError('NotWritablePrimary (10107): not primary')),
@@ -17,6 +17,7 @@ export const errors = {
   cannotStepDown: definiteError("NotWritablePrimary (10107): not primary so can't step down"),
   noSuccessor: definiteError('ExceededTimeLimit (262): No electable secondaries caught up'),
   notNumeric: definiteError('TypeMismatch (14): Cannot apply $inc to a value of non-numeric type'),
+  duplicateKey: definiteError('DuplicateKey (11000): E11000 duplicate key error collection: test.kv index: _id_'),
   interrupted: retryable(indefiniteError('InterruptedDueToReplStateChange (11602): operation was interrupted')),
   wtimeout: indefiniteError('WriteConcernTimeout (64): waiting for replication timed out'),
   maxTime: indefiniteError('MaxTimeMSExpired (50): operation exceeded time limit'),

@@ -70,7 +70,7 @@ export const operations: readonly OperationSpec[] = [
   { ...standardOperations.delete, help: 'delete a document (deleteOne)', buildRequest, mayBlock },
   {
     ...standardOperations.cas,
-    help: 'update a document if it has the expected value (updateOne with that value in the filter)',
+    help: 'update a document if it has the expected value (updateOne with that value in the filter); `none` is insertOne',
     buildRequest,
     mayBlock,
   },

@@ -81,7 +81,8 @@ function executeUpdate(
   const matches = expected === undefined || expected === (old === null ? null : String(old));
   if (!matches || Number.isNaN(next)) {
     effects.because?.(rules.noMatch, { node: env.self, key, value: old ?? 'none' });
-    return matches ? errors.notNumeric.outcome : NO_MATCH;
+    if (matches) return errors.notNumeric.outcome;
+    return expected === null ? errors.duplicateKey.outcome : NO_MATCH;
   }
   appendToOplog(env, member, effects, { key, value: next, id });
   return OK;

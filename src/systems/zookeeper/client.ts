@@ -55,7 +55,11 @@ const baseClient = createClientLibrary<ZkRequest, ZkReply, EnsembleConfig, ZkSes
 /** The number of successive session ids reserved for each pair of client and node. */
 const GENERATIONS = 4096;
 
-function buildMessage({ kind, key = '', value, expected, ephemeral }: ZkRequest, { id, seen }: ZkSession, op: OpId): ZkClientMessage {
+function buildMessage(
+  { kind, key = '', value, expected, ephemeral, mustExist }: ZkRequest,
+  { id, seen }: ZkSession,
+  op: OpId,
+): ZkClientMessage {
   const header = { session: id, seen };
   const change = (payload: ZnodeChange): ZkClientMessage => ({ ...header, kind: 'change', change: payload });
   switch (kind) {
@@ -64,7 +68,7 @@ function buildMessage({ kind, key = '', value, expected, ephemeral }: ZkRequest,
     case 'sync':
       return { ...header, kind };
     case 'set':
-      return change({ kind, key, value, session: id });
+      return change({ kind, key, value, mustExist, session: id });
     case 'cas':
       return change(
         expected === null ? { kind: 'create', key, value, ephemeral, session: id } : { kind, key, expected, value, session: id },

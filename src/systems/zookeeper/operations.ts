@@ -11,6 +11,8 @@ export interface ZkRequest {
   /** The value that `cas` expects, or null if the znode must not exist. */
   readonly expected: string | null;
   readonly ephemeral: boolean;
+  /** `set` fails instead of creating the znode. */
+  readonly mustExist: boolean;
   readonly fence: number | undefined;
   /** The user's timeout, or 0 for none. */
   readonly timeoutUs: number;
@@ -30,7 +32,17 @@ function requestBuilder(kind: ZkRequest['kind']): OperationSpec['buildRequest'] 
     const readTimeoutUs = kind === 'lock' ? 0 : clientReadTimeoutUs(config as ZkConfig);
     const effectiveTimeoutUs = timeoutUs === 0 || readTimeoutUs === 0 ? timeoutUs + readTimeoutUs : Math.min(timeoutUs, readTimeoutUs);
     const fence = options['fence'] === undefined ? undefined : Number(options['fence']);
-    return { kind, key, value, expected, ephemeral: options['ephemeral'] === 'true', fence, timeoutUs, effectiveTimeoutUs };
+    return {
+      kind,
+      key,
+      value,
+      expected,
+      ephemeral: options['ephemeral'] === 'true',
+      mustExist: options['create'] === 'false',
+      fence,
+      timeoutUs,
+      effectiveTimeoutUs,
+    };
   };
 }
 

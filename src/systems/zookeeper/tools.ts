@@ -1,5 +1,27 @@
+import { Problem } from '../../core/problem.ts';
+import { clipInput } from '../../core/text.ts';
 import { STATE_VIEW_NOTE } from '../helpers.ts';
-import type { Tool } from '../system.ts';
+import type { Tool, ToolTarget } from '../system.ts';
+
+/** Our commands accept any name as a key, but zkCli needs an absolute path. */
+function checkPath({ values: { key = '', address = '', program } }: ToolTarget): Problem | undefined {
+  if (/\/./.test(address)) return new Problem('a chroot in the server address is not simulated', 'write the whole path in the command');
+  if (program === undefined || /^(?:\/[^/]+)+$|^\/$/.test(key)) return undefined;
+  return new Problem(`"${clipInput(key)}" is not a znode path`, 'begin the path with / and end it with a name, as in /x');
+}
+
+function checkEphemeral({ values: { program, key } }: ToolTarget): Problem | undefined {
+  if (program === undefined) return undefined;
+  return new Problem(
+    'an ephemeral znode would end with the session of zkCli.sh, so this is not simulated',
+    `leave out zkCli.sh; nearest equivalent: create ${clipInput(key ?? '')} VALUE ephemeral=true`,
+  );
+}
+
+/** `restart` would stop a running server first, which `zkServer.sh start` never does. */
+function checkStopped({ values: { node }, inspect }: ToolTarget): Problem | undefined {
+  return inspect(node)?.role === 'down' ? undefined : new Problem(`${node} is already running`, `to stop and start it: restart ${node}`);
+}
 
 export const tools: readonly Tool[] = [
   {
@@ -9,19 +31,25 @@ export const tools: readonly Tool[] = [
     flagsFirst: true,
     ports: [2181],
     flags: { '-server': 'host' },
+    defaults: { create: 'false' },
+    staysLocal: () => true,
+    precedes: /(?:^|: )create -[esct] \//,
     otherwise: 'create, set, read, delete, sync, state',
     forms: [
-      { typed: 'get <key>', runs: 'read <key> @<host>' },
-      { typed: 'set <key> <value>', runs: 'set <key> <value> @<host>', note: 'Unlike zkCli, this creates a missing znode.' },
+      { typed: 'get <key>', runs: 'read <key> @<host>', check: checkPath },
+      { typed: 'set <key> <value>', runs: 'set <key> <value> @<host>', check: checkPath },
       {
         typed: 'create -e <key> <value>',
         runs: 'create <key> <value> @<host> ephemeral=true',
         note: "The znode lasts as long as this client's session.",
+        check: checkEphemeral,
       },
       { typed: 'create -s ...', nearest: 'lock KEY, which uses sequential znodes' },
-      { typed: 'create <key> <value>', runs: 'create <key> <value> @<host>' },
-      { typed: 'delete <key>', runs: 'delete <key> @<host>' },
-      { typed: 'sync <key>', runs: 'sync <key> @<host>' },
+      { typed: 'create -e ...', nearest: 'create KEY VALUE ephemeral=true' },
+      { typed: 'create -c|-t ...', nearest: 'create KEY VALUE' },
+      { typed: 'create <key> <value>', runs: 'create <key> <value> @<host>', check: checkPath },
+      { typed: 'delete <key>', runs: 'delete <key> @<host>', check: checkPath },
+      { typed: 'sync <key>', runs: 'sync <key> @<host>', check: checkPath },
       { typed: 'set -v ...', nearest: 'cas KEY OLD NEW' },
       { typed: 'get -s|-w <key>', nearest: 'read <key>' },
       { typed: 'ls|stat <key> ...', nearest: 'state <node>' },
@@ -33,7 +61,8 @@ export const tools: readonly Tool[] = [
     otherwise: 'state, crash, restart',
     forms: [
       { typed: 'status', runs: 'state <node>', note: STATE_VIEW_NOTE },
-      { typed: 'start', runs: 'restart <node>' },
+      { typed: 'start', runs: 'restart <node>', check: checkStopped },
+      { typed: 'restart', runs: 'restart <node>' },
       { typed: 'stop', runs: 'crash <node>' },
     ],
   },

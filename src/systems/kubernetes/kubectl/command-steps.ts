@@ -30,7 +30,7 @@ export function buildApiRequest(effects: KubectlEffects, task: KubectlTask): Api
   if (step === 'look') return { verb: 'get', key: name === '' ? task.resource : key, rv: verb === 'get' ? request.rv : undefined };
   if (step === 'exposed') return { verb: 'get', key: `services/${name}` };
   if (step === 'pods') return { verb: 'get', key: 'pods' };
-  if (step === 'evict') return { verb: 'delete', key: task.podsToEvict[0]?.key ?? '' };
+  if (step === 'evict') return { verb: 'delete', key: task.podsToEvict[0]?.key ?? '', force: request.force };
   if (step === 'service') return { verb: 'put', key: `services/${name}`, object: { ip: clusterIpOf(name) }, rv: 0 };
   if (verb === 'delete') return { verb: 'delete', key, force: request.force };
   if (verb === 'cordon' || verb === 'drain' || verb === 'uncordon')

@@ -25,12 +25,21 @@ export function isWorkload({ plural }: ResourceType): boolean {
   return plural === 'deployments' || plural === 'statefulsets';
 }
 
-/** Resource types that exist in a real cluster but are not simulated. */
+/** The built-in resource types that are not simulated, by singular and short name. */
 const UNSIMULATED_TYPES = new Set(
-  'all events event ev replicasets replicaset rs daemonsets daemonset ds jobs job cronjobs cronjob cj configmaps configmap cm secrets secret namespaces namespace ns ingresses ingress ing persistentvolumes pv persistentvolumeclaims pvc serviceaccounts sa'.split(
-    ' ',
-  ),
+  `all apiservice binding certificatesigningrequest csr clusterrole clusterrolebinding componentstatus cs configmap cm
+  controllerrevision cronjob cj csidriver csinode csistoragecapacity customresourcedefinition crd daemonset ds deviceclass event ev
+  flowschema horizontalpodautoscaler hpa ingress ing ingressclass ipaddress ip job limitrange limits mutatingwebhookconfiguration
+  namespace ns networkpolicy netpol persistentvolume pv persistentvolumeclaim pvc poddisruptionbudget pdb podtemplate priorityclass pc
+  prioritylevelconfiguration replicaset rs replicationcontroller rc resourceclaim resourceclaimtemplate resourcequota quota
+  resourceslice role rolebinding runtimeclass secret serviceaccount sa servicecidr storageclass sc validatingadmissionpolicy
+  validatingadmissionpolicybinding validatingwebhookconfiguration volumeattachment volumeattributesclass vac`.split(/\s+/),
 );
+
+export function isUnsimulatedType(name: string): boolean {
+  const lower = name.toLowerCase();
+  return [lower, lower.replace(/s$/, ''), lower.replace(/es$/, ''), lower.replace(/ies$/, 'y')].some((form) => UNSIMULATED_TYPES.has(form));
+}
 
 /**
  * Looks up a resource type by any of its names, such as `deploy`, `deployments.apps` or
@@ -43,6 +52,6 @@ export function parseResourceType(arg: string): ResourceType | Problem {
   const hint = `available types: ${resourceTypes.map(({ plural }) => plural).join(', ')}`;
   if (arg.includes(','))
     return new Problem('the simulated kubectl accepts one resource type at a time', 'for example: get pods; get nodes');
-  if (UNSIMULATED_TYPES.has(name)) return new Problem(`resource type "${clipInput(arg)}" is not simulated`, hint);
+  if (isUnsimulatedType(name)) return new Problem(`resource type "${clipInput(arg)}" is not simulated`, hint);
   return new Problem(`error: the server doesn't have a resource type "${clipInput(arg)}"`, hint);
 }
