@@ -36,7 +36,7 @@ export const etcdRules = defineRules({
     caption: '{node:node} applied the change: the members were now {members:nodes}, with a quorum of {need}',
   },
   memberRefused: { effect: 'refused', template: '{node:node} rejected the membership change: {why}' },
-  notReady: {
+  stillStarting: {
     effect: 'waited',
     template: '{node:node} has just started, and serves no client until it has announced itself to a quorum',
     unansweredSummary: 'a member that has just started serves no request until it has reached a quorum, and {node:node} had not',

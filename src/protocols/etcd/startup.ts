@@ -28,7 +28,7 @@ export function isAnnounced({ raft }: EtcdState, startup: Startup): boolean {
 export function holdRequest(env: EtcdEnv, memory: EtcdState, startup: Startup, effects: EtcdEffects, op: OpId, request: EtcdRequest): void {
   startup.held.set(op, request);
   effects.timer(etcdTimers.heldRequest, op, env.config.requestTimeoutUs, env.config.requestTimeoutUs);
-  effects.because?.(rules.notReady, { node: env.self });
+  effects.because?.(rules.stillStarting, { node: env.self });
   if (effects.because !== undefined) traceWaitForLeader(env, memory, effects, op);
 }
 
