@@ -12,7 +12,7 @@ import type { HandoffHint, QuorumLogRecord, QuorumState } from '../protocols/quo
 import type { Disk } from '../sim/disk.ts';
 import type { Machine } from '../sim/entities.ts';
 import type { Outcome, Value } from '../sim/process.ts';
-import type { AlternativeCommand, LogTable, NodeState, OperationCall, OperationSpec, Options, ToolForm } from './system.ts';
+import type { AlternativeCommand, LogTable, NodeState, OperationCall, OperationSpec, Options, ToolForm, ToolTarget } from './system.ts';
 
 /** Helpers shared by the simulated systems. */
 
@@ -336,18 +336,37 @@ export const followResultWording: ResultMessageFormat = { text: ({ args }) => `$
 export const CLUSTER_WIDE_NOTE = 'In the simulator, a setting applies to every node.';
 export const STATE_VIEW_NOTE = "This is the simulator's view, not the tool's output.";
 
+/** The role of the node that a tool's command runs on, which is `down` for a stopped server. */
+export const roleOfTarget = ({ inspect, values }: ToolTarget): string | undefined => inspect(values['node'])?.role;
+
+/**
+ * Checks a form's `<name>` and `<setting>` against the real server's lower-case names and the
+ * syntax of their values, because `config` accepts more of both.
+ */
+export function checkRealSetting(syntax: Readonly<Record<string, RegExp>>, { values }: ToolTarget): Problem | undefined {
+  const { name = '', setting } = values;
+  const pattern = new Map(Object.entries(syntax)).get(name.toLowerCase());
+  const nearest = setting === undefined ? `config show ${name}` : `config ${name}=${quoteValue(setting)}`;
+  if (pattern === undefined)
+    return new Problem(`${name} is not simulated here, because the real command does not accept it`, `nearest equivalent: ${nearest}`);
+  if (setting === undefined || pattern.test(setting)) return undefined;
+  return new Problem(
+    `"${clipInput(setting)}" is not simulated, because the real server does not accept it for ${name}`,
+    `nearest equivalent: ${nearest}`,
+  );
+}
+
 /** The statements on the table `kv` that the MySQL and PostgreSQL clients both accept. */
 export const SQL_STATEMENT_FORMS: readonly ToolForm[] = [
   { typed: 'SELECT v|* FROM kv WHERE k = <key>', runs: 'read <key> @<host>' },
   { typed: 'DELETE FROM kv WHERE k = <key>', runs: 'delete <key> @<host>' },
-  { typed: 'INSERT INTO kv [(k, v)] VALUES (<key>, <value>)', runs: 'cas <key> none <value> @<host>' },
   { typed: 'UPDATE kv SET v = <value> WHERE k = <key> AND v = <old>', runs: 'cas <key> <old> <value> @<host>' },
   {
     typed: 'UPDATE kv SET v = <value> WHERE k = <key>',
     nearest: 'set <key> <value> @<host>',
     note: 'a simulated write also creates a missing row, which UPDATE does not',
   },
-  { typed: 'START|BEGIN TRANSACTION', runs: 'begin @<host>' },
+  { typed: 'START TRANSACTION', runs: 'begin @<host>' },
 ];
 
 /** Refusals for any other SQL or CQL write or schema change. They go after a tool's own forms. */

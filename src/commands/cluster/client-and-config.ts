@@ -101,7 +101,8 @@ function runConfig(context: CommandContext, { mode, changes }: ConfigArgs): Comm
   if (mode === 'session' || mode === 'show') {
     const client = context.resolveClient();
     if (isProblem(client)) return client;
-    if (mode === 'show') return report({ ...changes, ...state.options, ...client.options }, '');
+    if (mode === 'show')
+      return report({ ...changes, ...impliedDefaults(state.system, state.options), ...state.options, ...client.options }, '');
     client.options = { ...client.options, ...changes };
     return report(changes, ` for ${client.name}`);
   }
@@ -112,6 +113,12 @@ function runConfig(context: CommandContext, { mode, changes }: ConfigArgs): Comm
   if (mode === 'stage') return report(changes, ' after the next reload');
   const result = applySettings(context, staged);
   return isProblem(result) ? result : { ...result, showInFull: true };
+}
+
+function impliedDefaults({ options }: System, settings: Options): Options {
+  return Object.fromEntries(
+    options.flatMap(({ name, impliedDefault }) => (impliedDefault === undefined ? [] : [[name, impliedDefault(settings)]])),
+  );
 }
 
 function applySettings(context: CommandContext, changes: Options): CommandResult | Problem {

@@ -118,7 +118,9 @@ function renderGuarantees({ guarantees }: System): readonly Block[] {
 
 /** Lists the accepted forms of a real tool, and the flags that choose the node or set an option. */
 function renderTool({ programs, forms, flags = {}, ownVerbs }: Tool): readonly Block[] {
-  const lines = forms.filter(({ runs }) => runs !== undefined).map(({ typed }): Line => ['  ', styled(typed, 'command')]);
+  const lines = forms
+    .filter(({ runs, when }) => runs !== undefined && when === undefined)
+    .map(({ typed }): Line => ['  ', styled(typed, 'command')]);
   if (ownVerbs === true) lines.push(['  ', 'the operations above']);
   if (lines.length === 0) return [];
   const names = Object.entries(flags).flatMap(([name, meaning]) => (['ignored', 'unsupported'].includes(meaning) ? [] : [name]));

@@ -5,8 +5,11 @@ export type SqlStatement =
   | { readonly kind: 'delete'; readonly key: string }
   | { readonly kind: 'upsert'; readonly key: string; readonly value: string }
   | { readonly kind: 'add'; readonly key: string; readonly value: number }
-  /** If `expected` is null, the row must not exist. */
-  | { readonly kind: 'cas'; readonly key: string; readonly expected: string | null; readonly value: string };
+  /**
+   * If `expected` is null, the row must not exist. `plainInsert` marks a PostgreSQL INSERT without
+   * ON CONFLICT DO NOTHING.
+   */
+  | { readonly kind: 'cas'; readonly key: string; readonly expected: string | null; readonly value: string; readonly plainInsert?: true };
 
 /** A statement that reads or writes a single row. */
 export type RowStatement = Extract<SqlStatement, { readonly key: string }>;

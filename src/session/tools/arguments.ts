@@ -20,6 +20,7 @@ export function readArguments(tool: Tool, environment: readonly Word[], args: re
   const meanings = new Map(Object.entries(tool.flags ?? {}).flatMap(([names, to]) => names.split(' ').map((name) => [name, to] as const)));
   const harmless = tool.harmless?.split(' ') ?? [];
   const all = [...environment, ...args];
+  const given: (readonly [name: string, value?: string])[] = [];
   let flagsEnded = false;
   for (let i = 0; i < all.length; i++) {
     const word = all[i] as Word;
@@ -27,7 +28,8 @@ export function readArguments(tool: Tool, environment: readonly Word[], args: re
       result.words.push(word);
       flagsEnded ||= tool.flagsFirst === true;
     } else if (word.text === '--') flagsEnded = true;
-    else if (!harmless.includes(word.text)) {
+    else if (harmless.includes(word.text)) given.push(splitFlag(word.text, meanings, tool));
+    else {
       const [name, attached] = splitFlag(word.text, meanings, tool);
       const meaning = meanings.get(name);
       if (meaning === undefined) {
@@ -37,8 +39,15 @@ export function readArguments(tool: Tool, environment: readonly Word[], args: re
       }
       const value = attached ?? all[++i]?.text;
       if (value === undefined) return new Problem(`${name} needs a value`, `write the value after ${name}`);
+      given.push([name, value]);
       applyFlag(result, name, meaning, value, harmless);
     }
+  }
+  const command = result.words.map(({ text }) => text).join(' ');
+  for (const [name, value] of given) {
+    const limit = tool.flagLimits?.[`${name}=${value}`] ?? tool.flagLimits?.[name];
+    if (limit?.command?.test(command) === false || limit?.value?.test(value ?? '') === false)
+      result.unsupported.push(value === undefined ? name : `${name}=${value}`);
   }
   return result;
 }

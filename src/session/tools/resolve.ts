@@ -2,7 +2,7 @@ import { isProblem, Problem } from '../../core/problem.ts';
 import { clipInput } from '../../core/text.ts';
 import { parseLine } from '../../lang/parse.ts';
 import { originalTextOf, type Statement, type WordToken } from '../../lang/statement.ts';
-import type { NodeState, System } from '../../systems/system.ts';
+import type { System, ToolTarget } from '../../systems/system.ts';
 import { inspectNode } from '../cluster-overview.ts';
 import type { ResolvedStatement } from '../command.ts';
 import type { SessionClient, SessionState } from '../state.ts';
@@ -41,6 +41,7 @@ export function resolveWithTools(
     sessionSettings: state.clients.get(client)?.options ?? {},
     isRunning: (name) => isRunning(state, name),
     hasSession: (name) => hasSession(state.clients.get(name)),
+    targetOf: (values, name) => describeTarget(state, values, name),
   };
   const source = written.slice(prefix.length).replace(TOOL_PROMPT, '').replace(AT_NODE, '');
   let translation = translateCommand(source, system, caller);
@@ -59,9 +60,18 @@ export function resolveWithTools(
   const parsed = parseLine((runner === undefined ? prefix : `${runner}@${node ?? homeName}: `) + command);
   const resolved = isProblem(parsed) ? parsed : resolve(placeAt(parsed[0] as Statement, typed));
   if (isProblem(resolved)) return new Problem(`${resolved.what} (read as: ${clipInput(command, 100)})`, resolved.remedy, typed.place);
-  const inspect = (name = ''): NodeState | undefined => (state.nodes.includes(name) ? inspectNode(state, state.nodeId(name)) : undefined);
-  const check = (): Problem | undefined => form.check?.({ settings: state.options, values: bindings, inspect });
+  const check = (): Problem | undefined => form.check?.(describeTarget(state, bindings, runner ?? client));
   return { ...resolved, written, tool: { typed, node, note: form.note, endpoints, check } };
+}
+
+function describeTarget(state: SessionState, values: ToolTarget['values'], client: string): ToolTarget {
+  return {
+    settings: state.options,
+    stagedSettings: state.stagedOptions,
+    inTransaction: state.clients.get(client)?.txn !== undefined,
+    values,
+    inspect: (name = '') => (state.nodes.includes(name) ? inspectNode(state, state.nodeId(name)) : undefined),
+  };
 }
 
 function hasSession(client: SessionClient | undefined): boolean {

@@ -1,7 +1,7 @@
 import { isProblem, Problem } from '../../core/problem.ts';
 import { clipInput } from '../../core/text.ts';
 import { formatValue } from '../../lang/format.ts';
-import type { Options, System, Tool, ToolForm } from '../../systems/system.ts';
+import type { Options, System, Tool, ToolForm, ToolTarget } from '../../systems/system.ts';
 import { findOptionSpec } from '../options.ts';
 import { parseAddress, readArguments, type ToolArguments } from './arguments.ts';
 import { type Bindings, fillToolForm, matchForm, splitToolWords, type Word } from './forms.ts';
@@ -23,6 +23,7 @@ export interface Caller {
   readonly isRunning: (node: string) => boolean;
   /** True if the client has an open transaction or settings of its own. */
   readonly hasSession: (client: string) => boolean;
+  readonly targetOf: (values: Bindings, client: string) => ToolTarget;
 }
 
 export interface Translation {
@@ -56,7 +57,7 @@ export function translateCommand(source: string, system: System, caller: Caller)
     if (tool.syntax === 'shell' && words.some(({ text, quoted }) => !quoted && /[=@|<>]/.test(text))) continue;
     const match = matchForm(tool, words, caller.settings);
     if (match === undefined) continue;
-    const result = applyForm(tool, match.form, match.bindings, [], caller);
+    const result = tool.checkQueries?.([source], true) ?? applyForm(tool, match.form, match.bindings, [], caller);
     const settings = { ...caller.settings, ...caller.sessionSettings };
     if (isProblem(result) || tool.defaultsAtPrompt !== true || Object.keys(tool.defaults ?? {}).some((option) => option in settings))
       return result;
@@ -192,7 +193,7 @@ function translateEndpointList(tool: Tool, args: ToolArguments, system: System, 
 
 /** Translates a call such as `cqlsh b -e "CONSISTENCY ALL; SELECT …"`. */
 function translateQueries(tool: Tool, args: ToolArguments, system: System, caller: Caller): Translation | Problem {
-  const refusal = tool.checkQueries?.(args.queries);
+  const refusal = tool.checkQueries?.(args.queries, false);
   if (refusal !== undefined) return refusal;
   const bindings = { ...args.bindings };
   for (const [i, text] of [...args.words.map((word) => word.text), bindings['database'] ?? ''].entries()) {
@@ -214,6 +215,8 @@ function translateQueries(tool: Tool, args: ToolArguments, system: System, calle
     return new Problem('this setting would end with the connection', `nearest equivalent: ${SESSION_SETTING}${settings.join(' ')}`);
   // A session setting affects only some operations: a read has no commit level.
   const verb = matchForm(tool, words, caller.settings)?.form.runs?.split(' ')[0] ?? '';
+  if (verb === 'config' && settings.length > 0)
+    return new Problem('a session setting is not simulated together with a server setting', 'give each its own call');
   const options = [
     ...args.options,
     ...settings.filter((setting) => findOptionSpec(system, setting.split('=')[0] ?? '', verb) !== undefined),
@@ -235,7 +238,7 @@ function splitQueries(source: string, { syntax }: Tool): readonly (readonly Word
   return queries.filter((query) => query.length > 0);
 }
 
-function applyForm(tool: Tool, form: ToolForm, given: Bindings, options: readonly string[], caller: Caller): Translation | Problem {
+function applyForm(tool: Tool, matched: ToolForm, given: Bindings, options: readonly string[], caller: Caller): Translation | Problem {
   const { host: address, hostPort, directory, source, ...values } = given;
   const misread = ['keyspace', 'database'].find((role) => caller.nodes.includes(values[role] ?? ''));
   if (misread !== undefined)
@@ -263,6 +266,8 @@ function applyForm(tool: Tool, form: ToolForm, given: Bindings, options: readonl
     if (isProblem(upstream)) return upstream;
     bindings['source'] = upstream.node;
   }
+  const variant = matched.variant?.(caller.targetOf(bindings, caller.client));
+  const form = variant === undefined ? matched : { ...matched, ...variant };
   if (form.runs === undefined)
     return new Problem(form.note ?? 'this command is not simulated', `nearest equivalent: ${fillToolForm(form.nearest ?? '', bindings)}`);
   const command = [fillToolForm(form.runs, bindings), ...options].join(' ');

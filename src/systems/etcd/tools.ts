@@ -1,5 +1,23 @@
-import { STATE_VIEW_NOTE } from '../helpers.ts';
-import type { Tool } from '../system.ts';
+import { Problem } from '../../core/problem.ts';
+import { roleOfTarget, STATE_VIEW_NOTE } from '../helpers.ts';
+import type { Tool, ToolTarget } from '../system.ts';
+
+function checkPeerUrls({ values: { name, peerUrls } }: ToolTarget): Problem | undefined {
+  if (peerUrls !== undefined) return undefined;
+  return new Problem(
+    'etcdctl member add is not simulated without --peer-urls, which it requires',
+    `nearest equivalent: member add ${name}`,
+  );
+}
+
+function checkStopped(target: ToolTarget): Problem | undefined {
+  const { node } = target.values;
+  if (roleOfTarget(target) === 'down') return undefined;
+  return new Problem(
+    `a second etcd on ${node} is not simulated`,
+    `stop the first with crash ${node}; nearest equivalent: restart ${node} force-new-cluster=true`,
+  );
+}
 
 export const tools: readonly Tool[] = [
   {
@@ -11,10 +29,22 @@ export const tools: readonly Tool[] = [
       '--endpoints ETCDCTL_ENDPOINTS': 'host',
       '--consistency': 'level=<value>',
       '--command-timeout': 'timeout=<value>',
-      '--cacert --cert --key --user --password --peer-urls ETCDCTL_CACERT ETCDCTL_CERT ETCDCTL_KEY': 'ignored',
+      '--peer-urls': 'peerUrls',
+      '--cacert --cert --key --user --password ETCDCTL_CACERT ETCDCTL_CERT ETCDCTL_KEY': 'ignored',
       '-w --write-out ETCDCTL_API --lease --rev --limit --dial-timeout': 'unsupported',
     },
     harmless: 'ETCDCTL_API=3 --print-value-only --insecure-skip-tls-verify -w=table -w=simple --write-out=table --write-out=simple',
+    flagLimits: {
+      '--consistency': { command: /^get /, value: /^[ls]$/ },
+      // A timeout of zero expires at once, whereas ours would never expire.
+      '--command-timeout': { value: /^(?=.*[1-9])[\d.]+(?:[uµm]?s|m|h)$/ },
+      '--print-value-only': { command: /^get / },
+      '--peer-urls': { command: /^member /, value: /^https?:\/\// },
+      '-w=table': { command: /^(?:member list|endpoint)/ },
+      '--write-out=table': { command: /^(?:member list|endpoint)/ },
+    },
+    defaults: { level: 'linearizable', timeout: '5s' },
+    staysLocal: (_settings, isNodeRunning) => !isNodeRunning,
     flagRemedies: { '--lease': 'nearest equivalent: set x v ttl=10s' },
     otherwise: 'set, read, delete, cas, member, show',
     forms: [
@@ -29,8 +59,8 @@ export const tools: readonly Tool[] = [
       { typed: 'endpoint status', runs: 'state <running>', note: STATE_VIEW_NOTE },
       { typed: 'endpoint status|health --cluster', runs: 'show', note: STATE_VIEW_NOTE },
       { typed: 'member list', runs: 'show', note: STATE_VIEW_NOTE },
-      { typed: 'member add <name>', runs: 'member add <name> @<host>' },
-      { typed: 'member remove <name>', runs: 'member remove <name> @<host>' },
+      { typed: 'member add <name>', runs: 'member add <name> @<host>', note: 'This also starts the new member.', check: checkPeerUrls },
+      { typed: 'member remove <name>', runs: 'member remove <name> @<host>', note: "The name stands for the member's hexadecimal ID." },
       { typed: 'member ...', nearest: 'member add d, or member remove c', note: 'members are voters, identified by name' },
       { typed: 'get|watch <key> ...', nearest: 'read <key> @<host>', note: 'ranges and watches are not simulated' },
       { typed: 'del <key> ...', nearest: 'delete <key> @<host>', note: 'ranges are not simulated' },
@@ -48,7 +78,7 @@ export const tools: readonly Tool[] = [
     syntax: 'shell',
     flags: { '--name': 'host', '--data-dir': 'directory' },
     otherwise: 'restart a, use etcd',
-    forms: [{ typed: '--force-new-cluster', runs: 'restart <node> force-new-cluster=true' }],
+    forms: [{ typed: '--force-new-cluster', runs: 'restart <node> force-new-cluster=true', check: checkStopped }],
   },
   {
     programs: ['etcdutl'],

@@ -26,7 +26,13 @@ function requestBuilder(parse: (call: OperationCall) => SqlStatement | AdminComm
     const timeoutUs = parseTimeoutOption(options);
     if (isProblem(timeoutUs)) return timeoutUs;
     const level = (options['synchronous_commit'] ?? 'on') as SynchronousCommitLevel;
-    return { command, level, isolation: (options['isolation'] ?? 'read-committed') as IsolationLevel, timeoutUs };
+    const isPlainInsert = command.kind === 'cas' && command.expected === null && options['on_conflict'] === 'error';
+    return {
+      command: isPlainInsert ? { ...command, plainInsert: true } : command,
+      level,
+      isolation: (options['isolation'] ?? 'read-committed') as IsolationLevel,
+      timeoutUs,
+    };
   };
 }
 

@@ -57,6 +57,12 @@ export const options: readonly OptionSpec[] = [
     default: '60s',
     help: 'time after which an unresponsive replication connection is closed; 0s disables the timeout',
   },
+  {
+    name: 'on_conflict',
+    on: ['cas'],
+    values: ['nothing', 'error'],
+    help: 'if cas expects none but the row exists: do nothing (the default), or raise an error that aborts the transaction, like a plain INSERT',
+  },
   isolationOption,
   timeoutOption,
 ];

@@ -28,12 +28,12 @@ function requestFor(buildCommand: (call: OperationCall, config: RedisConfig) => 
         `ERR ${call.verb.toUpperCase()} not allowed in cluster mode.`,
         'failover is automatic while most masters are up; to promote a replica without a vote, type failover @d takeover=true',
       );
-    const isReplicaOf = command.kind === 'replicaof';
+    const isDirect = command.kind === 'replicaof' || call.options['direct'] === 'true';
     return {
       query: waits ? { ...command, wait: { replicas: Number(call.options['wait']), timeoutUs } } : command,
       // With WAIT, the server enforces the timeout instead of the client.
       timeoutUs: waits ? 0 : timeoutUs,
-      directory: cluster ? 'redis' : sentinel && !isReplicaOf ? 'sentinel' : undefined,
+      directory: cluster ? 'redis' : sentinel && !isDirect ? 'sentinel' : undefined,
     };
   };
 }

@@ -33,12 +33,14 @@ export const options: readonly OptionSpec[] = [
     name: 'appendonly',
     on: ['use', 'config'],
     values: 'boolean',
+    impliedDefault: (settings) => String(settings['appendfsync'] !== undefined),
     help: 'log every write to the append-only file so that it can survive a restart (off unless appendfsync= is set)',
   },
   {
     name: 'appendfsync',
     on: ['use', 'config'],
     values: ['everysec', 'always', 'no'],
+    impliedDefault: () => 'everysec',
     help: 'when to fsync the append-only file: every second (everysec), before each reply (always) or when the operating system decides (no)',
   },
   {
@@ -97,6 +99,12 @@ export const options: readonly OptionSpec[] = [
     on: ['failover'],
     values: 'boolean',
     help: "in a Redis Cluster, the replica named with @ takes its master's hash slots without a vote (CLUSTER FAILOVER TAKEOVER)",
+  },
+  {
+    name: 'direct',
+    on: ['failover'],
+    values: 'boolean',
+    help: 'send FAILOVER to the server even if there are Sentinels, which are not told about it',
   },
   {
     name: 'timeout',

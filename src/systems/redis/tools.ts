@@ -1,5 +1,42 @@
-import { CLUSTER_WIDE_NOTE, STATE_VIEW_NOTE } from '../helpers.ts';
-import type { Tool } from '../system.ts';
+import { Problem } from '../../core/problem.ts';
+import { clipInput } from '../../core/text.ts';
+import { CLUSTER_WIDE_NOTE, checkRealSetting, STATE_VIEW_NOTE } from '../helpers.ts';
+import type { Tool, ToolTarget } from '../system.ts';
+
+const SENTINEL_PORT = 26379;
+const MASTER_NAME = 'mymaster';
+const COUNT = /^(?:0|[1-9]\d*)$/;
+const POSITIVE = /^[1-9]\d*$/;
+
+const SERVER_SETTINGS = {
+  'min-replicas-to-write': COUNT,
+  'min-slaves-to-write': COUNT,
+  'min-replicas-max-lag': COUNT,
+  'min-slaves-max-lag': COUNT,
+  appendonly: /^(?:yes|no)$/i,
+  appendfsync: /./,
+  'cluster-node-timeout': COUNT,
+  'cluster-replica-validity-factor': COUNT,
+  'cluster-slave-validity-factor': COUNT,
+};
+const SENTINEL_SETTINGS = { quorum: POSITIVE, 'down-after-milliseconds': POSITIVE, 'failover-timeout': POSITIVE };
+
+function checkSentinel({ settings, values: { master = '' } }: ToolTarget): Problem | undefined {
+  if (settings['sentinel'] !== 'true')
+    return new Problem('SENTINEL is not simulated without Sentinels', 'start with use redis sentinel=true, or type failover or config');
+  if (master === MASTER_NAME) return undefined;
+  return new Problem(`a master named "${clipInput(master)}" is not simulated`, `the Sentinels monitor only ${MASTER_NAME}`);
+}
+
+function checkCluster({ settings }: ToolTarget): Problem | undefined {
+  if (settings['cluster-enabled'] === 'true') return undefined;
+  return new Problem('CLUSTER is not simulated without a Redis Cluster', 'start with use redis cluster-enabled=yes nodes=6, or type show');
+}
+
+function checkIncrement({ values: { value, n } }: ToolTarget): Problem | undefined {
+  if (/^(?:0|-?[1-9]\d*)$/.test(value ?? n ?? '')) return undefined;
+  return new Problem('this number is not simulated, because Redis does not accept it', 'leave out a plus sign or leading zeros');
+}
 
 export const tools: readonly Tool[] = [
   {
@@ -7,14 +44,18 @@ export const tools: readonly Tool[] = [
     syntax: 'shell',
     interactive: true,
     flagsFirst: true,
-    ports: [6379, 26379],
+    ports: [6379, SENTINEL_PORT],
     precedes: /(?:^|: *)replicaof +(?:no +one|\S+ +\d+)(?: +@\S+)?$/i,
     flags: {
-      '-h -u': 'host',
+      '-h': 'hostName',
+      '-u': 'host',
       '-p': 'hostPort',
       '-a --user --pass --cacert --cert --key REDISCLI_AUTH': 'ignored',
       '-n -r -i -t': 'unsupported',
     },
+    flagLimits: { '-u': { value: /^rediss?:\/\// } },
+    defaults: { wait: '0' },
+    staysLocal: (settings) => settings['sentinel'] === 'true' || settings['cluster-enabled'] === 'true',
     redirects: { flag: '-c', setting: 'cluster-enabled' },
     harmless: '-c -n=0 --raw --no-raw --tls --no-auth-warning',
     otherwise: 'set, read, delete, add, replicaof, failover, config, state',
@@ -24,20 +65,50 @@ export const tools: readonly Tool[] = [
       { typed: 'DEL|UNLINK <key>', runs: 'delete <key> @<host>' },
       { typed: 'INCR <key>', runs: 'add <key> 1 @<host>' },
       { typed: 'DECR <key>', runs: 'add <key> -1 @<host>' },
-      { typed: 'INCRBY <key> <value>', runs: 'add <key> <value> @<host>' },
-      { typed: 'DECRBY <key> <n>', runs: 'add <key> -<n> @<host>' },
+      { typed: 'INCRBY <key> <value>', runs: 'add <key> <value> @<host>', check: checkIncrement },
+      { typed: 'DECRBY <key> <n>', runs: 'add <key> -<n> @<host>', check: checkIncrement },
       { typed: 'REPLICAOF|SLAVEOF NO ONE', runs: 'replicaof <node> no one' },
       { typed: 'REPLICAOF|SLAVEOF <source> <port>', runs: 'replicaof <node> <source>' },
+      { typed: 'FAILOVER', when: (settings) => settings['sentinel'] === 'true', runs: 'failover @<node> direct=true' },
       { typed: 'FAILOVER', runs: 'failover @<host>' },
-      { typed: 'SENTINEL FAILOVER <master>', port: 26379, runs: 'failover @<host>', note: 'Without sentinel=true, this runs FAILOVER.' },
+      { typed: 'SENTINEL FAILOVER <master>', port: SENTINEL_PORT, runs: 'failover @<host>', check: checkSentinel },
       { typed: 'CLUSTER FAILOVER TAKEOVER', runs: 'failover @<node> takeover=true' },
-      { typed: 'CONFIG SET <name> <setting>', runs: 'config <name>=<setting>', note: CLUSTER_WIDE_NOTE },
-      { typed: 'SENTINEL SET <master> <name> <setting>', runs: 'config <name>=<setting>', note: CLUSTER_WIDE_NOTE },
-      { typed: 'CONFIG GET <name>', runs: 'config show <name>' },
-      { typed: 'INFO|ROLE [replication]', runs: 'state <node>', note: STATE_VIEW_NOTE },
-      { typed: 'CLUSTER INFO|NODES', runs: 'state <node>', note: STATE_VIEW_NOTE },
-      { typed: 'SENTINEL get-master-addr-by-name <master>', runs: 'state <node>', note: STATE_VIEW_NOTE },
-      { typed: 'DEBUG SLEEP <n>', runs: 'pause <node> <n>s', note: 'This pauses every process on the node.' },
+      {
+        // Unlike ours, the real setting does not turn the append-only file on.
+        typed: 'CONFIG SET appendfsync <setting>',
+        when: (settings) => (settings['appendonly'] ?? settings['appendfsync']) === undefined,
+        runs: 'config appendfsync=<setting> appendonly=no',
+        note: CLUSTER_WIDE_NOTE,
+      },
+      {
+        typed: 'CONFIG SET <name> <setting>',
+        runs: 'config <name>=<setting>',
+        note: CLUSTER_WIDE_NOTE,
+        check: (target) => checkRealSetting(SERVER_SETTINGS, target),
+      },
+      {
+        typed: 'SENTINEL SET <master> <name> <setting>',
+        port: SENTINEL_PORT,
+        runs: 'config <name>=<setting>',
+        note: CLUSTER_WIDE_NOTE,
+        check: (target) => checkSentinel(target) ?? checkRealSetting(SENTINEL_SETTINGS, target),
+      },
+      { typed: 'CONFIG GET <name>', runs: 'config show <name>', check: (target) => checkRealSetting(SERVER_SETTINGS, target) },
+      { typed: 'INFO [replication]', runs: 'state <node>', note: STATE_VIEW_NOTE },
+      { typed: 'ROLE', runs: 'state <node>', note: STATE_VIEW_NOTE },
+      { typed: 'CLUSTER INFO|NODES', runs: 'state <node>', note: STATE_VIEW_NOTE, check: checkCluster },
+      {
+        typed: 'SENTINEL get-master-addr-by-name <master>',
+        port: SENTINEL_PORT,
+        runs: 'state <node>',
+        note: STATE_VIEW_NOTE,
+        check: checkSentinel,
+      },
+      {
+        typed: 'DEBUG SLEEP <n>',
+        runs: 'pause <node> <n>s',
+        note: 'This pauses every process on the node. A real server needs enable-debug-command.',
+      },
       {
         typed: 'CLUSTER FAILOVER ...',
         nearest: 'failover @<node> takeover=true',
@@ -58,7 +129,7 @@ export const tools: readonly Tool[] = [
       { typed: 'CONFIG GET|SET|REWRITE ...', nearest: 'config NAME=VALUE, or config to list the settings' },
       { typed: 'FLUSHALL|FLUSHDB ...', nearest: 'reset' },
       { typed: 'MULTI|EXEC|WATCH|EVAL ...', nearest: 'add x 1, which is atomic' },
-      { typed: 'PING|KEYS|SCAN|DBSIZE|INFO|CLUSTER|SENTINEL ...', nearest: 'state <node>' },
+      { typed: 'PING|KEYS|SCAN|DBSIZE|INFO|ROLE|CLUSTER|SENTINEL ...', nearest: 'state <node>' },
     ],
   },
 ];

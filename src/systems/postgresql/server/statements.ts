@@ -127,6 +127,17 @@ function failSerialization(env: PgEnv, state: PgState, effects: PgEffects, txn: 
   failTransaction(env, state, effects, txn, call, SERIALIZATION_ERROR);
 }
 
+/** The unique index reports a duplicate at every level, unless SSI objects first (_bt_check_unique). */
+function failDuplicateKey(env: PgEnv, state: PgState, effects: PgEffects, txn: Txn, call: OpId, key: string, found: string | number): void {
+  if (txn.isolation === 'serializable' && checkWriteConflicts(state.ssi, txn.id, key) !== undefined) {
+    failSerialization(env, state, effects, txn, call);
+    return;
+  }
+  effects.because?.(sqlRules.unmatched, { key, found });
+  const error = `ERROR:  duplicate key value violates unique constraint "kv_pkey"  DETAIL:  Key (k)=(${key}) already exists.`;
+  failTransaction(env, state, effects, txn, call, error);
+}
+
 /**
  * Executes a write that holds its row lock, rechecking the row against commits made while it
  * waited.
@@ -143,13 +154,17 @@ function writeWithLock(
   const { kind, key } = statement;
   const isInsert = commandOf(statement) === 'INSERT';
   const newest = latestRowVersion(state.rows, key).value;
+  const ownWrite = txn.writes.get(key);
+  const current = ownWrite === undefined ? newest : ownWrite;
+  if (statement.kind === 'cas' && statement.plainInsert === true && current !== null) {
+    failDuplicateKey(env, state, effects, txn, call, key, current);
+    return;
+  }
   // An INSERT does not conflict with a concurrent deletion of the row.
   if (hasConcurrentUpdate(state, txn, key) && !(isInsert && newest === null)) {
     failConcurrentUpdate(env, state, effects, txn, call, key);
     return;
   }
-  const ownWrite = txn.writes.get(key);
-  const current = ownWrite === undefined ? newest : ownWrite;
   const noMatch = resultIfNoMatch(effects, statement, current);
   if (noMatch !== undefined) {
     // An UPDATE keeps its lock on a rechecked row; an INSERT that does nothing holds no lock.
