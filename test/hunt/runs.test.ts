@@ -176,6 +176,7 @@ describe('shrinking', () => {
       'set y v9',
       'crash c',
       'restart c',
+      'wait 200ms',
       'partition c',
       'ann: read y',
       'set x v1 @b',
