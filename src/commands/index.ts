@@ -21,6 +21,7 @@ import {
   restartCommand,
   resumeCommand,
   slowCommand,
+  wipeCommand,
 } from './faults/node.ts';
 import { glossaryCommand } from './help/glossary.ts';
 import { helpCommand, optionsCommand, systemsCommand } from './help/help.ts';
@@ -47,6 +48,7 @@ const COMMANDS: readonly Command[] = [
   healCommand,
   crashCommand,
   powerlossCommand,
+  wipeCommand,
   restartCommand,
   pauseCommand,
   resumeCommand,

@@ -56,7 +56,7 @@ const LINKS = [
 const BY_COMMAND: readonly (readonly [command: RegExp, spellings: readonly SyntaxRewriteRule[]])[] = [
   [/^(?:cut|disconnect|heal|connect|delay|loss) /i, [...LINKS, ...NAMES, ...QUANTITIES]],
   [/^partition /i, [...SIDES, ...SETS, ...NAMES]],
-  [/^(?:crash|powerloss|restart|pause|resume|expect +(?:not +)?leader) /i, [...SETS, ...NAMES, ...QUANTITIES]],
+  [/^(?:crash|powerloss|wipe|restart|pause|resume|expect +(?:not +)?leader) /i, [...SETS, ...NAMES, ...QUANTITIES]],
   [/^(?:wait|slow|skew|drift|check|config|hunt(?! +expect)) /i, [...NAMES, ...QUANTITIES]],
   [/^rewind /i, [spelling(raw`(?<= )t +(?=\d)`, ''), ...QUANTITIES]],
   [/^(?:use|compare|pacelc|history|state|log|member|as|fork|switch) /i, NAMES],

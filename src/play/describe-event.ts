@@ -173,6 +173,8 @@ function describeQuorum(trace: Trace, row: number): EventDescription | undefined
 const FAULT_PREDICATES: Readonly<Partial<Record<TracedFault['what'], string>>> = {
   crash: 'crashed',
   'power loss': 'lost power',
+  wipe: 'went down and lost everything on disk',
+  'refused start': 'tried to start',
   restart: 'restarted',
   pause: 'paused',
   resume: 'resumed',

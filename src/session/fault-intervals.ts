@@ -1,5 +1,6 @@
 import type { FaultBand } from '../view/diagram/timeline.ts';
 import type { CommandContext, TimelineEntry } from './command.ts';
+import type { SessionState } from './state.ts';
 
 /** For each fault command, the commands that can end the fault. */
 const ENDED_BY: Readonly<Record<string, readonly string[]>> = {
@@ -10,14 +11,14 @@ const ENDED_BY: Readonly<Record<string, readonly string[]>> = {
   crash: ['restart'],
   powerloss: ['restart'],
   // A later `pause` of the same node replaces the earlier one and its duration.
-  pause: ['resume', 'pause', 'restart', 'crash', 'powerloss'],
+  pause: ['resume', 'pause', 'restart', 'crash', 'powerloss', 'wipe'],
 };
 
 /** The start and end time of every fault on the current timeline. */
-export function faultIntervalsOf(session: Pick<CommandContext['session'], 'path' | 'commandTexts'>): readonly FaultBand[] {
+export function faultIntervalsOf(session: Pick<CommandContext['session'], 'path' | 'commandTexts' | 'state'>): readonly FaultBand[] {
   const path = session.path();
   return path.flatMap((entry, i) => {
-    const endingVerbs = ENDED_BY[entry.statement.verb];
+    const endingVerbs = entry.statement.verb === 'wipe' ? verbsEndingWipe(session.state, entry) : ENDED_BY[entry.statement.verb];
     if (endingVerbs === undefined) return [];
     const after = path.slice(i + 1).filter((later) => endingVerbs.includes(later.statement.verb));
     const end = endingVerbs.includes('heal') ? after.find((later) => endsFault(later, entry)) : lastRecovery(after, entry);
@@ -30,6 +31,12 @@ export function faultIntervalsOf(session: Pick<CommandContext['session'], 'path'
       },
     ];
   });
+}
+
+/** A server may refuse to start after a wipe, in which case `restart` does not end the fault. */
+function verbsEndingWipe({ world, system }: SessionState, wipe: TimelineEntry): readonly string[] {
+  if (world.machines.some(({ up, isWiped, diskLostBy }) => diskLostBy === wipe.n && isWiped && !up)) return [];
+  return [system.diskLoss?.backupFailure === undefined ? 'restart' : 'follow'];
 }
 
 /** When a timed pause ended, or infinity for a fault that has not expired by `nowUs`. */
@@ -52,7 +59,8 @@ const nodeNamesOf = (entry: TimelineEntry): readonly string[] =>
 function lastRecovery(recoveries: readonly TimelineEntry[], fault: TimelineEntry): TimelineEntry | undefined {
   const down = new Set(nodeNamesOf(fault));
   for (const recovery of recoveries) {
-    const names = nodeNamesOf(recovery);
+    // `follow a b` starts only a.
+    const names = nodeNamesOf(recovery).slice(0, recovery.statement.verb === 'follow' ? 1 : undefined);
     // A bare `restart` starts only the nodes that are down, and leaves paused ones paused.
     if (names.length === 0 && recovery.statement.verb === 'restart' && fault.statement.verb === 'pause') continue;
     for (const name of names) down.delete(name);

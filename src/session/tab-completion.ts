@@ -79,6 +79,7 @@ function argumentCandidates(session: SessionInternals, verb: string, typed: stri
     case 'crash':
     case 'restart':
     case 'powerloss':
+    case 'wipe':
     case 'pause':
     case 'resume':
     case 'delay':

@@ -25,6 +25,8 @@ export class Disk<R> implements Copyable {
   generation: number;
   /** Something was written since the last flush began. */
   dirty = false;
+  /** The command that emptied this disk, or 0 once the server has created its data files again. */
+  wipedBy = 0;
   /**
    * The versions of each named file: the durable one first, then unflushed ones. Allocated on first
    * use.
@@ -127,10 +129,31 @@ export class Disk<R> implements Copyable {
     });
   }
 
+  /** Returns an empty replacement for this disk, which has only the named files. */
+  wiped(command: number, keptFiles: readonly string[]): Disk<R> {
+    const empty = new Disk<R>();
+    empty.wipedBy = command;
+    for (const name of keptFiles) {
+      const content = this.read(name);
+      if (content !== undefined) empty.save(name, content);
+    }
+    return empty.backup();
+  }
+
+  /** Returns a copy in which everything is durable. */
+  backup(): Disk<R> {
+    const clone = this.copy();
+    clone.abortFlushes();
+    clone.beginFlush();
+    clone.endFlush(clone.length, clone.generation);
+    return clone;
+  }
+
   copy(): this {
     const clone = new Disk(this.log.copy(), this.durable, this.generation);
     if (this.files !== undefined) clone.files = new Map(this.files);
     clone.dirty = this.dirty;
+    clone.wipedBy = this.wipedBy;
     clone.begun = this.begun;
     clone.done = this.done;
     return clone as this;

@@ -50,6 +50,7 @@ export class Machine {
   slowBy = 0;
   slowDiskBy = 0;
   clockBy = 0;
+  diskLostBy = 0;
   /** Events that arrived while the machine was paused, in order. */
   inbox: SimEvent[] = [];
   /**
@@ -75,6 +76,11 @@ export class Machine {
   /** True if any process other than an exit hook is up, even if paused. */
   get up(): boolean {
     return this.processes.some((process) => process.up && process.kind.spec.exitHookOf === undefined);
+  }
+
+  /** True from the loss of a disk until its server has data files again. */
+  get isWiped(): boolean {
+    return this.processes.some(({ disk }) => disk.wipedBy > 0);
   }
 
   /** Returns the named process, which must exist. */

@@ -137,6 +137,10 @@ export class HandlerContext implements Env<unknown, unknown>, Effects<unknown> {
     return this.world.kindNamed(process).peers;
   }
 
+  diskLostBy(machine?: MachineId): number {
+    return Math.max(...this.world.machines.map(({ self, diskLostBy }) => ((machine ?? self) === self ? diskLostBy : 0)));
+  }
+
   connected(peer: MachineId): boolean {
     const { machines, network } = this.world;
     const machine = assertDefined(machines[peer], 'peers are machines');

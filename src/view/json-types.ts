@@ -141,7 +141,7 @@ export interface ClusterState {
 /** One node of a `ClusterState`. */
 export interface ClusterNode {
   readonly name: string;
-  readonly condition: 'up' | 'crashed' | 'powered off' | 'removed' | 'paused';
+  readonly condition: 'up' | 'crashed' | 'powered off' | 'wiped' | 'removed' | 'paused';
   /** The role in the system's own terms, such as `follower` or `standby`. */
   readonly role: string;
   /** Whether the node considers itself a leader. During a partition, several may. */

@@ -206,7 +206,7 @@ export interface CutLink {
 
 export interface NodeOverview {
   readonly name: string;
-  readonly condition: 'up' | 'crashed' | 'powered off' | 'removed' | 'paused';
+  readonly condition: 'up' | 'crashed' | 'powered off' | 'wiped' | 'removed' | 'paused';
   readonly role: string;
   readonly leads: boolean;
   /** The term or epoch in which the node is leader. */
@@ -245,7 +245,7 @@ export interface Pod {
   readonly status: 'starting' | 'running' | 'terminating';
 }
 
-/** True if the node has crashed, lost power or been removed. */
+/** True if the node has crashed, lost its power or disk, or been removed. */
 export function isDown({ condition }: NodeOverview): boolean {
   return condition !== 'up' && condition !== 'paused';
 }

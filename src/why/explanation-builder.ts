@@ -24,6 +24,7 @@ const FAULT_EFFECTS: Readonly<Record<string, BlamedFault['why']>> = {
   delay: 'delay',
   crash: 'down',
   powerloss: 'off',
+  wipe: 'down',
   pause: 'paused',
   slow: 'slow',
   'slow disk': 'slow disk',
@@ -226,7 +227,7 @@ export class ExplanationBuilder {
    */
   pausedBy(proc: MachineId, row = this.index.lastRow): InjectedFault | undefined {
     const last = this.injectedFaults.findLast(
-      (f) => f.row <= row && f.nodes.includes(proc) && ['pause', 'resume', 'crash', 'powerloss', 'restart'].includes(f.verb),
+      (f) => f.row <= row && f.nodes.includes(proc) && ['pause', 'resume', 'crash', 'powerloss', 'wipe', 'restart'].includes(f.verb),
     );
     if (last?.verb !== 'pause') return undefined;
     const { kind, machine: machineOfRow, atUs } = this.index.trace;
@@ -282,14 +283,14 @@ export class ExplanationBuilder {
     return last === undefined || clearsFault(last.text) ? undefined : last;
   }
 
-  /** A machine's last crash or power loss between two rows, if any. */
+  /** A machine's last crash, power loss or wipe between two rows, if any. */
   findOutage(proc: MachineId, after: number, before = this.index.lastRow): InjectedFault | undefined {
     return this.injectedFaults.findLast(
-      (f) => f.row > after && f.row <= before && f.nodes.includes(proc) && (f.verb === 'crash' || f.verb === 'powerloss'),
+      (f) => f.row > after && f.row <= before && f.nodes.includes(proc) && ['crash', 'powerloss', 'wipe'].includes(f.verb),
     );
   }
 
-  /** The machine's last crash or power loss, unless it has restarted since. */
+  /** The machine's last outage, unless it has restarted since. */
   downBy(proc: MachineId, at = this.index.lastRow): InjectedFault | undefined {
     const outage = this.findOutage(proc, -1, at);
     const since = outage === undefined ? [] : this.injectedFaults.slice(this.injectedFaults.indexOf(outage));

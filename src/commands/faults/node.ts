@@ -18,16 +18,19 @@ import {
   setDiskLatency,
   setClockSkew as skewNode,
   setProcessingDelay as slowNode,
+  wipeMachine,
 } from '../../sim/faults.ts';
 import type { RestartFlags } from '../../sim/process.ts';
 import type { World } from '../../sim/world.ts';
+import type { DiskLoss, StartFailure } from '../../systems/system.ts';
 import { textBlock } from '../../view/block.ts';
 import type { CommandWording } from '../../view/operation-result.ts';
 import { readNameList, rejectExtraArguments, resolveNodes, resolveNodesOrClients } from '../arguments.ts';
+import { refuseStart, reportRefusals } from './disk-loss.ts';
 import { stoppedWording } from './wording.ts';
 
-// Fault commands for machines and processes: crashes, power loss, pauses, slowdowns and clock
-// errors.
+// Fault commands for machines and processes: crashes, power loss, disk loss, pauses, slowdowns and
+// clock errors.
 
 function nodeListParser(example: string, emptyList: 'refused' | 'allowed'): (statement: Statement) => readonly WordToken[] | Problem {
   return (statement) => {
@@ -166,15 +169,25 @@ function defineNodeFault(spec: NodeFaultSpec): Command<FaultTargets> {
       );
       if (problem !== undefined)
         return processName === undefined ? problem : new Problem(`${processName} on ${problem.what}`, problem.remedy, problem.at);
-      for (const machineId of machineIds) spec.apply(world, machineId, context.n, processName, options && { command: context.n, options });
+      const refusals: StartFailure[] = [];
+      const applied: MachineId[] = [];
+      for (const machineId of machineIds) {
+        const refusal = verb === 'restart' ? refuseStart(context, machineOf(context, machineId), options ?? {}) : undefined;
+        if (refusal === undefined) {
+          spec.apply(world, machineId, context.n, processName, options && { command: context.n, options });
+          applied.push(machineId);
+        } else refusals.push(refusal);
+      }
+      if (applied.length + crashedProcesses.length === 0) return reportRefusals([], refusals);
       for (const { self, kind } of crashedProcesses) spec.apply(world, self, context.n, kind.spec.name);
       if (spec.after !== undefined) yield* spec.after(context);
-      const machines = machineIds.map((machineId) => context.state.name(machineId)).join(' ');
+      const machines = applied.map((machineId) => context.state.name(machineId)).join(' ');
       const targets = [
         processName === undefined ? machines : `${processName} on ${machines}`,
         ...crashedProcesses.map(({ self, kind }) => `${kind.spec.name} on ${context.state.name(self)}`),
       ];
-      return { blocks: [textBlock([`${targets.filter((name) => name !== '').join(', ')} ${spec.resultText}`])] };
+      const report = textBlock([`${targets.filter((name) => name !== '').join(', ')} ${spec.resultText}`]);
+      return refusals.length === 0 ? { blocks: [report] } : reportRefusals([report], refusals);
     },
   };
 }
@@ -202,6 +215,45 @@ export const powerlossCommand = defineNodeFault({
   apply: powerOffMachine,
   resultText: 'down (power lost)',
 });
+
+interface WipeArgs {
+  readonly words: readonly WordToken[];
+  readonly diskLoss: DiskLoss;
+}
+
+export const wipeCommand: Command<WipeArgs> = {
+  verb: 'wipe',
+  wording: stoppedWording('wiped'),
+  usage: ['wipe a', 'wipe a b'],
+  help: 'kill a node and lose its disk: its data directory is empty, but its configuration survives. `restart` shows what the server does then. For etcd, ZooKeeper, PostgreSQL and Redis',
+  example: 'wipe a',
+  group: 'faults',
+  changes: 'world',
+  parse(statement, { system: { diskLoss, title } }) {
+    if (diskLoss === undefined)
+      return new Problem(
+        `the loss of a disk is not modelled for ${title}`,
+        'wipe works on etcd, zookeeper, postgresql and redis; powerloss loses only unflushed writes',
+        statement.verbAt,
+      );
+    const words = nodeListParser('wipe a', 'refused')(statement);
+    return isProblem(words) ? words : { words, diskLoss };
+  },
+  run: synchronousCommand((context: CommandContext, { words, diskLoss }) => {
+    const { world } = context.state;
+    const machineIds = diskLoss.validate?.(world.config as object) ?? resolveNodes(context, words);
+    if (isProblem(machineIds)) return machineIds;
+    const problem = validateTargets(context, words, machineIds, (node) => {
+      if (node.removed) return 'has been permanently removed from the cluster';
+      if (!world.runsHere(node.process(diskLoss.process)))
+        return `does not run ${diskLoss.process}, so the loss of its disk is not modelled`;
+      return node.isWiped && !node.up ? 'has already lost its disk' : undefined;
+    });
+    if (problem !== undefined) return problem;
+    for (const machineId of machineIds) wipeMachine(world, machineId, context.n, diskLoss.process, diskLoss.keptFiles ?? []);
+    return reportNodes(context, machineIds, 'down (disk lost)');
+  }),
+};
 
 export const restartCommand = defineNodeFault({
   verb: 'restart',

@@ -11,6 +11,7 @@ import { parseSystemOptions } from '../../session/options.ts';
 import { restartMachine } from '../../sim/faults.ts';
 import type { OperationCall, OperationSpec, Options, System } from '../../systems/index.ts';
 import { textBlock } from '../../view/block.ts';
+import { refuseBackup, startFromBackup } from '../faults/disk-loss.ts';
 import { findOperationBlocker } from './blocked-operations.ts';
 
 /**
@@ -113,14 +114,19 @@ function* runOperation(context: CommandContext, args: OperationArgs): Generator<
       : resolvedCall;
   const request = args.spec.buildRequest(call, context.state.world.config as object);
   if (isProblem(request)) return request.withSpan(context.statement.place);
+  // An administrative command runs on the node that it names.
+  const target = pinned ?? (call.kind === 'admin' ? call.nodes?.[0] : undefined);
+  const { machines } = context.state.world;
+  const machine = args.spec.startsNode === true && target !== undefined ? machines[target] : undefined;
+  const source = machine && machines.find(({ self }) => self === call.nodes?.[1]);
+  const refusal = machine && refuseBackup(context.state, machine, source?.self);
+  if (refusal !== undefined) return refusal.withSpan(context.statement.place);
   // This must be the last validation: it creates or moves the client, and a rejected command is
   // never replayed.
   const client = context.resolveClient();
   if (isProblem(client)) return client;
-  // An administrative command runs on the node that it names.
-  const target = pinned ?? (call.kind === 'admin' ? call.nodes?.[0] : undefined);
-  const machine = args.spec.startsNode === true && target !== undefined ? context.state.world.machines[target] : undefined;
-  if (machine?.power === true && !machine.up)
+  if (machine?.isWiped === true && source !== undefined) startFromBackup(context.state, machine, source, context.n);
+  else if (machine?.power === true && !machine.up)
     restartMachine(context.state.world, machine.self, context.n, undefined, { command: context.n, options: {} });
   context.beginOperation(call, client, target ?? client.home, target !== undefined, request);
   if (context.statement.background) return { blocks: [textBlock([{ text: `[${context.n}] started`, style: 'dim' }])] };

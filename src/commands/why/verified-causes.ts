@@ -3,7 +3,19 @@ import type { ResultRecord } from '../../view/view-model.ts';
 import { SLOW_OPERATION_US } from '../../why/index.ts';
 import { entriesUntilResult, replayEntries, tryCommandLine } from './trial-run.ts';
 
-const FAULT_VERBS: readonly string[] = ['partition', 'cut', 'delay', 'loss', 'crash', 'powerloss', 'pause', 'slow', 'skew', 'drift'];
+const FAULT_VERBS: readonly string[] = [
+  'partition',
+  'cut',
+  'delay',
+  'loss',
+  'crash',
+  'powerloss',
+  'wipe',
+  'pause',
+  'slow',
+  'skew',
+  'drift',
+];
 /** Longer runs keep the causes found in the trace, so that an explanation stays quick. */
 const MAX_REPLAYED_EVENTS = 60_000;
 const MAX_REPLAYED_COMMANDS = 300;

@@ -29,6 +29,7 @@ const FAULT_COMMANDS = [
   'crash',
   'restart',
   'powerloss',
+  'wipe',
   'pause',
   'resume',
   'delay',

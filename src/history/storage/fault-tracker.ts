@@ -12,7 +12,7 @@ const UNDOES: Readonly<Record<string, readonly string[]>> = {
   partition: ['partition'],
   stop: ['start'],
   start: ['kill', 'crash', 'powerloss'],
-  restart: ['kill', 'crash', 'powerloss'],
+  restart: ['kill', 'crash', 'powerloss', 'wipe'],
   resume: ['pause'],
   reset: ['bump', 'strobe', 'skew', 'drift'],
 };
@@ -65,7 +65,7 @@ export class FaultTracker {
   addCommand(words: readonly string[], rank: number): void {
     const [verb = '', ...names] = words;
     // Node faults are tracked per node, whereas a link or a partition is a single subject.
-    const perNode = ['crash', 'powerloss', 'pause', 'restart', 'resume'].includes(verb);
+    const perNode = ['crash', 'powerloss', 'wipe', 'pause', 'restart', 'resume'].includes(verb);
     const nodes = verb === 'pause' ? names.slice(0, 1) : names;
     const pair = names.filter((name) => name !== '->').slice(0, 2);
     const subjects = perNode && nodes.length > 0 ? nodes : [verb === 'partition' ? '' : pair.sort().join(' ')];

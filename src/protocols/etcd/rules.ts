@@ -101,6 +101,22 @@ export const etcdRules = defineRules({
     summary: '{node:node} exited on learning that {restart} had changed the membership',
     caption: '{node:node} learnt from {from:node} that it had been removed from the cluster, and exited',
   },
+  startedWithoutLog: {
+    effect: 'noted',
+    template: '{node:node} started with an empty log after {wipe}, and had forgotten the writes and votes that it had promised to keep',
+    summary: '{node:node} had forgotten its log in {wipe}, but still counted as a voter',
+    caption: '{node:node} found no write-ahead log, and started as a new member under its old identity',
+    decides: { topic: 'empty log', explains: ['lost', 'stale'] },
+  },
+  commitOutOfRange: {
+    effect: 'stepped-down',
+    template:
+      '{node:node} panicked: tocommit({commit}) is out of range [lastIndex({last})]. Was the raft log corrupted, truncated, or lost?',
+    summary: '{node:node} panicked, because the leader relied on entries that it had lost in {wipe}',
+    caption:
+      '{node:node} was told to commit entry {commit}, which it had acknowledged but no longer had, and panicked (tocommit is out of range)',
+    decides: { topic: 'panic', explains: ['unavailable'] },
+  },
   tooLarge: {
     effect: 'refused',
     template: '{node:node} rejected a request of {bytes} bytes; the limit is {limit}',

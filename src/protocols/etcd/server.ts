@@ -1,6 +1,7 @@
 import { SharedList, SharedMap } from '../../core/copy.ts';
-import { NO_MACHINE, type OpId } from '../../core/ids.ts';
-import type { Process, Reachability } from '../../sim/process.ts';
+import { type MachineId, NO_MACHINE, type OpId } from '../../core/ids.ts';
+import { commandReference } from '../../core/references.ts';
+import type { Process, Reachability, RestartFlags } from '../../sim/process.ts';
 import { bootstrapRaft } from '../raft/bootstrap.ts';
 import { compactDisk, persistAndSend, restoreRaftState } from '../raft/durability.ts';
 import { setVoters } from '../raft/follower-progress.ts';
@@ -10,6 +11,7 @@ import { stepRaft, tickRaft } from '../raft/message-dispatch.ts';
 import { isRaftBusy, pendingRaftWork } from '../raft/quiescence.ts';
 import { sendSnapshot } from '../raft/replication.ts';
 import type { RaftProposal, RaftRecord, RaftSnapshot, RaftState } from '../raft/types.ts';
+import { initialCluster, panicIfLogLost } from './disk-loss.ts';
 import { etcdErrors } from './errors.ts';
 import { forceNewCluster, isOutsideCluster, onRemovalNotice, rejectRemovedMembers } from './forced-recovery.ts';
 import { cancelLeaseTimers, onLeaseExpiry, restartLeases } from './leases.ts';
@@ -24,6 +26,7 @@ import {
   serveConfirmedReads,
   traceWaitForLeader,
 } from './reads.ts';
+import { etcdRules } from './rules.ts';
 import { announceMember, holdRequest, isAnnounced, onHeldRequestTimeout } from './startup.ts';
 import { createEtcdStore, restoreStore, snapshotStore } from './store.ts';
 import {
@@ -53,15 +56,17 @@ const BOOTSTRAP_TERM = 1;
 /** etcd's server over Raft: it applies what Raft commits and answers clients. */
 export const etcdServer: Process<EtcdState, RaftRecord, EtcdMessage, EtcdConfig> = {
   boot(env, effects, start, flags) {
+    const hasLog = env.disk.wipedBy === 0;
+    if (!hasLog) createDataDirectory(env, effects, flags);
     const memory = createState(
       env,
-      start === undefined ? restoreRaftState(env) : bootstrapRaft(env, effects, start, bootstrapEntries(env), BOOTSTRAP_TERM),
+      start === undefined ? restoreRaftState(env) : bootstrapRaft(env, effects, start, bootstrapEntries(env.peers), BOOTSTRAP_TERM),
       start !== undefined,
     );
     const { raft } = memory;
     if (start === undefined) raft.timeoutTicks = effects.randomInt(env.config.electionTicks, 2 * env.config.electionTicks - 1);
     applyCommitted(env, memory, effects);
-    if (flags?.options['force-new-cluster'] === 'true') {
+    if (hasLog && flags?.options['force-new-cluster'] === 'true') {
       forceNewCluster(env, memory, effects, flags.command);
       processReady(env, memory, effects);
     }
@@ -93,7 +98,7 @@ export const etcdServer: Process<EtcdState, RaftRecord, EtcdMessage, EtcdConfig>
       onRemovalNotice(env, memory, effects, from, message);
       return;
     }
-    if (isOutsideCluster(env, memory, from)) return;
+    if (isOutsideCluster(env, memory, from) || panicIfLogLost(env, memory, effects, message)) return;
     waitForDisk(env, memory, effects);
     if (from !== env.self) recordPeerContact(env, memory, from);
     // Peers exchange only Raft messages.
@@ -212,8 +217,18 @@ const isStalled = (env: EtcdEnv, memory: EtcdState): boolean => memory.stalledSy
 /**
  * The log of a new cluster begins with one entry for each member, as etcd's bootstrap writes them.
  */
-function bootstrapEntries({ peers }: EtcdEnv): readonly MemberChange[] {
-  return peers.map((member) => ({ kind: 'add-member', member }));
+function bootstrapEntries(members: readonly MachineId[]): readonly MemberChange[] {
+  return members.map((member) => ({ kind: 'add-member', member }));
+}
+
+/** Writes the files with which a wiped member starts. One that joins a cluster has no entries. */
+function createDataDirectory(env: EtcdEnv, effects: EtcdEffects, flags: RestartFlags | undefined): void {
+  const { self, disk } = env;
+  const command = disk.wipedBy;
+  effects.because?.(etcdRules.startedWithoutLog, { node: self, wipe: commandReference(command), causedBy: command });
+  const members = initialCluster(self, env.config, flags?.options);
+  if (members !== undefined) bootstrapRaft(env, effects, { leader: NO_MACHINE, cold: true }, bootstrapEntries(members), BOOTSTRAP_TERM);
+  disk.wipedBy = 0;
 }
 
 function createState(env: EtcdEnv, raft: RaftState, isFirstBoot: boolean): EtcdState {

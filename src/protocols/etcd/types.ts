@@ -6,6 +6,8 @@ import type { MemberChange } from '../raft/membership.ts';
 import type { RaftConfig, RaftMessage, RaftProposal, RaftRecord, RaftState } from '../raft/types.ts';
 
 export interface EtcdConfig extends RaftConfig {
+  /** The number of members with which the cluster started. */
+  readonly initialSize?: number;
   /**
    * The server-side request timeout: 5 s + 2 × election timeout, as in etcd's
    * `ServerConfig.ReqTimeout`.

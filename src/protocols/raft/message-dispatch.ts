@@ -144,7 +144,7 @@ function isLeaderOf(raft: RaftState, from: MachineId): boolean {
 /** Accepts the sender as the leader of the current term and resets the election timer. */
 function acceptLeader(env: RaftEnv, raft: RaftState, effects: RaftEffects, from: MachineId): void {
   if (raft.role === 'leader') {
-    if (env.config.bug === 'none')
+    if (env.config.bug === 'none' && env.diskLostBy() === 0)
       throw new Error(`servers ${env.self} and ${from} both lead term ${raft.term}: election safety is broken`);
     return;
   }

@@ -186,6 +186,9 @@ export function onAppendRejected(
 ): void {
   const p = raft.progress[from] as FollowerProgress;
   p.active = true;
+  // After a disk loss, a follower can reject an entry that it has acknowledged. No probe can repair
+  // that, so retry with the next heartbeat instead of at once.
+  if (m.index <= p.match && env.diskLostBy() > 0) return;
   const hint = m.hintTerm > 0 ? findConflictByTerm(raft.log, Math.min(m.hint, lastIndex(raft.log)), m.hintTerm) : m.hint;
   if (!decrementNextIndex(p, m.index, hint)) return;
   if (p.state === 'replicate') becomeProbe(p);

@@ -23,8 +23,11 @@ function isBetter(a: Vote, b: Vote): boolean {
   return a.zxid !== b.zxid ? a.zxid > b.zxid : a.leader > b.leader;
 }
 
+/** The zxid of a server without a database. It neither votes nor counts the votes of others. */
+const NO_DATABASE = -1;
+
 function ownVote(env: ZkEnv, zk: ZkState): Vote {
-  return { leader: env.self, epoch: zk.epochs.current, zxid: lastZxid(zk) };
+  return { leader: env.self, epoch: zk.epochs.current, zxid: env.disk.wipedBy > 0 ? NO_DATABASE : lastZxid(zk) };
 }
 
 /**
@@ -33,7 +36,7 @@ function ownVote(env: ZkEnv, zk: ZkState): Vote {
  */
 export function lookForLeader(env: ZkEnv, zk: ZkState, effects: ZkEffects, rule?: ExplanationRule, facts?: RuleFacts): void {
   // `why` needs the reason only for the requests that it interrupts.
-  effects.because?.({ ...(rule ?? zkRules.electionJoined), isCaptionOnly: true }, facts ?? { node: env.self });
+  if (env.disk.wipedBy === 0) effects.because?.({ ...(rule ?? zkRules.electionJoined), isCaptionOnly: true }, facts ?? { node: env.self });
   closeClientConnections(zk, effects, rule, facts);
   effects.serving(NO_OP);
   if (zk.following !== undefined && zk.following.call !== NO_OP) effects.close(zk.following.call);
@@ -93,6 +96,7 @@ export function onNotification(
   }
   if (received.state !== 'looking') return findEstablishedLeader(env, zk, effects, from, received);
   const { election } = zk;
+  if (election.vote.zxid === NO_DATABASE || received.vote.zxid === NO_DATABASE) return undefined;
   if (received.round < election.round) {
     effects.heartbeat(from, buildNotification(env, zk));
     return undefined;
@@ -149,7 +153,8 @@ function supporters(env: ZkEnv, { election }: ZkState): readonly MachineId[] {
  * without one.
  */
 function tallyVotes(env: ZkEnv, zk: ZkState, effects: ZkEffects): void {
-  if (supporters(env, zk).length >= quorumSize(env.size)) effects.timer(zkTimers.endOfElection, 0, FINALIZE_US, FINALIZE_US);
+  if (zk.election.vote.zxid !== NO_DATABASE && supporters(env, zk).length >= quorumSize(env.size))
+    effects.timer(zkTimers.endOfElection, 0, FINALIZE_US, FINALIZE_US);
   else effects.cancel(zkTimers.endOfElection, 0);
 }
 

@@ -165,6 +165,8 @@ function onHistory(
     }
   }
   effects.because?.(zkRules.historyReceived, { node: env.self, leader: following.leader, epoch: message.epoch });
+  if (env.disk.wipedBy > 0) effects.because?.(zkRules.databaseRestored, { node: env.self, leader: following.leader });
+  env.disk.wipedBy = 0;
   for (const txn of message.txns) {
     zk.log.push(txn);
     env.disk.write(txn);

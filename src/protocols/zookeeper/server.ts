@@ -1,5 +1,6 @@
 import { SharedList } from '../../core/copy.ts';
 import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
+import { commandReference } from '../../core/references.ts';
 import type { Disk } from '../../sim/disk.ts';
 import type { Process } from '../../sim/process.ts';
 import { applyWholeLog } from './apply-transactions.ts';
@@ -137,7 +138,8 @@ export function createZkServer<C extends ZkConfig>(
 ): Process<ZkState, ZkTxn, ZkMessage, C> {
   return {
     ...handlers,
-    boot(env, effects, start) {
+    boot(env, effects, start, flags) {
+      if (env.disk.wipedBy > 0) startWithoutDatabase(env, effects, flags?.options['initialize'] === 'true');
       const zk = restoreZkState(env.disk);
       zk.tickedUs = env.activeUs();
       effects.timer(zkTimers.tick, 0, 1, env.config.tickUs / 2);
@@ -146,6 +148,14 @@ export function createZkServer<C extends ZkConfig>(
       return zk;
     },
   };
+}
+
+/** Decides whether to trust an empty data directory (FileTxnSnapLog.restore). */
+function startWithoutDatabase({ self, config, disk }: ZkEnv, effects: ZkEffects, hasInitializeFile: boolean): void {
+  const isTrusted = hasInitializeFile || config.distrustsEmptyDatabase !== true;
+  const wipe = commandReference(disk.wipedBy);
+  effects.because?.(isTrusted ? zkRules.emptyDatabaseTrusted : zkRules.emptyDatabaseAbstains, { node: self, wipe, causedBy: disk.wipedBy });
+  if (isTrusted) disk.wipedBy = 0;
 }
 
 /**
@@ -230,8 +240,10 @@ function pendingZkWork(env: ZkEnv, zk: ZkState, canReach: CanReach): string | un
   const reached = env.peers.filter((peer) => peer === env.self || canReach(peer)).length;
   const { following, leading } = zk;
   if (following !== undefined) return !canReach(following.leader) ? 'election' : zk.serving ? undefined : 'synchronisation';
+  // Reaching every server is not enough if some of them may have lost their vote.
+  const allVote = reached === env.size && !(env.config.distrustsEmptyDatabase === true && env.diskLostBy() > 0);
   if (leading === undefined)
-    return reached >= quorumSize(env.size) && (reached === env.size || zk.election.pauseUs < STALLED_ELECTION_US) ? 'election' : undefined;
+    return reached >= quorumSize(env.size) && (allVote || zk.election.pauseUs < STALLED_ELECTION_US) ? 'election' : undefined;
   if (!leading.serving) return 'synchronisation';
   if ([...leading.learners.values()].some(({ at }) => !canReach(at))) return 'a follower timeout';
   if (leading.learners.size + 1 < quorumSize(env.size)) return 'step-down';

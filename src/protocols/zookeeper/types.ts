@@ -17,6 +17,8 @@ export interface ZkConfig {
    * Enables read-only mode on servers and clients, so that a server without a leader serves reads.
    */
   readonly readOnly: boolean;
+  /** zookeeper.db.autocreate=false: a server that has lost its database does not vote. */
+  readonly distrustsEmptyDatabase?: boolean;
   /**
    * Set if ZooKeeper is part of another system. Its znodes are then not user data, so deletions are
    * left out of the history.

@@ -102,6 +102,12 @@ export const options: readonly OptionSpec[] = [
     help: 'make this node the only member, keeping the writes that it knows to be committed (--force-new-cluster)',
   },
   {
+    name: 'initial-cluster-state',
+    on: ['restart'],
+    values: ['new', 'existing'],
+    help: 'whether an original member that has lost its disk bootstraps a cluster, as by default, or joins one',
+  },
+  {
     name: 'bug',
     on: ['use'],
     values: ['none', ...BUGS],
@@ -115,7 +121,7 @@ export const options: readonly OptionSpec[] = [
  * Builds the cluster configuration. Each option is already valid by itself; this checks the
  * constraints between options.
  */
-export function configure(settings: Options): EtcdConfig | Problem {
+export function configure(settings: Options, names: readonly string[] = []): EtcdConfig | Problem {
   const tickUs = parseDuration(settings['heartbeat-interval'] ?? '100ms');
   const electionUs = parseDuration(settings['election-timeout'] ?? '1s');
   if (isProblem(tickUs)) return tickUs;
@@ -137,6 +143,7 @@ export function configure(settings: Options): EtcdConfig | Problem {
   }
   const electionTicks = Math.floor(electionUs / tickUs);
   return {
+    initialSize: names.length,
     preVote: (settings['pre-vote'] ?? 'true') === 'true',
     electionTicks,
     tickUs,

@@ -1,6 +1,8 @@
+import { nodeReference } from '../../core/references.ts';
 import { clientRules, clientTimers } from '../../protocols/client-library.ts';
 import { logShippingRules } from '../../protocols/log-shipping/index.ts';
 import { sqlRules } from '../../protocols/mvcc/rules.ts';
+import { diskLossRules } from '../../sim/faults.ts';
 import { SYSTEM_CATALOG } from '../catalog.ts';
 import type { System } from '../system.ts';
 import { pgClient } from './client.ts';
@@ -20,6 +22,7 @@ export const postgresql: System = {
     "A synchronous commit waits for its standbys with no timeout. Meanwhile it is on the primary's disk and holds its locks, but is not visible there. The events that end this wait, and their timing, were compared with real servers.",
     'Failover is manual, and the old primary is not fenced. `promote b` starts a new timeline; `follow a b` rewinds node a (pg_rewind) and makes it a standby of b. Standbys serve reads from the WAL they have replayed; `pg_wal_replay_pause b` pauses replay.',
     '`follow` has the limits of pg_rewind. It fails on a standby that crashed, until that standby has been started again. It cannot join two standbys that were promoted separately, because both chose the same timeline number. Unlike pg_rewind, it waits for a primary that is unreachable.',
+    'After `wipe a`, the server refuses to start. `follow a b` then takes a base backup of b (pg_basebackup), which takes no time here. There is no WAL archive, so a commit that no standby received is lost.',
     'Isolation levels work as in PostgreSQL. Read committed takes a new snapshot for each statement. Repeatable read uses one snapshot, and the first updater wins. Serializable also aborts transactions that might form a dependency cycle. Locks are held until the transaction ends, and deadlock detection runs after a wait of 1 s.',
     'A row is a key and a value. Not modelled: tables, indexes and range scans (so serializable has fewer false positives than in PostgreSQL), replication slots and WAL removal, the cancellation of standby queries that delay replay (`max_standby_streaming_delay`), `max_connections`, logical replication, prepared transactions, Patroni.',
   ],
@@ -27,8 +30,14 @@ export const postgresql: System = {
   options,
   operations,
   tools,
-  guarantees: [{ model: 'sequential', with: '', unless: 'promote follow crash powerloss', requiresStickyClients: true }],
-  rules: [...Object.values(rules), ...Object.values(sqlRules), ...Object.values(logShippingRules), ...Object.values(clientRules)],
+  guarantees: [{ model: 'sequential', with: '', unless: 'promote follow crash powerloss wipe', requiresStickyClients: true }],
+  rules: [
+    ...Object.values(rules),
+    ...Object.values(sqlRules),
+    ...Object.values(logShippingRules),
+    ...Object.values(clientRules),
+    ...Object.values(diskLossRules),
+  ],
   program: {
     processes: [{ name: 'postgres', process: pgServer, timers: pgTimers }],
     client: { name: 'client', process: pgClient, timers: clientTimers },
@@ -39,6 +48,17 @@ export const postgresql: System = {
   configure,
   inspect,
   durabilityOptions: [{ synchronous_commit: 'on' }, { synchronous_standby_names: '*' }],
+  diskLoss: {
+    process: 'postgres',
+    startFailure: ({ self }) => ({
+      error: 'pg_ctl: directory "/var/lib/postgresql/data" is not a database cluster directory',
+      remedy: `Take a new base backup: follow ${nodeReference(self)} PRIMARY. If it was the primary, promote a standby first.`,
+    }),
+    backupFailure: {
+      error: 'pg_basebackup could not connect to the source',
+      remedy: 'a wiped node needs a base backup: name a running server that it can reach',
+    },
+  },
   leaderProbe,
   alternatives: suggestAlternatives,
   configurations: [

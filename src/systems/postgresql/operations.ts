@@ -65,7 +65,7 @@ export const operations: readonly OperationSpec[] = [
     wording: followResultWording,
     kind: 'admin',
     params: ['node', 'node'],
-    help: 'stop the first node, discard its divergent WAL (pg_rewind) and restart it as a standby of the second',
+    help: 'stop the first node, discard its divergent WAL (pg_rewind) and restart it as a standby of the second; a wiped node takes a base backup instead',
     example: 'follow a b',
     // This works on a primary that is down: pg_rewind needs a stopped server, and runs crash
     // recovery first if necessary.

@@ -1,5 +1,7 @@
+import { Problem } from '../../core/problem.ts';
 import { clientRules, clientTimers } from '../../protocols/client-library.ts';
 import { logShippingRules } from '../../protocols/log-shipping/index.ts';
+import { diskLossRules } from '../../sim/faults.ts';
 import { SYSTEM_CATALOG } from '../catalog.ts';
 import type { System } from '../system.ts';
 import { redisClient } from './client.ts';
@@ -13,7 +15,7 @@ import { sentinel } from './sentinel.ts';
 import { sentinelTimers } from './sentinel-state.ts';
 import { server } from './server.ts';
 import { tools } from './tools.ts';
-import type { RedisConfig } from './types.ts';
+import { REDIS_CONF_FILE, type RedisConfig } from './types.ts';
 
 /**
  * Redis: a master replies immediately and replicates asynchronously, with optional failover by
@@ -26,6 +28,7 @@ export const redis: System = {
     'With `sentinel=true`, a Sentinel runs on each node. Sentinels mark a master as subjectively and then objectively down, elect a leader for the epoch and promote the replica with the highest offset. The old master becomes a replica 10 s after it returns. Until then, it can be promoted again if no replica is reachable, which loses the writes that it missed. All of this was compared with three servers and three Sentinels running 7.0.15.',
     "Without `@`, a client uses its local server. With Sentinels, it asks the nearest Sentinel for the master's address.",
     'The append-only file is off by default. A master that crashes restarts empty, and its replicas lose their data too when they resynchronise.',
+    '`wipe a` loses the append-only file and the snapshot, but not the configuration of the server or its Sentinel. A wiped master restarts empty and empties its replicas, so promote a replica first. `wipe` is refused in a Redis Cluster, where the node would lose its identity too.',
     '`cluster-enabled=yes nodes=6` starts a Redis Cluster: masters a, b and c each own a third of the hash slots, and d, e and f are their replicas. An isolated master accepts writes for another 15 s, and they are lost if its replica takes over. Without `@`, the client finds the master for the key.',
     'A cluster replica does not seek election if it has had no link to its master since it started, or for 175 s (`cluster-replica-validity-factor`). `failover @d takeover=true` promotes it anyway, and needs no majority of the masters.',
     'Not modelled: slot migration, `CLUSTER FAILOVER` without `TAKEOVER`, Sentinel’s exclusion of long-disconnected replicas, transactions, scripts, expiry, eviction, `save` snapshots, replica priorities, Sentinels that monitor several masters, and the size limits of the replication backlog and output buffers (`repl-backlog-size`, `client-output-buffer-limit`), which force a full resynchronisation.',
@@ -35,8 +38,8 @@ export const redis: System = {
   options,
   operations,
   tools,
-  guarantees: [{ model: 'sequential', with: 'appendfsync=always', unless: 'failover replicaof', requiresStickyClients: true }],
-  rules: [...Object.values(rules), ...Object.values(logShippingRules), ...Object.values(clientRules)],
+  guarantees: [{ model: 'sequential', with: 'appendfsync=always', unless: 'failover replicaof wipe', requiresStickyClients: true }],
+  rules: [...Object.values(rules), ...Object.values(logShippingRules), ...Object.values(clientRules), ...Object.values(diskLossRules)],
   program: {
     processes: [
       { name: 'redis', process: server, timers: redisTimers, silenceUs: 60_000_000 },
@@ -55,6 +58,14 @@ export const redis: System = {
   configure,
   inspect,
   durabilityOptions: [{ appendfsync: 'always' }, { 'min-replicas-to-write': '1' }],
+  diskLoss: {
+    process: 'redis',
+    keptFiles: [REDIS_CONF_FILE],
+    validate: (config) =>
+      (config as RedisConfig).cluster
+        ? new Problem('the loss of a disk is not modelled for Redis Cluster', 'wipe works on redis without cluster-enabled=yes')
+        : undefined,
+  },
   leaderProbe,
   owners: (key, config, size) =>
     Array.from({ length: size }, (_, node) => node).filter(

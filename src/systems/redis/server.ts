@@ -187,6 +187,8 @@ function lacksMasterLink({ self }: RedisEnv, { source, stream, needsFullResync }
 }
 
 function restart(env: RedisEnv, state: RedisState, effects: RedisEffects): void {
+  const hasNoFiles = env.disk.wipedBy > 0;
+  env.disk.wipedBy = 0;
   if (state.log.length < env.disk.length) {
     for (const { op } of env.disk.records.slice(state.log.length)) {
       effects.serving(op);
@@ -197,7 +199,7 @@ function restart(env: RedisEnv, state: RedisState, effects: RedisEffects): void 
   }
   state.source = env.disk.read<MachineId>(REDIS_CONF_FILE) ?? state.source;
   // Only an RDB snapshot records the replication offset; an append-only file does not.
-  state.needsFullResync = state.source === env.self || env.config.fsync !== 'none';
+  state.needsFullResync = hasNoFiles || state.source === env.self || env.config.fsync !== 'none';
   // A restarted master gets a new replication id, which forces a full resync of its replicas.
   if (state.source === env.self)
     logShipping.becomePrimary(env, state, effects, makeReplicationId(replicationIdEpoch(state.term), state.runId));

@@ -63,6 +63,20 @@ export const options: readonly OptionSpec[] = [
     help: 'required for read-only mode, because a global session needs a leader (off by default in real ZooKeeper)',
   },
   {
+    name: 'db.autocreate',
+    aliases: ['zookeeper.db.autocreate'],
+    on: ['use'],
+    values: 'boolean',
+    default: 'true',
+    help: 'a server that finds no database creates an empty one and votes; if false, it waits for a leader',
+  },
+  {
+    name: 'initialize',
+    on: ['restart'],
+    values: 'boolean',
+    help: 'create the initialize file, which lets a server without a database vote despite db.autocreate=false',
+  },
+  {
     name: 'ephemeral',
     on: ['create'],
     values: 'boolean',
@@ -91,6 +105,7 @@ export function configure(settings: Options, names: readonly string[]): Ensemble
     initLimit: Number(settings['initLimit'] ?? '10'),
     sessionUs: Math.min(20 * tickUs, Math.max(2 * tickUs, requestedUs)),
     readOnly: settings['readonlymode.enabled'] === 'true' && settings['localSessionsEnabled'] !== 'false',
+    distrustsEmptyDatabase: settings['db.autocreate'] === 'false',
     servers: names.filter((name) => name !== FENCED_STORE_NODE).length,
   };
 }

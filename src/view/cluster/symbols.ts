@@ -13,7 +13,7 @@ export const PICTURE_SYMBOLS: readonly PictureSymbol[] = [
   { symbol: 'a…f', meaning: 'all nodes from a to f', terminalOnly: true },
   { symbol: '★', meaning: 'the leader or primary' },
   { symbol: '☆', meaning: 'a node that acts as leader but is cut off from a majority' },
-  { symbol: '✗', meaning: 'a node that has crashed, lost power or been removed' },
+  { symbol: '✗', meaning: 'a node that has crashed, lost its power or disk, or been removed' },
   { symbol: '║', meaning: 'a paused node', terminalOnly: true },
   { symbol: '── ╭─', meaning: 'nodes that can reach each other', terminalOnly: true },
   { symbol: '═ 80 ms ═', meaning: 'a slow link, with its round-trip time', terminalOnly: true },

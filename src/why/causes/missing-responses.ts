@@ -98,7 +98,7 @@ function explainNoRequest(builder: ExplanationBuilder, wait: QuorumWait, peer: M
   const recent = lost.slice(-8);
   const outage = recent.length === 0 ? builder.downBy(peer) : undefined;
   if (outage !== undefined) {
-    builder.blame(outage.verb === 'crash' ? 'down' : 'off', outage.command, [peer]);
+    builder.blame(outage.verb === 'powerloss' ? 'off' : 'down', outage.command, [peer]);
     return simpleCause(`down ${outage.command}`, peer, (peers) =>
       line(`${builder.names(peers)} had been down since `, builder.citeCommand(outage.command)),
     );
@@ -170,7 +170,7 @@ function explainAfterDelivery(
   if (reason !== undefined) return simpleCause(`said ${reason}`, peer, () => line(`${name} received the request; `, reason, lossNote));
   const outage = builder.findOutage(peer, outbound.handled.at(-1) ?? 0);
   if (outage !== undefined) {
-    builder.blame(outage.verb === 'crash' ? 'down' : 'off', outage.command, [peer]);
+    builder.blame(outage.verb === 'powerloss' ? 'off' : 'down', outage.command, [peer]);
     return simpleCause(`fell ${outage.command}`, peer, (peers) =>
       line(`${builder.names(peers)} received the request but went down before replying because of `, builder.citeCommand(outage.command)),
     );

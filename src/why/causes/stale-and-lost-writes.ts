@@ -85,7 +85,7 @@ export function explainMissingWrite(builder: ExplanationBuilder, input: Operatio
     return tree(line(`the write sent to ${name} `, describeUndelivered(builder, outbound)), notes);
   const outage = builder.findOutage(node, outbound.handled.at(-1) ?? index.lastRow);
   if (outage !== undefined) {
-    builder.blame(outage.verb === 'crash' ? 'down' : 'off', outage.command, [node]);
+    builder.blame(outage.verb === 'powerloss' ? 'off' : 'down', outage.command, [node]);
     return tree(line(`${name} received the write, then went down because of `, builder.citeCommand(outage.command)), notes);
   }
   const readArrival = findRequestArrival(builder, input.op, node);

@@ -33,7 +33,7 @@ type SortableRow = readonly [number, SequenceRow];
  */
 const SMALL_CLUSTER = 5;
 const TWO_ROUND_TRIPS = 4;
-const NODE_FAULTS: readonly string[] = ['crash', 'power loss', 'restart', 'pause', 'resume'];
+const NODE_FAULTS: readonly string[] = ['crash', 'power loss', 'wipe', 'restart', 'pause', 'resume'];
 
 /**
  * Reduces the trace of one operation to the messages that explain its outcome. Undefined if its

@@ -259,7 +259,7 @@ class DiagramBuilder {
       this.push({ kind: 'fault', atUs, label: `${command}  ${this.context.commandText(command)}` });
     }
     for (const proc of nodes) {
-      if (what === 'crash' || what === 'power loss') this.addState(row, proc, 'down');
+      if (what === 'crash' || what === 'power loss' || what === 'wipe') this.addState(row, proc, 'down');
       else if (what === 'restart' || what === 'resume') this.addState(row, proc, 'up');
       else if (what === 'pause') this.addState(row, proc, 'paused');
       if (what === 'pause') this.paused.add(proc);

@@ -32,7 +32,7 @@ function anyLineFor({ operations, nodes = ['a', 'b', 'c'], auxiliaryNodes = [] }
   const examples = operations.map(({ example }) => example);
   return fc.oneof(
     combine(['', 'ana:'], examples, ['', '', '&', 'timeout=0s', `@${nodes.at(-1)}`]),
-    combine(['partition', 'crash', 'powerloss', 'restart', 'pause', 'resume'], [...nodes, ...auxiliaryNodes, 'ana']),
+    combine(['partition', 'crash', 'powerloss', 'wipe', 'restart', 'pause', 'resume'], [...nodes, ...auxiliaryNodes, 'ana']),
     combine(INSPECTION_COMMANDS),
   );
 }

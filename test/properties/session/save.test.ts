@@ -34,7 +34,7 @@ function anyLine({ name, operations, nodes = ['a', 'b', 'c'] }: System): fc.Arbi
   const examples = operations.map(({ example }) => example);
   return fc.oneof(
     { weight: 3, arbitrary: joined(['', 'ana:'], examples, ['', '&', `@${nodes.at(-1)} &`, '&\nstep 2\ncancel PENDING']) },
-    joined(['partition', 'crash', 'powerloss', 'restart', 'pause', 'resume', 'member remove'], nodes),
+    joined(['partition', 'crash', 'powerloss', 'wipe', 'restart', 'pause', 'resume', 'member remove'], nodes),
     fc.constantFrom('show', 'expect ok', 'crash zz', 'bob@zz: read x', 'bob: read x@zz', 'cancel 999', 'raed x'),
     fc.constantFrom('# note', 'show # remark', 'bob: show', 'why LATEST', 'expect op LATEST ok', 'expect not ok', 'history', 'branches'),
     fc.constantFrom('undo\nexpect ok\nredo', 'expect converged', 'expect not check linearizable violated by 3', 'reset', 'rewind 0s'),

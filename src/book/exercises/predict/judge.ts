@@ -69,7 +69,9 @@ function modelChoices(fields: YamlFieldReader): readonly AnswerChoice[] {
 
 /** Commands that inject faults, advance time, or configure or inspect the cluster. */
 const NON_CLIENT_VERBS = new Set(
-  'use partition cut heal crash restart powerloss pause resume delay loss slow skew drift wait settle step config expect check'.split(' '),
+  'use partition cut heal crash restart powerloss wipe pause resume delay loss slow skew drift wait settle step config expect check'.split(
+    ' ',
+  ),
 );
 
 /** Builds the choices for "which operation first violates the model?". */
