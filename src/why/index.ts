@@ -9,12 +9,16 @@ export { formatNameList } from './text/format.ts';
 export { TraceIndex } from './trace/trace-index.ts';
 export type {
   ActiveFault,
+  Counterfactual,
   Explanation,
+  Factor,
   MissedWrite,
   OperationToExplain,
   Prevention,
   Remedy,
+  ReplayFindings,
   ReplicaValue,
+  SaferSetting,
   SourceWrite,
   TraceContext,
 } from './types.ts';

@@ -1,10 +1,11 @@
 import { deepEqual } from '../core/copy.ts';
-import type { MachineId } from '../core/ids.ts';
+import type { MachineId, OpId } from '../core/ids.ts';
 import { formatDuration } from '../core/units.ts';
 import { TRACE_CALL_CLOSED, TRACE_MESSAGE, TRACE_REASON, TRACE_REQUEST, TRACE_TIMER } from '../sim/trace.ts';
 import type { Line, TreeNode } from '../view/block.ts';
 import { blameCausesOf, findDecidingReasons } from './causes/background-decisions.ts';
 import { criticalPathOf, latencyBreakdownOf } from './causes/critical-path.ts';
+import { describeReplayFindings } from './causes/replay-findings.ts';
 import {
   explainLossInRecovery,
   explainLostWrite,
@@ -18,7 +19,7 @@ import {
   queriedReplicasOf,
 } from './causes/stale-and-lost-writes.ts';
 import type { ExplanationBuilder } from './explanation-builder.ts';
-import { formatInlineValue, line, styledSpan, toPlainText } from './text/format.ts';
+import { formatInlineValue, line, styledSpan, toPlainText, tree } from './text/format.ts';
 import { formatParagraph, prefixClause } from './text/paragraph.ts';
 import { findBackgroundReasons, findOperationReasons, formatSummaryClauses, type SummaryForm } from './trace/protocol-decisions.ts';
 import { isSlowOperation, type MissedWrite, type OperationToExplain, type SourceWrite } from './types.ts';
@@ -40,22 +41,40 @@ export function summarizeOperation(
   const summary = summarizeOutcome(builder, fullBuilder, input, finished);
   const outcome = summary.length > 0 ? summary : [roots[0]?.line ?? line('the operation has had no effect yet')];
   const decisions = clauses(builder, findDecidingReasons(builder, input), 'decisionSummary');
+  // A read is stale because of the rule by which it was served, unless no node had the write.
+  const readRule =
+    input.missedWrite === undefined || !isReplicated(input, input.missedWrite)
+      ? []
+      : clauses(builder, findOperationReasons(builder, input.op, ['answered'])).slice(0, 1);
   const sentences = [
     ...outcome,
-    ...decisions.filter((decision) => !outcome.some((clause) => toPlainText(clause).includes(toPlainText(decision)))),
+    ...[...decisions, ...readRule].filter((decision) => !outcome.some((clause) => toPlainText(clause).includes(toPlainText(decision)))),
   ];
-  if (input.causes !== undefined) builder.blameOnly(input.causes);
+  const { findings } = input;
+  if (findings !== undefined) builder.blameOnly(findings.causes);
   const isProblematic =
     decisions.length > 0 ||
     input.outcome?.status !== 'ok' ||
     input.missedWrite !== undefined ||
     input.writeLost === true ||
     isSlowOperation(input);
-  return formatParagraph(builder, isProblematic ? [...sentences, ...describeBlamedFaults(builder, sentences)] : sentences);
+  if (!isProblematic) return formatParagraph(builder, sentences);
+  return formatParagraph(builder, [
+    ...sentences,
+    ...describeBlamedFaults(builder, sentences, findings?.causes),
+    ...(findings === undefined ? [] : describeReplayFindings(builder, findings)),
+  ]);
 }
 
-/** Names the fault commands responsible, except those that the sentences already mention. */
-export function describeBlamedFaults(builder: ExplanationBuilder, sentences: readonly Line[]): readonly Line[] {
+/**
+ * Names the commands responsible, except those that the sentences already mention. A long list is
+ * shortened, but keeps the `verified` ones.
+ */
+export function describeBlamedFaults(
+  builder: ExplanationBuilder,
+  sentences: readonly Line[],
+  verified: readonly number[] = [],
+): readonly Line[] {
   const text = sentences.map((sentence) => toPlainText(sentence)).join(' ');
   const commands = builder.blamedCommands.filter((n) => !text.includes(`command ${n})`));
   if (commands.length === 0) return [];
@@ -63,10 +82,14 @@ export function describeBlamedFaults(builder: ExplanationBuilder, sentences: rea
     line(
       commands.length === 1 ? 'cause: ' : 'causes: ',
       ...commands
-        .slice(-MAX_CAUSES)
+        .filter((n, i) => i >= commands.length - MAX_CAUSES || verified.includes(n))
         .flatMap((n, i, shown) => [i === 0 ? '' : i === shown.length - 1 ? ' and ' : ', ', builder.citeCommand(n)]),
     ),
   ];
+}
+
+function isReplicated(input: OperationToExplain, { value }: MissedWrite): boolean {
+  return value === null || input.replicaValues(input.key ?? '').some((replica) => deepEqual(replica.value, value));
 }
 
 function latencyUs(input: OperationToExplain): number {
@@ -108,11 +131,14 @@ function clauses(builder: ExplanationBuilder, rows: readonly number[], form?: Su
  * Reports if the write was later replaced by a client that had seen it, or lost in conflict
  * resolution.
  */
-function describeLaterOverwrite(fullBuilder: ExplanationBuilder, { op }: OperationToExplain, finished: number): Line[] {
+function describeLaterOverwrite(fullBuilder: ExplanationBuilder, { op, written }: OperationToExplain, finished: number): Line[] {
   const { trace, reasons } = fullBuilder.index;
   for (const row of reasons) {
-    if (row < finished || trace.kind[row] !== TRACE_REASON) continue;
+    if (trace.kind[row] !== TRACE_REASON) continue;
     const { rule, facts } = trace.because(row);
+    if (rule.effect === 'dropped' && 'held' in facts && trace.op[row] === op && written !== undefined)
+      return clauses(fullBuilder, [row]).map((clause) => prefixClause(fullBuilder, 'instead of storing this write,', clause));
+    if (row < finished) continue;
     const { replaces } = facts;
     if (Array.isArray(replaces) && replaces.includes(op))
       return [line('this value was later replaced by ', fullBuilder.citeCommand(trace.op[row] as number), ', whose client had seen it')];
@@ -281,14 +307,13 @@ function summarizeStaleRead(builder: ExplanationBuilder, input: OperationToExpla
     ),
   );
   if (superseded.length > 0) return [head, ...superseded.slice(-1), ...describeClockFaults(builder, input)];
-  const replicas = input.replicaValues(input.key ?? '');
-  const isLost = missedWrite.value !== null && !replicas.some(({ value }) => deepEqual(value, missedWrite.value));
-  const lost = isLost ? explainLostWrite(builder, missedWrite.op, input.key).slice(0, 1) : explainLossInRecovery(builder, missedWrite.op);
+  const isLost = !isReplicated(input, missedWrite);
+  const lost = isLost ? explainLoss(builder, input, missedWrite.op) : explainLossInRecovery(builder, missedWrite.op);
   if (lost.length > 0)
     return [
       head,
       line('that write is lost', isLost ? ': no node has it' : ''),
-      ...describeEarlyAcknowledgement(builder, missedWrite),
+      ...describeAcknowledgement(builder, missedWrite.op),
       ...lost.map((cause) => cause.line),
     ];
   const unflushed = describePartialLoss(builder, input, missedWrite);
@@ -310,7 +335,7 @@ function describePartialLoss(builder: ExplanationBuilder, input: OperationToExpl
   const holders = input.replicaValues(input.key ?? '').flatMap((replica) => (deepEqual(replica.value, value) ? [replica.node] : []));
   for (const [command, nodes] of findUnflushedNodes(builder, op)) {
     const losers = nodes.filter((node) => !holders.includes(node));
-    if (losers.length === 0 || holders.length === 0 || !(input.causes ?? builder.blamedCommands).includes(command)) continue;
+    if (losers.length === 0 || holders.length === 0 || !(input.findings?.causes ?? builder.blamedCommands).includes(command)) continue;
     return [
       line(`that write was lost on ${builder.names(losers)}, which had not flushed it to disk before `, builder.citeCommand(command)),
       line(`only ${builder.names(holders)} still had it`),
@@ -329,6 +354,11 @@ function describeEarlyAcknowledgement(builder: ExplanationBuilder, { op }: Misse
       builder.index.trace.because(row).rule.weakensAcknowledgement === true,
   );
   return clauses(builder, own);
+}
+
+/** Gives the rule by which a write was acknowledged. */
+function describeAcknowledgement(builder: ExplanationBuilder, write: OpId): Line[] {
+  return clauses(builder, findOperationReasons(builder, write, ['answered'])).slice(-1);
 }
 
 /** Explains which queried replicas missed the latest write, and why. */
@@ -368,9 +398,11 @@ function describeStaleReplicas(builder: ExplanationBuilder, input: OperationToEx
   return [line(`${builder.names(staleNodes)} ${unreached.length > 0 ? 'had not received' : 'had not applied'} that write`), ...hint];
 }
 
-/** For a missed delete, reports which node purged the tombstone and during which command. */
+/** For a missed delete, reports which nodes ignored or purged the tombstone. */
 function describePurgedTombstone(builder: ExplanationBuilder, input: OperationToExplain, missedWrite: MissedWrite): Line[] {
   if (missedWrite.value !== null) return [];
+  const ignored = findOperationReasons(builder, input.op, ['dropped']).filter((row) => !('held' in builder.index.trace.because(row).facts));
+  if (ignored.length > 0) return clauses(builder, ignored).slice(0, 1);
   const summary = clauses(builder, findPurgeEvents(builder, missedWrite.op, input.key)).slice(-1);
   const command = findPurgingCommand(builder, input, missedWrite.op);
   return command === 0 ? summary : summary.map((clause) => line(clause, ' during ', builder.citeCommand(command)));
@@ -379,20 +411,28 @@ function describePurgedTombstone(builder: ExplanationBuilder, input: OperationTo
 function summarizeLostWrite(builder: ExplanationBuilder, input: OperationToExplain): Line[] {
   const head = line('the write was acknowledged and then lost: no node has it now');
   const dropped = clauses(builder, findOperationReasons(builder, input.op, ['dropped']));
-  if (dropped.length > 0) return [head, ...dropped.slice(-1), ...describeClockFaults(builder, input)];
-  return [
-    head,
-    ...explainLostWrite(builder, input.op, input.key)
-      .slice(0, 1)
-      .map((cause) => cause.line),
-  ];
+  if (dropped.length > 0)
+    return [head, ...describeAcknowledgement(builder, input.op), ...dropped.slice(-1), ...describeClockFaults(builder, input)];
+  const [cause] = explainLoss(builder, input, input.op);
+  return cause === undefined ? [head] : [head, ...describeAcknowledgement(builder, input.op), cause.line];
+}
+
+/** Says what removed a write: from the trace, or else the outage that the replays have confirmed. */
+function explainLoss(builder: ExplanationBuilder, input: OperationToExplain, write: OpId): readonly TreeNode[] {
+  const traced = explainLostWrite(builder, write, input.key);
+  if (traced.length > 0) return traced.slice(0, 1);
+  const outage = builder.faults.findLast(
+    ({ verb, command }) =>
+      ['crash', 'powerloss', 'wipe'].includes(verb) && command > write && input.findings?.causes.includes(command) === true,
+  );
+  return outage === undefined ? [] : [tree(line('the write did not survive ', builder.citeCommand(outage.command)))];
 }
 
 /** Reports clock faults, which can change the winner under last-write-wins. */
-function describeClockFaults(builder: ExplanationBuilder, { causes }: OperationToExplain): Line[] {
+function describeClockFaults(builder: ExplanationBuilder, { findings }: OperationToExplain): Line[] {
   return builder
     .clockFaults()
-    .filter(({ command }) => causes?.includes(command) ?? true)
+    .filter(({ command }) => findings?.causes.includes(command) ?? true)
     .slice(0, 2)
     .map((fault) => {
       builder.blame(fault.verb === 'skew' ? 'skew' : 'drift', fault.command, fault.nodes);

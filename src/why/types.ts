@@ -65,8 +65,8 @@ export interface OperationToExplain extends TraceContext {
   readonly writeLost?: boolean;
   /** Set if the value read comes from a write with an unknown outcome. */
   readonly source?: SourceWrite;
-  /** The commands known to have caused the result. They override what the trace suggests. */
-  readonly causes?: readonly number[];
+  /** The causes that replays have confirmed. They override what the trace suggests. */
+  readonly findings?: ReplayFindings;
   /** A warning about retrying, for example that an increment may be applied twice. */
   readonly retryCaveat?: string;
   /**
@@ -78,6 +78,47 @@ export interface OperationToExplain extends TraceContext {
   readonly alternatives: readonly AlternativeCommand[];
   /** The system's manual anti-entropy commands, such as `repair`. */
   readonly repairCommands?: readonly string[];
+}
+
+export interface Setting {
+  readonly name: string;
+  /** As typed: `w=1`. */
+  readonly text: string;
+}
+
+/** A possible cause: a whole command, or a setting on some commands. An option of `use` has none. */
+export interface Factor {
+  readonly commands: readonly number[];
+  readonly setting?: Setting;
+}
+
+/** A better result that the run has without some factors. */
+export interface Counterfactual {
+  /** Several factors are redundant: removing only the first changes nothing. */
+  readonly removed: readonly Factor[];
+  /** A clause, such as "the write survives". */
+  readonly effect: string;
+}
+
+/** Stricter options under which the run has a better result. All options are given as typed. */
+export interface SaferSetting {
+  readonly options: string;
+  /** The script's own settings that `options` replace. If empty, they replace defaults. */
+  readonly replaced: string;
+  /** The default values of `options`, or only the names of those that are unset by default. */
+  readonly defaults: string;
+  /** True if the options concern a lost write rather than a stale read. */
+  readonly protectsWrite: boolean;
+  readonly effect: string;
+}
+
+export interface ReplayFindings {
+  /** The numbers of the commands that caused the result. */
+  readonly causes: readonly number[];
+  readonly counterfactuals: readonly Counterfactual[];
+  readonly safer: SaferSetting | undefined;
+  /** True if some replays were left out because they would have taken too long. */
+  readonly reachedLimit: boolean;
 }
 
 /** Far longer than a few LAN round trips. */

@@ -18,7 +18,7 @@ describe('why', () => {
     ['a promotion', 'postgresql; set x 1; wait 1s; promote b; set x 2 @a; settle; read x@b', [4]],
     ['delays that a partial heal left', 'etcd; delay a b 300ms; delay a c 300ms; heal b c; set x 1 @a', [2, 3]],
   ])('blames %s', (_, script, expected) => {
-    const causes = /Causes?: .*/.exec(why(script))?.[0] ?? '';
+    const causes = /Causes?: .*?\)\./.exec(why(script))?.[0] ?? '';
     expect([...causes.matchAll(/command (\d+)/g)].map(([, n]) => Number(n))).toEqual(expected);
   });
 
@@ -46,6 +46,48 @@ describe('why', () => {
     ['redis sentinel=true; set x 1; partition a; ana@a: set x 2', 'The Sentinels chose b'],
   ])('names the election behind a read that misses a lost write: %s', (script, expected) => {
     expect(why(`${script}; wait 1m; heal; settle; read x`)).toContain(expected);
+  });
+
+  const rollback = (use: string, option: string) =>
+    `mongodb ${use}; set x 0; settle; partition a; set x 1 @a ${option}; wait 15s; heal; wait 10s; read x @b`;
+
+  it.each([
+    ['a discarded compare-and-set', 'cassandra; skew a +400ms; set x first @a level=QUORUM; cas x first second @b', /then lost.*`skew a/],
+    [
+      'a second source',
+      'mysql east west; set x old; settle; partition east; promote west; heal; set x new @west; wait 1m; read x @east',
+      /east is still a source.*Cause: `promote west`/,
+    ],
+    [
+      'an expired tombstone',
+      'cassandra gc_grace_seconds=60 hinted_handoff_enabled=false; set x alive level=ALL; crash c; wait 30s; delete x level=QUORUM; ' +
+        'wait 2m; restart c; wait 10s; read x level=ALL',
+      /older than gc_grace_seconds, so a and b left it out.*`crash c`.*Without .*`gc_grace_seconds=60`/,
+    ],
+    ['the write concern of the cluster', rollback('w=1', ''), /Without `w=1`, the write is not acknowledged.*w=majority/s],
+    ['the write concern of an operation', rollback('', 'w=1'), /Without `w=1` \(command 5\).*w=majority .* instead of w=1/s],
+    [
+      'a setting from config',
+      'postgresql; config synchronous_standby_names=b; delay a b 50ms; set x 1',
+      /`synchronous_standby_names=b` \(command 2\)/,
+    ],
+    ['a default', 'cassandra; set x 1; delay a c 1s; set x 2 @a; read x@c', /default `level=LOCAL_ONE` allowed this: with `level=QUORUM`/],
+    ['redundant faults', 'etcd; partition c; cut c a; cut c b; read x@c', /Command 2 and command \d are redundant/],
+    [
+      'a write lost before it was overwritten',
+      'redis; set x 1; powerloss a b c; restart; set x 2; why 2 #',
+      /then lost.*`powerloss a b c`/,
+    ],
+    [
+      'a lost commit',
+      'postgresql a b; cut a b; wait 1s; begin; set x 1; commit; promote b; heal; follow a b; settle; why 6 #',
+      /then lost/,
+    ],
+    ['an overwriting transaction as no loss', 'postgresql; set x 1; begin; set x 2; commit; settle; why 2 #', /^a committed the write/],
+    ['the rule behind a successful read', 'cassandra; set x 1; read x level=QUORUM', /read at QUORUM returns the newest value/],
+    ['the replay limit', `cassandra; ${'skew a +1ms; read y; '.repeat(100)} crash b; set x 1 level=ALL`, /replay limit was reached/],
+  ])('names %s', (_, script, expected) => {
+    expect(why(script)).toMatch(expected);
   });
 
   const conflict = (system: string, verb = 'set') =>

@@ -21,9 +21,9 @@ import {
 } from '../../why/index.ts';
 import { findOutcomeInTrace, traceSession } from '../inspect/trace-context.ts';
 import { describeDataChanges } from './data-changes.ts';
-import { isLostWrite, reflectsWrite, replicaValuesAt } from './replica-values.ts';
+import { isLostCommand, reflectsWrite, replicaValuesAt } from './replica-values.ts';
 import { verifyCauses } from './verified-causes.ts';
-import { NO_SUGGESTIONS, renderSuggestions, suggestVerifiedRemedies } from './verified-remedies.ts';
+import { NO_SUGGESTIONS, renderSuggestions, suggestSetting, suggestVerifiedRemedies } from './verified-remedies.ts';
 
 /** Limit on the events traced for commands other than the one being explained. */
 const SURROUNDING_EVENTS = 60_000;
@@ -34,8 +34,10 @@ const SURROUNDING_EVENTS = 60_000;
 export function* explainTimelineEntry(context: CommandContext, entry: TimelineEntry, more: boolean): Generator<void, CommandResult> {
   const call = callOfEntry(context, entry);
   const row = context.state.results.get(entry.n);
-  const explanation = yield* call === undefined ? explainFaultOrWait(context, entry) : explainClientOperation(context, entry, call, row);
-  const suggestions = call === undefined ? NO_SUGGESTIONS : yield* suggestVerifiedRemedies(context.session, entry, row, explanation);
+  const { explanation, suggestions } =
+    call === undefined
+      ? { explanation: yield* explainFaultOrWait(context, entry), suggestions: NO_SUGGESTIONS }
+      : yield* explainClientOperation(context, entry, call, row);
   return {
     blocks: renderExplanation(explanation, renderSuggestions(suggestions), more),
     row: { explanation: toExplanationRecord(entry.n, explanation, suggestions) },
@@ -82,7 +84,7 @@ function* explainClientOperation(
   entry: TimelineEntry,
   call: OperationCall,
   row: ResultRecord | undefined,
-): Generator<void, Explanation> {
+): Generator<void, { readonly explanation: Explanation; readonly suggestions: VerifiedSuggestions }> {
   const { session, state } = context;
   const { n } = entry;
   const history = operationHistoryOf(state);
@@ -109,7 +111,7 @@ function* explainClientOperation(
       ? {}
       : { missedWrite: describeMissedWrite(operations, operation, latestWrite) }),
     ...(source === undefined ? {} : { source }),
-    ...(operation !== undefined && isLostWrite(session, operation) ? { writeLost: true } : {}),
+    ...(isLostCommand(session, n) ? { writeLost: true } : {}),
     ...(call.kind === 'add' && outcome?.status === 'unknown' ? { retryCaveat: `counts twice if command ${n} took effect` } : {}),
     replicaValues: (key) =>
       replicaValuesAt(session, key, latestWrite === undefined || row === undefined ? undefined : row.atUs + row.tookUs).map((replica) =>
@@ -127,9 +129,17 @@ function* explainClientOperation(
     ...(state.system.repairCommands === undefined ? {} : { repairCommands: state.system.repairCommands }),
     ...(transaction === undefined ? {} : { transaction }),
   };
-  const explanation = explainOperation(input);
-  const causes = row === undefined || input.writeLost === true ? undefined : yield* verifyCauses(session, row, explanation.blamed);
-  return causes === undefined ? explanation : explainOperation({ ...input, causes });
+  const traced = explainOperation(input);
+  const isLost = input.writeLost === true || (latestWrite !== undefined && isLostCommand(session, latestWrite.id));
+  const findings =
+    row === undefined
+      ? undefined
+      : yield* verifyCauses(session, { result: row, blamed: traced.blamed, missedWrite: latestWrite?.id, isLost });
+  const explanation = findings === undefined ? traced : explainOperation({ ...input, findings });
+  const settings = findings?.safer?.protectsWrite === true ? [suggestSetting(findings.safer)] : [];
+  const { remedies, preventions } =
+    input.writeLost === true && settings.length > 0 ? NO_SUGGESTIONS : yield* suggestVerifiedRemedies(session, entry, row, explanation);
+  return { explanation, suggestions: { remedies, preventions: [...preventions, ...settings] } };
 }
 
 /**

@@ -1,7 +1,7 @@
 import { deepEqual } from '../../core/copy.ts';
 import type { Operation } from '../../history/operation.ts';
 import { inspectNode } from '../../session/cluster-overview.ts';
-import type { SessionInternals } from '../../session/command.ts';
+import type { SessionInternals, TimelineEntry } from '../../session/command.ts';
 import { operationHistoryOf } from '../../session/history-operations.ts';
 import type { Value } from '../../sim/process.ts';
 import type { ReplicaValue } from '../../why/index.ts';
@@ -12,6 +12,10 @@ import type { ReplicaValue } from '../../why/index.ts';
  */
 export function replicaValuesAt(session: SessionInternals, key: string, atUs: number | undefined): readonly ReplicaValue[] {
   const entry = atUs === undefined ? session.head : (session.path().find((candidate) => candidate.endUs >= atUs) ?? session.head);
+  return replicaValuesAfter(session, key, entry);
+}
+
+function replicaValuesAfter(session: SessionInternals, key: string, entry: TimelineEntry | undefined): readonly ReplicaValue[] {
   const state = entry === session.head ? session.state : session.forkAt(entry).state;
   return state.nodes.map((_, node) => ({
     node,
@@ -19,25 +23,34 @@ export function replicaValuesAt(session: SessionInternals, key: string, atUs: nu
   }));
 }
 
-/**
- * True if no node holds an acknowledged write although it cannot have been overwritten: every
- * conflicting write to its key finished before it began.
- */
-export function isLostWrite(session: SessionInternals, write: Operation): boolean {
-  if (write.status !== 'ok' || (write.effect !== 'write' && write.effect !== 'append')) return false;
-  const mayBeOverwritten = operationHistoryOf(session.state).some(
-    (other) =>
-      other.id !== write.id &&
-      other.key === write.key &&
-      other.effect !== 'read' &&
-      (other.effect !== 'append' || write.effect !== 'append') &&
-      other.returnRank > write.callRank,
-  );
-  // In the history, keys on an auxiliary store have a suffix, as in `x@bank`.
-  return (
-    !mayBeOverwritten &&
-    replicaValuesAt(session, write.key.replace(/@.*/, ''), undefined).every(({ value }) => !reflectsWrite(value, write))
-  );
+/** True if command `n` is an acknowledged write, or the commit of one, that was lost. */
+export function isLostCommand(session: SessionInternals, n: number): boolean {
+  const history = operationHistoryOf(session.state);
+  const result = session.state.results.get(n);
+  const operation = history.find(({ id }) => id === (result?.kind === 'commit' ? result.txn : n));
+  if (operation?.status !== 'ok' || (operation.parts !== undefined && result?.kind !== 'commit')) return false;
+  const others = history.filter((other) => other !== operation && other.status !== 'fail' && other.returnRank > operation.callRank);
+  const lastWrites = new Map(writesOf(operation).map((write) => [write.key, write]));
+  return [...lastWrites.values()].some((write) => {
+    if (!['write', 'cas', 'append'].includes(write.effect)) return false;
+    const conflicting = others.filter((other) =>
+      writesOf(other).some(({ key, effect }) => key === write.key && (effect !== 'append' || write.effect !== 'append')),
+    );
+    // In the history, keys on an auxiliary store have a suffix, as in `x@bank`.
+    const isHeldAfter = (entry: TimelineEntry | undefined): boolean =>
+      replicaValuesAfter(session, write.key.replace(/@.*/, ''), entry).some(({ value }) => reflectsWrite(value, write));
+    if (conflicting.length === 0) return !isHeldAfter(session.head);
+    // A write that others have replaced was lost only if it had vanished before they began.
+    if (conflicting.some(({ callRank }) => callRank < operation.returnRank)) return false;
+    const path = session.path();
+    const own = path.find((entry) => entry.n === n);
+    const next = path.find((entry) => conflicting.some(({ id }) => id === entry.n));
+    return next !== undefined && next.prev !== own && !isHeldAfter(next.prev) && isHeldAfter(own);
+  });
+}
+
+function writesOf(operation: Operation): readonly Operation[] {
+  return (operation.parts ?? [operation]).filter(({ effect, compared }) => effect !== 'read' && compared !== true);
 }
 
 /** True if `value` equals the written value or contains it as a sibling or element. */

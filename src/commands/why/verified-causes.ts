@@ -1,99 +1,261 @@
+import { isProblem } from '../../core/problem.ts';
+import { formatDuration } from '../../core/units.ts';
+import { formatValue } from '../../lang/format.ts';
 import type { SessionInternals, TimelineEntry } from '../../session/command.ts';
+import { findOptionSpec } from '../../session/options.ts';
+import type { Options } from '../../systems/index.ts';
 import type { ResultRecord } from '../../view/view-model.ts';
-import { SLOW_OPERATION_US } from '../../why/index.ts';
-import { entriesUntilResult, replayEntries, tryCommandLine } from './trial-run.ts';
+import { type Counterfactual, type Factor, type ReplayFindings, type SaferSetting, SLOW_OPERATION_US } from '../../why/index.ts';
+import { isLostCommand } from './replica-values.ts';
+import { entriesUntilResult, tryCommandLine } from './trial-run.ts';
+import { settingsOf, type VariantRun, VariantRunner } from './variant-runs.ts';
 
-const FAULT_VERBS: readonly string[] = [
-  'partition',
-  'cut',
-  'delay',
-  'loss',
-  'crash',
-  'powerloss',
-  'wipe',
-  'pause',
-  'slow',
-  'skew',
-  'drift',
-];
-/** Longer runs keep the causes found in the trace, so that an explanation stays quick. */
-const MAX_REPLAYED_EVENTS = 60_000;
-const MAX_REPLAYED_COMMANDS = 300;
+const REPAIR_VERBS: readonly string[] = ['heal', 'restart', 'resume'];
+const MAX_SETTLE_EVENTS = 60_000;
+
+/** A result to explain, with what the trace and the history say about it. */
+export interface Observation {
+  readonly result: ResultRecord;
+  /** The commands that the trace blames. */
+  readonly blamed: readonly number[];
+  /** The write that a stale read missed. */
+  readonly missedWrite: number | undefined;
+  /** True if no node has the operation's write, or the write that it missed. */
+  readonly isLost: boolean;
+}
+
+/** A replay has the same bad result, another one that is as bad, or a better one. */
+type Verdict = { readonly kind: 'same' | 'as bad' | 'inconclusive' } | { readonly kind: 'better'; readonly effect: string };
 
 /**
- * Finds the commands that caused a bad result, by replaying the run without them. This corrects
- * `blamed`, which comes from the trace: a fault can lose messages without affecting the result, or
- * decide it without touching the operation's messages. Returns undefined if nothing was checked.
+ * Finds the faults, administrative commands and settings that caused a bad result, by replaying the
+ * run without them. This corrects the trace: a fault can lose messages without affecting the
+ * result, or decide it without touching the operation's messages. Returns undefined for a good
+ * result.
  */
-export function* verifyCauses(
-  session: SessionInternals,
-  result: ResultRecord,
-  blamed: readonly number[],
-): Generator<void, readonly number[] | undefined> {
-  if (result.outcome === 'ok' && result.stale !== true && result.tookUs < SLOW_OPERATION_US) return undefined;
-  const path = entriesUntilResult(session, result.n);
-  const suspects = path.filter((entry) => isSuspect(session, entry, result)).map(({ n }) => n);
-  const entries = path.slice(path.findIndex(({ n }) => n === suspects[0] || n === result.n));
-  const isEvident = suspects.length === 1 && suspects[0] === blamed[0] && result.outcome !== 'fail';
-  if (suspects.length === 0 || isEvident || !isAffordable(entries, suspects.length)) return undefined;
-
-  function* recursWith(kept: readonly number[], exactly: boolean): Generator<void, boolean> {
-    const branch = session.forkAt(entries[0]?.prev);
-    const remaining = entries.filter(({ n }) => kept.includes(n) || !suspects.includes(n));
-    const numbers = yield* replayEntries(branch, remaining, MAX_REPLAYED_EVENTS);
-    const replayed = branch.state.results.get(numbers?.get(result.n) ?? 0);
-    // An inconclusive replay neither clears a blamed fault nor accuses another.
-    return replayed === undefined ? !exactly : isAsBad(result, replayed) && (!exactly || errorKind(replayed) === errorKind(result));
-  }
-
-  const traced = suspects.filter((n) => blamed.includes(n));
-  let needed: readonly number[] = suspects;
-  // Later commands go first, because they may depend on earlier ones, as `follow` does on `promote`.
-  for (const n of [...without(suspects, traced).toReversed(), ...traced])
-    if (yield* recursWith(without(needed, [n]), traced.includes(n))) needed = without(needed, [n]);
-  if (needed.length === 0 && traced.length > 0 && result.stale === true) {
-    // Replication lag alone can make a read stale. The faults still count if they blocked a write
-    // that would otherwise have arrived.
-    const branch = session.forkAt(entries[0]?.prev);
-    yield* replayEntries(
-      branch,
-      entries.filter(({ n }) => !suspects.includes(n)),
-      MAX_REPLAYED_EVENTS,
-    );
-    const settled = yield* tryCommandLine(branch, `settle; ${session.commandTexts.get(result.n)}`, MAX_REPLAYED_EVENTS);
-    if (settled?.stale !== true) return blamed;
-  }
-  // If either of two faults is enough, both are causes.
-  const redundant: number[] = [];
-  const replaceable = needed.findLast((n) => traced.includes(n));
-  if (replaceable !== undefined)
-    for (const n of without(traced, needed)) if (yield* recursWith([...without(needed, [replaceable]), n], true)) redundant.push(n);
-  return [...needed, ...redundant, ...without(blamed, suspects)];
+export function* verifyCauses(session: SessionInternals, observed: Observation): Generator<void, ReplayFindings | undefined> {
+  const { outcome, stale, tookUs } = observed.result;
+  if (outcome === 'ok' && stale !== true && !observed.isLost && tookUs < SLOW_OPERATION_US) return undefined;
+  return yield* new CauseSearch(session, observed).run();
 }
 
-function without(numbers: readonly number[], removed: readonly number[]): readonly number[] {
-  return numbers.filter((n) => !removed.includes(n));
+class CauseSearch {
+  private readonly session: SessionInternals;
+  private readonly observed: Observation;
+  /** True if the operation itself is the lost write. */
+  private readonly lostItsWrite: boolean;
+  private readonly runner: VariantRunner;
+  /** In the order in which their removal is tried. */
+  private readonly factors: readonly Factor[];
+  private readonly verdicts = new Map<string, Verdict>();
+
+  constructor(session: SessionInternals, observed: Observation) {
+    this.session = session;
+    this.observed = observed;
+    this.lostItsWrite = observed.isLost && observed.missedWrite === undefined;
+    const path = this.lostItsWrite ? session.path() : entriesUntilResult(session, observed.result.n);
+    this.runner = new VariantRunner(session, path);
+    const commands = path.filter((entry) => entry.n !== observed.result.n && isIntervention(session, entry));
+    const suspects = commands.map(({ n }): Factor => ({ commands: [n] }));
+    const traced = suspects.filter((factor) => this.isTraced(factor));
+    // Later commands go first, because they may depend on earlier ones, as `follow` does on `promote`.
+    this.factors = [...without(suspects, traced).toReversed(), ...traced, ...listSettings(session, path, observed)];
+  }
+
+  *run(): Generator<void, ReplayFindings> {
+    const { result, blamed, isLost } = this.observed;
+    // The remedy for a lost write comes first, in case the budget runs out.
+    let safer = isLost ? yield* this.findSaferSetting() : undefined;
+    const minimal = yield* this.minimize([]);
+    const counterfactuals: Counterfactual[] = [];
+    for (const factor of minimal) {
+      const found = yield* this.findCounterfactual(factor, minimal);
+      const isKnown = ({ removed }: Counterfactual): boolean => without(found?.removed ?? [], removed).length === 0;
+      if (found !== undefined && !counterfactuals.some(isKnown)) counterfactuals.push(found);
+    }
+    const confirmed = [...minimal.filter((factor) => this.isTraced(factor)), ...counterfactuals.flatMap(({ removed }) => removed)];
+    if (result.stale === true && !isLost && confirmed.every(({ setting }) => setting === undefined)) safer = yield* this.findSaferSetting();
+    let causes = commandsOf(confirmed);
+    if (causes.length === 0 && (yield* this.blockedReplication())) causes = blamed;
+    return {
+      causes: [...causes, ...without(blamed, commandsOf(this.factors))],
+      counterfactuals,
+      safer,
+      reachedLimit: this.runner.reachedLimit,
+    };
+  }
+
+  /** Returns a minimal set of factors, apart from `excluded`, that still gives the result. */
+  private *minimize(excluded: readonly Factor[]): Generator<void, readonly Factor[]> {
+    let removed = excluded;
+    for (const factor of without(this.factors, excluded)) {
+      const { kind } = yield* this.verdictWithout([...removed, factor]);
+      if (kind === 'same' || (kind === 'as bad' && !this.isTraced(factor) && this.isFault(factor))) removed = [...removed, factor];
+    }
+    return without(this.factors, removed);
+  }
+
+  /**
+   * Finds what must be removed from the whole run, together with `factor`, to improve the result.
+   * That is more than the factor itself if others can take its place.
+   */
+  private *findCounterfactual(factor: Factor, minimal: readonly Factor[]): Generator<void, Counterfactual | undefined> {
+    let removed: readonly Factor[] = [factor];
+    for (;;) {
+      const verdict = yield* this.verdictWithout(removed);
+      if (verdict.kind === 'better') return { removed, effect: verdict.effect };
+      if (verdict.kind === 'inconclusive' || (verdict.kind === 'as bad' && !this.isFault(factor))) return undefined;
+      const substitute = without(yield* this.minimize(removed), minimal).findLast(
+        ({ setting }) => (setting === undefined) === (factor.setting === undefined),
+      );
+      if (substitute === undefined) return undefined;
+      removed = [...removed, substitute];
+    }
+  }
+
+  /**
+   * Replication lag alone can make a read stale. The traced faults still count if they blocked a
+   * write that would otherwise have arrived.
+   */
+  private *blockedReplication(): Generator<void, boolean> {
+    const { result } = this.observed;
+    if (result.stale !== true || !this.factors.some((factor) => this.isTraced(factor))) return false;
+    const run = yield* this.runner.run(this.factors.filter(({ setting }) => setting === undefined));
+    const retry = `settle; ${this.session.commandTexts.get(result.n)}`;
+    return run === undefined || (yield* tryCommandLine(run.branch, retry, MAX_SETTLE_EVENTS))?.stale !== true;
+  }
+
+  /** Finds the first of the system's stricter settings under which the result is better. */
+  private *findSaferSetting(): Generator<void, SaferSetting | undefined> {
+    const { session } = this;
+    for (const options of this.observed.isLost ? (session.state.system.durabilityOptions ?? []) : listConsistencyOptions(session)) {
+      const wanted = Object.entries(options).map(([name, value]) => formatSetting(name, value));
+      const overrides = this.factors.filter(({ setting }) => setting !== undefined && setting.name in options);
+      const explicit = overrides.flatMap(({ setting }) => setting?.text ?? []);
+      const replaced = [...new Set(without(explicit, wanted))];
+      const changed = Object.keys(options).filter(
+        (name) => options[name] !== (session.state.setup.options[name] ?? defaultOf(session, name)),
+      );
+      if (changed.length + replaced.length === 0) continue;
+      const verdict = this.judge(yield* this.runner.run(overrides, options));
+      if (verdict.kind !== 'better') continue;
+      const defaults = changed.map((name) => {
+        const value = defaultOf(session, name);
+        return value === undefined ? name : formatSetting(name, value);
+      });
+      return {
+        options: wanted.join(' '),
+        replaced: replaced.join(' '),
+        defaults: defaults.join(' '),
+        protectsWrite: this.observed.isLost,
+        effect: verdict.effect,
+      };
+    }
+    return undefined;
+  }
+
+  private *verdictWithout(removed: readonly Factor[]): Generator<void, Verdict> {
+    const key = this.factors.map((factor) => Number(removed.includes(factor))).join('');
+    const verdict = this.verdicts.get(key) ?? this.judge(yield* this.runner.run(removed));
+    this.verdicts.set(key, verdict);
+    return verdict;
+  }
+
+  private judge(run: VariantRun | undefined): Verdict {
+    const { result, missedWrite } = this.observed;
+    const resultOf = (n: number): ResultRecord | undefined => run?.branch.state.results.get(run.numbers.get(n) ?? n);
+    const replayed = resultOf(result.n);
+    if (run === undefined || replayed === undefined) return { kind: 'inconclusive' };
+    const better = (effect: string): Verdict => ({ kind: 'better', effect });
+    const succeeded = replayed.outcome === 'ok';
+    if (this.lostItsWrite) {
+      if (!succeeded) return better('the write is not acknowledged');
+      return isLostCommand(run.branch, replayed.n) ? { kind: 'same' } : better('the write survives');
+    }
+    if (result.outcome !== 'ok') {
+      if (succeeded) return better(replayed.stale === true ? 'the read returns a stale value' : 'the operation succeeds');
+      return { kind: errorKind(replayed) === errorKind(result) ? 'same' : 'as bad' };
+    }
+    if (result.stale === true) {
+      if (replayed.stale === true) return { kind: 'same' };
+      if (missedWrite !== undefined && resultOf(missedWrite)?.outcome !== 'ok') return better('the write is not acknowledged');
+      return better(succeeded ? 'the read is not stale' : 'the read fails instead');
+    }
+    if (!succeeded) return { kind: 'as bad' };
+    return replayed.tookUs * 1.5 > result.tookUs ? { kind: 'same' } : better(`the operation takes ${formatDuration(replayed.tookUs)}`);
+  }
+
+  private isTraced(factor: Factor): boolean {
+    return commandsOf([factor]).some((n) => this.observed.blamed.includes(n));
+  }
+
+  private isFault(factor: Factor): boolean {
+    const [command] = commandsOf([factor]);
+    return this.session.path().some((entry) => entry.n === command && entry.command.group === 'faults');
+  }
 }
 
-/** A stale read can also be caused by an operator, for example by stopping a replica. */
-function isSuspect({ state }: SessionInternals, { n, statement: { verb } }: TimelineEntry, result: ResultRecord): boolean {
-  if (FAULT_VERBS.includes(verb)) return true;
-  if (result.stale !== true || n === result.n) return false;
-  return (
-    verb === 'cancel' ||
-    state.system.operations.some((spec) => spec.verb === verb && spec.kind === 'admin' && spec.transaction === undefined)
+function without<T>(items: readonly T[], removed: readonly T[]): readonly T[] {
+  return items.filter((item) => !removed.includes(item));
+}
+
+/** The numbers of the factors that are whole commands. */
+function commandsOf(factors: readonly Factor[]): readonly number[] {
+  return factors.flatMap(({ setting, commands }) => (setting === undefined ? commands : []));
+}
+
+/** True for a fault or an administrative command. */
+function isIntervention({ state }: SessionInternals, { command, statement: { verb } }: TimelineEntry): boolean {
+  if (command.verb === 'cancel' || command.verb === 'member') return true;
+  if (command.group === 'faults') return !REPAIR_VERBS.includes(command.verb);
+  return state.system.operations.some(
+    (spec) => spec.verb === verb && spec.kind === 'admin' && spec.transaction === undefined && spec.readOnly !== true,
   );
 }
 
-function isAffordable(entries: readonly TimelineEntry[], replays: number): boolean {
-  const events = (entries.at(-1)?.events ?? 0) - (entries[0]?.prev?.events ?? 0);
-  return events * replays <= MAX_REPLAYED_EVENTS && entries.length * replays <= MAX_REPLAYED_COMMANDS;
+/**
+ * Lists the options of `use`, `config` and operations. A setting that is repeated counts once,
+ * except on the explained operation and the write that it missed. On other operations, options that
+ * the cluster cannot have are data, such as `replicas=3`.
+ */
+function listSettings(session: SessionInternals, path: readonly TimelineEntry[], { result, missedWrite }: Observation): readonly Factor[] {
+  const { system, setup } = session.state;
+  const isClusterWide = (verb: string): boolean => verb === 'use' || verb === 'config';
+  const factors = new Map<string, Factor>();
+  for (const entry of path) {
+    const { n, command, statement } = entry;
+    if (command.verb !== 'config' && !system.verbs.includes(statement.verb)) continue;
+    for (const [name, value] of settingsOf(session, entry)) {
+      if (n !== result.n && !system.options.some((spec) => spec.name === name && spec.on.some(isClusterWide))) continue;
+      const key = `${n === result.n || n === missedWrite ? n : ''} ${name}=${value}`;
+      factors.set(key, { setting: { name, text: formatSetting(name, value) }, commands: [...(factors.get(key)?.commands ?? []), n] });
+    }
+  }
+  const ofUse = Object.entries(setup.options).filter(([name, value]) => value !== defaultOf(session, name));
+  return [...factors.values(), ...ofUse.map(([name, value]) => ({ setting: { name, text: formatSetting(name, value) }, commands: [] }))];
 }
 
-function isAsBad(original: ResultRecord, replayed: ResultRecord): boolean {
-  if (original.outcome !== 'ok') return replayed.outcome !== 'ok';
-  if (original.stale === true) return replayed.stale === true;
-  return replayed.outcome !== 'ok' || replayed.tookUs * 1.5 > original.tookUs;
+/** The options that the system's guarantees require, if a client can choose them per operation. */
+function listConsistencyOptions(session: SessionInternals): readonly Options[] {
+  const { system } = session.state;
+  return [...new Set(system.guarantees.map((guarantee) => guarantee.with))].flatMap((text) => {
+    const parsed = session.parse(`use ${system.name} ${text}`);
+    const options: Record<string, string> = {};
+    for (const { name, value } of isProblem(parsed) ? [] : (parsed[0]?.options ?? [])) {
+      const spec = findOptionSpec(system, name.text, 'use');
+      if (spec === undefined || !spec.on.some((verb) => system.verbs.includes(verb))) return [];
+      options[spec.name] = value.text;
+    }
+    return [options];
+  });
+}
+
+function formatSetting(name: string, value: string): string {
+  return `${name}=${formatValue(value)}`;
+}
+
+function defaultOf({ state }: SessionInternals, name: string): string | undefined {
+  return state.system.options.find((spec) => spec.name === name)?.default;
 }
 
 /** The outcome and error, without numbers such as terms and transaction ids. */

@@ -1,11 +1,8 @@
 import { isProblem } from '../../core/problem.ts';
-import { formatValue } from '../../lang/format.ts';
 import type { SessionInternals, TimelineEntry } from '../../session/command.ts';
-import { formatUseCommand } from '../../session/script.ts';
 import { type Block, type Line, styled } from '../../view/block.ts';
 import type { ResultRecord, SuggestionRecord, VerifiedSuggestions } from '../../view/view-model.ts';
-import { type Explanation, type Prevention, type Remedy, SLOW_OPERATION_US } from '../../why/index.ts';
-import { isLostWrite } from './replica-values.ts';
+import { type Explanation, type Prevention, type Remedy, type SaferSetting, SLOW_OPERATION_US } from '../../why/index.ts';
 import { entriesUntilResult, replayEntries, tryCommandLine } from './trial-run.ts';
 
 const MAX_REMEDIES = 3;
@@ -27,8 +24,6 @@ export function* suggestVerifiedRemedies(
   row: ResultRecord | undefined,
   explanation: Explanation,
 ): Generator<void, VerifiedSuggestions> {
-  const safer = isLost(session, entry.n) ? yield* findSaferSetting(session, entry) : [];
-  if (safer.length > 0) return { remedies: [], preventions: safer };
   if (row?.outcome === 'ok' && row.stale !== true && row.tookUs < SLOW_OPERATION_US) return NO_SUGGESTIONS;
   const client = row?.client ?? session.state.open.get(entry.n)?.client ?? session.state.currentClient;
   let verified: Remedy[] = [];
@@ -55,6 +50,11 @@ export function* suggestVerifiedRemedies(
     remedies: verified.map((candidate) => [formatRemedy(candidate), candidate.caveat]),
     preventions: prevention === undefined ? [] : [[prevention.steps.join('; '), `${prevention.when} command ${prevention.op}`]],
   };
+}
+
+/** A lost write cannot be recovered, so suggest the setting that would have protected it. */
+export function suggestSetting({ options, replaced, effect }: SaferSetting): SuggestionRecord {
+  return [options, `if set from the start${replaced === '' ? '' : ` instead of ${replaced}`}, ${effect}`];
 }
 
 /** Finds the operator commands that make a retry succeed where waiting would not. */
@@ -94,33 +94,6 @@ function issuedBy(session: SessionInternals, client: string, line: string): stri
       named === undefined && system.operations.some((spec) => spec.verb === verb) ? `${client}: ${text}` : text,
     )
     .join('; ');
-}
-
-function isLost(session: SessionInternals, n: number): boolean {
-  return session.state.history.items.some((write) => write.id === n && isLostWrite(session, write));
-}
-
-/**
- * A lost write cannot be recovered, so find the first setting under which the same run either keeps
- * the write or does not acknowledge it.
- */
-function* findSaferSetting(session: SessionInternals, write: TimelineEntry): Generator<void, readonly SuggestionRecord[]> {
-  const { setup, system } = session.state;
-  for (const options of system.durabilityOptions ?? []) {
-    const branch = session.forkAt(undefined);
-    if (
-      (yield* tryCommandLine(branch, formatUseCommand({ ...setup, options: { ...setup.options, ...options } }), MAX_TRIAL_EVENTS)) ===
-      undefined
-    )
-      continue;
-    const n = (yield* replayEntries(branch, session.path(), MAX_TRIAL_EVENTS))?.get(write.n);
-    if (n === undefined) return [];
-    if (isLost(branch, n)) continue;
-    const setting = Object.entries(options).map(([name, value]) => `${name}=${formatValue(value)}`);
-    const effect = branch.state.results.get(n)?.outcome === 'ok' ? 'survives' : 'is not acknowledged';
-    return [[setting.join(' '), `if set from the start, the write ${effect}`]];
-  }
-  return [];
 }
 
 /**

@@ -21,7 +21,7 @@ export const quorumRules = defineRules({
   },
   readQuorumReached: {
     template: '{have:nodes} responded ({need} required)',
-    summary: 'the result came from {have:nodes}',
+    summary: 'the read needed a quorum of {need}, and returned the latest versions known to {have:nodes}',
     effect: 'answered',
     caption: '{have:nodes} had answered, which met the read quorum of {need}',
   },

@@ -135,7 +135,7 @@ export const rules = defineRules({
   },
   servedBy: {
     template: '{from:nodes} answered the read at {level}: the newest timestamp among them is {ts}',
-    summary: 'the result came from {from:nodes}',
+    summary: 'a read at {level} returns the newest value on the replicas that it waits for, here {from:nodes}',
     effect: 'answered',
     caption: '{from:nodes} had answered the read, which was enough for {level}',
   },
@@ -206,6 +206,12 @@ export const rules = defineRules({
     template: '{node:node} replayed its commit log (records: {records})',
     effect: 'noted',
     caption: '{node:node} rebuilt its data from its commit log',
+  },
+  expiredTombstone: {
+    template: '{node:node} left the tombstone of {key} out of its answer: gc_grace_seconds has elapsed',
+    summary: 'the tombstone for {key} was older than gc_grace_seconds, so {node:node} left it out of the read',
+    effect: 'dropped',
+    caption: '{node:node} ignored the tombstone of {key}, which was older than gc_grace_seconds',
   },
   purged: {
     template: '{node:node} dropped the tombstone of {key}, written {age:time} ago: gc_grace_seconds has elapsed',

@@ -88,7 +88,12 @@ export const server: Process<CassandraState, CommitLogRecord, CassandraMessage, 
       case 'acked':
         return onAck(env, state, effects, from, message.id);
       case 'fetch':
-        return effects.send(from, { kind: 'fetched', id: message.id, row: readLocalRow(env, state, message.key), digest: message.digest });
+        return effects.send(from, {
+          kind: 'fetched',
+          id: message.id,
+          row: readLocalRow(env, state, effects, message.key),
+          digest: message.digest,
+        });
       case 'fetched':
         return onReplicaReadResponse(env, state, effects, from, message);
       case 'gossip':

@@ -11,6 +11,7 @@ import { timerKinds } from '../../sim/program.ts';
 import type { ConsistencyLevel } from './consistency-levels.ts';
 import type { CasRequest, CassandraMessage, Hint, MutationMessage, PaxosCommit, QueryResult } from './messages.ts';
 import type { CassandraConfig } from './options.ts';
+import { rules } from './rules.ts';
 
 /**
  * A commit log record. A mutation is logged as the message that delivered it. A memtable flush
@@ -215,10 +216,13 @@ export function createState(env: CassandraEnv): CassandraState {
 }
 
 /** Reads the local row, ignoring tombstones older than gc_grace_seconds even before compaction. */
-export function readLocalRow(env: CassandraEnv, state: CassandraState, key: string): LwwRow {
+export function readLocalRow(env: CassandraEnv, state: CassandraState, effects: CassandraEffects, key: string): LwwRow {
   const row = state.table.get(key);
   if (row === undefined) return EMPTY_LWW_ROW;
-  return row.deletedTs === NO_TIMESTAMP && row.cells.size === 0 ? row : purgeTombstones(row, env.clockUs() - env.config.gcGraceUs);
+  if (row.deletedTs === NO_TIMESTAMP && row.cells.size === 0) return row;
+  const visible = purgeTombstones(row, env.clockUs() - env.config.gcGraceUs);
+  if (visible !== row) effects.because?.(rules.expiredTombstone, { node: env.self, key });
+  return visible;
 }
 
 /** Replaces the commit log with a durable snapshot of the in-memory tables. */

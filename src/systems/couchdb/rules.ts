@@ -96,7 +96,7 @@ export const rules = defineRules({
   read: {
     effect: 'answered',
     template: '{have:nodes} responded (r={need})',
-    summary: 'the result came from {have:nodes}',
+    summary: 'the read needed a quorum of {need}, and returned the winning revision among the answers of {have:nodes}',
     caption: '{have:nodes} had answered, which met the read quorum of {need}',
   },
   accepted: {

@@ -101,6 +101,14 @@ export const rules = defineRules({
     decides: NOT_RECEIVING,
     caption: '{node:node} stopped replicating and became a source itself. Nothing stopped the old source from accepting writes',
   },
+  secondSource: {
+    effect: 'noted',
+    template: '{source:node} was not told of the promotion of {node:node}',
+    summary:
+      '{source:node} is still a source after the promotion of {node:node}, so it will not receive writes from there until it is told to follow',
+    decides: { topic: 'two sources', explains: ['stale'], sharedFact: 'source' },
+    caption: null,
+  },
   errantTransactions: {
     effect: 'noted',
     template: '{node:node} has errant transactions that its former source never had; its replicas will now receive them',

@@ -1,4 +1,4 @@
-import { NO_OP, type OpId } from '../../core/ids.ts';
+import { NO_MACHINE, NO_OP, type OpId } from '../../core/ids.ts';
 import { nodeReference } from '../../core/references.ts';
 import type { LogShippingMessage, ReplicationLogEntry } from '../../protocols/log-shipping/index.ts';
 import { encodeTerm, termNumberOf } from '../../protocols/log-shipping/log.ts';
@@ -216,6 +216,7 @@ function onAdmin(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, call: 
  */
 function promote(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, causedBy: OpId): { readonly note?: string } {
   if (state.source === env.self) return { note: "Replication thread(s) for channel '' are already stopped." };
+  const { source } = state;
   discardRelayLog(env, state);
   state.sqlStopped = false;
   binlog.becomePrimary(
@@ -225,6 +226,7 @@ function promote(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, caused
     encodeTerm(termNumberOf(Math.max(state.term, state.log.items.at(-1)?.term ?? 0)) + 1, env.self),
   );
   effects.because?.(rules.promoted, { node: env.self, causedBy });
+  if (source !== NO_MACHINE) effects.because?.(rules.secondSource, { node: env.self, source, causedBy });
   effects.announce?.('failover', `${nodeReference(env.self)} was promoted to source`);
   const { errants } = state;
   if (errants.length === 0) return {};

@@ -32,7 +32,10 @@ function select(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, txn: Tx
   const other = isolation === 'read-uncommitted' ? [...state.txns.values()].find(({ writes }) => writes.has(key)) : undefined;
   if (txn.snapshot === undefined || isolation === 'read-committed' || isolation === 'read-uncommitted') txn.snapshot = state.clock;
   const dirty = other !== undefined && other !== txn;
-  effects.because?.(dirty ? rules.dirty : txn.snapshot < state.clock ? rules.snapshot : rules.localRead, { node: env.self });
+  effects.because?.(dirty ? rules.dirty : txn.snapshot < state.clock ? rules.snapshot : rules.localRead, {
+    node: env.self,
+    ...(state.source === env.self && { source: env.self }),
+  });
   const ownWrite = (other ?? txn).writes.get(key);
   completeStatement(env, state, effects, txn, call, {
     status: 'ok',

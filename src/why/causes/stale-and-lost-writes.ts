@@ -230,7 +230,7 @@ export function explainLossInRecovery(builder: ExplanationBuilder, write: OpId):
 
 /** The command that purged the write, or NO_OP if there is none. */
 export function findPurgingCommand(builder: ExplanationBuilder, input: OperationToExplain, write: OpId): OpId {
-  const row = findPurgeEvents(builder, write, input.key).find((candidate) => builder.index.trace.op[candidate] !== NO_OP);
+  const row = findPurgeEvents(builder, write, input.key).findLast((candidate) => builder.index.trace.op[candidate] !== NO_OP);
   return row === undefined ? NO_OP : (builder.index.trace.op[row] as OpId);
 }
 

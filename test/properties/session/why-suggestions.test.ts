@@ -67,6 +67,11 @@ describe('the commands that why suggests', () => {
           fixes++;
         }
         for (const { line, caveat } of parseSuggestions(text, 'What would have prevented it')) {
+          if (caveat.startsWith('if set from the start')) {
+            const branch = replay(system, seed, [`use ${system} ${line} seed=${seed}`, ...lines]);
+            expect([line, lastResult(branch, operation)?.stale ?? false]).toEqual([line, false]);
+            continue;
+          }
           const [when, , n] = caveat.split(' ');
           const at = Number(n) - (when === 'before' ? 1 : 0);
           const all = [...lines, operation];

@@ -40,7 +40,7 @@ export function startRead(
   const required = blockFor(level, env.config.ring);
   if (replicas.length < required) return rejectAsUnavailable(env, state, effects, key, level);
   if (required === 1 && replicas[0] === env.self && callback === undefined && env.config.speculativeRetry !== 'ALWAYS') {
-    const row = readLocalRow(env, state, key);
+    const row = readLocalRow(env, state, effects, key);
     if (effects.because !== undefined) explainReadResult(effects, [env.self], level, key, row);
     effects.because?.(rules.localRead, { node: env.self, level });
     effects.reply(op, { kind: 'result', status: 'ok', value: rowValue(row) });
@@ -84,7 +84,7 @@ export function startRead(
   const selfIndex = replicas.indexOf(env.self);
   if (effects.because !== undefined && (selfIndex < 0 || selfIndex >= contactedCount)) recordWait(effects, task);
   if (selfIndex >= 0 && selfIndex < contactedCount)
-    collectResponse(env, state, effects, task, env.self, readLocalRow(env, state, key), selfIndex > 0);
+    collectResponse(env, state, effects, task, env.self, readLocalRow(env, state, effects, key), selfIndex > 0);
   return undefined;
 }
 
@@ -230,5 +230,5 @@ function fetchRows(env: CassandraEnv, state: CassandraState, effects: CassandraE
   }
   if (effects.because !== undefined) recordWait(effects, task);
   if (task.replicas.indexOf(env.self) >= 0 && task.replicas.indexOf(env.self) < task.contactedCount)
-    collectResponse(env, state, effects, task, env.self, readLocalRow(env, state, task.key), false);
+    collectResponse(env, state, effects, task, env.self, readLocalRow(env, state, effects, task.key), false);
 }
