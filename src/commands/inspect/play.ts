@@ -47,7 +47,7 @@ export const playCommand: Command<number | null> = {
       if (play !== undefined) return { blocks: [playBlock(play)], row: { play } };
     }
     const what = n === null ? 'there is nothing to play yet' : `nothing changed during command ${n}`;
-    return new Problem(what, { before: 'make something happen first, for example ', example: 'set x apple; play' });
+    return new Problem(what, { before: 'make something happen first, for example ', example: 'set x apple; play' }, place);
   },
 };
 
