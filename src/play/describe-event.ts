@@ -123,8 +123,11 @@ function isWorthTelling(trace: Trace, row: number, op: OpId, { lowerLayer, isOve
   const isChore = op === NO_OP && (effect === 'answered' || effect === 'waited' || (effect === 'refused' && isOverdue));
   if (isChore && !isCaptionOnly) return false;
   if (lowerLayer !== undefined) return prominence === 'major' || isDisruption(effect, op);
+  if (effect !== 'waited' || isCaptionOnly) return true;
   const wait = `${op} ${trace.machine[row]} ${id}`;
-  return effect !== 'waited' || isCaptionOnly || describedWaits.size < describedWaits.add(wait).size;
+  const isNew = !describedWaits.has(wait);
+  describedWaits.add(wait);
+  return isNew;
 }
 
 /** A lower layer is shown when it changes its leader or turns down a client's request. */

@@ -11,7 +11,7 @@ const MAX_MESSAGES = 12;
 /** How far back to look for the other replies that made up a quorum. */
 const MAX_SCANNED_ROWS = 400;
 /** Messages of one broadcast that arrive this soon after the step are drawn with it. */
-const SIMULTANEOUS_US = 2000;
+const BROADCAST_SPREAD_US = 2000;
 
 /** Chooses the messages of each step. A message is a row of the trace, and is shown only once. */
 export class StepMessages {
@@ -121,7 +121,7 @@ export class StepMessages {
     const kindOf = (row: number): unknown => (trace.data[row] as { readonly kind?: unknown } | undefined)?.kind;
     return this.index.effectsOf(this.index.handlerOf(message)).filter((row) => {
       const delivery = this.index.deliveryOf(row);
-      const isOver = delivery < 0 || (delivery > 0 && (trace.atUs[delivery] as number) <= atUs + SIMULTANEOUS_US);
+      const isOver = delivery < 0 || (delivery > 0 && (trace.atUs[delivery] as number) <= atUs + BROADCAST_SPREAD_US);
       return this.isBetweenMachines(row) && isOver && kindOf(row) === kindOf(message) && trace.atUs[row] === trace.atUs[message];
     });
   }
