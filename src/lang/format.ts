@@ -55,3 +55,6 @@ function joinWords(statement: Statement, format: (word: WordToken) => string): s
   if (!placed) parts.push(`@${at?.text}`);
   return parts.join(' ') + (statement.background ? ' &' : '');
 }
+
+/** A statement's text, with the `&` of a background operation. */
+export const textWithAmpersand = ({ text, background }: Statement): string => (background ? `${text} &` : text);

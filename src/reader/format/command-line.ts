@@ -1,3 +1,4 @@
+import { textWithAmpersand } from '../../lang/format.ts';
 import type { Statement, StatementOption } from '../../lang/statement.ts';
 
 /** Longer lines leave no space for their result. */
@@ -11,7 +12,7 @@ const formatSetting = ({ name, value }: StatementOption): string =>
  * Formats a line's commands for the page, splitting off the settings to be shown on their own rows.
  */
 export function formatCommandLine(commands: readonly Statement[]): { readonly source: string; readonly settings: readonly string[] } {
-  const source = commands.map(({ text, background }) => (background ? `${text} &` : text)).join('; ');
+  const source = commands.map(textWithAmpersand).join('; ');
   const [only] = commands;
   if (commands.length === 1 && only?.verb === 'config' && only.words.length === 0 && only.options.length > 0) {
     const [first = '', ...settings] = only.options.map(formatSetting);

@@ -1,6 +1,7 @@
 import type { ProseNode } from '../../book/markdown/model.ts';
 import { descendantsOf, paragraphOf, textOf } from '../../book/markdown/model.ts';
 import type { CommandLine, PageBlock } from '../../book/types.ts';
+import { textWithAmpersand } from '../../lang/format.ts';
 
 // A repeated question shows only text and commands that came before it in its chapter, and no
 // results, so it gives away no more than it did the first time.
@@ -40,9 +41,6 @@ export function describeSetup(setup: readonly CommandLine[], lines: readonly Com
   const statements = setup.flatMap((line) => line.statements).filter(({ verb }) => !VIEW_VERBS.has(verb));
   if (statements.length === 0 || startsCluster(lines)) return [];
   const start = statements.findLastIndex(({ verb }) => verb === 'use');
-  const commands = statements
-    .slice(Math.max(0, start))
-    .map(({ text, background }) => (background ? `${text} &` : text))
-    .join('; ');
+  const commands = statements.slice(Math.max(0, start)).map(textWithAmpersand).join('; ');
   return [paragraphOf(textOf('So far: '), { kind: 'code', text: commands })];
 }

@@ -1,4 +1,4 @@
-import type { Statement } from '../../../lang/statement.ts';
+import { textWithAmpersand } from '../../../lang/format.ts';
 import { textBlock } from '../../../view/block.ts';
 import { errorLines, isReadOrFailure, summarizedSteps, summarizeResult } from '../../../view/operation-result.ts';
 import { render } from '../../../view/render.ts';
@@ -16,10 +16,9 @@ import type { UsableVariant } from './variants.ts';
 const PLAIN_OUTPUT = { width: 200, colour: false, ascii: false };
 
 const toPlainText = (markdown: string): string => plainText(parseFragment(markdown));
-const formatStatement = ({ text, background }: Statement): string => (background ? `${text} &` : text);
 
 const visibleCommands = (lines: readonly CommandLine[]): readonly string[] =>
-  lines.flatMap(({ statements }) => statements.filter(({ verb }) => verb !== 'expect').map(formatStatement));
+  lines.flatMap(({ statements }) => statements.filter(({ verb }) => verb !== 'expect').map(textWithAmpersand));
 
 /** `answer` is the index of the correct choice. */
 export function* describeVariant(exercise: PredictExercise, answer: number, open: SessionFactory): Task<QuestionText> {
@@ -66,7 +65,7 @@ function* describeSetup(setup: readonly CommandLine[], open: SessionFactory): Ta
     );
     const isShown = isReadOrFailure(row) || summarizedSteps(steps.filter((other) => other.line === line)).includes(step);
     const blocks = summary.length === 0 ? reply.blocks : [textBlock(...(isShown ? summary : []), ...errorLines(row, true))];
-    return [`> ${formatStatement(statement)}`, ...render(blocks, PLAIN_OUTPUT).map((output) => `  ${output}`)];
+    return [`> ${textWithAmpersand(statement)}`, ...render(blocks, PLAIN_OUTPUT).map((output) => `  ${output}`)];
   });
 }
 
