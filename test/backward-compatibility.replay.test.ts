@@ -11,7 +11,7 @@ import { listTranscripts, readProjectFile } from './harness/transcripts.ts';
 // release's is either listed here as a correction, or a break that must be fixed.
 
 interface Correction {
-  /** Words from the row that explains it in chapters/reference/compatibility.md. */
+  /** Words from the row that explains it in chapters/reference/corrections.md. */
   readonly reason: string;
   /** For each script or chapter, the line of each expectation or exercise that now fails. */
   readonly fails: Readonly<Record<string, readonly number[]>>;
@@ -121,8 +121,8 @@ describe.each(Object.entries(CORRECTIONS))('release %s', (release, corrections) 
     expect(code).toBe(corrected.length > 0 ? 1 : 0);
   });
 
-  it.each(corrections)('names a correction in the upgrade notes: $reason', ({ reason, fails, accepts }) => {
-    expect(readProjectFile('chapters/reference/compatibility.md')).toContain(reason);
+  it.each(corrections)('documents the correction: $reason', ({ reason, fails, accepts }) => {
+    expect(readProjectFile('chapters/reference/corrections.md')).toContain(reason);
     expect(Object.keys({ ...stored, ...chapters })).toEqual(expect.arrayContaining(Object.keys({ ...fails, ...accepts })));
   });
 });
