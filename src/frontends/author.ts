@@ -4,7 +4,6 @@ import { isMarkdownLesson, parseLesson } from '../book/parse/lesson.ts';
 import { MARKDOWN_STARTER, SCRIPT_STARTER } from '../book/starters.ts';
 import { findExerciseShortcuts, validateChapter } from '../book/validate/chapter.ts';
 import { lintChapter, lintMeasuredNumbers } from '../book/validate/lint.ts';
-import { openSession } from '../commands/index.ts';
 import { pushAll } from '../core/arrays.ts';
 import { isProblem, Problem } from '../core/problem.ts';
 import { sanitizeForTerminal } from '../core/text.ts';
@@ -14,6 +13,7 @@ import { explainWriteError } from './io/atomic-write.ts';
 import { authorGuidePath } from './io/book-folder.ts';
 import { rejectUnmatchedPattern } from './io/file-patterns.ts';
 import { LESSON_EXTENSION, readLessonText, resolveLessonPath } from './io/lesson-file.ts';
+import { clearLessonProgress, monitoredSessions } from './io/lesson-progress.ts';
 import { errorCodeOf } from './io/output.ts';
 import { readText } from './io/text-file.ts';
 
@@ -67,6 +67,7 @@ function checkChapter(file: string, options: CheckOptions): number {
   const text = rejectUnmatchedPattern(file) ?? readLessonText(file);
   if (isProblem(text)) return reportProblem(text);
   const { errors, advice } = findProblems(text, file, options);
+  clearLessonProgress();
   const lines = text.split(/\r?\n/);
   for (const problem of [...errors, ...advice.map(({ what, remedy, at }) => new Problem(`advice: ${what}`, remedy, at))]) {
     const line = problem.at?.line ?? 1;
@@ -84,8 +85,9 @@ function findProblems(
   const isMarkdown = isMarkdownLesson(text, file);
   const { chapter, problems } = strict && isMarkdown ? parseChapter(text, file) : parseLesson(text, file);
   if (chapter === undefined) return { errors: problems, advice: [] };
+  const open = monitoredSessions(file);
   const validate = (seed: number, editorial: boolean): readonly Problem[] =>
-    validateChapter(chapter, (options) => openSession({ seed, ...options }), editorial);
+    validateChapter(chapter, (options) => open({ seed, ...options }), editorial);
   const found = [...problems];
   if (isMarkdown) pushAll(found, strict ? lintChapter(chapter, text) : lintMeasuredNumbers(chapter, text.split(/\r?\n/)));
   for (let seed = 1; seed <= seeds; seed++) pushAll(found, validate(seed, strict));
@@ -94,6 +96,6 @@ function findProblems(
   const errors = new Map(found.map((problem) => [keyOf(problem), problem]));
   const editorial = strict || !isMarkdown ? [] : [...lintChapter(chapter, text), ...validate(1, true)];
   // Shortcuts are advice even if `strict`, so that files that passed with earlier releases still do.
-  const advice = [...editorial, ...findExerciseShortcuts(chapter, (options) => openSession({ seed: 1, ...options }))];
+  const advice = [...editorial, ...findExerciseShortcuts(chapter, (options) => open({ seed: 1, ...options }))];
   return { errors: [...errors.values()], advice: advice.filter((problem) => !errors.has(keyOf(problem))) };
 }

@@ -11,6 +11,7 @@ import { comparisonToJson } from '../view/result-json.ts';
 import { formatDiagnostic, reportProblem } from './diagnostics.ts';
 import { EXIT_CODE } from './exit-codes.ts';
 import { yieldToEventLoop } from './io/job-runner.ts';
+import { clearLessonProgress, progressObserverFor } from './io/lesson-progress.ts';
 import { readLines } from './io/line-splitter.ts';
 import { checkScriptFitsInMemory, MemoryGuard } from './io/memory-guard.ts';
 import { renderOptionsFor, waitForDrain } from './io/output.ts';
@@ -47,7 +48,7 @@ export async function runCompareCommand(args: CompareArgs): Promise<number> {
     .map((spec): ComparedCluster => ({ useArgs: spec, title: spec }));
   if (configurations.length < 2)
     return reportProblem(new Problem('compare: name at least two systems', 'for example --system etcd --system "cassandra level=quorum"'));
-  const host = openSession({});
+  const host = openSession({ onSlice: progressObserverFor(args.script) });
   for (const { useArgs: spec } of configurations) {
     const line = buildUseCommand(host, spec, 'etcd');
     if (isProblem(line)) return reportProblem(new Problem(`--system ${spec}: ${line.what}`, line.remedy));
@@ -112,6 +113,7 @@ async function printComparison(
   let step = run.next();
   for (; step.done !== true && signals.exitCode === undefined && !memory.isFull(); step = run.next()) await yieldToEventLoop();
   signals.release();
+  clearLessonProgress();
   if (memory.problem !== undefined) return reportProblem(memory.problem);
   if (step.done !== true) return signals.exitCode ?? EXIT_CODE.ok;
   if (isProblem(step.value)) return reportProblem(step.value);

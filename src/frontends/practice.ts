@@ -1,4 +1,3 @@
-import { prepareBook } from '../book/exercises/prepare.ts';
 import type { Chapter } from '../book/types.ts';
 import { openSession } from '../commands/index.ts';
 import { isProblem } from '../core/problem.ts';
@@ -13,6 +12,7 @@ import { render } from '../view/render.ts';
 import { formatChapterProblem, formatErrorMessage } from './diagnostics.ts';
 import { EXIT_CODE } from './exit-codes.ts';
 import { loadBookFolder } from './io/book-folder.ts';
+import { prepareWithProgress } from './io/lesson-progress.ts';
 import { renderOptionsFor, waitForDrain } from './io/output.ts';
 
 export interface PracticeListing {
@@ -31,7 +31,7 @@ interface Topic {
 function loadTopic({ topic, book: path }: PracticeListing): Topic | undefined {
   const loaded = loadBookFolder(path);
   if (isProblem(loaded)) return void process.stderr.write(formatErrorMessage(loaded));
-  const book = path === undefined ? loaded : prepareBook(loaded, openSession);
+  const book = path === undefined ? loaded : prepareWithProgress(loaded, path);
   for (const problem of book.problems) process.stderr.write(formatChapterProblem(problem));
   if (book.problems.length > 0) return undefined;
   const skills = findSkills(book.chapters, topic);

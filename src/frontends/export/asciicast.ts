@@ -1,7 +1,8 @@
 import { stripVTControlCharacters } from 'node:util';
 import type { Chapter } from '../../book/types.ts';
-import { adjacentPosition, currentScene, currentStep } from '../../reader/presentation/state.ts';
+import { adjacentPosition, currentScene, currentStep, type PresentationState } from '../../reader/presentation/state.ts';
 import { playingRun, playOf, runAtPlay, runAwaitingAnswer } from '../../reader/state/reader-state.ts';
+import { showLessonProgress } from '../io/lesson-progress.ts';
 import { exitIfMemoryIsFull } from '../io/memory-guard.ts';
 import { keyEvent } from '../terminal/keys.ts';
 import type { HeadlessPresentation } from '../tui/headless-presentation.ts';
@@ -29,7 +30,7 @@ export function renderAsciicast(title: string, chapters: readonly Chapter[], sce
       for (;;) {
         const current = currentScene(show.state.presentation);
         cast.startScene(chapters.length > 1 ? `${current.number} ${current.title}` : current.title);
-        recordScene(show, cast);
+        recordScene(show, cast, chapter.file);
         if (scene !== undefined || adjacentPosition(show.state.presentation, 1) === undefined) break;
         show.press('pagedown');
       }
@@ -40,9 +41,10 @@ export function renderAsciicast(title: string, chapters: readonly Chapter[], sce
 }
 
 /** Steps to the scene's last screen, pausing on each screen for as long as its new text takes. */
-function recordScene(show: HeadlessPresentation, cast: CastWriter): void {
+function recordScene(show: HeadlessPresentation, cast: CastWriter, file: string): void {
   let previous: readonly string[] = [];
   for (;;) {
+    showLessonProgress(file, () => describePosition(show.state.presentation));
     while (playingRun(show.state.reading) !== undefined) {
       cast.show(audienceRows(show), FRAME_MS);
       show.dispatch({ type: 'tick', ms: FRAME_MS });
@@ -57,6 +59,9 @@ function recordScene(show: HeadlessPresentation, cast: CastWriter): void {
     show.dispatch({ type: 'input', event: keyEvent('pagedown') });
   }
 }
+
+const describePosition = ({ scene, scenes, step }: PresentationState): string =>
+  `recording scene ${scene + 1} of ${scenes.length}, step ${step + 1}`;
 
 /** Records the steps of the `cap play` block that has just finished, and stays at the last one. */
 function recordPlayer(show: HeadlessPresentation, cast: CastWriter): void {

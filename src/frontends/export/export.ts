@@ -4,6 +4,7 @@ import { clipInput, sanitizeForTerminal } from '../../core/text.ts';
 import { loadSystems } from '../../systems/index.ts';
 import { formatChapterProblem } from '../diagnostics.ts';
 import { EXIT_CODE } from '../exit-codes.ts';
+import { clearLessonProgress } from '../io/lesson-progress.ts';
 import { findScene } from '../present/find-scene.ts';
 import { EXPORT_FORMATS } from './formats.ts';
 import { type ExportInput, loadExportInput } from './load-input.ts';
@@ -37,6 +38,7 @@ export async function runExportCommand({ file, book, output, scene: sceneName, f
   if (unusable !== undefined) return reject(unusable);
 
   const { text, failures, warnings } = render(input, scene);
+  clearLessonProgress();
   // Check again, because the file may have appeared while the commands ran.
   const unwritten = checkOutput(output, inputPaths, force) ?? writeOutput(output, text);
   if (unwritten !== undefined) return reject(unwritten);
@@ -61,6 +63,7 @@ function withInputPath(problem: Problem, { paths }: ExportInput): Problem {
 }
 
 function reject(...problems: readonly Problem[]): number {
+  clearLessonProgress();
   for (const problem of problems) process.stderr.write(formatChapterProblem(problem));
   return EXIT_CODE.usage;
 }

@@ -4,13 +4,13 @@ import { prepareBook } from '../../book/exercises/prepare.ts';
 import { stripNotes } from '../../book/markdown/document.ts';
 import { isMarkdownLesson } from '../../book/parse/lesson.ts';
 import type { Chapter } from '../../book/types.ts';
-import { openSession } from '../../commands/index.ts';
 import { isProblem, type Problem } from '../../core/problem.ts';
 import { assertDefined } from '../../core/unreachable.ts';
 import { numberWorkshopScenes } from '../../reader/links/scene-numbers.ts';
 import { loadBookFolder } from '../io/book-folder.ts';
 import { builtInChaptersFolder } from '../io/built-in-files.ts';
 import { isFile, resolveLessonPath } from '../io/lesson-file.ts';
+import { monitoredSessions } from '../io/lesson-progress.ts';
 import { checkLessonExists, findInvalidCommands } from '../present/load.ts';
 
 export interface ExportInput {
@@ -31,16 +31,17 @@ export function loadExportInput(nameOrPath: string | undefined): ExportInput | r
   const path = builtIn ? builtInChaptersFolder() : resolveLessonPath(nameOrPath);
   const book = checkLessonExists(path) ?? loadBookFolder(builtIn ? undefined : path);
   if (isProblem(book)) return [book];
+  const open = monitoredSessions(path);
   const problems =
     book.problems.length > 0 || builtIn
       ? book.problems
-      : [...book.chapters.flatMap(findInvalidCommands), ...prepareBook(book, openSession).problems];
+      : [...book.chapters.flatMap(findInvalidCommands), ...prepareBook(book, open).problems];
   if (problems.length > 0) return problems;
   const sources = book.chapters.map(({ file, number }) => {
     const text = assertDefined(book.texts.get(file), 'every chapter has a source');
     return { file: basename(file), number, text: isMarkdownLesson(text, file) ? stripNotes(text) : text.replaceAll('\r\n', '\n') };
   });
-  const chapters = numberWorkshopScenes(parseEmbeddedChapters({ builtIn, sources }, openSession));
+  const chapters = numberWorkshopScenes(parseEmbeddedChapters({ builtIn, sources }, open));
   const onlyChapter = chapters.length === 1 ? chapters[0] : undefined;
   const title = builtIn ? 'cap-tutor' : (onlyChapter?.title ?? basename(resolve(path)));
   const paths = new Map(sources.map(({ file }) => [file, isFile(path) ? path : join(path, file)]));

@@ -5,6 +5,7 @@ import { openSession } from '../../commands/index.ts';
 import { pushAll } from '../../core/arrays.ts';
 import { contentSectionsOf } from '../../reader/reference/back-matter.ts';
 import type { TrackedWrite } from '../../view/tracked-writes.ts';
+import { monitoredSessions } from '../io/lesson-progress.ts';
 import { printBlock } from './handout/blocks.ts';
 import { ExamplePrinter } from './handout/examples.ts';
 import { type PlacedBlock, placeBlocks } from './handout/placement.ts';
@@ -97,15 +98,15 @@ function printFrontMatter(title: string, trackedWrites: readonly TrackedWrite[])
 function printChapter(chapter: Chapter, options: HandoutOptions): PrintedChapter {
   const { scene, numbered, trackedWrites } = options;
   const sections = scene === undefined ? chapter.sections : contentSectionsOf(chapter).slice(scene, scene + 1);
-  const open = chapterSessionFactory(chapter, openSession);
+  const open = chapterSessionFactory(chapter, monitoredSessions(chapter.file));
   const text: string[] = [];
   const followUps: string[] = [];
   const answers: string[] = [];
   const printHeading = headingPrinter(chapter, options);
-  let examples = new ExamplePrinter(openSession({ trackedWrites }));
+  let examples = new ExamplePrinter(open({ trackedWrites }));
   const counts = { Question: 0, Exercise: 0 };
   for (const [index, section] of sections.entries()) {
-    if (!section.continues) examples = new ExamplePrinter(openSession({ trackedWrites }));
+    if (!section.continues) examples = new ExamplePrinter(open({ trackedWrites }));
     text.push(printHeading(section));
     const inherited = scene === undefined ? [] : inheritedCommands(chapter, section);
     if (inherited.length > 0) text.push('This scene follows these commands from earlier scenes:', examples.transcript(inherited));

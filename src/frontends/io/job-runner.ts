@@ -13,9 +13,9 @@ export interface JobObserver {
   /** Returns true to cancel the command and roll it back. */
   shouldCancel(): boolean;
   /** Called about every 10 ms once a command has run for 300 ms of wall-clock time. */
-  onProgress(progress: JobProgress): void;
+  onProgress?(progress: JobProgress): void;
   /** Called when the command ends, so that the progress display can be cleared. */
-  onFinish(): void;
+  onFinish?(): void;
 }
 
 let lastYieldMs = 0;
@@ -45,10 +45,10 @@ export async function runJob(job: CommandJob, observer: JobObserver): Promise<Co
       }
       const step = job.step(EVENTS_PER_SLICE);
       if (step.done) return step.reply;
-      if (performance.now() - startMs > PROGRESS_AFTER_MS) observer.onProgress(step);
+      if (performance.now() - startMs > PROGRESS_AFTER_MS) observer.onProgress?.(step);
     }
   } finally {
-    observer.onFinish();
+    observer.onFinish?.();
   }
 }
 

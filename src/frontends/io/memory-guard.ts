@@ -102,12 +102,3 @@ const lessonGuard = new MemoryGuard('split the lesson, or set');
 export function exitIfMemoryIsFull(): void {
   if (lessonGuard.isFull() && lessonGuard.problem !== undefined) exitAtMemoryLimit(lessonGuard.problem);
 }
-
-/** Like `runToCompletion`, but ends the program with a message if the heap is nearly full. */
-export function runWithinMemory<T>(steps: Iterator<unknown, T>): T {
-  for (;;) {
-    exitIfMemoryIsFull();
-    const step = steps.next();
-    if (step.done === true) return step.value;
-  }
-}

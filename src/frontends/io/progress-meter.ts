@@ -20,19 +20,25 @@ export class ProgressMeter {
     this.stream = stream;
   }
 
-  clear(): void {
-    if (this.shown) this.stream.write('\r\u001b[K');
+  readonly clear = (): void => {
+    if (!this.shown) return;
+    this.stream.write('\r\u001b[K');
     this.shown = false;
-  }
+    process.off('exit', this.clear);
+  };
 
   protected get elapsedMs(): number {
     return performance.now() - this.startMs;
   }
 
+  protected get isDue(): boolean {
+    return canRedraw(this.stream) && this.elapsedMs >= this.showAfterMs && performance.now() - this.shownAtMs >= REDRAW_INTERVAL_MS;
+  }
+
   protected draw(message: string, cancelHint = 'Ctrl-C stops'): void {
-    const nowMs = performance.now();
-    if (!canRedraw(this.stream) || this.elapsedMs < this.showAfterMs || nowMs - this.shownAtMs < REDRAW_INTERVAL_MS) return;
-    this.shownAtMs = nowMs;
+    if (!this.isDue) return;
+    if (!this.shown) process.once('exit', this.clear);
+    this.shownAtMs = performance.now();
     this.shown = true;
     this.stream.write(`\r${`${message}; ${cancelHint}`.slice(0, Math.max(1, (this.stream.columns || 80) - 1))}\u001b[K`);
   }

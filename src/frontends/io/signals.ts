@@ -16,12 +16,24 @@ export class SignalHandler {
   constructor(exit: (code: number) => void) {
     this.exit = exit;
     this.handlers = Object.entries(SIGNAL_EXIT_CODES).map(([signal, code]) => [signal as NodeJS.Signals, () => this.onSignal(code)]);
-    for (const [signal, handler] of this.handlers) process.on(signal, handler);
+    this.listen();
   }
 
   /** Removes the signal handlers. */
   release(): void {
     for (const [signal, handler] of this.handlers) process.off(signal, handler);
+  }
+
+  /** Runs work that blocks the event loop, where no handler could run. A signal kills the process. */
+  withoutHandlers<T>(work: () => T): T {
+    this.release();
+    const result = work();
+    this.listen();
+    return result;
+  }
+
+  private listen(): void {
+    for (const [signal, handler] of this.handlers) process.on(signal, handler);
   }
 
   private onSignal(code: number): void {

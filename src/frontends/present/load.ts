@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { resolve, sep } from 'node:path';
 import { expandBackground } from '../../book/background.ts';
+import type { Book } from '../../book/contents.ts';
 import { needsPreparation, prepareBook } from '../../book/exercises/prepare.ts';
 import type { Chapter, CommandLine, Section } from '../../book/types.ts';
 import { openSession } from '../../commands/index.ts';
@@ -10,10 +11,11 @@ import { clipInput } from '../../core/text.ts';
 import { loadSystems } from '../../systems/index.ts';
 import { builtInChaptersFolder } from '../io/built-in-files.ts';
 import { listWorkshops, loadLesson } from '../io/lesson-file.ts';
+import { prepareWithProgress } from '../io/lesson-progress.ts';
 import { MAX_PARSE_ERRORS } from '../io/script-limits.ts';
 
 /** Loads a lesson, or returns its errors, including unknown commands and invalid arguments. */
-export async function loadPresentation(path: string): Promise<Chapter | readonly Problem[]> {
+export async function loadPresentation(path: string, isScreenOpen: boolean = false): Promise<Chapter | readonly Problem[]> {
   const chapter = loadLesson(path);
   if (!('sections' in chapter)) return chapter;
   const needsAllSystems = needsPreparation(chapter);
@@ -21,10 +23,11 @@ export async function loadPresentation(path: string): Promise<Chapter | readonly
   if (!needsAllSystems && resolve(path).startsWith(builtInChaptersFolder() + sep)) return chapter;
   const sources = chapter.sections.flatMap(commandLinesOf).map(({ source }) => source);
   await loadSystems(needsAllSystems ? undefined : sources.join('\n'));
+  const book: Book = { chapters: [chapter], problems: findInvalidCommands(chapter) };
   const {
     chapters: [prepared = chapter],
     problems,
-  } = prepareBook({ chapters: [chapter], problems: findInvalidCommands(chapter) }, openSession);
+  } = isScreenOpen ? prepareBook(book, openSession) : prepareWithProgress(book, path);
   return problems.length > 0 ? problems : prepared;
 }
 

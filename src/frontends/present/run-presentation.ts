@@ -45,7 +45,7 @@ function takeSnapshot({ state }: TuiStore): Snapshot {
 }
 
 async function reload(path: string, store: TuiStore): Promise<void> {
-  const loaded = await loadPresentation(path);
+  const loaded = await loadPresentation(path, true);
   if ('sections' in loaded) {
     store.dispatch({ type: 'replace-chapter', chapter: loaded });
     store.dispatch({ type: 'notice', text: 'Reloaded.' });

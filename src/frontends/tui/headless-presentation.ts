@@ -1,8 +1,8 @@
 import type { Chapter } from '../../book/types.ts';
-import { openSession } from '../../commands/index.ts';
 import { JobRunner } from '../../reader/controller/job-runner.ts';
 import { startPresentation } from '../../reader/presentation/start.ts';
 import type { PresentationPosition, Presenting } from '../../reader/presentation/state.ts';
+import { monitoredSessions } from '../io/lesson-progress.ts';
 import { keyEvent } from '../terminal/keys.ts';
 import { NODE_HOST } from './node-host.ts';
 import { createTuiState, reduce } from './state/reducer.ts';
@@ -20,16 +20,17 @@ export interface HeadlessOptions extends Partial<Pick<TuiState, 'size' | 'look'>
 export class HeadlessPresentation {
   private currentState: Presenting<TuiState>;
   private readonly tasks: (() => void)[] = [];
-  private readonly jobs = new JobRunner(
-    openSession,
-    { ...NODE_HOST, nowMs: () => 0, schedule: (task) => void this.tasks.push(task) },
-    (action) => this.apply(action),
-  );
+  private readonly jobs: JobRunner;
 
   constructor(
     chapter: Chapter,
     { size = { columns: 80, rows: 24 }, look = { colour: false, ascii: false }, position }: HeadlessOptions = {},
   ) {
+    this.jobs = new JobRunner(
+      monitoredSessions(chapter.file),
+      { ...NODE_HOST, nowMs: () => 0, schedule: (task) => void this.tasks.push(task) },
+      (action) => this.apply(action),
+    );
     const start = startPresentation(chapter, position);
     this.currentState = { ...createTuiState({ ...start, size, look, history: [] }), presentation: start.presentation };
     this.dispatch({ type: 'opened', at: undefined });

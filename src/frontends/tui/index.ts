@@ -1,4 +1,4 @@
-import { needsPreparation, prepareBook } from '../../book/exercises/prepare.ts';
+import { needsPreparation } from '../../book/exercises/prepare.ts';
 import { type ReaderProgress, withBookmark } from '../../book/progress.ts';
 import { openSession } from '../../commands/index.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
@@ -17,6 +17,7 @@ import { styled, textBlock } from '../../view/block.ts';
 import { formatErrorMessage } from '../diagnostics.ts';
 import { EXIT_CODE } from '../exit-codes.ts';
 import { findLessonFile, loadBookFolder } from '../io/book-folder.ts';
+import { prepareWithProgress } from '../io/lesson-progress.ts';
 import { supportsColour } from '../io/output.ts';
 import { loadProgress, progressFileFor } from '../io/progress-file.ts';
 import { readDate } from '../read-date.ts';
@@ -54,7 +55,7 @@ export async function openBook(options: BookOptions): Promise<number> {
   if (isProblem(loaded)) return reportUsageError(loaded);
   const isReady = path === undefined || !loaded.chapters.some(needsPreparation);
   if (!isReady) await loadSystems();
-  const book = isReady ? loaded : prepareBook(loaded, openSession);
+  const book = isReady ? loaded : prepareWithProgress(loaded, path);
   const problems = book.problems.map(prefixLocation);
   if (book.chapters.length === 0) {
     problems.forEach(reportUsageError);

@@ -1,4 +1,3 @@
-import { prepareBook } from '../../book/exercises/prepare.ts';
 import { isTranscriptCollection } from '../../book/markdown/document.ts';
 import { isMarkdownLesson, parseLesson } from '../../book/parse/lesson.ts';
 import { type ReplayOptions, type ReplayResult, replayTranscript } from '../../book/transcripts/replay.ts';
@@ -12,8 +11,9 @@ import { formatDiagnostic, formatErrorMessage, reportProblem } from '../diagnost
 import { EXIT_CODE, mostSevereExitCode } from '../exit-codes.ts';
 import { explainWriteError, writeFileAtomically } from '../io/atomic-write.ts';
 import { rejectUnmatchedPattern } from '../io/file-patterns.ts';
-import { JobProgressMeter, runJob } from '../io/job-runner.ts';
+import { type JobObserver, runJob } from '../io/job-runner.ts';
 import { resolveLessonPath } from '../io/lesson-file.ts';
+import { clearLessonProgress, prepareWithProgress, progressObserverFor } from '../io/lesson-progress.ts';
 import { MemoryGuard } from '../io/memory-guard.ts';
 import { renderOptionsFor } from '../io/output.ts';
 import { SignalHandler } from '../io/signals.ts';
@@ -32,13 +32,8 @@ export interface VerifyOptions {
  */
 export async function runVerifyCommand(options: VerifyOptions): Promise<number> {
   const signals = new SignalHandler((code) => process.exit(code));
-  const progress = new JobProgressMeter(process.stderr);
   const memory = new MemoryGuard();
-  const observer = {
-    shouldCancel: () => signals.exitCode !== undefined || memory.isFull(),
-    onProgress: (status: Parameters<JobProgressMeter['show']>[0]) => progress.show(status, 'Ctrl-C stops'),
-    onFinish: () => progress.clear(),
-  };
+  const observer: JobObserver = { shouldCancel: () => signals.exitCode !== undefined || memory.isFull() };
   const codes: number[] = [];
   for (const argument of options.files) {
     const file = resolveLessonPath(argument);
@@ -49,7 +44,9 @@ export async function runVerifyCommand(options: VerifyOptions): Promise<number> 
     }
     signals.busy = true;
     // The session gets no file access, so that a transcript's output cannot depend on local files.
-    const result = await replayFile(source.text, file, { open: openSession, run: (job) => runJob(job, observer) });
+    const open: ReplayOptions['open'] = (session) => openSession({ ...session, onSlice: progressObserverFor(file) });
+    const result = await replayFile(source.text, file, { open, run: (job) => runJob(job, observer) }, signals);
+    clearLessonProgress();
     signals.busy = false;
     if (memory.problem !== undefined) return reportProblem(new Problem(`${file}: ${memory.problem.what}`, memory.problem.remedy));
     if (result === undefined) return signals.exitCode ?? EXIT_CODE.ok;
@@ -61,13 +58,14 @@ export async function runVerifyCommand(options: VerifyOptions): Promise<number> 
 }
 
 /** Replays a file as `present` and `learn` would run it, and warns of what they would reject. */
-async function replayFile(text: string, file: string, options: ReplayOptions): Promise<ReplayResult | undefined> {
+async function replayFile(text: string, file: string, options: ReplayOptions, signals: SignalHandler): Promise<ReplayResult | undefined> {
   const lines = text.split(/\r?\n/);
   if (!isMarkdownLesson(text, file) || isTranscriptCollection(lines)) return replayTranscript(text, file, options);
   const { chapter, problems } = parseLesson(text, file);
   const result = await replayTranscript(text, file, chapter === undefined ? options : { ...options, lesson: chapter });
   if (result === undefined) return undefined;
-  for (const { what, remedy, at } of prepareBook({ chapters: chapter === undefined ? [] : [chapter], problems }, options.open).problems) {
+  const book = signals.withoutHandlers(() => prepareWithProgress({ chapters: chapter === undefined ? [] : [chapter], problems }, file));
+  for (const { what, remedy, at } of book.problems) {
     const line = at?.line ?? 1;
     if (result.refused.some(({ step }) => step.line === line)) continue;
     process.stderr.write(formatDiagnostic(new Problem(`warning: ${what}`, remedy, at), { file, line, source: lines[line - 1] ?? '' }));
@@ -76,6 +74,7 @@ async function replayFile(text: string, file: string, options: ReplayOptions): P
   if ((countErrors(result) === 0 && result.text === text) || lines[0]?.trimEnd() === '---') return result;
   // For compatibility, a file without front matter may also expect a new cluster in each section.
   const separate = await replayTranscript(text, file, options);
+  clearLessonProgress();
   if (separate === undefined) return undefined;
   if (/^ {0,3}[`~]{3,}\s*cap\s+transcript/im.test(text) && countErrors(separate) <= countErrors(result)) return separate;
   if (countErrors(separate) > 0 || (countErrors(result) === 0 && separate.text !== text)) return result;

@@ -51,6 +51,8 @@ export interface BookState {
   readonly progress: ReaderProgress;
   /** The command that is currently running, if any. */
   readonly running: { readonly what: string; readonly progress?: JobProgress } | undefined;
+  /** The progress of a slow simulation that the page waits for. It cannot be cancelled. */
+  readonly loading?: JobProgress | undefined;
   /** A one-line message shown until the next user action. */
   readonly notice: string | undefined;
   /** Set when the reader quits. */

@@ -161,14 +161,16 @@ export class JobRunner {
     if (this.current !== current) return;
     if (step.done === true) {
       this.current = undefined;
-      if (current.job.type === 'run-line') this.dispatch({ type: 'command-finished' });
+      if (current.job.type === 'run-line' || current.lastProgressMs > 0) this.dispatch({ type: 'command-finished' });
       this.startNext();
       return;
     }
     const nowMs = this.host.nowMs();
     // The time and event count of a hidden cluster would hint at its state.
     const progress = 'isHidden' in current.job && current.job.isHidden ? undefined : step.value;
-    if (progress !== undefined && nowMs - current.startedMs > PROGRESS_AFTER_MS && nowMs - current.lastProgressMs > PROGRESS_EVERY_MS) {
+    const isAwaited = !current.job.type.startsWith('prefetch-') || this.queue.length > 0;
+    const isDue = nowMs - current.startedMs > PROGRESS_AFTER_MS && nowMs - current.lastProgressMs > PROGRESS_EVERY_MS;
+    if (progress !== undefined && isAwaited && isDue) {
       current.lastProgressMs = nowMs;
       this.dispatch({ type: 'progress', progress });
     }

@@ -92,9 +92,13 @@ function applyAction(state: BookState, action: BookAction): ReducerResult {
     case 'command-started':
       return withoutEffects({ ...state, running: { what: action.what } });
     case 'progress':
-      return withoutEffects(state.running === undefined ? state : { ...state, running: { ...state.running, progress: action.progress } });
+      return withoutEffects(
+        state.running === undefined
+          ? { ...state, loading: action.progress }
+          : { ...state, running: { ...state.running, progress: action.progress } },
+      );
     case 'command-finished':
-      return withoutEffects({ ...state, running: undefined });
+      return withoutEffects({ ...state, running: undefined, loading: undefined });
     case 'line-interpreted':
       return withoutEffects(showReference(state, action.request));
     case 'notice':

@@ -1,7 +1,7 @@
 import type { ComparisonBlock, PageBlock, SessionFactory } from '../../../book/types.ts';
+import { runToCompletion } from '../../../core/run-to-completion.ts';
 import { compareScenarios } from '../../../reader/playback/compare-scenarios.ts';
 import { LABELS } from '../../../reader/wording/labels.ts';
-import { runWithinMemory } from '../../io/memory-guard.ts';
 import type { ExamplePrinter } from './examples.ts';
 import { type PrintedExercise, printExercise } from './exercises.ts';
 import { bulletList, escapeText, fence, printProse } from './syntax.ts';
@@ -60,7 +60,7 @@ function printBackground(
 }
 
 function printComparison(block: ComparisonBlock, open: SessionFactory): readonly string[] {
-  const { cards, same } = runWithinMemory(compareScenarios({ kind: 'comparison', block }, open));
+  const { cards, same } = runToCompletion(compareScenarios({ kind: 'comparison', block }, open));
   return [
     `The state of ${escapeText(block.nodeName)} ${same ? 'is the same in both' : 'differs between the'} scenarios:`,
     bulletList(cards.map(({ title, holds }) => `${title}: ${holds.join(', ') || 'no values'}`)),

@@ -2,6 +2,7 @@ import { parseCommandLine } from '../../../book/parse/fields.ts';
 import { runLines } from '../../../book/run/statements.ts';
 import type { CommandLine, Prediction, RunBlock } from '../../../book/types.ts';
 import { isProblem } from '../../../core/problem.ts';
+import { runToCompletion } from '../../../core/run-to-completion.ts';
 import type { Statement } from '../../../lang/statement.ts';
 import { originalTextOf } from '../../../lang/statement.ts';
 import { recordRun } from '../../../reader/playback/record-run.ts';
@@ -9,7 +10,6 @@ import { renumberCommandReference } from '../../../session/renumber.ts';
 import type { SessionApi } from '../../../session/types.ts';
 import { drawWholePlay } from '../../../view/play/lane-diagram.ts';
 import { render } from '../../../view/render.ts';
-import { runWithinMemory } from '../../io/memory-guard.ts';
 import { type PrintedExercise, printAnswer } from './exercises.ts';
 import { fence, numberedList, prose } from './syntax.ts';
 import { exerciseTranscript, verifiedTranscript } from './transcripts.ts';
@@ -42,7 +42,7 @@ export class ExamplePrinter {
   steps({ lines, play }: RunBlock): string {
     if (play === undefined) return '';
     const session = (this.original ?? this.session).fork();
-    const steps = runWithinMemory(recordRun(session, { kind: 'run', setup: [], lines, play, standalone: false })).play;
+    const steps = runToCompletion(recordRun(session, { kind: 'run', setup: [], lines, play, standalone: false })).play;
     if (steps === undefined) return '';
     return fence(
       'text',
@@ -51,7 +51,7 @@ export class ExamplePrinter {
   }
 
   transcript(lines: readonly CommandLine[]): string {
-    if (this.original !== undefined) runWithinMemory(runLines(this.original, lines));
+    if (this.original !== undefined) runToCompletion(runLines(this.original, lines));
     return verifiedTranscript(this.session, this.renumber(lines));
   }
 
@@ -61,7 +61,7 @@ export class ExamplePrinter {
    */
   prediction(lines: readonly CommandLine[], prediction: Prediction): PrintedExercise {
     this.original ??= this.session.fork();
-    const { steps, firstHiddenStep, correctChoices } = runWithinMemory(
+    const { steps, firstHiddenStep, correctChoices } = runToCompletion(
       recordRun(this.original.fork(), { kind: 'run', setup: [], lines, prediction, standalone: false }),
     );
     const questionLine = steps[firstHiddenStep]?.line ?? 0;
@@ -104,7 +104,7 @@ export class ExamplePrinter {
       n++;
       if (verb === 'expect') this.omitted.push(n);
     }
-    runWithinMemory(runLines(this.original, lines));
+    runToCompletion(runLines(this.original, lines));
   }
 
   private renumber(lines: readonly CommandLine[]): readonly CommandLine[] {

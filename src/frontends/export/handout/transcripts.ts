@@ -2,9 +2,9 @@ import { runStatement } from '../../../book/run/statements.ts';
 import { renderTranscriptReply } from '../../../book/transcripts/replay.ts';
 import type { CommandLine } from '../../../book/types.ts';
 import { isProblem } from '../../../core/problem.ts';
+import { runToCompletion } from '../../../core/run-to-completion.ts';
 import type { SessionApi } from '../../../session/types.ts';
 import type { Block } from '../../../view/block.ts';
-import { runWithinMemory } from '../../io/memory-guard.ts';
 import { fence } from './syntax.ts';
 
 interface RecordedLine {
@@ -20,12 +20,12 @@ const isMilestones = (block: Block): boolean => block.kind === 'text' && block.i
  * Parses the printed source again, so that the output is the one that `verify` will get. A question
  * leaves out the events during a wait, which may be its answer.
  */
-function recordLine(session: SessionApi, { source, statements }: CommandLine, isQuestion: boolean): RecordedLine {
-  const parsed = session.parse(source);
+function recordLine(session: SessionApi, { source, statements, line }: CommandLine, isQuestion: boolean): RecordedLine {
+  const parsed = session.parse(source, { system: session.system }, { line });
   if (isProblem(parsed)) return { source, output: renderTranscriptReply({ blocks: [], problem: parsed }, source) };
   // A script's last line may go on after `quit`, which would not stop a transcript.
   const shown = source.slice(0, parsed[statements.length]?.place.from).trimEnd();
-  const replies = parsed.slice(0, statements.length).map((statement) => runWithinMemory(runStatement(session, statement)));
+  const replies = parsed.slice(0, statements.length).map((statement) => runToCompletion(runStatement(session, statement)));
   const isAbridged = isQuestion && replies.some(({ blocks }) => blocks.some(isMilestones));
   const printed = isAbridged
     ? replies.map((reply) => ({ ...reply, blocks: reply.blocks.filter((block) => !isMilestones(block)) }))

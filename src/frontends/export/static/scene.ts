@@ -1,8 +1,8 @@
+import { runToCompletion } from '../../../core/run-to-completion.ts';
 import { compareScenarios } from '../../../reader/playback/compare-scenarios.ts';
 import { SceneRunner } from '../../../reader/playback/scene-runner.ts';
 import type { ComparisonPart, PagePart, Scene } from '../../../reader/state/page-parts.ts';
 import { LABELS } from '../../../reader/wording/labels.ts';
-import { runWithinMemory } from '../../io/memory-guard.ts';
 import { renderExercise } from './exercises.ts';
 import { element, escapeText, SCROLLABLE, table } from './markup.ts';
 import { renderNodes } from './prose.ts';
@@ -25,7 +25,7 @@ function renderPart(part: PagePart, runner: SceneRunner, simulation: ChapterSimu
     case 'picture':
       return element('pre', escapeText(part.rows.join('\n')), SCROLLABLE);
     case 'run':
-      return simulation.showRecording(part, runWithinMemory(runner.play(part)));
+      return simulation.showRecording(part, runToCompletion(runner.play(part)));
     case 'comparison':
       return renderComparison(part, simulation);
     case 'exercise':
@@ -39,7 +39,7 @@ function renderPart(part: PagePart, runner: SceneRunner, simulation: ChapterSimu
 
 function renderComparison(part: ComparisonPart, simulation: ChapterSimulation): string {
   const { nodeName, scenarios } = part.block;
-  const { cards, same } = runWithinMemory(compareScenarios(part, simulation.open));
+  const { cards, same } = runToCompletion(compareScenarios(part, simulation.open));
   const rows = cards.map(({ title, holds }) => [escapeText(title), holds.map((value) => element('code', escapeText(value))).join('<br>')]);
   return [
     table(['Scenario', escapeText(`Stored on ${nodeName}`)], rows),

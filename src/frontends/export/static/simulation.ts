@@ -1,12 +1,12 @@
 import { chapterSessionFactory } from '../../../book/run/section-setup.ts';
 import { runLines, statementProblems } from '../../../book/run/statements.ts';
 import type { Chapter, CommandLine, SessionFactory } from '../../../book/types.ts';
-import { openSession } from '../../../commands/index.ts';
 import { Problem, type SourceSpan } from '../../../core/problem.ts';
+import { runToCompletion } from '../../../core/run-to-completion.ts';
 import { type RunRecording, recordRun } from '../../../reader/playback/record-run.ts';
 import type { RunPart } from '../../../reader/state/page-parts.ts';
 import type { SessionApi } from '../../../session/types.ts';
-import { runWithinMemory } from '../../io/memory-guard.ts';
+import { monitoredSessions } from '../../io/lesson-progress.ts';
 import { element, escapeText } from './markup.ts';
 import { renderRun } from './runs.ts';
 
@@ -18,7 +18,7 @@ export class ChapterSimulation {
 
   constructor(chapter: Chapter) {
     this.chapter = chapter;
-    this.open = chapterSessionFactory(chapter, openSession);
+    this.open = chapterSessionFactory(chapter, monitoredSessions(chapter.file));
   }
 
   /** Records a failure, and returns the HTML that shows it. */
@@ -29,7 +29,7 @@ export class ChapterSimulation {
 
   /** Runs commands that the page does not list, and returns the HTML of any failures. */
   check(lines: readonly CommandLine[], session: SessionApi = this.open({})): string {
-    return runWithinMemory(runLines(session, lines))
+    return runToCompletion(runLines(session, lines))
       .flatMap(statementProblems)
       .map(({ what, at }) => this.fail(what, at))
       .join('');
@@ -38,7 +38,7 @@ export class ChapterSimulation {
   /** Runs commands and renders them with their results. */
   show(lines: readonly CommandLine[], session: SessionApi): string {
     const run: RunPart = { kind: 'run', setup: [], lines, standalone: true };
-    return this.showRecording(run, runWithinMemory(recordRun(session, run)));
+    return this.showRecording(run, runToCompletion(recordRun(session, run)));
   }
 
   showRecording(run: RunPart, recording: RunRecording): string {

@@ -81,7 +81,7 @@ function handleInterrupt(state: TuiState, isSecondPress: boolean): TuiResult {
   if (state.running !== undefined) return applyBookAction(state, { type: 'cancel-command' });
   if (state.editor.line.text !== '') return handlePromptKey(state, CLEAR_LINE);
   if (state.player !== undefined) return applyBookAction(state, { type: 'close-player' });
-  if (playingRun(state.reading) !== undefined) return applyBookAction(state, { type: 'skip-animation' });
+  if (playingRun(state.reading) !== undefined && state.loading === undefined) return applyBookAction(state, { type: 'skip-animation' });
   return isSecondPress
     ? withoutEffects({ ...state, exitCode: 0 })
     : withoutEffects({ ...state, confirmingQuit: true, notice: 'Press Ctrl-C again to quit.' });

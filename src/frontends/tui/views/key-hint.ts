@@ -21,7 +21,7 @@ export const renderNotice = ({ notice }: TuiState): Line =>
 
 /** Renders the hint to the right of the prompt that says which key to press next. */
 export function renderKeyHint(state: TuiState): Line {
-  const { reading, notice, running, overlay } = state;
+  const { reading, notice, running, loading, overlay } = state;
   if (running !== undefined) {
     const progress = running.progress === undefined ? '' : `  ${formatJobProgress(running.progress)}`;
     // A long line must not push its progress and the way to cancel it off the screen.
@@ -38,6 +38,7 @@ export function renderKeyHint(state: TuiState): Line {
         ? [styled('Enter', 'strong'), ' ▼ more   ', styled('Esc', 'strong'), ' back']
         : [styled('Enter', 'strong'), ' back'];
   if (state.player !== undefined) return playerKeyHint(state.player);
+  if (loading !== undefined) return [styled(`… ${formatJobProgress(loading)}`, 'unknown'), styled('  Ctrl-C twice quits', 'dim')];
   if (playingRun(reading) !== undefined) return [styled('…', 'dim')];
   if (isPresenting(state)) return presentationHint(state, hasMoreBelow(state));
   if (hasMoreBelow(state)) return enterHint('▼ more');

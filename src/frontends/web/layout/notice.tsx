@@ -1,4 +1,5 @@
 import type { ReactElement } from 'react';
+import { formatJobProgress } from '../../../view/job-progress.ts';
 import { useBook } from '../book-context.ts';
 import { IconButton } from './icon-button.tsx';
 
@@ -7,6 +8,11 @@ export function Notice(): ReactElement {
   const { state, dispatch } = useBook();
   return (
     <div className="book-notice" role="status">
+      {state.loading && !state.notice && (
+        <span>
+          Simulating<span aria-hidden="true">: {formatJobProgress(state.loading)}</span>
+        </span>
+      )}
       {state.notice && (
         <>
           <span>{state.notice}</span>
