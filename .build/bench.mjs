@@ -1,10 +1,9 @@
 // Bundles test/bench like the program and runs it: `npm run bench -- NAME`. The programs in
 // test/bench/programs are separate entry points, which benchmarks start from ./programs/NAME.js.
-import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { buildData } from './data.mjs';
-import { bundle, options } from './options.mjs';
+import { bundle, options, runAndExit } from './options.mjs';
 
 process.chdir(fileURLToPath(new URL('..', import.meta.url)));
 const programs = existsSync('test/bench/programs') ? readdirSync('test/bench/programs') : [];
@@ -18,7 +17,4 @@ await bundle({
   external: ['@lydell/node-pty', '@xterm/headless', 'playwright-core'], // These load files by relative path.
 });
 
-const run = spawnSync(process.execPath, ['--expose-gc', `${outdir}/main.js`, ...process.argv.slice(2)], {
-  stdio: 'inherit',
-});
-process.exit(run.status ?? 1);
+runAndExit(['--expose-gc', `${outdir}/main.js`]);

@@ -1,4 +1,5 @@
 // The program and its benchmarks share these options, so that the benchmarks measure what ships.
+import { spawnSync } from 'node:child_process';
 import { REPLACEMENTS, replaceImports } from './replacements.mjs';
 import { requireBuildTools } from './tools.mjs';
 
@@ -22,9 +23,18 @@ export const options = {
   plugins: [replaceImports(REPLACEMENTS)],
 };
 
+/** For the test tools, which are neither minified nor split. */
+export const toolOptions = { bundle: true, format: 'esm', platform: 'node', target: 'node20', logLevel: 'warning' };
+
 /** Runs esbuild. Exits if it is not installed, or if it fails; it prints its own errors. */
 export async function bundle(buildOptions) {
   requireBuildTools();
   const { build } = await import('esbuild');
   return build(buildOptions).catch(() => process.exit(1));
+}
+
+/** Runs Node with `args` and then this process's own arguments, and exits with its status. */
+export function runAndExit(args, cwd) {
+  const run = spawnSync(process.execPath, [...args, ...process.argv.slice(2)], { stdio: 'inherit', cwd });
+  process.exit(run.status ?? 1);
 }
