@@ -19,7 +19,6 @@ export function buildClusterOverview(
   const cutBy = sides.length > 1 ? latestPartitionCommand(state) : 0;
   return {
     system: state.system.name,
-    title: state.system.title,
     seed: state.setup.seed,
     nowUs: state.world.nowUs,
     client: state.currentClient,
@@ -192,7 +191,6 @@ function faultsOf(state: SessionState, texts: ReadonlyMap<number, string>, shown
     command,
     text: texts.get(command) ?? '',
     blocksLinks: network.rules.some((rule) => rule.command === command && isBlockingRule(rule)),
-    ...cutLinkOf(state, command),
   }));
   for (const node of machines) {
     const name = state.name(node.self);
@@ -206,11 +204,4 @@ function faultsOf(state: SessionState, texts: ReadonlyMap<number, string>, shown
     if (node.rate !== 1) result.push({ command: node.clockBy, text: `clock of ${name} runs at ${node.rate}x` });
   }
   return result;
-}
-
-/** The two ends of the link that a command cut, if it cut only one. */
-function cutLinkOf(state: SessionState, command: number): Pick<ClusterOverview['faults'][number], 'cutLink'> {
-  const ends = state.world.network.rules.flatMap((rule) => (rule.kind === 'cut' && rule.command === command ? [rule.from, rule.to] : []));
-  const [from, to, other] = new Set(ends);
-  return from === undefined || to === undefined || other !== undefined ? {} : { cutLink: [state.name(from), state.name(to)] };
 }

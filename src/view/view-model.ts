@@ -158,7 +158,6 @@ export interface CommandComparison {
 /** A snapshot of the cluster for the map, the status line and verdicts. */
 export interface ClusterOverview {
   readonly system: string;
-  readonly title: string;
   readonly seed: number;
   readonly nowUs: number;
   readonly client: string;
@@ -191,7 +190,6 @@ export interface ClusterOverview {
   readonly faults: readonly {
     readonly command: number;
     readonly text: string;
-    readonly cutLink?: readonly [from: string, to: string];
     /** True for a partition or a cut, whose effect is in `sides` and `cutLinks`. */
     readonly blocksLinks?: boolean;
   }[];
@@ -250,7 +248,7 @@ export interface Pod {
 }
 
 /** True if the node has crashed, lost its power or disk, or been removed. */
-export function isDown({ condition }: NodeOverview): boolean {
+export function isDown({ condition }: Pick<NodeOverview, 'condition'>): boolean {
   return condition !== 'up' && condition !== 'paused';
 }
 

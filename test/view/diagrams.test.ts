@@ -38,7 +38,6 @@ const cluster: fc.Arbitrary<ClusterOverview> = fc
     const sides = [names.slice(0, cut), names.slice(cut)].filter((side) => side.length > 0);
     return {
       system: 'etcd',
-      title: 'etcd',
       seed: 1,
       nowUs,
       client: 'you',
@@ -84,7 +83,6 @@ describe('the cluster map', () => {
   });
   const data: ClusterOverview = {
     system: 'etcd',
-    title: 'etcd',
     seed: 1,
     nowUs: 2_301_000,
     client: 'you',

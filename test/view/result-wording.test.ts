@@ -16,8 +16,12 @@ test.each([
   expect(JSON.stringify(runToCompletion(runReaderLine(session, line, { trackedWrites: [] })).blocks)).toMatch(expected);
 });
 
-test.each(['cut b a', 'cut b -> a', 'disconnect b a'])('the overview names the link of `%s`', (line) => {
+test.each([
+  ['cut b a', { from: 'a', to: 'b', oneWay: false }],
+  ['cut b -> a', { from: 'b', to: 'a', oneWay: true }],
+  ['disconnect b a', { from: 'a', to: 'b', oneWay: false }],
+])('the overview names the link of `%s`', (line, link) => {
   const session = openSession();
   runToCompletion(runReaderLine(session, line, { trackedWrites: [] }));
-  expect(session.overview().faults.map(({ cutLink }) => cutLink)).toEqual([['b', 'a']]);
+  expect(session.overview().cutLinks).toEqual([link]);
 });
