@@ -9,7 +9,6 @@ import { type Sentence, sentenceFrom } from './sentence.ts';
 
 // Captions about a client's request and its result.
 
-const MAX_VALUE_WIDTH = 40;
 const MAX_QUOTE_LENGTH = 80;
 
 export function describeRequest({ trace, commandText }: TraceContext, index: TraceIndex, op: OpId): Sentence {
@@ -33,8 +32,8 @@ export function describeResult(client: MachineId, row: ResultRecord, namesComman
   }
   if (row.table !== undefined) return [[client], ` received ${formatCount(row.table.length, 'row')}${subject}${after}`];
   if (row.answered === undefined || row.value === undefined) return [[client], ` received the acknowledgement${subject}${after}`];
-  const value = row.value === null ? 'an empty result' : `the value ${displayValue(row.value, MAX_VALUE_WIDTH)}`;
-  const latest = row.latest === undefined || row.latest === null ? 'a deletion' : `a write of ${displayValue(row.latest, MAX_VALUE_WIDTH)}`;
+  const value = row.value === null ? 'an empty result' : `the value ${displayValue(row.value)}`;
+  const latest = row.latest === undefined || row.latest === null ? 'a deletion' : `a write of ${displayValue(row.latest)}`;
   return [
     [client],
     ` received ${value}${subject}${after}${row.stale === true ? `, which is stale: ${latest} had already been acknowledged` : ''}`,
@@ -64,10 +63,9 @@ export function describeUnmetWait({ trace }: TraceContext, index: TraceIndex, op
 
 /** Names the nodes that an operation's messages have not reached by the end of the trace. */
 export function describeUndelivered({ trace }: TraceContext, index: TraceIndex, op: OpId, { nodes }: ClusterOverview): readonly Sentence[] {
-  const pending = index.rowsOfOperation(op).filter((row) => {
-    const isData = index.isMessage(row) && trace.kind[row] !== TRACE_HEARTBEAT;
-    return isData && trace.machine[row] !== trace.peer[row] && index.deliveryOf(row) === 0;
-  });
+  const pending = index
+    .rowsOfOperation(op)
+    .filter((row) => index.isBetweenMachines(row) && trace.kind[row] !== TRACE_HEARTBEAT && index.deliveryOf(row) === 0);
   const receivers = [...new Set(pending.map((row) => trace.peer[row] as MachineId))];
   const inCondition = (condition: string): readonly MachineId[] => receivers.filter((node) => nodes[node]?.condition === condition);
   const [paused, running] = [inCondition('paused'), inCondition('up')];

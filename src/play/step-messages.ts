@@ -68,16 +68,11 @@ export class StepMessages {
     return end !== 0 && end < this.firstRow;
   }
 
-  private isBetweenMachines(row: number): boolean {
-    const { machine, peer } = this.context.trace;
-    return this.index.isMessage(row) && machine[row] !== peer[row];
-  }
-
   private sentBy({ rows }: Moment): readonly number[] {
     const { trace } = this.context;
     // A loss is an event of its own if it happened on arrival.
     const sent = rows.flatMap((row) => (trace.kind[row] === TRACE_LOST ? [trace.cause[row] as number] : this.index.effectsOf(row)));
-    return sent.filter((row) => this.isBetweenMachines(row) && trace.kind[row] !== TRACE_HEARTBEAT);
+    return sent.filter((row) => this.index.isBetweenMachines(row) && trace.kind[row] !== TRACE_HEARTBEAT);
   }
 
   private leadingTo(moment: Moment): readonly number[] {
@@ -97,7 +92,7 @@ export class StepMessages {
       row !== 0 && kind[row] !== TRACE_TIMER && !this.shown.has(row) && path.length < MAX_HOPS;
       row = cause[row] as number
     )
-      if (this.isBetweenMachines(row) && (showsLowerLayer || !this.lowerLayerRows.has(this.index.handlerOf(row)))) path.push(row);
+      if (this.index.isBetweenMachines(row) && (showsLowerLayer || !this.lowerLayerRows.has(this.index.handlerOf(row)))) path.push(row);
     return path;
   }
 
@@ -107,7 +102,7 @@ export class StepMessages {
     const arrival = this.index.deliveryOf(message);
     const bySender = new Map<number, number>();
     for (let row = Math.max(1, arrival - MAX_SCANNED_ROWS); row < arrival; row++) {
-      if (peer[row] !== peer[message] || machine[row] === machine[message] || !this.isBetweenMachines(row)) continue;
+      if (peer[row] !== peer[message] || machine[row] === machine[message] || !this.index.isBetweenMachines(row)) continue;
       const delivery = this.index.deliveryOf(row);
       if (delivery <= 0 || delivery > arrival || kind[row] === TRACE_HEARTBEAT || op[row] !== op[message]) continue;
       if (op[row] !== NO_OP || this.labelOf(row) === this.labelOf(message)) bySender.set(machine[row] as number, row);
@@ -122,7 +117,7 @@ export class StepMessages {
     return this.index.effectsOf(this.index.handlerOf(message)).filter((row) => {
       const delivery = this.index.deliveryOf(row);
       const isOver = delivery < 0 || (delivery > 0 && (trace.atUs[delivery] as number) <= atUs + BROADCAST_SPREAD_US);
-      return this.isBetweenMachines(row) && isOver && kindOf(row) === kindOf(message) && trace.atUs[row] === trace.atUs[message];
+      return this.index.isBetweenMachines(row) && isOver && kindOf(row) === kindOf(message) && trace.atUs[row] === trace.atUs[message];
     });
   }
 }

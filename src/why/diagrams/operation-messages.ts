@@ -78,7 +78,7 @@ export function* traceOperation(
   };
   const advance = (row: number, origin: Origin): Origin => {
     const { message } = origin;
-    if (index.isMessage(row) && trace.machine[row] !== trace.peer[row]) return send(row, origin);
+    if (index.isBetweenMachines(row)) return send(row, origin);
     if (trace.kind[row] === TRACE_LOST && message !== undefined && message.row === trace.cause[row]) message.lost ||= row;
     if (trace.kind[row] !== TRACE_FLUSH_DONE) return origin;
     if (message !== undefined && !flushes.has(message)) flushes.set(message, row);

@@ -123,6 +123,10 @@ export class TraceIndex {
     return kind === TRACE_SENT || kind === TRACE_HEARTBEAT || kind === TRACE_REPLIED;
   }
 
+  isBetweenMachines(row: number): boolean {
+    return this.isMessage(row) && this.trace.machine[row] !== this.trace.peer[row];
+  }
+
   /** The row and its transitive causes within the trace, newest first. */
   causalChain(row: number): readonly number[] {
     const result: number[] = [];
