@@ -15,6 +15,10 @@ export function minOf(values: readonly number[], ceiling = Number.POSITIVE_INFIN
   return values.reduce((a, b) => Math.min(a, b), ceiling);
 }
 
+export function sum(values: readonly number[]): number {
+  return values.reduce((a, b) => a + b, 0);
+}
+
 /** Copies `source` to the start of `target` and returns `target`. */
 export function copyInto<A extends Int32Array | Uint8Array | Float64Array>(source: A, target: A): A {
   target.set(source);

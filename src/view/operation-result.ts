@@ -4,8 +4,8 @@ import { sanitizeForTerminal } from '../core/text.ts';
 import { formatDuration } from '../core/units.ts';
 import { unreachable } from '../core/unreachable.ts';
 import type { ResultTable, Value } from '../sim/process.ts';
-import type { Block, Line, StyledSpan, TextStyle } from './block.ts';
-import { clipToWidth } from './line-layout.ts';
+import { type Block, type Line, type StyledSpan, styled, type TextStyle } from './block.ts';
+import { clipToWidth, joinLines } from './line-layout.ts';
 import { formatRoundedTime } from './rounded-time.ts';
 import { type ClusterOverview, isConverged, type ResultRecord } from './view-model.ts';
 
@@ -43,19 +43,14 @@ export function outcomeSpan(outcome: ResultRecord['outcome']): StyledSpan {
  * spaces. The parts are labelled so that a value cannot be mistaken for a node: `✓ ok x=init STALE,
  * apple was acknowledged 7 s ago from c 0.1 ms`.
  */
-export function outcomeLine(row: ResultRecord): Line {
+function outcomeLine(row: ResultRecord): Line {
   const parts: Line[] = [[outcomeSpan(row.outcome)], ...resultDetails(row)];
   if (row.pending === true) parts.push([{ text: 'still pending', style: 'unknown' }]);
-  if (row.node !== undefined) {
-    parts.push([
-      { text: row.outcome === 'ok' ? 'from ' : 'at ', style: 'dim' },
-      { text: row.node, style: 'node' },
-    ]);
-  }
+  if (row.node !== undefined) parts.push([dim(row.outcome === 'ok' ? 'from ' : 'at '), styled(row.node, 'node')]);
   if (row.outcome !== 'invalid') parts.push([{ text: formatDuration(row.tookUs), style: 'dim' }]);
   if (row.failedOverFrom !== undefined) parts.push([{ text: `(${row.failedOverFrom} is down)`, style: 'dim' }]);
   if (row.note !== undefined) parts.push([{ text: displayNote(row.note), style: 'dim' }]);
-  return parts.flatMap((part, i) => (i === 0 ? part : ['  ', ...part]));
+  return joinLines(parts, '  ');
 }
 
 /** The display form of a note. JSON keeps the released, shorter wording. */

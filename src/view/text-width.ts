@@ -1,3 +1,5 @@
+import { lowerBound } from '../core/order.ts';
+
 /**
  * Measures the width of text in terminal columns, using Unicode 17 tables. East Asian Width W and F
  * take two columns; categories Mn, Me and Cf and conjoining Hangul vowels and finals take none. The
@@ -41,17 +43,10 @@ function decodeRanges(encoded: string): readonly number[] {
 let wide: readonly number[] | undefined;
 let zero: readonly number[] | undefined;
 
-/** Binary search for a code point in a sorted list of inclusive `from, to` pairs. */
+/** `list` holds inclusive `from, to` pairs in ascending order. */
 function isInRanges(list: readonly number[], code: number): boolean {
-  let lo = 0;
-  let hi = list.length / 2 - 1;
-  while (lo <= hi) {
-    const middle = (lo + hi) >> 1;
-    if (code < (list[2 * middle] ?? 0)) hi = middle - 1;
-    else if (code > (list[2 * middle + 1] ?? 0)) lo = middle + 1;
-    else return true;
-  }
-  return false;
+  const index = lowerBound(list, code);
+  return index % 2 === 1 || list[index] === code;
 }
 
 function codePointWidth(code: number): 0 | 1 | 2 {

@@ -1,9 +1,10 @@
 import { maxOf, pushAll } from '../../core/arrays.ts';
 import { compareCodeUnits } from '../../core/order.ts';
+import { formatCount } from '../../core/text.ts';
 import { formatDuration } from '../../core/units.ts';
 import { type Line, styled, toPlainText } from '../block.ts';
 import { clipLine, clipToWidth, fitLine, joinLines, lineWidth, wrapLine } from '../line-layout.ts';
-import type { ClusterOverview } from '../view-model.ts';
+import { type ClusterOverview, isDown } from '../view-model.ts';
 import { arrange, type Tier, tiersOf, widthOf } from './stage-layout.ts';
 import { buildStageModel, type StageModel, type StageNode } from './stage-model.ts';
 import { labelledValue, nodeMark, nodeTitle, podLabel, roleSpan } from './stage-node.ts';
@@ -29,10 +30,7 @@ interface MapRow {
 function clusterHeader(overview: ClusterOverview): Line {
   const size = overview.nodes.filter((node) => node.auxiliary !== true).length;
   return [
-    {
-      text: `${overview.system} · ${size} ${size === 1 ? 'node' : 'nodes'} · time ${formatDuration(overview.nowUs)} · seed ${overview.seed}`,
-      style: 'heading',
-    },
+    styled(`${overview.system} · ${formatCount(size, 'node')} · time ${formatDuration(overview.nowUs)} · seed ${overview.seed}`, 'heading'),
   ];
 }
 
@@ -57,8 +55,6 @@ const storedValues = (node: StageNode, limit?: number): Line =>
     '  ',
   );
 
-const isRunning = ({ condition }: StageNode): boolean => condition === 'up' || condition === 'paused';
-
 /** More pods than this are drawn without their names, so that the table fits on a screen. */
 const MAX_NAMED_PODS = 2;
 
@@ -67,7 +63,7 @@ function processColumns(model: StageModel, partition: string, width: number): re
   if (model.nodes.some(({ processes }) => processes.length === 0) || model.nodes.length > width) return undefined;
   const columnOf = (node: StageNode): readonly Line[] => [
     [...nodeTitle(node), ...(node.condition === 'paused' ? [' ', roleSpan(node)] : [])],
-    ...node.processes.map(([, state]): Line => [isRunning(node) && state !== 'down' ? styled(state, 'dim') : styled('down', 'down')]),
+    ...node.processes.map(([, state]): Line => [isDown(node) || state === 'down' ? styled('down', 'down') : styled(state, 'dim')]),
     ...(node.pods.length > 0 && node.pods.length <= MAX_NAMED_PODS ? node.pods.map(podLabel) : [storedValues(node, CLIPPED_VALUE_WIDTH)]),
   ];
   const groups = tiersOf(model.nodes);
@@ -155,7 +151,7 @@ function rowOf(name: string, node: StageNode | undefined, limit: number | undefi
     sign: [nodeMark(shown) ?? ' '],
     role: [roleSpan(shown)],
     metrics: node.metrics,
-    values: isRunning(node) ? storedValues(node, limit) : [styled(toPlainText(storedValues(node, limit)), 'dim')],
+    values: isDown(node) ? [styled(toPlainText(storedValues(node, limit)), 'dim')] : storedValues(node, limit),
     note: notes.length === 0 ? [] : [styled(notes.join(', '), node.condition === 'paused' ? 'unknown' : 'dim')],
   };
 }

@@ -1,4 +1,4 @@
-import type { Pod } from '../view-model.ts';
+import { isDown, type Pod } from '../view-model.ts';
 import type { StageModel, StageNode, StageValue } from './stage-model.ts';
 
 // What the cards of the graphical cluster diagram list under a node's name.
@@ -24,8 +24,7 @@ const maxKeysOf = ({ nodes }: StageModel): number => (nodes.length <= 3 ? 3 : no
 
 /** Lists the most relevant keys, sorted so that they keep their lines. */
 export function cardContent(model: StageModel, node: StageNode): CardContent {
-  if (node.condition !== 'up' && node.condition !== 'paused')
-    return { lines: [{ kind: 'status', text: `✗ ${node.condition}` }], omitted: 0 };
+  if (isDown(node)) return { lines: [{ kind: 'status', text: `✗ ${node.condition}` }], omitted: 0 };
   if (node.hidden) return { lines: [{ kind: 'status', text: '?' }], omitted: 0 };
   const keys = [...new Set([...node.values, ...node.pods].map(({ key }) => key))];
   const shown = keys.slice(0, maxKeysOf(model)).sort();

@@ -1,3 +1,4 @@
+import { sum } from '../../core/arrays.ts';
 import { type Box, boxAround, cheapest } from './graph-geometry.ts';
 
 // Places the nodes of the graphical cluster diagram. Each side of a partition is a region. Its
@@ -92,8 +93,6 @@ export function layOutGraph(content: GraphContent, width: number, extraGap = 0):
 
 const chunk = <T>(items: readonly T[], size: number): readonly (readonly T[])[] =>
   Array.from({ length: Math.ceil(items.length / size) }, (_, i) => items.slice(i * size, (i + 1) * size));
-
-const sum = (numbers: readonly number[]): number => numbers.reduce((total, n) => total + n, 0);
 
 /** Stacks the clients and the bands, each of which is a row of regions. */
 function placeBands(content: GraphContent, bands: readonly (readonly Side[])[], width: number, extraGap: number): GraphLayout {

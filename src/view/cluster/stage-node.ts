@@ -1,6 +1,6 @@
 import { type Line, type StyledSpan, styled, type TextStyle, toPlainText } from '../block.ts';
 import { clipLine, clipToWidth, fitLine, joinLines, lineWidth, wrapLine } from '../line-layout.ts';
-import type { Pod } from '../view-model.ts';
+import { isDown, type Pod } from '../view-model.ts';
 import type { StageModel, StageNode, StageValue } from './stage-model.ts';
 
 /** The symbol after the name of a leader or of a node that is not running. */
@@ -26,7 +26,7 @@ const MAX_POD_SYMBOLS = 8;
 const podSymbol = ({ status }: Pod): StyledSpan => (status === 'running' ? styled('■', 'ok') : styled('□', 'unknown'));
 export const podLabel = (pod: Pod): Line => [podSymbol(pod), ` ${pod.name}`];
 const podsOf = ({ pods }: StageNode, key: string): readonly Pod[] => pods.filter((pod) => pod.key === key);
-const countPods = (count: string): string => `${count} ${count === '1' ? 'pod' : 'pods'}`;
+export const countPods = (count: string): string => `${count} ${count === '1' ? 'pod' : 'pods'}`;
 
 function drawPods(pods: readonly Pod[]): Line {
   if (pods.length === 0) return [styled('none', 'dim')];
@@ -116,7 +116,7 @@ const isRoleInTitle = ({ condition, hidden }: StageNode, keys: readonly string[]
 /** The most detailed form of a node's role and values that fits in `height` lines of `width` columns. */
 export function boxBody(node: StageNode, keys: readonly string[], width: number, height: number): readonly Line[] {
   const role: readonly Line[] = roleSpan(node).text === '' || isRoleInTitle(node, keys, height) ? [] : [[roleSpan(node)]];
-  if (node.condition !== 'up' && node.condition !== 'paused') return role;
+  if (isDown(node)) return role;
   if (node.hidden) return [...role, [MASK]];
   // Sorting keeps a key on the same line in every box.
   const shown = keys.slice(0, Math.min(MAX_KEYS_IN_BOX, height - role.length)).sort();

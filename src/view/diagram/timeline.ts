@@ -1,4 +1,5 @@
 import { minOf } from '../../core/arrays.ts';
+import { partitionPoint } from '../../core/order.ts';
 import { formatDuration, US_PER_S } from '../../core/units.ts';
 import type { Line, TextStyle } from '../block.ts';
 import { Canvas } from '../canvas.ts';
@@ -111,18 +112,12 @@ export function axisOf(shown: readonly OperationInterval[], data: TimelineData, 
   const perUs = columns / (last - first);
   const shortest = shown.reduce((min, op) => Math.min(min, Math.min(endOf(op), last) - op.callUs), last - first);
   const linear = data.ordered !== true && (shortest * perUs >= 2 * charWidth || shown.length < 2);
-  const rank = new Map(sorted.map((us, i) => [us, i]));
   const offsets = data.ordered === true ? sorted.map((_, i) => i) : spaceTicks(sorted, shown);
   const steps = Math.max(1, offsets.at(-1) ?? 0);
   const position = (us: number): number => {
     if (linear) return (us - first) * perUs;
     // A time between two ticks is placed at the earlier one.
-    let i = rank.get(us);
-    if (i === undefined)
-      i = Math.max(
-        0,
-        sorted.findLastIndex((time) => time <= us),
-      );
+    const i = Math.max(0, partitionPoint(0, sorted.length, (k) => (sorted[k] as number) <= us) - 1);
     return ((offsets[i] ?? 0) * columns) / steps;
   };
   const column = (us: number): number => left + Math.max(0, Math.min(columns, Math.floor(position(us))));
@@ -139,13 +134,7 @@ export const endOf = ({ waitedUntilUs, returnUs }: OperationInterval): number =>
  */
 function spaceTicks(times: readonly number[], operations: readonly OperationInterval[]): readonly number[] {
   const ended = operations.filter((op) => Number.isFinite(endOf(op)));
-  const unitUs = Math.max(
-    1000,
-    minOf(
-      ended.map((op) => endOf(op) - op.callUs),
-      Number.POSITIVE_INFINITY,
-    ),
-  );
+  const unitUs = Math.max(1000, minOf(ended.map((op) => endOf(op) - op.callUs)));
   let offset = 0;
   return times.map((us, i) => {
     const fromUs = times[i - 1];
@@ -203,7 +192,6 @@ function drawTicks(canvas: Canvas, axis: Axis, right: number): void {
   }
 }
 
-const STATUS_STYLES: Readonly<Record<OperationInterval['status'], TextStyle>> = { ok: 'ok', fail: 'fail', unknown: 'unknown' };
 export const STATUS_SYMBOLS: Readonly<Record<OperationInterval['status'], string>> = { ok: '✓', fail: '✗', unknown: '?' };
 
 /** Returns the number of rows used. */
@@ -217,7 +205,7 @@ function drawOperation(canvas: Canvas, row: number, op: OperationInterval, axis:
   if (marked) canvas.put(row, left - 1, '!', 'stale');
   const from = axis.column(op.callUs);
   const to = open ? right : Math.max(from + 1, axis.column(op.returnUs));
-  const style: TextStyle = marked ? 'stale' : STATUS_STYLES[op.status];
+  const style: TextStyle = marked ? 'stale' : op.status;
   canvas.fill(row, from, to + 1, open ? '╌' : '─', style);
   if (op.waitedUntilUs !== undefined) canvas.fill(row, from, axis.column(op.waitedUntilUs), '─', style);
   canvas.put(row, from, '├', style);
@@ -228,7 +216,7 @@ function drawOperation(canvas: Canvas, row: number, op: OperationInterval, axis:
   const outcome = `${STATUS_SYMBOLS[op.status]} ${op.status}${describeTimeWaited(op)}${op.result === '' ? '' : ` ${op.result}`}`;
   const suffix = [
     ...(fits ? [] : [op.label, ' ']),
-    { text: outcome, style: STATUS_STYLES[op.status] },
+    { text: outcome, style: op.status },
     ...(op.stale === true ? ['  ', { text: 'STALE', style: 'stale' as const }] : []),
   ];
   const { column, lines } = placeLabel(suffix, [from, to], [left, canvas.width - 1]);

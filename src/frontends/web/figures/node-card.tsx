@@ -1,7 +1,9 @@
 // biome-ignore-all lint/suspicious/noArrayIndexKey: the listed elements have no state
+
 import type { ReactElement, ReactNode } from 'react';
 import { type CardLine, cardContent } from '../../../view/cluster/graph-cards.ts';
 import type { StageModel, StageNode, StageValue } from '../../../view/cluster/stage-model.ts';
+import { countPods } from '../../../view/cluster/stage-node.ts';
 import type { Pod } from '../../../view/view-model.ts';
 
 interface NodeCardProps {
@@ -82,7 +84,7 @@ function drawValue({ key, text, kind, stale }: StageValue): ReactNode {
         {kind === 'desired' ? ' desired ' : kind === 'pods' ? ': ' : ' = '}
       </span>
       <span className="node-value" data-tag={tag}>
-        {kind === 'pods' ? `${text} ${text === '1' ? 'pod' : 'pods'}` : text}
+        {kind === 'pods' ? countPods(text) : text}
       </span>
       {tag !== undefined && <ValueTag tag={tag} />}
     </>
