@@ -3,8 +3,6 @@ import { type InputLine, joinAtCursor } from './input-line.ts';
 /** A possible completion. `text` replaces the range, and ends in a space if it completes a word. */
 export interface CompletionCandidate {
   readonly text: string;
-  /** A short description shown in the list of candidates. */
-  readonly note?: string;
 }
 
 /** The candidates for a range of the line, given in UTF-16 offsets. */

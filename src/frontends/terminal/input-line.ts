@@ -81,33 +81,18 @@ const WORD = /[\p{L}\p{N}\p{M}_]/u;
 
 /** The beginning of the word at or left of the cursor. */
 export function previousWordStart(text: string, pos: number): number {
-  return skipLeft(text, skipLeft(text, pos, false), true);
+  return skip(text, skip(text, pos, previousGraphemeBoundary, false), previousGraphemeBoundary, true);
 }
 
 /** The end of the word at or right of the cursor. */
 export function nextWordEnd(text: string, pos: number): number {
-  return skipRight(text, skipRight(text, pos, false), true);
+  return skip(text, skip(text, pos, nextGraphemeBoundary, false), nextGraphemeBoundary, true);
 }
 
-function skipLeft(text: string, pos: number, word: boolean): number {
+/** Moves by `step` over the graphemes that are, or are not, part of a word. */
+function skip(text: string, pos: number, step: (text: string, pos: number) => number, word: boolean): number {
   let at = pos;
-  for (
-    let next = previousGraphemeBoundary(text, at);
-    at > 0 && WORD.test(text.slice(next, at)) === word;
-    next = previousGraphemeBoundary(text, at)
-  )
-    at = next;
-  return at;
-}
-
-function skipRight(text: string, pos: number, word: boolean): number {
-  let at = pos;
-  for (
-    let next = nextGraphemeBoundary(text, at);
-    at < text.length && WORD.test(text.slice(at, next)) === word;
-    next = nextGraphemeBoundary(text, at)
-  )
-    at = next;
+  for (let next = step(text, at); next !== at && WORD.test(text.substring(at, next)) === word; next = step(text, at)) at = next;
   return at;
 }
 

@@ -67,8 +67,7 @@ export function handleEditorInput(editor: LineEditor, event: InputEvent, complet
   if (event.type === 'paste') return editedResult(insertText(acceptSearch(editor), normalizePaste(event.text), 'other'));
   if (editor.search) {
     const next = handleSearchInput(editor.search, editor.history, editor.line, event);
-    if (next.type === 'stay') return editedResult({ ...editor, line: next.line, search: next.search, last: 'other', choices: [] });
-    if (next.type === 'give-up') return editedResult({ ...editor, line: next.line, search: undefined, last: 'other' });
+    if (next !== undefined) return editedResult({ ...resetTransientState(editor), ...next });
     return handleEditorInput(acceptSearch(editor), event, completer);
   }
   if (event.type === 'text') return editedResult(typeText(editor, stripControlCharacters(event.text)));
@@ -124,9 +123,12 @@ function historyIndexFor(id: string, history: CommandHistory): number | undefine
  * Applies an edit, recording an undo step if the text changed and accumulating consecutive kills.
  */
 function applyEdit(editor: LineEditor, change: LineEdit, last: LineEditor['last']): LineEditor {
-  const isUnchanged = change.line.text === editor.line.text;
-  const undo = isUnchanged ? editor.undo : [...editor.undo.slice(1 - UNDO_LIMIT), editor.line];
+  const undo = recordUndo(editor, editor.line, change.line);
   return { ...editor, line: change.line, undo, last, choices: [], killBuffer: nextKillBuffer(editor, change) };
+}
+
+function recordUndo({ undo }: LineEditor, before: InputLine, after: InputLine): readonly InputLine[] {
+  return before.text === after.text ? undo : [...undo.slice(1 - UNDO_LIMIT), before];
 }
 
 function nextKillBuffer(editor: LineEditor, { killed, side }: LineEdit): string {
@@ -197,13 +199,7 @@ function clearLine(editor: LineEditor, history: CommandHistory): LineEditor {
 /** Ends a history search and keeps the match as the input line. */
 function acceptSearch(editor: LineEditor): LineEditor {
   if (!editor.search) return editor;
-  const { origin } = editor.search;
-  const isUnchanged = origin.text === editor.line.text;
-  return {
-    ...resetTransientState(editor),
-    search: undefined,
-    undo: isUnchanged ? editor.undo : [...editor.undo.slice(1 - UNDO_LIMIT), origin],
-  };
+  return { ...resetTransientState(editor), search: undefined, undo: recordUndo(editor, editor.search.origin, editor.line) };
 }
 
 function resetTransientState(editor: LineEditor): LineEditor {
