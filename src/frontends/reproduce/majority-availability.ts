@@ -60,11 +60,9 @@ export const availabilityExperiment: Experiment = {
       yield {
         label: `${size}`,
         figures: hours.map((published, k) => ({
-          ...{
-            published,
-            ours: HOURS_PER_YEAR * outageProbability(size, tolerated, NODE_UPTIMES[k] as number),
-            tolerance: { relative: 0.01 },
-          },
+          published,
+          ours: HOURS_PER_YEAR * outageProbability(size, tolerated, NODE_UPTIMES[k] as number),
+          tolerance: { relative: 0.01 },
         })),
       };
     }

@@ -1,6 +1,8 @@
 import { openSession } from '../../commands/index.ts';
 import { isProblem } from '../../core/problem.ts';
+import { runToCompletion } from '../../core/run-to-completion.ts';
 import { US_PER_MS } from '../../core/units.ts';
+import { runStatement } from '../../session/run-statement.ts';
 import type { SessionApi } from '../../session/types.ts';
 import type { ResultRecord } from '../../view/view-model.ts';
 
@@ -11,11 +13,9 @@ export function runCommands(session: SessionApi, lines: readonly string[]): Resu
     const statements = session.parse(line);
     if (isProblem(statements)) throw new Error(`${line}: ${statements}`);
     for (const statement of statements) {
-      const job = session.execute(statement);
-      let step = job.step(Number.POSITIVE_INFINITY);
-      while (!step.done) step = job.step(Number.POSITIVE_INFINITY);
-      if (step.reply.problem !== undefined) throw new Error(`${line}: ${step.reply.problem}`);
-      last = step.reply.rows.at(-1);
+      const { problem, rows } = runToCompletion(runStatement(session, statement, undefined, Number.POSITIVE_INFINITY));
+      if (problem !== undefined) throw new Error(`${line}: ${problem}`);
+      last = rows.at(-1);
     }
   }
   return last;
