@@ -14,7 +14,7 @@ import type { RoundOptions } from '../../reader/practice/round.ts';
 import { createRound } from '../../reader/practice/round.ts';
 import { loadSystems } from '../../systems/index.ts';
 import { styled, textBlock } from '../../view/block.ts';
-import { formatErrorMessage } from '../diagnostics.ts';
+import { reportProblem } from '../diagnostics.ts';
 import { EXIT_CODE } from '../exit-codes.ts';
 import { findLessonFile, loadBookFolder } from '../io/book-folder.ts';
 import { prepareWithProgress } from '../io/lesson-progress.ts';
@@ -45,33 +45,29 @@ export interface BookOptions {
 
 /** Opens the textbook full screen. Resolves with the exit code when the reader leaves. */
 export async function openBook(options: BookOptions): Promise<number> {
-  const reportUsageError = (problem: Problem): number => {
-    process.stderr.write(formatErrorMessage(problem));
-    return EXIT_CODE.usage;
-  };
   const lesson = options.book === undefined && options.chapter !== undefined ? findLessonFile(options.chapter) : undefined;
   const path = lesson ?? options.book;
   const loaded = loadBookFolder(path);
-  if (isProblem(loaded)) return reportUsageError(loaded);
+  if (isProblem(loaded)) return reportProblem(loaded);
   const isReady = path === undefined || !loaded.chapters.some(needsPreparation);
   if (!isReady) await loadSystems();
   const book = isReady ? loaded : prepareWithProgress(loaded, path);
   const problems = book.problems.map(prefixLocation);
   if (book.chapters.length === 0) {
-    problems.forEach(reportUsageError);
+    problems.forEach(reportProblem);
     return EXIT_CODE.usage;
   }
   const progressFile = progressFileFor(path);
   const saved = loadProgress(true, progressFile);
   const start = findStartingPoint(book.chapters, saved.progress, lesson === undefined ? options.chapter : undefined);
-  if (isProblem(start)) return reportUsageError(start);
+  if (isProblem(start)) return reportProblem(start);
   const { resumeAt, ...position } = start;
   const now = readDate();
   const round = options.practice && createRound({ ...position, now }, options.practice);
   if (isProblem(round)) {
     // An error in the book may be why it lacks the skill.
-    problems.forEach(reportUsageError);
-    return reportUsageError(round);
+    problems.forEach(reportProblem);
+    return reportProblem(round);
   }
 
   let store: TuiStore | undefined;

@@ -14,7 +14,7 @@ import './styles/static-book.css';
 
 /** Starts the interactive book. If that fails, the static text stays visible below the error. */
 async function mountBook(): Promise<void> {
-  const root = createRoot(assertDefined(document.getElementById('app') ?? undefined, 'the page has an #app element'));
+  const root = createRoot(assertDefined(document.getElementById('app'), 'the page has an #app element'));
   try {
     const data = await readPageData();
     const book = openBook(data);

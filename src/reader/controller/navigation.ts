@@ -42,6 +42,12 @@ export function jump(
   };
 }
 
+/** The passage to which a search result or link led, while its scene is open. */
+export function currentSearchHit({ backStack, reading }: BookState): NavigationEntry['searchHit'] {
+  const origin = backStack.at(-1);
+  return origin?.searchTarget === reading.scenes[reading.scene] ? origin?.searchHit : undefined;
+}
+
 export function goToLocation(state: BookState, place: BookLocation): BookState {
   const { part = 0, paragraph } = place;
   return jump(

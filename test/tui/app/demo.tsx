@@ -5,6 +5,7 @@ import { type InputEvent, keyId } from '../../../src/frontends/terminal/keys.ts'
 import { createEditor, handleEditorInput, type LineEditor } from '../../../src/frontends/terminal/line-editor.ts';
 import { showFullScreen } from '../../../src/frontends/tui/ink/full-screen.tsx';
 import { Prompt } from '../../../src/frontends/tui/ink/prompt.tsx';
+import { openScreen } from '../../../src/frontends/tui/ink/screen.ts';
 import { useKeys } from '../../../src/frontends/tui/ink/use-keys.ts';
 import { useTerminalSize } from '../../../src/frontends/tui/ink/use-terminal-size.ts';
 import { fitToWidth } from '../../../src/frontends/tui/markdown/ansi-width.ts';
@@ -55,8 +56,9 @@ function Demo(): ReactElement {
 }
 
 // Signals the exit hook by setting the window title, which does not alter the screen.
-const save = (): boolean => process.stdout.write('\u001b]2;saved\u0007');
-await showFullScreen(<Demo />, process, save).catch((error: unknown) => {
+const screen = openScreen(process);
+screen.onClose(() => process.stdout.write('\u001b]2;saved\u0007'));
+await showFullScreen(<Demo />, process, screen).catch((error: unknown) => {
   process.stderr.write(`rejected: ${error instanceof Error ? error.message : String(error)}\n`);
   process.exitCode = 70;
 });

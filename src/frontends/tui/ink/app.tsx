@@ -19,7 +19,7 @@ const FRAME_INTERVAL_MS = 40;
 
 /** Mounts the book on an open screen. Import this module lazily, to defer loading Ink and React. */
 export function showBook(store: TuiStore, io: ScreenIo, screen: Screen): Promise<void> {
-  return showFullScreen(<BookApp store={store} />, io, undefined, screen);
+  return showFullScreen(<BookApp store={store} />, io, screen);
 }
 
 /**

@@ -2,7 +2,7 @@ import { splitIntoCells, textWidth } from '../../../view/text-width.ts';
 import { AnsiStyleTracker } from './ansi-style.ts';
 
 /** SGR (style) sequences, the only escape sequences in rendered text. */
-const SGR = /\u001b\[[\d;]*m/g;
+export const SGR = /\u001b\[[\d;]*m/g;
 const TOKEN = /\u001b\[[\d;]*m|[^\u001b]+/g;
 
 /** The display width in columns, ignoring style sequences. */

@@ -2,15 +2,12 @@ import chalk from 'chalk';
 import type { List, ProseNode } from '../../../book/markdown/model.ts';
 import { styledWidth } from './ansi-width.ts';
 import { renderInline, terminalRenderer } from './inline.ts';
-import { renderMarkdownTable } from './table.ts';
+import { renderMarkdownTable, type TableGlyphs } from './table.ts';
 import { splitStyledLines, wrapHard, wrapWords } from './wrap.ts';
 
 /** Characters for bullets, borders and checkboxes. */
-export interface MarkdownGlyphs {
+export interface MarkdownGlyphs extends TableGlyphs {
   readonly bullet: string;
-  readonly bar: string;
-  readonly rule: string;
-  readonly crossing: string;
   readonly checked: string;
   readonly unchecked: string;
   readonly continuation: string;
@@ -86,7 +83,7 @@ export function renderBlock(node: ProseNode, width: number, glyphs: MarkdownGlyp
       return renderList(node, width, glyphs);
     case 'table': {
       const table = { head: node.head.map(renderInline), rows: node.rows.map((row) => row.map(renderInline)), align: node.align };
-      return renderMarkdownTable(table, width, { horizontal: glyphs.rule, vertical: glyphs.bar, crossing: glyphs.crossing });
+      return renderMarkdownTable(table, width, glyphs);
     }
   }
 }

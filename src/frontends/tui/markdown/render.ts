@@ -12,6 +12,18 @@ export interface RenderedMarkdown {
 /** A `lead-in` introduces the next block. A `figure` is a table, a formula or a fenced block. */
 export type BlockKind = 'paragraph' | 'lead-in' | 'figure';
 
+/** Stacks the pieces of a page, and drops the blank rows at its end. */
+export function joinPieces(pieces: readonly RenderedMarkdown[]): RenderedMarkdown {
+  const rows: string[] = [];
+  const blocks: RenderedMarkdown['blocks'][number][] = [];
+  for (const piece of pieces) {
+    for (const block of piece.blocks) blocks.push({ ...block, row: rows.length + block.row });
+    pushAll(rows, piece.rows);
+  }
+  while (rows.at(-1) === '') rows.pop();
+  return { rows, blocks };
+}
+
 function kindOf(node: ProseNode): BlockKind {
   if (node.kind === 'code-block' || node.kind === 'formula-block' || node.kind === 'table') return 'figure';
   return node.kind === 'heading' || plainText([node]).endsWith(':') ? 'lead-in' : 'paragraph';

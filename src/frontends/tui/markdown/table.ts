@@ -1,5 +1,5 @@
 import chalk from 'chalk';
-import { maxOf } from '../../../core/arrays.ts';
+import { maxOf, sum } from '../../../core/arrays.ts';
 import { fitToWidth, styledWidth } from './ansi-width.ts';
 import { wrapWords } from './wrap.ts';
 
@@ -10,9 +10,9 @@ export interface MarkdownTable {
   readonly align: readonly ('left' | 'right' | 'center' | null)[];
 }
 
-export interface TableBorderGlyphs {
-  readonly horizontal: string;
-  readonly vertical: string;
+export interface TableGlyphs {
+  readonly rule: string;
+  readonly bar: string;
   readonly crossing: string;
 }
 
@@ -23,28 +23,15 @@ const LONG_WORD = 16;
  * Fits a table into `width` by shrinking the widest columns first, down to their longest word.
  * Falls back to a list.
  */
-export function renderMarkdownTable(table: MarkdownTable, width: number, borders: TableBorderGlyphs): string[] {
+export function renderMarkdownTable(table: MarkdownTable, width: number, glyphs: TableGlyphs): string[] {
   const columns = columnWidths(table, width - 3 * (table.head.length - 1));
-  return columns ? renderColumns(table, columns, borders) : renderAsList(table, width);
+  return columns ? renderColumns(table, columns, glyphs) : renderAsList(table, width);
 }
 
 function columnWidths({ head, rows }: MarkdownTable, available: number): number[] | undefined {
   const contents = head.map((title, c) => [title, ...rows.map((row) => row[c] ?? '')]);
-  const widths = contents.map((column) =>
-    maxOf(
-      column.map((cell) => maxWidth(cell.split('\n'))),
-      1,
-    ),
-  );
-  const minWidths = contents.map((column) =>
-    Math.min(
-      LONG_WORD,
-      maxOf(
-        column.map((cell) => maxWidth(cell.split(/\s+|(?<=[-/])/))),
-        1,
-      ),
-    ),
-  );
+  const widths = contents.map((column) => widestPiece(column, /\n/));
+  const minWidths = contents.map((column) => Math.min(LONG_WORD, widestPiece(column, /\s+|(?<=[-/])/)));
   for (let excess = sum(widths) - available; excess > 0; excess--) {
     let shrink = -1;
     for (const [c, columnWidth] of widths.entries()) {
@@ -56,23 +43,18 @@ function columnWidths({ head, rows }: MarkdownTable, available: number): number[
   return widths;
 }
 
-const maxWidth = (parts: readonly string[]): number =>
-  maxOf(
-    parts.map((part) => styledWidth(part)),
-    0,
-  );
-const sum = (numbers: readonly number[]): number => numbers.reduce((a, b) => a + b, 0);
+/** The width that a column needs if its cells break at every `separator`. */
+const widestPiece = (column: readonly string[], separator: RegExp): number =>
+  maxOf(column.flatMap((cell) => cell.split(separator)).map(styledWidth), 1);
 
-function renderColumns({ head, rows, align }: MarkdownTable, widths: readonly number[], borders: TableBorderGlyphs): string[] {
+function renderColumns({ head, rows, align }: MarkdownTable, widths: readonly number[], glyphs: TableGlyphs): string[] {
   const wrapped = [head.map((title) => chalk.bold(title)), ...rows].map((row) =>
     widths.map((columnWidth, c) => wrapWords(row[c] ?? '', columnWidth)),
   );
-  const rule = chalk.dim(
-    widths.map((columnWidth) => borders.horizontal.repeat(columnWidth)).join(borders.horizontal + borders.crossing + borders.horizontal),
-  );
+  const rule = chalk.dim(widths.map((columnWidth) => glyphs.rule.repeat(columnWidth)).join(glyphs.rule + glyphs.crossing + glyphs.rule));
   // Multi-line rows need a rule between them to stay distinguishable.
   const needsRowRules = wrapped.slice(1).some((row) => row.some((cell) => cell.length > 1));
-  const bar = ` ${chalk.dim(borders.vertical)} `;
+  const bar = ` ${chalk.dim(glyphs.bar)} `;
   const out: string[] = [];
   for (const [r, row] of wrapped.entries()) {
     if (r === 1 || (r > 1 && needsRowRules)) out.push(rule);

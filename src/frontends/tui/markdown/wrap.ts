@@ -86,9 +86,8 @@ export function wrapWords(text: string, width: number): string[] {
     const first = token.charAt(0);
     if (first === ' ' || first === '\t' || first === '\n') {
       flush();
-      gap += first === '\n' ? 0 : token.length;
+      gap = first === '\n' ? 0 : gap + token.length;
       if (first === '\n') lines.endLine();
-      if (first === '\n') gap = 0;
     } else {
       word.push(token);
       if (first !== '\u001b') columns += styledWidth(token);

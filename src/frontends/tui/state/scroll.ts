@@ -1,5 +1,6 @@
 import { stripVTControlCharacters } from 'node:util';
 import { splitWords } from '../../../glossary/stemming.ts';
+import { currentSearchHit } from '../../../reader/controller/navigation.ts';
 import { isPresenting } from '../../../reader/presentation/state.ts';
 import { isFullExercise, isInteractivePart, type PagePart, takesCommands } from '../../../reader/state/page-parts.ts';
 import { exerciseViewOf, isPartFinished, playingRun, revealedParts } from '../../../reader/state/reader-state.ts';
@@ -222,8 +223,7 @@ export function scrollAfterJump(state: TuiState, before: TuiState): TuiState {
   if (isPresenting(state)) return state;
   const { reading, backStack } = state;
   const savedTops = new Map(backStack.map(({ reading: { scenes } }) => [scenes, before.savedTops.get(scenes) ?? before.top]));
-  const origin = backStack.at(-1);
-  const hit = origin?.searchTarget === reading.scenes[reading.scene] ? origin?.searchHit : undefined;
+  const hit = currentSearchHit(state);
   const top =
     before.savedTops.get(reading.scenes) ??
     (hit === undefined ? scrollOffsetForNewParts(state) : scrollOffsetForParagraph(state, hit.part, hit.paragraph));

@@ -1,6 +1,6 @@
 import { sanitizeForTerminal } from '../../../core/text.ts';
 import { formatSectionProgress, listContentsEntries } from '../../../reader/controller/contents.ts';
-import type { Line } from '../../../view/block.ts';
+import { type Line, styled } from '../../../view/block.ts';
 import { renderLine } from '../../../view/render.ts';
 import { clipStyled } from '../markdown/ansi-width.ts';
 import type { TuiState } from '../state/tui-state.ts';
@@ -24,14 +24,9 @@ export function renderContents(
     if (isChapter && rows.length > 0) addRow([]);
     if (n === selected) selectedRow = rows.length;
     addRow([
-      n === selected ? { text: '▸ ', style: 'accent' } : '  ',
-      {
-        text: `${label} ${sanitizeForTerminal(title)}`,
-        style: n === selected ? 'accent' : isChapter ? 'strong' : 'dim',
-      },
-      ...(tasks.length === 0 || state.presentation !== undefined
-        ? []
-        : [{ text: `  ${formatSectionProgress(state, entry)}`, style: 'dim' as const }]),
+      n === selected ? styled('▸ ', 'accent') : '  ',
+      styled(`${label} ${sanitizeForTerminal(title)}`, n === selected ? 'accent' : isChapter ? 'strong' : 'dim'),
+      ...(tasks.length === 0 || state.presentation !== undefined ? [] : [styled(`  ${formatSectionProgress(state, entry)}`, 'dim')]),
     ]);
   }
   for (const problem of state.problems) addRow([{ text: '✗ ', style: 'error' }, sanitizeForTerminal(problem.what)]);

@@ -2,7 +2,7 @@ import { parseTitle } from '../../../book/markdown/fragment.ts';
 import { currentChapter } from '../../../reader/controller/book-state.ts';
 import { buildBookClusterModel, drawHeaderCluster } from '../../../reader/format/cluster-model.ts';
 import { clusterLabel, diagramOptions, formatChapterProgress, headerSnapshot, hiddenClusterNote } from '../../../reader/wording/header.ts';
-import type { Line } from '../../../view/block.ts';
+import { type Line, styled } from '../../../view/block.ts';
 import { drawCluster } from '../../../view/cluster/stage.ts';
 import { layOutCaption } from '../../../view/cluster/stage-caption.ts';
 import { lineWidth } from '../../../view/line-layout.ts';
@@ -15,10 +15,7 @@ import { createRowRenderer } from './renderer.ts';
 export function renderTitleRow(state: TuiState, width: number): string {
   const { reading, look } = state;
   const scene = reading.scenes[reading.scene];
-  const title: Line = [
-    { text: `${scene?.number ?? ''} `, style: 'dim' },
-    { text: scene?.title ?? '', style: 'strong' },
-  ];
+  const title: Line = [styled(`${scene?.number ?? ''} `, 'dim'), styled(scene?.title ?? '', 'strong')];
   return justifyRow(title, [{ text: formatChapterProgress(state), style: 'dim' }], width, look);
 }
 

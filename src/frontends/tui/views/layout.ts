@@ -37,27 +37,22 @@ export function wrapSaveWarning({ saveWarning, size }: LayoutState): readonly st
 }
 
 export function computeLayout(state: LayoutState): ScreenLayout {
-  const layout = layoutWithoutWarning(state);
-  if (state.saveWarning === undefined) return layout;
-  return { ...layout, bodyHeight: layout.bodyHeight - wrapSaveWarning(state).length };
+  const { size, presentation, overlay, panel } = state;
+  const { columns, rows } = size;
+  const { wide, headerHeight, width } =
+    presentation === undefined
+      ? bookLayout(size)
+      : presentationLayout(size, overlay === undefined && (panel?.open === true || hasCluster(presentation)));
+  const bodyHeight = Math.max(1, rows - headerHeight - (rows >= 5 ? 2 : 1)) - wrapSaveWarning(state).length;
+  return { wide, columns, rows, headerHeight, width, bodyHeight, sidebarWidth: wide ? columns - MAX_TEXT_WIDTH - 5 : 0 };
 }
 
-function layoutWithoutWarning({ size, presentation, overlay, panel }: LayoutState): ScreenLayout {
-  if (presentation !== undefined)
-    return presentationLayout(size, overlay === undefined && (panel?.open === true || hasCluster(presentation)));
-  const { columns, rows } = size;
+type PageShape = Pick<ScreenLayout, 'wide' | 'headerHeight' | 'width'>;
+
+function bookLayout({ columns, rows }: TuiState['size']): PageShape {
   const wide = columns >= MIN_TWO_COLUMN_WIDTH && rows >= 12;
   const headerHeight = wide ? 2 : rows >= 14 ? 4 : rows >= 9 ? 2 : 0;
-  const bodyHeight = Math.max(1, rows - headerHeight - (rows >= 5 ? 2 : 1));
-  return {
-    wide,
-    columns,
-    rows,
-    headerHeight,
-    width: Math.max(8, Math.min(MAX_TEXT_WIDTH, columns - 3)),
-    bodyHeight,
-    sidebarWidth: wide ? columns - MAX_TEXT_WIDTH - 5 : 0,
-  };
+  return { wide, headerHeight, width: Math.max(8, Math.min(MAX_TEXT_WIDTH, columns - 3)) };
 }
 
 /** Wider than the book's text, so that most results fit beside their commands. */
@@ -67,17 +62,8 @@ const MAX_STAGE_HEIGHT = 14;
 const hasCluster = (presentation: PresentationState): boolean => currentScene(presentation).parts.some(({ kind }) => kind === 'run');
 
 /** The diagram is above the page, at a height that depends only on the screen's. */
-function presentationLayout({ columns, rows }: TuiState['size'], hasStage: boolean): ScreenLayout {
+function presentationLayout({ columns, rows }: TuiState['size'], hasStage: boolean): PageShape {
   const stageHeight = !hasStage ? 0 : rows < 14 ? 1 : rows < 20 ? 3 : Math.min(MAX_STAGE_HEIGHT, Math.floor(rows * 0.3));
   const headerHeight = rows < 9 ? 0 : stageHeight + 2;
-  const bodyHeight = Math.max(1, rows - headerHeight - (rows >= 5 ? 2 : 1));
-  return {
-    wide: false,
-    columns,
-    rows,
-    headerHeight,
-    width: Math.max(8, Math.min(MAX_PRESENTATION_WIDTH, columns - 2)),
-    bodyHeight,
-    sidebarWidth: 0,
-  };
+  return { wide: false, headerHeight, width: Math.max(8, Math.min(MAX_PRESENTATION_WIDTH, columns - 2)) };
 }

@@ -6,7 +6,7 @@ import { feedbackFor, questionViewOf } from '../../../reader/state/selectors.ts'
 import { chapterEndOf } from '../../../reader/wording/chapter-end.ts';
 import { LABELS } from '../../../reader/wording/labels.ts';
 import { render } from '../../../view/render.ts';
-import type { BlockKind, RenderedMarkdown } from '../markdown/render.ts';
+import { type BlockKind, joinPieces, type RenderedMarkdown } from '../markdown/render.ts';
 import type { TuiState } from '../state/tui-state.ts';
 import { renderNodeComparison } from './comparison.ts';
 import { renderExampleRun, renderQuestion } from './example-run.ts';
@@ -80,14 +80,11 @@ function layOutBackground(state: TuiState, part: BackgroundPart, draw: RowRender
     const command = passages.length > 1 ? `open ${passages.indexOf(part) + 1}` : 'open';
     return { rows: note(`▸ ${LABELS.background}: ${part.title} (type ${command})`), blocks: [{ row: 0, kind: 'paragraph' }] };
   }
-  const rows = [...note(LABELS.background)];
-  const blocks: RenderedMarkdown['blocks'][number][] = [{ row: 0, kind: 'lead-in' }];
-  for (const inner of part.parts) {
-    const laidOut = layOutPart(state, inner, draw);
-    for (const block of laidOut.blocks) blocks.push({ ...block, row: rows.length + block.row });
-    pushAll(rows, [...laidOut.rows, '']);
-  }
-  return { rows: [...rows, ...note(LABELS.backgroundEnd)], blocks };
+  return joinPieces([
+    { rows: note(LABELS.background), blocks: [{ row: 0, kind: 'lead-in' }] },
+    ...part.parts.map((inner) => layOutPart(state, inner, draw)).map(({ rows, blocks }) => ({ rows: [...rows, ''], blocks })),
+    { rows: note(LABELS.backgroundEnd), blocks: [] },
+  ]);
 }
 
 export function renderPart(state: TuiState, part: PagePart, draw: RowRenderer): readonly string[] {

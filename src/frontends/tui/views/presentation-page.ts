@@ -1,4 +1,4 @@
-import { maxOf, pushAll } from '../../../core/arrays.ts';
+import { maxOf } from '../../../core/arrays.ts';
 import { currentChapter } from '../../../reader/controller/book-state.ts';
 import { currentScene, currentStep, isTitleScene, type Presenting } from '../../../reader/presentation/state.ts';
 import { questionLineOf } from '../../../reader/presentation/step-reader-state.ts';
@@ -8,7 +8,7 @@ import { runStateOf } from '../../../reader/state/reader-state.ts';
 import { commandRowAt, questionViewOf } from '../../../reader/state/selectors.ts';
 import { type Line, styled } from '../../../view/block.ts';
 import { styledWidth } from '../markdown/ansi-width.ts';
-import type { RenderedMarkdown } from '../markdown/render.ts';
+import { joinPieces, type RenderedMarkdown } from '../markdown/render.ts';
 import type { TuiState } from '../state/tui-state.ts';
 import { renderCommand, renderQuestion, resultColumn } from './example-run.ts';
 import { computeLayout, type ScreenLayout } from './layout.ts';
@@ -94,17 +94,6 @@ function renderTitleSlide(state: State, draw: RowRenderer, height: number): read
     ...[...title, rule, ''].map((row) => centre(row)),
     ...shown.map((row) => centre(row, textWidth)),
   ];
-}
-
-function joinPieces(pieces: readonly RenderedMarkdown[]): RenderedMarkdown {
-  const rows: string[] = [];
-  const blocks: RenderedMarkdown['blocks'][number][] = [];
-  for (const piece of pieces) {
-    for (const block of piece.blocks) blocks.push({ ...block, row: rows.length + block.row });
-    pushAll(rows, piece.rows);
-  }
-  while (rows.at(-1) === '') rows.pop();
-  return { rows, blocks };
 }
 
 /** Splits the new rows into screens. The last screen is filled with the blocks before it. */

@@ -3,7 +3,7 @@ import type { ProseNode } from '../../../book/markdown/model.ts';
 import type { Line } from '../../../view/block.ts';
 import { wrapLine } from '../../../view/line-layout.ts';
 import { renderLine } from '../../../view/render.ts';
-import { clipStyled } from '../markdown/ansi-width.ts';
+import { clipStyled, SGR } from '../markdown/ansi-width.ts';
 import { layOutProse, type RenderedMarkdown } from '../markdown/render.ts';
 import type { TuiState } from '../state/tui-state.ts';
 
@@ -26,7 +26,6 @@ export interface RowRenderer {
   dim(row: string): string;
 }
 
-const SGR = /\u001b\[[\d;]*m/g;
 /** Parsing and layout are slow, and the page is rendered on every key press. */
 const fragmentCache = new Map<string, readonly ProseNode[]>();
 const layoutCache = new WeakMap<readonly ProseNode[], Map<string, RenderedMarkdown>>();

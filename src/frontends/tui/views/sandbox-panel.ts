@@ -3,7 +3,7 @@ import { takesCommands } from '../../../reader/state/page-parts.ts';
 import { revealedParts } from '../../../reader/state/reader-state.ts';
 import { LABELS } from '../../../reader/wording/labels.ts';
 import { commandsToTry } from '../../../reader/wording/suggestions.ts';
-import type { Line } from '../../../view/block.ts';
+import { type Line, styled } from '../../../view/block.ts';
 import { hasLaneHeadings } from '../../../view/diagram/figure.ts';
 import { render } from '../../../view/render.ts';
 import type { TuiState } from '../state/tui-state.ts';
@@ -77,16 +77,7 @@ function renderEntryCached(entry: CommandLogEntry, draw: RowRenderer): readonly 
 }
 
 function renderEntry({ command, blocks, remark }: CommandLogEntry, draw: RowRenderer): readonly LogRow[] {
-  const typed =
-    command === undefined
-      ? []
-      : draw.wrap(
-          [
-            { text: '> ', style: 'dim' },
-            { text: command, style: 'command' },
-          ],
-          2,
-        );
+  const typed = command === undefined ? [] : draw.wrap([styled('> ', 'dim'), styled(command, 'command')], 2);
   const output = blocks.flatMap((block) => {
     const rows = render([block], { ...draw.look, width: Math.max(2, draw.width - 2) }).map((row) => `  ${row}`);
     const heading = hasLaneHeadings(block) ? rows[0] : undefined;

@@ -1,13 +1,12 @@
 import { type RefObject, useEffect } from 'react';
+import { currentSearchHit } from '../../../reader/controller/navigation.ts';
 import { useBook } from '../book-context.ts';
 
 const lettersOf = (text: string): string => text.replace(/[^\p{L}\p{N}]/gu, '');
 
 /** Scrolls to the passage that a search result or link names, and highlights it. */
 export function useSearchTarget(page: RefObject<HTMLElement | null>): void {
-  const { backStack, reading } = useBook().state;
-  const jump = backStack.at(-1);
-  const hit = jump?.searchTarget === reading.scenes[reading.scene] ? jump?.searchHit : undefined;
+  const hit = currentSearchHit(useBook().state);
   useEffect(() => {
     const part = hit && page.current?.querySelector(`[data-part="${hit.part}"]`);
     if (!part) return undefined;

@@ -1,4 +1,5 @@
 import { type RefObject, useEffect } from 'react';
+import { currentSearchHit } from '../../../reader/controller/navigation.ts';
 import { revealedParts } from '../../../reader/state/reader-state.ts';
 import { useBook } from '../book-context.ts';
 import type { PartResult } from './latest-result.ts';
@@ -12,7 +13,8 @@ const partElement = (page: HTMLElement | null, index: number): HTMLElement | und
 
 /** Moves focus to newly revealed content and scrolls it into view. */
 export function useFollowReading(page: RefObject<HTMLElement | null>, result: PartResult | undefined): void {
-  const { reading, backStack } = useBook().state;
+  const { state } = useBook();
+  const { reading } = state;
   const parts = revealedParts(reading);
   const firstNew = reading.firstNewParts[reading.scene] ?? 0;
   const index = reading.selectedRun === undefined ? (result?.index ?? firstNew) : parts.indexOf(reading.selectedRun);
@@ -21,8 +23,7 @@ export function useFollowReading(page: RefObject<HTMLElement | null>, result: Pa
   // The top of a scene is left to the layout, which shows and focuses the title.
   const isSceneStart = index === 0 && result === undefined;
   // The layout also scrolls to a search result, which must stay in view until the reader moves on.
-  const jump = backStack.at(-1);
-  const isAtSearchHit = jump?.searchTarget === reading.scenes[reading.scene] && index <= (jump?.searchHit?.part ?? -1);
+  const isAtSearchHit = index <= (currentSearchHit(state)?.part ?? -1);
   const staysPut = isSceneStart || isSelected || isAtSearchHit;
   const resultText = result?.text;
 
