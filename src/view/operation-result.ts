@@ -43,7 +43,7 @@ export function outcomeSpan(outcome: ResultRecord['outcome']): StyledSpan {
  * spaces. The parts are labelled so that a value cannot be mistaken for a node: `✓ ok x=init STALE,
  * apple was acknowledged 7 s ago from c 0.1 ms`.
  */
-function outcomeLine(row: ResultRecord): Line {
+export function outcomeLine(row: ResultRecord): Line {
   const parts: Line[] = [[outcomeSpan(row.outcome)], ...resultDetails(row)];
   if (row.pending === true) parts.push([{ text: 'still pending', style: 'unknown' }]);
   if (row.node !== undefined) parts.push([dim(row.outcome === 'ok' ? 'from ' : 'at '), styled(row.node, 'node')]);
