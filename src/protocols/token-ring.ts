@@ -10,7 +10,7 @@ const C2 = 0x4cf5ad432745937fn;
  * MurmurHash3 x64 128. It matches `SELECT token(k)` for a text key. Keys here are ASCII, so
  * Cassandra's sign extension of tail bytes has no effect.
  */
-export function murmur3Token(bytes: readonly number[]): bigint {
+function murmur3Token(bytes: readonly number[]): bigint {
   let h1 = 0n;
   let h2 = 0n;
   const blocks = bytes.length >> 4;

@@ -114,7 +114,6 @@ export class ExecutionContext<Session> {
       client: client.name,
       process,
       call,
-      background,
       ...(txn === undefined ? {} : { txn }),
       sinceUs: state.world.nowUs,
     });

@@ -55,7 +55,6 @@ export interface PendingOperation {
   readonly client: string;
   readonly process: string;
   readonly call: OperationCall;
-  readonly background: boolean;
   /** The transaction that this operation belongs to, begins or ends. */
   readonly txn?: OpId;
   readonly sinceUs: number;

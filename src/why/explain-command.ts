@@ -132,7 +132,7 @@ function explainLostMessages(builder: ExplanationBuilder, lost: readonly number[
   const groups = builder.groupLosses(lost);
   const heartbeats = lost.filter((row) => index.trace.kind[index.trace.cause[row] as number] === TRACE_HEARTBEAT).length;
   const periodic = heartbeats === 0 ? '' : `, ${heartbeats === lost.length ? 'all' : heartbeats} of them periodic`;
-  const down = groups.every(({ explainLosses }) => explainLosses.why === 'down' || explainLosses.why === 'off');
+  const down = groups.every(({ loss }) => loss.why === 'down' || loss.why === 'off');
   const where = down ? `on the way to ${builder.names([...new Set(groups.map(({ to }) => to))])}` : `on ${builder.formatLinks(groups)}`;
   const head = line(`${count(lost.length, 'message')} `, styledSpan('lost', 'lost'), ` ${where}${periodic}`);
   const ops = [...new Set(lost.map((row) => index.trace.op[row] as OpId).filter((op) => op !== 0))];

@@ -46,7 +46,7 @@ export interface InjectedFault {
 
 /** Messages lost on the same link for the same reason. */
 export interface LostMessageGroup {
-  readonly explainLosses: MessageLoss;
+  readonly loss: MessageLoss;
   readonly from: MachineId;
   readonly to: MachineId;
   readonly rows: readonly number[];
@@ -62,12 +62,12 @@ export class ExplanationBuilder {
   readonly blamed: BlamedFault[] = [];
   /** The rule behind each summary clause that has been formatted, whether or not it is shown. */
   readonly rulesByClause = new Map<string, ExplanationRule>();
-  private readonly injectedFaults: readonly InjectedFault[];
+  readonly faults: readonly InjectedFault[];
 
   constructor(context: TraceContext, index: TraceIndex) {
     this.context = context;
     this.index = index;
-    this.injectedFaults = collectFaults(context, index);
+    this.faults = collectFaults(context, index);
   }
 
   name(proc: MachineId): string {
@@ -126,7 +126,7 @@ export class ExplanationBuilder {
     for (const fault of this.blamed.splice(0)) if (fault.why === 'command' || commands.includes(fault.command)) this.blamed.push(fault);
     for (const command of commands) {
       if (this.blamedCommands.includes(command)) continue;
-      const faults = this.injectedFaults.filter((fault) => fault.command === command);
+      const faults = this.faults.filter((fault) => fault.command === command);
       this.blame(
         FAULT_EFFECTS[faults[0]?.verb ?? ''] ?? 'command',
         command,
@@ -155,16 +155,16 @@ export class ExplanationBuilder {
   /** Groups the trace rows of lost messages by link and cause, in order of first occurrence. */
   groupLosses(lost: readonly number[]): readonly LostMessageGroup[] {
     const { trace } = this.index;
-    const result = new Map<string, { explainLosses: MessageLoss; from: MachineId; to: MachineId; rows: number[] }>();
+    const result = new Map<string, { loss: MessageLoss; from: MachineId; to: MachineId; rows: number[] }>();
     for (const row of lost) {
-      const explainLosses = trace.loss(row);
+      const loss = trace.loss(row);
       const op = trace.op[row] as OpId;
       const to = trace.machine[row] as MachineId;
       const from = trace.peer[row] as MachineId;
       const ends = [this.linkEndpoint(from, to, op), this.linkEndpoint(to, from, op)] as const;
-      const key = `${explainLosses.why} ${explainLosses.command} ${ends[0]} ${ends[1]}`;
+      const key = `${loss.why} ${loss.command} ${ends[0]} ${ends[1]}`;
       const group = result.get(key);
-      if (group === undefined) result.set(key, { explainLosses, from: ends[0], to: ends[1], rows: [row] });
+      if (group === undefined) result.set(key, { loss, from: ends[0], to: ends[1], rows: [row] });
       else group.rows.push(row);
     }
     return [...result.values()];
@@ -177,20 +177,20 @@ export class ExplanationBuilder {
   explainLosses(groups: readonly LostMessageGroup[]): Line {
     const parts = new Map<string, LostMessageGroup[]>();
     for (const group of groups) {
-      const key = `${group.explainLosses.why} ${group.explainLosses.command}`;
+      const key = `${group.loss.why} ${group.loss.command}`;
       const same = parts.get(key);
       if (same === undefined) parts.set(key, [group]);
       else same.push(group);
       const node = [group.to];
       const link = [group.from, group.to];
-      this.blame(group.explainLosses.why, group.explainLosses.command, isNodeFailure(group.explainLosses.why) ? node : link);
+      this.blame(group.loss.why, group.loss.command, isNodeFailure(group.loss.why) ? node : link);
     }
     const lines = [...parts.values()].map((same) => this.lossPart(same));
     return line(...lines.slice(0, 2).flatMap((part, i) => (i === 0 ? [part] : ['; ', part])));
   }
 
   private lossPart(groups: readonly LostMessageGroup[]): Line {
-    const loss = (groups[0] as LostMessageGroup).explainLosses;
+    const loss = (groups[0] as LostMessageGroup).loss;
     const cause = (preposition: string): Line => (loss.command === 0 ? [] : line(` ${preposition} `, this.citeCommand(loss.command)));
     const links = this.formatLinks(groups);
     const to = this.names([...new Set(groups.map((group) => group.to))]);
@@ -229,7 +229,7 @@ export class ExplanationBuilder {
    * so it is inferred from later activity.
    */
   pausedBy(proc: MachineId, row = this.index.lastRow): InjectedFault | undefined {
-    const last = this.injectedFaults.findLast(
+    const last = this.faults.findLast(
       (f) => f.row <= row && f.nodes.includes(proc) && ['pause', 'resume', 'crash', 'powerloss', 'wipe', 'restart'].includes(f.verb),
     );
     if (last?.verb !== 'pause') return undefined;
@@ -252,9 +252,9 @@ export class ExplanationBuilder {
    * The `slow disk` faults in effect. A node blocked on its disk sends nothing, so its peers may
    * suspect it has failed.
    */
-  slowDisks(row = this.index.lastRow): readonly InjectedFault[] {
+  slowDisks(): readonly InjectedFault[] {
     const all = Array.from({ length: this.context.machineCount }, (_, proc) =>
-      this.activeFault('slow disk', (f) => f.nodes.includes(proc), row),
+      this.activeFault('slow disk', (f) => f.nodes.includes(proc)),
     );
     return [...new Set(all.filter((fault) => fault !== undefined))];
   }
@@ -266,29 +266,29 @@ export class ExplanationBuilder {
     const change = faults.findLast((at) => at <= row && trace.fault(at).rules !== undefined);
     if (change === undefined) return this.activeFault('delay', (f) => ends.every((end) => f.nodes.includes(end)), row);
     const delay = trace.fault(change).rules?.find((rule) => rule.kind === 'delay' && ends.includes(rule.from) && ends.includes(rule.to));
-    return this.injectedFaults.find(({ command }) => command === delay?.command);
+    return this.faults.find(({ command }) => command === delay?.command);
   }
 
   /** The clock skews and drifts in effect. */
-  clockFaults(row = this.index.lastRow): readonly InjectedFault[] {
+  clockFaults(): readonly InjectedFault[] {
     const result: InjectedFault[] = [];
     for (const verb of ['skew', 'drift'] as const) {
       for (let proc = 0; proc < this.context.machineCount; proc++) {
-        const fault = this.activeFault(verb, (f) => f.nodes.includes(proc), row);
+        const fault = this.activeFault(verb, (f) => f.nodes.includes(proc));
         if (fault !== undefined) result.push(fault);
       }
     }
     return result;
   }
 
-  private activeFault(verb: string, matches: (fault: InjectedFault) => boolean, row: number): InjectedFault | undefined {
-    const last = this.injectedFaults.findLast((f) => f.row <= row && f.verb === verb && matches(f));
+  private activeFault(verb: string, matches: (fault: InjectedFault) => boolean, row = this.index.lastRow): InjectedFault | undefined {
+    const last = this.faults.findLast((f) => f.row <= row && f.verb === verb && matches(f));
     return last === undefined || clearsFault(last.text) ? undefined : last;
   }
 
   /** A machine's last crash, power loss or wipe between two rows, if any. */
   findOutage(proc: MachineId, after: number, before = this.index.lastRow): InjectedFault | undefined {
-    return this.injectedFaults.findLast(
+    return this.faults.findLast(
       (f) => f.row > after && f.row <= before && f.nodes.includes(proc) && ['crash', 'powerloss', 'wipe'].includes(f.verb),
     );
   }
@@ -296,12 +296,8 @@ export class ExplanationBuilder {
   /** The machine's last outage, unless it has restarted since. */
   downBy(proc: MachineId, at = this.index.lastRow): InjectedFault | undefined {
     const outage = this.findOutage(proc, -1, at);
-    const since = outage === undefined ? [] : this.injectedFaults.slice(this.injectedFaults.indexOf(outage));
+    const since = outage === undefined ? [] : this.faults.slice(this.faults.indexOf(outage));
     return since.some(({ verb, nodes, row }) => verb === 'restart' && row <= at && nodes.includes(proc)) ? undefined : outage;
-  }
-
-  get faults(): readonly InjectedFault[] {
-    return this.injectedFaults;
   }
 }
 

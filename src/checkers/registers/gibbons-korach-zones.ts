@@ -99,7 +99,7 @@ class ZoneChecker {
     this.undecided = new Uint8Array(columns.keys.length);
     this.counts = new Int32Array(columns.keys.length);
     this.table = new ZoneTable(columns, scratch);
-    this.zoneAtRank = scratch.filled('zone begins', columns.ranks + 1);
+    this.zoneAtRank = scratch.zeroed('zone begins', columns.ranks + 1);
     this.zoneRanks = scratch.uninitialized('zone found', Math.min(CHUNK_SIZE, columns.ranks + 1));
     this.lastNilRead = new Int32Array(columns.keys.length);
   }

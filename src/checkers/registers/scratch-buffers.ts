@@ -25,11 +25,11 @@ export class ScratchBuffers {
   }
 
   /**
-   * Returns an array whose first `length` entries are `value`. New arrays are filled too, even with
-   * 0: reading a fresh page and then writing it would cause two page faults.
+   * Returns an array whose first `length` entries are 0. New arrays are filled too: reading a
+   * fresh page and then writing it would cause two page faults.
    */
-  filled(name: string, length: number, value = 0): Int32Array {
-    return this.uninitialized(name, length).fill(value, 0, length);
+  zeroed(name: string, length: number): Int32Array {
+    return this.uninitialized(name, length).fill(0, 0, length);
   }
 
   /** Takes the pooled instance, or creates one. */

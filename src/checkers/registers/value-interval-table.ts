@@ -108,7 +108,7 @@ export class ZoneTable {
   private allocateSlots(): Int32Array {
     const length = this.size * SLOT_WIDTH;
     // Trim the scratch buffer, so that lookups past the end of the table find nothing.
-    return this.scratch.filled('zones', length).subarray(0, length);
+    return this.scratch.zeroed('zones', length).subarray(0, length);
   }
 
   private probe(key: number, value: number): number {

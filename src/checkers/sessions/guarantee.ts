@@ -45,22 +45,17 @@ const SHRINK_STEPS = 2_000;
  * need one pass; repeated values need a search over assignments. Changing a source costs one step,
  * plus one for every 4 rows rechecked.
  */
-function* checkSessionGuarantee(
-  guarantee: SessionGuarantee,
-  recorded: TypedHistory,
-  steps: number,
-  shouldShrink = true,
-): Generator<CheckProgress, Verdict> {
+function* checkSessionGuarantee(guarantee: SessionGuarantee, recorded: TypedHistory, steps: number): Generator<CheckProgress, Verdict> {
   const all = withEmptyStringAsNil(recorded.columns, recorded.types);
   const hasAppends = keysWithStringAppends(all, recorded.types);
   if (hasAppends.includes(1)) {
     // Dropping keys cannot introduce a violation, so check the keys without string appends.
     const rows = Int32Array.from({ length: all.count }, (_, i) => i).filter((i) => hasAppends[all.key[i]] === 0);
-    const rest = yield* checkRegisters(guarantee, selectRows(all, rows), steps, shouldShrink);
+    const rest = yield* checkRegisters(guarantee, selectRows(all, rows), steps, true);
     if (rest.valid === false) return { ...rest, witness: (rest.witness ?? []).map((row) => rows[row]) };
     return rest.valid === true ? STRING_APPENDS_UNDECIDED : rest;
   }
-  return yield* checkRegisters(guarantee, all, steps, shouldShrink);
+  return yield* checkRegisters(guarantee, all, steps, true);
 }
 
 function* checkRegisters(

@@ -36,8 +36,6 @@ export interface ReadsFromRules {
  * happened.
  */
 export interface ReadsFrom {
-  readonly columns: HistoryColumns;
-  readonly rules: ReadsFromRules;
   /**
    * For each row, the row of its most plausible source, or `INITIAL_STATE`, `THIN_AIR` or
    * `NOT_A_READ`.
@@ -45,8 +43,6 @@ export interface ReadsFrom {
   readonly source: Int32Array;
   /** The rows of the reads that have more than one possible source, ascending. */
   readonly ambiguousReads: readonly number[];
-  /** For each key, 1 if any of its reads has more than one possible source. */
-  readonly ambiguousKeys: Uint8Array;
   /** The next most plausible source of `row` after `source`, or `THIN_AIR` if there is none. */
   next(row: number, source: number): number;
 }
@@ -77,11 +73,10 @@ export function computeReadsFrom(columns: HistoryColumns, rules: ReadsFromRules)
 }
 
 class ReadsFromIndex implements ReadsFrom {
-  readonly columns: HistoryColumns;
-  readonly rules: ReadsFromRules;
+  private readonly columns: HistoryColumns;
+  private readonly rules: ReadsFromRules;
   readonly source: Int32Array;
   readonly ambiguousReads: number[] = [];
-  readonly ambiguousKeys: Uint8Array;
   /**
    * The first write (row + 1) of each key and value. `direct` is indexed by small value codes and
    * serves the first key to use a value; other pairs are hashed into `table`. Most histories number
@@ -108,7 +103,6 @@ class ReadsFromIndex implements ReadsFrom {
     this.columns = columns;
     this.rules = rules;
     this.source = new Int32Array(columns.count).fill(NOT_A_READ);
-    this.ambiguousKeys = new Uint8Array(columns.keys.length);
     let size = 16;
     while (size < columns.count * 2) size *= 2;
     this.table = new Int32Array(size);
@@ -169,7 +163,7 @@ class ReadsFromIndex implements ReadsFrom {
    * is possible.
    */
   private chooseSource(row: number, first: number): void {
-    const { call, ret, status, key } = this.columns;
+    const { call, ret, status } = this.columns;
     this.allocateChains();
     const after = this.nextWrite as Int32Array;
     const last = this.last as Int32Array;
@@ -189,7 +183,6 @@ class ReadsFromIndex implements ReadsFrom {
     this.source[row] = found;
     if (found === THIN_AIR || this.next(row, found) === THIN_AIR) return;
     this.ambiguousReads.push(row);
-    this.ambiguousKeys[key[row]] = 1;
   }
 
   private canReadFrom(row: number, write: number): boolean {
@@ -302,42 +295,30 @@ export function* enumerateReadsFrom(
   }
 }
 
-/** The program order of each process. */
+/** The sessions of a history, one for each process. Rows are already in program order. */
 export interface SessionOrder {
   /** For each row, the index of its process, numbered from 0 in order of first appearance. */
   readonly sessionOf: Int32Array;
   readonly count: number;
-  /**
-   * For each row, the previous successful row of its process, or -1. An operation with unknown
-   * outcome precedes nothing, because it may take effect after its process moves on. Failed
-   * operations are not ordered at all.
-   */
-  readonly previous: Int32Array;
 }
 
-/** Orders the operations of each process by call. */
-export function computeSessionOrder({ count, process, status }: HistoryColumns): SessionOrder {
+export function computeSessionOrder({ count, process }: HistoryColumns): SessionOrder {
   const sessionOf = new Int32Array(count);
-  const previous = new Int32Array(count).fill(NONE);
   // Process codes are almost always small, so an array handles them and the map is a fallback.
   const index = new Map<number, number>();
   const direct = new Int32Array(4096);
-  const last: number[] = [];
+  let sessions = 0;
   for (let i = 0; i < count; i++) {
     const code = process[i];
     let session = code < direct.length ? direct[code] - 1 : (index.get(code) ?? NONE);
     if (session === NONE) {
-      session = last.length;
+      session = sessions++;
       if (code < direct.length) direct[code] = session + 1;
       else index.set(code, session);
-      last.push(NONE);
     }
     sessionOf[i] = session;
-    if (status[i] !== OK && status[i] !== UNKNOWN) continue;
-    previous[i] = last[session];
-    if (status[i] === OK) last[session] = i;
   }
-  return { sessionOf, count: last.length, previous };
+  return { sessionOf, count: sessions };
 }
 
 /**

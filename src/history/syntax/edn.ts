@@ -63,8 +63,8 @@ export class EdnParser extends BaseValueParser {
     }
   }
 
-  private unexpectedEnd(what: string, line?: number): number {
-    return this.cursor.unexpectedEnd(`inside ${what}`, line);
+  private unexpectedEnd(what: string): number {
+    return this.cursor.unexpectedEnd(`inside ${what}`);
   }
 
   private intern(text: string): number {

@@ -1,12 +1,11 @@
 import { SharedMap } from '../../core/copy.ts';
 import { NO_OP, type OpId } from '../../core/ids.ts';
 import { zkErrors } from './errors.ts';
-import type { ZkTxn, Zxid } from './transaction.ts';
+import type { ZkTxn } from './transaction.ts';
 
 interface Znode {
   readonly value: string;
   readonly version: number;
-  readonly mzxid: Zxid;
   /** The session that owns an ephemeral znode, or 0 for a persistent one. */
   readonly owner: number;
   /**
@@ -51,9 +50,9 @@ export interface TxnResult {
 
 const EMPTY_RESULT: TxnResult = { fence: 0, deletedEphemerals: [], grantedCalls: [] };
 
-export function applyTxn(tree: DataTree, { zxid, op, change }: ZkTxn, logPosition: number): TxnResult {
-  if (change.kind === 'close') return closeSession(tree, change.session, zxid, logPosition);
-  if (change.kind === 'leave') return cancelLockWait(tree, change.key, change.call, zxid, logPosition);
+export function applyTxn(tree: DataTree, { op, change }: ZkTxn, logPosition: number): TxnResult {
+  if (change.kind === 'close') return closeSession(tree, change.session, logPosition);
+  if (change.kind === 'leave') return cancelLockWait(tree, change.key, change.call, logPosition);
   const { nodes, expiredSessions } = tree;
   const { key, session } = change;
   if (expiredSessions.has(session)) return { ...EMPTY_RESULT, error: zkErrors.expired };
@@ -62,26 +61,26 @@ export function applyTxn(tree: DataTree, { zxid, op, change }: ZkTxn, logPositio
     case 'cas':
       if (old === undefined) return { ...EMPTY_RESULT, error: zkErrors.noNode };
       if (old.value !== change.expected) return { ...EMPTY_RESULT, error: zkErrors.badVersion };
-      nodes.set(key, { ...old, value: change.value, version: old.version + 1, mzxid: zxid });
+      nodes.set(key, { ...old, value: change.value, version: old.version + 1 });
       return EMPTY_RESULT;
     case 'set':
       if (old === undefined && change.mustExist === true) return { ...EMPTY_RESULT, error: zkErrors.noNode };
-      if (old === undefined) nodes.set(key, { value: change.value, version: 0, mzxid: zxid, owner: 0, logPosition, call: NO_OP });
-      else nodes.set(key, { ...old, value: change.value, version: old.version + 1, mzxid: zxid });
+      if (old === undefined) nodes.set(key, { value: change.value, version: 0, owner: 0, logPosition, call: NO_OP });
+      else nodes.set(key, { ...old, value: change.value, version: old.version + 1 });
       return EMPTY_RESULT;
     case 'create':
       if (old !== undefined) return { ...EMPTY_RESULT, error: zkErrors.nodeExists };
-      nodes.set(key, { value: change.value, version: 0, mzxid: zxid, owner: change.ephemeral ? session : 0, logPosition, call: NO_OP });
+      nodes.set(key, { value: change.value, version: 0, owner: change.ephemeral ? session : 0, logPosition, call: NO_OP });
       return { ...EMPTY_RESULT, fence: logPosition };
     case 'delete':
       if (old === undefined) return { ...EMPTY_RESULT, error: zkErrors.noNode };
-      return { ...EMPTY_RESULT, grantedCalls: remove(tree, key, zxid, logPosition) };
+      return { ...EMPTY_RESULT, grantedCalls: remove(tree, key, logPosition) };
     case 'lock':
-      return lock(tree, key, { session, value: change.value, call: op, guid: change.guid }, zxid, logPosition);
+      return lock(tree, key, { session, value: change.value, call: op, guid: change.guid }, logPosition);
     case 'unlock':
       if (old === undefined || old.owner === 0 || clientOfSession(old.owner) !== clientOfSession(session))
         return { ...EMPTY_RESULT, error: zkErrors.notOwner };
-      return { ...EMPTY_RESULT, grantedCalls: remove(tree, key, zxid, logPosition) };
+      return { ...EMPTY_RESULT, grantedCalls: remove(tree, key, logPosition) };
   }
 }
 
@@ -95,10 +94,10 @@ export function clientOfSession(session: number): number {
 
 export const SESSIONS_PER_CLIENT = 16_777_216;
 
-function lock({ nodes, lockQueues }: DataTree, key: string, contender: LockWaiter, zxid: Zxid, logPosition: number): TxnResult {
+function lock({ nodes, lockQueues }: DataTree, key: string, contender: LockWaiter, logPosition: number): TxnResult {
   const old = nodes.get(key);
   if (old === undefined) {
-    createLockNode(nodes, key, contender, zxid, logPosition);
+    createLockNode(nodes, key, contender, logPosition);
     return { ...EMPTY_RESULT, fence: logPosition };
   }
   if (old.guid === contender.guid) {
@@ -117,38 +116,32 @@ function lock({ nodes, lockQueues }: DataTree, key: string, contender: LockWaite
   return { ...EMPTY_RESULT, queued: true };
 }
 
-function createLockNode(
-  nodes: DataTree['nodes'],
-  key: string,
-  { value, session, call, guid }: LockWaiter,
-  zxid: Zxid,
-  logPosition: number,
-): void {
-  nodes.set(key, { value, version: 0, mzxid: zxid, owner: session, logPosition, call, guid });
+function createLockNode(nodes: DataTree['nodes'], key: string, { value, session, call, guid }: LockWaiter, logPosition: number): void {
+  nodes.set(key, { value, version: 0, owner: session, logPosition, call, guid });
 }
 
 /** Deletes a znode and passes the lock to the first waiter, whose call is returned. */
-function remove({ nodes, lockQueues }: DataTree, key: string, zxid: Zxid, logPosition: number): readonly OpId[] {
+function remove({ nodes, lockQueues }: DataTree, key: string, logPosition: number): readonly OpId[] {
   nodes.delete(key);
   const [first, ...rest] = lockQueues.get(key) ?? [];
   if (first === undefined) return [];
   if (rest.length === 0) lockQueues.delete(key);
   else lockQueues.set(key, rest);
-  createLockNode(nodes, key, first, zxid, logPosition);
+  createLockNode(nodes, key, first, logPosition);
   return [first.call];
 }
 
 /** Removes a waiter from the queue, or releases the lock if it was granted in the meantime. */
-function cancelLockWait(tree: DataTree, key: string, call: OpId, zxid: Zxid, logPosition: number): TxnResult {
+function cancelLockWait(tree: DataTree, key: string, call: OpId, logPosition: number): TxnResult {
   if (tree.nodes.get(key)?.call === call)
-    return { ...EMPTY_RESULT, deletedEphemerals: [key], grantedCalls: remove(tree, key, zxid, logPosition) };
+    return { ...EMPTY_RESULT, deletedEphemerals: [key], grantedCalls: remove(tree, key, logPosition) };
   const rest = (tree.lockQueues.get(key) ?? []).filter((waiter) => waiter.call !== call);
   if (rest.length === 0) tree.lockQueues.delete(key);
   else tree.lockQueues.set(key, rest);
   return EMPTY_RESULT;
 }
 
-function closeSession(tree: DataTree, session: number, zxid: Zxid, logPosition: number): TxnResult {
+function closeSession(tree: DataTree, session: number, logPosition: number): TxnResult {
   tree.expiredSessions.add(session);
   for (const [key, queue] of [...tree.lockQueues.map]) {
     const rest = queue.filter((waiter) => waiter.session !== session);
@@ -156,7 +149,7 @@ function closeSession(tree: DataTree, session: number, zxid: Zxid, logPosition: 
     else if (rest.length < queue.length) tree.lockQueues.set(key, rest);
   }
   const deletedEphemerals = ephemeralsOf(tree, session);
-  return { ...EMPTY_RESULT, deletedEphemerals, grantedCalls: deletedEphemerals.flatMap((key) => remove(tree, key, zxid, logPosition)) };
+  return { ...EMPTY_RESULT, deletedEphemerals, grantedCalls: deletedEphemerals.flatMap((key) => remove(tree, key, logPosition)) };
 }
 
 export function ephemeralsOf({ nodes }: DataTree, session: number): readonly string[] {

@@ -214,7 +214,7 @@ function onRareMessage(
       onCounterMutation(env, state, effects, from, message);
       return;
     case 'counted':
-      onCounterResponse(env, state, effects, message.id, message.result);
+      onCounterResponse(state, effects, message.id, message.result);
       return;
     case 'validate':
       onValidationRequest(env, state, effects, from, message.id, message.nodes);

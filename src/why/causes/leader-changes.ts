@@ -173,7 +173,6 @@ export function explainUnmetBackgroundQuorums(
   machineIds: ReadonlySet<MachineId>,
   first: number,
   last: number,
-  depth: number,
   seen: Set<number>,
 ): readonly TreeNode[] {
   const { index } = builder;
@@ -189,5 +188,5 @@ export function explainUnmetBackgroundQuorums(
   return collectQuorumWaits(builder, rows)
     .filter((wait) => !isQuorumMet(wait) && !seen.has(lastRowOfWait(wait)))
     .slice(-2)
-    .map((wait) => explainUnmetQuorum(builder, wait, depth, seen));
+    .map((wait) => explainUnmetQuorum(builder, wait, 1, seen));
 }

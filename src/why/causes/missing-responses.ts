@@ -117,7 +117,7 @@ function explainNoRequest(builder: ExplanationBuilder, wait: QuorumWait, peer: M
 }
 
 function lossKey(groups: readonly LostMessageGroup[]): string {
-  return groups.map(({ explainLosses }) => `${explainLosses.why} ${explainLosses.command}`).join();
+  return groups.map(({ loss }) => `${loss.why} ${loss.command}`).join();
 }
 
 /**

@@ -100,7 +100,7 @@ export function explainFailure(builder: ExplanationBuilder, input: OperationToEx
   const chosen = refused.findLast((row) => onPath.has(index.handlerOf(row))) ?? refused.at(-1);
   const broken = explainBrokenConnection(builder, [...onPath]);
   if (chosen === undefined)
-    return [...(broken.length > 0 ? broken : explainUndeliveredClientMessages(builder, input)), ...otherReasons(builder, input, 3).flat()];
+    return [...(broken.length > 0 ? broken : explainUndeliveredClientMessages(builder, input)), ...otherReasons(builder, input).flat()];
   const proc = trace.machine[chosen] as MachineId;
   const { rule, facts } = trace.because(chosen);
   const named = nodesInRuleText(rule, facts);
@@ -118,8 +118,7 @@ export function explainFailure(builder: ExplanationBuilder, input: OperationToEx
   const unmet = unmetQuorumsOf(builder, input)
     .slice(0, 1)
     .map((wait) => explainUnmetQuorum(builder, wait, 1, new Set()));
-  const down =
-    named.length > 0 || detected.length > 0 ? [] : explainUnmetBackgroundQuorums(builder, new Set([proc]), 1, chosen, 1, new Set());
+  const down = named.length > 0 || detected.length > 0 ? [] : explainUnmetBackgroundQuorums(builder, new Set([proc]), 1, chosen, new Set());
   return [
     tree(line(builder.formatReason(chosen)), [
       ...children,
@@ -155,13 +154,13 @@ export function explainUnknownOutcome(builder: ExplanationBuilder, input: Operat
   const machineIds = involvedServers(builder, input);
   const called = index.rowsOfOperation(input.op)[0] ?? index.rowAt(input.callUs);
   const background = [
-    ...explainUnmetBackgroundQuorums(builder, machineIds, called, index.lastRow, 1, seen),
+    ...explainUnmetBackgroundQuorums(builder, machineIds, called, index.lastRow, seen),
     ...explainConcurrentEvents(builder, input, machineIds, called),
   ];
   const timeout = explainTimeout(builder, input, path);
   const connectionErrors = explainBrokenConnection(builder, path);
   const broken = connectionErrors.length > 0 ? connectionErrors : explainUndeliveredClientMessages(builder, input);
-  const reasons = otherReasons(builder, input, 3, main === undefined ? '' : toPlainText(main.line), main !== undefined);
+  const reasons = otherReasons(builder, input, main === undefined ? '' : toPlainText(main.line), main !== undefined);
   if (main === undefined) return [...broken, ...reasons.flat(), ...background, ...timeout];
   const [early, late] = reasons;
   // If there are many background events, put the operation's ending first so that truncation keeps
@@ -213,14 +212,13 @@ function explainConcurrentEvents(
 }
 
 /**
- * The last protocol decisions recorded for the operation, split into those before and after it
- * began to wait. Omits text in `alreadyShown`, and reasons for waiting that the quorum explanation
- * covers.
+ * The last three protocol decisions recorded for the operation, split into those before and after
+ * it began to wait. Omits text in `alreadyShown`, and reasons for waiting that the quorum
+ * explanation covers.
  */
 function otherReasons(
   builder: ExplanationBuilder,
   input: OperationToExplain,
-  limit: number,
   alreadyShown = '',
   hasQuorumTree = false,
 ): readonly [early: readonly TreeNode[], late: readonly TreeNode[]] {
@@ -234,7 +232,7 @@ function otherReasons(
       (alreadyShown === '' || !alreadyShown.includes(builder.formatReason(row)))
     );
   });
-  const groups = groupRepeatedReasons(builder, rows).slice(-limit);
+  const groups = groupRepeatedReasons(builder, rows).slice(-3);
   const isEarly = (group: ReasonGroup): boolean => builder.index.handlerOf(group.rows[0] ?? 0) <= builder.index.handlerOf(waited);
   const lines = (part: readonly ReasonGroup[]): readonly TreeNode[] =>
     part.map((group) => tree(formatReasonGroup(builder, group, input.callUs)));

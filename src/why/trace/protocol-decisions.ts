@@ -93,7 +93,7 @@ export function findBackgroundReasons(
  * Formats reasons, merging those that differ only in the reporting node:
  * `a, b and c ignored version 5: it holds 9`.
  */
-export function mergeReasonsAcrossNodes(builder: ExplanationBuilder, reasons: readonly ReasonGroup[], sinceUs?: number): readonly Line[] {
+export function mergeReasonsAcrossNodes(builder: ExplanationBuilder, reasons: readonly ReasonGroup[]): readonly Line[] {
   const groups = new Map<string, ReasonGroup[]>();
   for (const reason of reasons) {
     const key = formatWithSubject(builder, reason, '\u0000');
@@ -103,7 +103,7 @@ export function mergeReasonsAcrossNodes(builder: ExplanationBuilder, reasons: re
   }
   return [...groups.values()].map((group) => {
     const [only] = group;
-    if (only !== undefined && group.length === 1) return formatReasonGroup(builder, only, sinceUs);
+    if (only !== undefined && group.length === 1) return formatReasonGroup(builder, only);
     return line(formatWithSubject(builder, only as ReasonGroup, builder.names(group.map(({ proc }) => proc).toSorted(compareNumbers))));
   });
 }
@@ -136,7 +136,7 @@ export function formatSummaryClauses(
       'A ',
     );
     if (template === undefined) continue;
-    const mentioned = individualNodesInRuleText({ template: template }, facts);
+    const mentioned = individualNodesInRuleText({ template }, facts);
     const recorder = trace.machine[row] as MachineId;
     const subject = mentioned.includes(recorder) ? recorder : mentioned[0];
     const hasSingleSubject = subject !== undefined && (subject === recorder || mentioned.length === 1);

@@ -3,7 +3,6 @@ import type { DependencyGraph } from './dependency-graph.ts';
 
 /** The predecessors of each node, in compressed sparse row form. */
 export interface ReversedGraph {
-  readonly nodes: number;
   readonly start: Int32Array;
   readonly from: Int32Array;
 }
@@ -30,5 +29,5 @@ export function* reverseGraph({ nodes, start, to }: DependencyGraph): Generator<
       from[position] = v;
     }
   }
-  return { nodes, start: offsets, from };
+  return { start: offsets, from };
 }

@@ -86,13 +86,7 @@ function applyAsLeader(
   startWrite(env, state, effects, { op, message, level, live, required: blockFor(level, env.config.ring), replyTo });
 }
 
-export function onCounterResponse(
-  _env: CassandraEnv,
-  state: CassandraState,
-  effects: CassandraEffects,
-  id: number,
-  result: QueryResult,
-): void {
+export function onCounterResponse(state: CassandraState, effects: CassandraEffects, id: number, result: QueryResult): void {
   const task = state.tasks.get(id);
   if (task === undefined || task.kind !== 'count') return;
   state.tasks.delete(id);
