@@ -1,3 +1,4 @@
+import { addToGroup } from '../core/arrays.ts';
 import { clipInput } from '../core/text.ts';
 import { requiresValueArgument } from '../history/classify-operations.ts';
 import { CAS, CAS_MISMATCH, EFFECTS, FAIL, type HistoryColumns, REMOVE, TXN } from '../history/columns.ts';
@@ -36,9 +37,7 @@ function failedWritesByKey({ count, effect, status, key }: HistoryColumns): Read
   for (let row = 0; row < count; row++) {
     if (status[row] !== FAIL && status[row] !== CAS_MISMATCH) continue;
     if (!requiresValueArgument(effect[row]) || effect[row] === REMOVE || effect[row] === TXN) continue;
-    const rows = failed.get(key[row]) ?? [];
-    rows.push(row);
-    failed.set(key[row], rows);
+    addToGroup(failed, key[row], row);
   }
   return failed;
 }

@@ -19,6 +19,25 @@ export function sum(values: readonly number[]): number {
   return values.reduce((a, b) => a + b, 0);
 }
 
+/** Appends an item to the group of `key`, which it creates if necessary. */
+export function addToGroup<K, T>(groups: Map<K, T[]>, key: K, item: T): void {
+  const group = groups.get(key);
+  if (group === undefined) groups.set(key, [item]);
+  else group.push(item);
+}
+
+/** Groups items in order of first occurrence, like `Map.groupBy`, which Node 20 lacks. */
+export function groupBy<K, T>(items: Iterable<T>, keyOf: (item: T) => K): Map<K, T[]> {
+  const groups = new Map<K, T[]>();
+  for (const item of items) addToGroup(groups, keyOf(item), item);
+  return groups;
+}
+
+export function isPrefix(prefix: Int32Array, whole: Int32Array): boolean {
+  for (let i = 0; i < prefix.length; i++) if (prefix[i] !== whole[i]) return false;
+  return true;
+}
+
 /** Copies `source` to the start of `target` and returns `target`. */
 export function copyInto<A extends Int32Array | Uint8Array | Float64Array>(source: A, target: A): A {
   target.set(source);

@@ -3,6 +3,11 @@ export function compareCodeUnits(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0;
 }
 
+/** The entries of a map, in the order of `compareCodeUnits` on their keys. */
+export function sortedByKey<V>(entries: Iterable<[string, V]>): [string, V][] {
+  return [...entries].sort(([a], [b]) => compareCodeUnits(a, b));
+}
+
 export function compareNumbers(a: number, b: number): number {
   return a - b;
 }

@@ -1,6 +1,6 @@
 import type { MachineId } from '../core/ids.ts';
 import type { Json } from '../core/json-value-type.ts';
-import { compareCodeUnits } from '../core/order.ts';
+import { sortedByKey } from '../core/order.ts';
 import { isProblem, Problem } from '../core/problem.ts';
 import { nodeReference } from '../core/references.ts';
 import type { ResultMessageFormat } from '../core/result-message-types.ts';
@@ -191,7 +191,7 @@ export function inspectQuorumNode<K>(machine: Machine, process: string, view: (c
   const state = memory as QuorumState<K> | undefined;
   const { valuesByKey, hints } =
     state === undefined ? recoverFromDisk(log) : { valuesByKey: state.data.map, hints: [...state.hints.map.values()] };
-  const keys = [...valuesByKey].sort(([a], [b]) => compareCodeUnits(a, b)).map(([key, copy]) => ({ key, ...view(copy) }));
+  const keys = sortedByKey(valuesByKey).map(([key, copy]) => ({ key, ...view(copy) }));
   const hintViews = hints.map(({ home, key, copy }) => ({ home, key, ...view(copy) }));
   const down = state === undefined ? [] : [...state.detector.downSinceUs.keys()].filter((peer) => !state.detector.isUp(peer));
   const role = state === undefined ? 'down' : 'replica';

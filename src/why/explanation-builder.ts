@@ -1,3 +1,4 @@
+import { groupBy } from '../core/arrays.ts';
 import type { MachineId, OpId } from '../core/ids.ts';
 import { compareNumbers } from '../core/order.ts';
 import { unreachable } from '../core/unreachable.ts';
@@ -175,16 +176,8 @@ export class ExplanationBuilder {
    * `partition a b` (command 2)".
    */
   explainLosses(groups: readonly LostMessageGroup[]): Line {
-    const parts = new Map<string, LostMessageGroup[]>();
-    for (const group of groups) {
-      const key = `${group.loss.why} ${group.loss.command}`;
-      const same = parts.get(key);
-      if (same === undefined) parts.set(key, [group]);
-      else same.push(group);
-      const node = [group.to];
-      const link = [group.from, group.to];
-      this.blame(group.loss.why, group.loss.command, isNodeFailure(group.loss.why) ? node : link);
-    }
+    for (const { loss, from, to } of groups) this.blame(loss.why, loss.command, isNodeFailure(loss.why) ? [to] : [from, to]);
+    const parts = groupBy(groups, ({ loss }) => `${loss.why} ${loss.command}`);
     const lines = [...parts.values()].map((same) => this.lossPart(same));
     return line(...lines.slice(0, 2).flatMap((part, i) => (i === 0 ? [part] : ['; ', part])));
   }

@@ -1,3 +1,4 @@
+import { addToGroup } from '../../core/arrays.ts';
 import { type HistoryColumns, OK, UNKNOWN } from '../../history/columns.ts';
 import type { SessionOrder } from '../shared/reads-from.ts';
 
@@ -69,9 +70,7 @@ export function buildEffectiveHistory(columns: HistoryColumns, source: Int32Arra
       rowChain = first.length;
       first.push(i);
       parent.push(previous);
-      const others = branches.get(previous);
-      if (others === undefined) branches.set(previous, [rowChain]);
-      else others.push(rowChain);
+      addToGroup(branches, previous, rowChain);
     } else {
       if (previous === NONE) first[session] = i;
       else next[previous] = i;

@@ -1,3 +1,4 @@
+import { addToGroup } from '../../core/arrays.ts';
 import { partitionPoint } from '../../core/order.ts';
 import { APPEND, CAS, READ } from '../../history/columns.ts';
 import { NO_VALUE } from '../../history/value-dictionary.ts';
@@ -103,10 +104,7 @@ export function addReadsFromEdges(
     const code = value[n];
     writer.set(code, writer.has(code) ? MULTIPLE_WRITERS : i);
     if (problem.completed[i] === 0) continue;
-    const process = problem.process[i];
-    const processWrites = byProcess.get(process);
-    if (processWrites === undefined) byProcess.set(process, [i]);
-    else processWrites.push(i);
+    addToGroup(byProcess, problem.process[i], i);
   }
   const reads: number[] = [];
   const source: number[] = [];

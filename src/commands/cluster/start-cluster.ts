@@ -1,6 +1,6 @@
 import { NO_MACHINE } from '../../core/ids.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
-import { clipInput } from '../../core/text.ts';
+import { clipInput, formatCount } from '../../core/text.ts';
 import { parseDuration } from '../../core/units.ts';
 import { ArgumentReader, sourceSpanOf } from '../../lang/argument-reader.ts';
 import type { Statement, StatementOption, WordToken } from '../../lang/statement.ts';
@@ -212,7 +212,7 @@ function renderClusterSummary(state: SessionState): readonly Block[] {
   return [
     textBlock([
       styled(system.name, 'strong'),
-      ` · ${nodes.length} node${nodes.length === 1 ? '' : 's'}${list}${auxiliary}${caveat === undefined ? leader : ` · ${caveat}`}`,
+      ` · ${formatCount(nodes.length, 'node')}${list}${auxiliary}${caveat === undefined ? leader : ` · ${caveat}`}`,
     ]),
   ];
 }

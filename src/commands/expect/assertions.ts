@@ -3,7 +3,7 @@ import { deepEqual } from '../../core/copy.ts';
 import type { OpId } from '../../core/ids.ts';
 import { compareCodeUnits } from '../../core/order.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
-import { clipInput, describeEquivalentTexts } from '../../core/text.ts';
+import { clipInput, describeEquivalentTexts, formatCount } from '../../core/text.ts';
 import { parseDuration, toMs } from '../../core/units.ts';
 import { unreachable } from '../../core/unreachable.ts';
 import { type ArgumentReader, type Comparison, sourceSpanOf } from '../../lang/argument-reader.ts';
@@ -343,7 +343,7 @@ function formatSibling(sibling: string | readonly string[]): string {
 function evaluateTable(row: ResultRecord, assertion: Extract<Assertion, { readonly kind: 'row' | 'rows' }>): AssertionResult {
   const { table } = row;
   if (table === undefined) return { holds: false, inapplicable: true, actual: `there was no table: ${describeOutcome(row)}` };
-  const count = `${table.length} row${table.length === 1 ? '' : 's'}`;
+  const count = formatCount(table.length, 'row');
   if (assertion.kind === 'rows') return { holds: table.length === assertion.count, actual: `it has ${count}` };
   const rows = table.map((cells) => Object.values(cells).map(String));
   const holds = rows.some((cells) => assertion.cells.every((cell) => cells.includes(cell)));

@@ -1,3 +1,4 @@
+import { groupBy } from '../../core/arrays.ts';
 import { compareNumbers } from '../../core/order.ts';
 import { formatDuration } from '../../core/units.ts';
 import { type Command, type CommandContext, synchronousCommand } from '../../session/command.ts';
@@ -42,13 +43,7 @@ export const statsCommand: Command<null> = {
  */
 function computeOperationStats(rows: readonly ResultRecord[], nodes: readonly string[]): readonly OperationStats[] {
   const severalClients = new Set(rows.map(({ client }) => client)).size > 1;
-  const groups = new Map<string, ResultRecord[]>();
-  for (const row of rows) {
-    const key = JSON.stringify([row.kind, row.level, row.node, severalClients ? row.client : undefined]);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [row]);
-    else group.push(row);
-  }
+  const groups = groupBy(rows, (row) => JSON.stringify([row.kind, row.level, row.node, severalClients ? row.client : undefined]));
   const kinds = [...new Set(rows.map(({ kind }) => kind))];
   const levels = [...new Set(rows.map(({ level }) => level))];
   return [...groups.values()]

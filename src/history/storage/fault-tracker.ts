@@ -1,3 +1,4 @@
+import { addToGroup } from '../../core/arrays.ts';
 import { lowerBound } from '../../core/order.ts';
 import { type FaultSpan, NEVER } from '../columns.ts';
 import type { EventRanking } from './rank-events-by-time.ts';
@@ -84,9 +85,7 @@ export class FaultTracker {
     if (persistent) {
       const subjects = this.active.get(action.verb) ?? new Map<string, Span[]>();
       this.active.set(action.verb, subjects);
-      const spans = subjects.get(action.subject) ?? [];
-      subjects.set(action.subject, spans);
-      spans.push(started);
+      addToGroup(subjects, action.subject, started);
     }
     return { started, undone };
   }

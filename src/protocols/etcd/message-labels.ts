@@ -1,3 +1,4 @@
+import { formatCount } from '../../core/text.ts';
 import { describeRaftMessage as describeLog } from '../raft/message-labels.ts';
 import type { EtcdMessage } from './types.ts';
 
@@ -29,7 +30,7 @@ export function describeEtcdMessage(m: EtcdMessage): string {
     case 'differs':
       return 'compare failed';
     case 'listed':
-      return `${m.items.length} ${m.items.length === 1 ? 'key' : 'keys'}`;
+      return formatCount(m.items.length, 'key');
     case 'changes':
       return m.items.length === 1 ? `${m.items[0]?.[0]} changed` : `${m.items.length} changes`;
     case 'found':

@@ -1,4 +1,5 @@
 import type { MachineId, OpId } from '../../core/ids.ts';
+import { formatCount } from '../../core/text.ts';
 import { isEmptyRow, type LwwRow, purgeTombstones } from '../../protocols/last-write-wins.ts';
 import { hashRow, MerkleTree, merkleLeafOf } from '../../protocols/merkle-tree.ts';
 import type { ClientMessage, RepairStream } from './messages.ts';
@@ -218,6 +219,6 @@ function finishRepair(state: CassandraState, effects: CassandraEffects, task: Re
   state.tasks.delete(task.id);
   effects.cancel(cassandraTimers.repairTimer, task.id);
   if (task.syncs.length === 0) effects.because?.(rules.treesMatched, {});
-  const note = task.syncs.length === 0 ? 'nothing differed' : `${task.rows} row${task.rows === 1 ? '' : 's'} streamed`;
+  const note = task.syncs.length === 0 ? 'nothing differed' : `${formatCount(task.rows, 'row')} streamed`;
   effects.reply(task.op, { kind: 'result', status: 'ok', note });
 }

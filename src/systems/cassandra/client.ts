@@ -1,4 +1,5 @@
 import type { MachineId } from '../../core/ids.ts';
+import { formatCount } from '../../core/text.ts';
 import { unreachable } from '../../core/unreachable.ts';
 import { createClientLibrary } from '../../protocols/client-library.ts';
 import { createCellWrite, createRegisterWrite, createRowTombstone } from '../../protocols/last-write-wins.ts';
@@ -59,7 +60,7 @@ export const cassandraClient = createClientLibrary<CassandraRequest, QueryResult
     if (status !== 'ok') return outcome;
     if (operation.request.kind === 'compact') {
       operation.note = (operation.note ?? 0) + (dropped ?? 0);
-      return { ...outcome, note: `${operation.note} tombstone${operation.note === 1 ? '' : 's'} dropped` };
+      return { ...outcome, note: `${formatCount(operation.note, 'tombstone')} dropped` };
     }
     return outcome;
   },

@@ -1,7 +1,8 @@
 import type { MachineId } from '../../core/ids.ts';
 import type { Json } from '../../core/json-value-type.ts';
-import { compareCodeUnits } from '../../core/order.ts';
+import { sortedByKey } from '../../core/order.ts';
 import { nodeReference } from '../../core/references.ts';
+import { formatCount } from '../../core/text.ts';
 import { EMPTY_LWW_ROW, isEmptyRow, type LwwRow, mergeLwwRows, NO_TIMESTAMP, newestTimestamp } from '../../protocols/last-write-wins.ts';
 import type { Disk } from '../../sim/disk.ts';
 import type { Machine } from '../../sim/entities.ts';
@@ -36,7 +37,7 @@ function inspectUp(state: CassandraState, disk: Disk<CommitLogRecord>, self: Mac
   if (down.length > 0) stats.push(['down', formatNodeList(down), 'marked down:']);
   const entries = storedEntries(state.table.map);
   const tasks = state.tasks.values();
-  const note = tasks.length === 0 ? undefined : `${tasks.length} ${tasks.length === 1 ? 'request' : 'requests'} pending`;
+  const note = tasks.length === 0 ? undefined : `${formatCount(tasks.length, 'request')} pending`;
   return {
     role: 'replica',
     stats,
@@ -83,7 +84,7 @@ function storedEntries(table: ReadonlyMap<string, LwwRow>): StoredEntry[] {
 }
 
 function sortedRows(table: ReadonlyMap<string, LwwRow>): (readonly [string, LwwRow])[] {
-  return [...table].filter(([, row]) => !isEmptyRow(row)).sort(([a], [b]) => compareCodeUnits(a, b));
+  return sortedByKey([...table].filter(([, row]) => !isEmptyRow(row)));
 }
 
 function keysToJson(table: ReadonlyMap<string, LwwRow>): Json {
@@ -120,10 +121,7 @@ function detailRows(
   }
   rows.push(['peers marked down', down.length === 0 ? 'none' : formatNodeList(down)]);
   const unsynced = disk.length - disk.durable;
-  rows.push([
-    'commit log',
-    `${disk.length} record${disk.length === 1 ? '' : 's'}, ${unsynced === 0 ? 'all' : disk.durable} flushed to disk`,
-  ]);
+  rows.push(['commit log', `${formatCount(disk.length, 'record')}, ${unsynced === 0 ? 'all' : disk.durable} flushed to disk`]);
   return rows;
 }
 

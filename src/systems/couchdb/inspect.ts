@@ -1,5 +1,6 @@
+import { groupBy } from '../../core/arrays.ts';
 import type { Json } from '../../core/json-value-type.ts';
-import { compareCodeUnits } from '../../core/order.ts';
+import { sortedByKey } from '../../core/order.ts';
 import { nodeReference } from '../../core/references.ts';
 import type { Machine } from '../../sim/entities.ts';
 import type { LogTable, NodeState, StoredEntry } from '../system.ts';
@@ -19,7 +20,7 @@ export function inspect(machine: Machine): NodeState {
   const { memory, disk } = machine.process('couchdb');
   const state = memory as CouchState | undefined;
   const records = disk.records as readonly DocumentEntry[];
-  const docs = [...(state?.docs.map ?? new Map(records))].sort(([a], [b]) => compareCodeUnits(a, b));
+  const docs = sortedByKey(state?.docs.map ?? new Map(records));
   const role = state === undefined ? 'down' : 'database';
   const conflictCount = docs.reduce((sum, [, tree]) => sum + conflictingRevisions(tree).length, 0);
   const unsyncedRows =
@@ -56,8 +57,7 @@ function toStoredEntry([key, tree]: DocumentEntry): StoredEntry {
 function renderRevisionTree(key: string, tree: RevisionTree): readonly [string, string][] {
   const leaves = tree.leaves;
   const rows: [string, string][] = [];
-  const childrenOf = new Map<string | null, readonly Revision[]>();
-  for (const revision of revisionsOf(tree)) childrenOf.set(revision.parent, [...(childrenOf.get(revision.parent) ?? []), revision]);
+  const childrenOf = groupBy(revisionsOf(tree), ({ parent }) => parent);
   // An explicit stack, because a history can be deeper than the call stack.
   const stack: { readonly revision: Revision; readonly prefix: string; readonly indent: string }[] = [];
   const pushChildren = (parent: string | null, before: string): void => {

@@ -1,3 +1,4 @@
+import { formatCount } from '../../core/text.ts';
 import { createQuorumServer } from '../../protocols/quorum/server.ts';
 import type { StoredValue } from '../../protocols/quorum/shopping-cart.ts';
 import { createVersion, Siblings, type VersionedValue, type VersionVector, versionIdOf } from '../../protocols/version-vector.ts';
@@ -50,5 +51,5 @@ export const server = createQuorumServer<DynamoSiblings, DynamoPut, DynamoConfig
  */
 function formatQuorumError(kind: 'get' | 'put', need: number, have: number, status: 'up' | 'answered'): string {
   const verb = status === 'answered' ? status : `${have === 1 ? 'is' : 'are'} up`;
-  return `${kind === 'get' ? 'R' : 'W'}=${need} cannot be met: ${have} machine${have === 1 ? '' : 's'} ${verb}`;
+  return `${kind === 'get' ? 'R' : 'W'}=${need} cannot be met: ${formatCount(have, 'machine')} ${verb}`;
 }

@@ -1,5 +1,5 @@
 import { SharedMap } from '../../core/copy.ts';
-import { compareCodeUnits } from '../../core/order.ts';
+import { compareCodeUnits, sortedByKey } from '../../core/order.ts';
 import { nodeReference } from '../../core/references.ts';
 import { replayWal } from '../../protocols/raft/durability.ts';
 import { lastIndex } from '../../protocols/raft/log.ts';
@@ -33,7 +33,7 @@ function inspectReplica(machine: Machine, partition: string): NodeState {
   const records = disk.records as readonly RaftRecord[];
   const { entries, state } = replayWal(records);
   const store = replica?.store ?? rebuildStore(entries.filter(({ index }) => index <= state.commit));
-  const items = [...store.map].sort(([a], [b]) => compareCodeUnits(a, b));
+  const items = sortedByKey(store.map);
   const isLeader = replica?.raft.role === 'leader';
   const role = replica === undefined ? 'down' : isLeader ? 'leader' : replica.raft.lead < 0 ? 'no leader' : 'replica';
   const term = replica?.raft.term ?? state.term;

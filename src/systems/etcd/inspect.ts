@@ -1,6 +1,6 @@
 import { NO_OP } from '../../core/ids.ts';
 import type { Json } from '../../core/json-value-type.ts';
-import { compareCodeUnits } from '../../core/order.ts';
+import { sortedByKey } from '../../core/order.ts';
 import { nodeReference } from '../../core/references.ts';
 import { formatDuration } from '../../core/units.ts';
 import { applyToStore, createEtcdStore, restoreStore } from '../../protocols/etcd/store.ts';
@@ -69,9 +69,7 @@ export const leaderProbe: LeaderProbe = {
 };
 
 function storedValues(store: EtcdStore): StoredEntry[] {
-  return [...store.keys.map]
-    .sort(([a], [b]) => compareCodeUnits(a, b))
-    .map(([key, kv]) => ({ key, value: kv.value, version: `rev ${kv.mod}` }));
+  return sortedByKey(store.keys.map).map(([key, kv]) => ({ key, value: kv.value, version: `rev ${kv.mod}` }));
 }
 
 /**
@@ -104,7 +102,7 @@ function detailRows(memory: EtcdState): NodeState['details'] {
   if (memory.pendingWrites.size > 0) rows.push(['writes waiting', String(memory.pendingWrites.size)]);
   const reads = memory.reads.batch.length + memory.reads.next.length;
   if (reads > 0) rows.push(['reads waiting', String(reads)]);
-  for (const [key, kv] of [...store.keys.map].sort(([a], [b]) => compareCodeUnits(a, b))) {
+  for (const [key, kv] of sortedByKey(store.keys.map)) {
     const lease = store.leases.get(key);
     const ttl = lease === undefined ? '' : `, TTL ${formatDuration(lease.ttlUs)}`;
     rows.push([`key ${key}`, `${kv.value} (mod revision ${kv.mod}, version ${kv.version}${ttl})`]);

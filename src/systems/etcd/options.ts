@@ -1,5 +1,5 @@
 import { isProblem, Problem } from '../../core/problem.ts';
-import { formatDuration, parseDuration, US_PER_S } from '../../core/units.ts';
+import { formatDuration, parseDuration, toMs, US_PER_S } from '../../core/units.ts';
 import { etcdErrors } from '../../protocols/etcd/errors.ts';
 import type { EtcdConfig } from '../../protocols/etcd/types.ts';
 import type { InjectedRaftBug } from '../../protocols/raft/types.ts';
@@ -154,10 +154,6 @@ export function configure(settings: Options, names: readonly string[] = []): Etc
     snapshotCount: Number(settings['snapshot-count'] ?? '10000'),
     catchUpEntries: Number(settings['snapshot-catchup-entries'] ?? '5000'),
   };
-}
-
-function toMs(us: number): number {
-  return us / 1000;
 }
 
 /** Returns the client timeout in microseconds, or 0 for no timeout. */

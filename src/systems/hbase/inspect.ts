@@ -1,5 +1,5 @@
 import { NO_MACHINE } from '../../core/ids.ts';
-import { compareCodeUnits } from '../../core/order.ts';
+import { sortedByKey } from '../../core/order.ts';
 import { describeOwnerReply } from '../../protocols/owner-routing-client.ts';
 import { describeZkMessage as describeZooKeeper } from '../../protocols/zookeeper/message-labels.ts';
 import type { ZkMessage, ZkState } from '../../protocols/zookeeper/types.ts';
@@ -52,7 +52,7 @@ function buildNodeState(role: string, facts: Record<string, string>, region?: Re
   return {
     ...state,
     stats: [['edits', String(edits.length)]],
-    entries: [...rows.map].sort(([a], [b]) => compareCodeUnits(a, b)).map(([key, value]) => ({ key, value })),
+    entries: sortedByKey(rows.map).map(([key, value]) => ({ key, value })),
     json: { role, edits: edits.length },
     log: () => ({
       columns: [

@@ -1,3 +1,4 @@
+import { formatCount } from '../../core/text.ts';
 import { describeEtcdMessage as describeEtcd } from '../../protocols/etcd/message-labels.ts';
 import type { EtcdMessage } from '../../protocols/etcd/types.ts';
 import type { KubeMessage } from './types.ts';
@@ -13,7 +14,7 @@ export function describeKubeMessage(message: KubeMessage): string {
   }
   switch (message.kind) {
     case 'items':
-      return message.items.length === 1 ? '1 object' : `${message.items.length} objects`;
+      return formatCount(message.items.length, 'object');
     case 'news':
       return message.items.length === 1 ? `${message.items[0]?.[0]} changed` : `${message.items.length} changes`;
     case 'replicate':
@@ -39,7 +40,7 @@ export function describeKubeMessage(message: KubeMessage): string {
     case 'no-address':
       return message.why;
     case 'containers':
-      return message.total === 1 ? '1 container' : `${message.total} containers`;
+      return formatCount(message.total, 'container');
     case 'written':
       return 'rv' in message ? 'ok' : describeEtcd(message as EtcdMessage);
     case 'ok':

@@ -1,4 +1,4 @@
-import { compareCodeUnits } from '../../core/order.ts';
+import { sortedByKey } from '../../core/order.ts';
 import { nodeReference } from '../../core/references.ts';
 import { formatCount } from '../../core/text.ts';
 import type { Machine } from '../../sim/entities.ts';
@@ -15,7 +15,7 @@ export function inspect(machine: Machine): NodeState {
   const member = runningMember(machine) ?? oplogShipping.recoverState(disk, recoverMember);
   const { term, log, commit, source, election } = member;
   const role = runningMember(machine)?.role ?? 'down';
-  const documents = [...member.documents.map].filter(([, value]) => value !== null).sort(([a], [b]) => compareCodeUnits(a, b));
+  const documents = sortedByKey([...member.documents.map].filter(([, value]) => value !== null));
   const removed = readRollbackFile(disk).map(formatOplogOperation);
   return {
     role,

@@ -1,4 +1,5 @@
 import type { Json } from '../../core/json-value-type.ts';
+import { formatCount } from '../../core/text.ts';
 import type { ReplicationLogEntry } from '../../protocols/log-shipping/index.ts';
 import { termNumberOf } from '../../protocols/log-shipping/log.ts';
 import { inspectRows } from '../../protocols/mvcc/row-versions.ts';
@@ -71,7 +72,7 @@ export function inspect(machine: Machine, systemConfig: object, all: readonly Ma
     entries: storedValues(state, machine),
     protocolLines: [`GTIDs ${gtids === '' ? 'none' : gtids}`, ...(up && !isSource ? [formatReplicaLag(state, all, 'mysqld')] : [])],
     ...(up && !isSource && secondsBehindSource(state, nowUs) === null ? { note: 'not replicating' } : {}),
-    ...(waiting > 0 ? { note: waiting === 1 ? '1 commit waiting' : `${waiting} commits waiting` } : {}),
+    ...(waiting > 0 ? { note: `${formatCount(waiting, 'commit')} waiting` } : {}),
     details: [['role', role], ...Object.entries(status).map(([name, value]): [string, string] => [name, String(value ?? 'NULL')])],
     json: { role, ...status } as Readonly<Record<string, Json>>,
     log: () => logOf(state, config.names),

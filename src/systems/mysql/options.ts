@@ -1,4 +1,5 @@
 import { isProblem, type Problem } from '../../core/problem.ts';
+import { US_PER_S } from '../../core/units.ts';
 import { parseDurationOption } from '../helpers.ts';
 import type { OptionSpec, Options } from '../system.ts';
 import type { IsolationLevel, MysqlConfig } from './types.ts';
@@ -99,8 +100,6 @@ export const options: readonly OptionSpec[] = [
     help: 'client timeout',
   },
 ];
-
-const US_PER_S = 1_000_000;
 
 export function configure(settings: Options, names: readonly string[]): MysqlConfig | Problem {
   const semiSyncTimeoutUs = parseSemiSyncTimeout(settings['rpl_semi_sync_source_timeout'] ?? '10000');

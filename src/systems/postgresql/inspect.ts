@@ -85,7 +85,7 @@ export function inspect(machine: Machine, config: object, all: readonly Machine[
     entries: storedValues(state, machine),
     protocolLines: [`LSN ${lsn}`, up && !primary ? formatReplicaLag(state, all, 'postgres') : `timeline ${timeline}`],
     ...(up && !primary && state.stream < 0 ? { note: 'not streaming' } : {}),
-    ...(waiting.length > 0 ? { note: `${waiting.length} ${waiting.length === 1 ? 'commit' : 'commits'} waiting` } : {}),
+    ...(waiting.length > 0 ? { note: `${formatCount(waiting.length, 'commit')} waiting` } : {}),
     details: [['role', role], ['timeline', String(timeline)], ['lsn', lsn], ...(roleDetails?.details ?? [])],
     json: { ...shared, ...roleDetails?.json },
     log: () => logOf(state),

@@ -1,5 +1,5 @@
 import type { Json } from '../../core/json-value-type.ts';
-import { compareCodeUnits } from '../../core/order.ts';
+import { sortedByKey } from '../../core/order.ts';
 import { nodeReference } from '../../core/references.ts';
 import { applyCounterResets, type CrdtItem, type DottedCrdt, itemsOfKind } from '../../protocols/crdt.ts';
 import { formatVersionVector } from '../../protocols/version-vector.ts';
@@ -15,7 +15,7 @@ export function inspect(machine: Machine): NodeState {
   const { memory, disk } = machine.process('redis');
   const instance = (memory as InstanceState | undefined) ?? recoverState(machine.self, disk.records as readonly ReplicatedUpdate[]);
   const role = memory === undefined ? 'down' : 'instance';
-  const keys = [...instance.keys.map].sort(([a], [b]) => compareCodeUnits(a, b));
+  const keys = sortedByKey(instance.keys.map);
   return {
     role,
     stats: [],

@@ -1,4 +1,5 @@
 import type { MachineId } from '../../core/ids.ts';
+import { formatCount } from '../../core/text.ts';
 import { US_PER_S } from '../../core/units.ts';
 import { type ConnectedReplica, LogShipping } from '../../protocols/log-shipping/index.ts';
 import { timerKinds } from '../../sim/program.ts';
@@ -47,7 +48,7 @@ export const logShipping = new LogShipping<ReplicatedWrite, RedisState, RedisCon
       need,
       of,
       stage: 'received',
-      ...(need > of.length ? { lacking: `${need} ${need === 1 ? 'replica' : 'replicas'}, but the cluster has ${of.length}` } : {}),
+      ...(need > of.length ? { lacking: `${formatCount(need, 'replica')}, but the cluster has ${of.length}` } : {}),
     };
   },
   onReplicated(env, state, effects, { op, at, level }) {

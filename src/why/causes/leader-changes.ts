@@ -1,4 +1,4 @@
-import { maxOf } from '../../core/arrays.ts';
+import { groupBy, maxOf } from '../../core/arrays.ts';
 import { type MachineId, NO_OP } from '../../core/ids.ts';
 import { formatDuration } from '../../core/units.ts';
 import type { ExplanationRule } from '../../sim/explanation-rules.ts';
@@ -36,9 +36,8 @@ export function describeLeaderChanges(
   fromUs: number,
   effects: readonly ExplanationRule['effect'][] = CLUSTER_EVENT_EFFECTS,
 ): readonly TreeNode[] {
-  const byRule = new Map<string, ReasonGroup[]>();
   const all = groupRepeatedReasons(builder, findBackgroundReasons(builder, machineIds, first, last, effects));
-  for (const group of all) byRule.set(group.rule.id, [...(byRule.get(group.rule.id) ?? []), group]);
+  const byRule = groupBy(all, ({ rule }) => rule.id);
   const listed = all.filter((group) => isListed(group, byRule.get(group.rule.id) ?? []));
   const rest = [...byRule.values()]
     .filter((similar) => similar.length > MAX_SIMILAR_EVENTS)

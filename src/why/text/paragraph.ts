@@ -1,4 +1,4 @@
-import { toPlainText } from '../../core/text.ts';
+import { capitalize, toPlainText } from '../../core/text.ts';
 import type { Line } from '../../view/block.ts';
 import type { ExplanationBuilder } from '../explanation-builder.ts';
 import { line } from './format.ts';
@@ -25,5 +25,5 @@ function toSentence(builder: ExplanationBuilder, clause: Line): Line {
   const end = /[.!?]$/.test(toPlainText(clause)) ? [] : ['.'];
   const word = /^[^\s,'’]*/.exec(toPlainText(clause))?.[0].replace(/:$/, '') ?? '';
   if (typeof first !== 'string' || builder.isMachineName(word) || builder.isUserText(word)) return [...clause, ...end];
-  return [first.charAt(0).toUpperCase() + first.slice(1), ...rest, ...end];
+  return [capitalize(first), ...rest, ...end];
 }

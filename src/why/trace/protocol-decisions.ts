@@ -1,3 +1,4 @@
+import { groupBy } from '../../core/arrays.ts';
 import { type MachineId, NO_MACHINE, NO_OP, type OpId } from '../../core/ids.ts';
 import { compareNumbers } from '../../core/order.ts';
 import { expandNodeReferences, nodeReference } from '../../core/references.ts';
@@ -94,13 +95,7 @@ export function findBackgroundReasons(
  * `a, b and c ignored version 5: it holds 9`.
  */
 export function mergeReasonsAcrossNodes(builder: ExplanationBuilder, reasons: readonly ReasonGroup[]): readonly Line[] {
-  const groups = new Map<string, ReasonGroup[]>();
-  for (const reason of reasons) {
-    const key = formatWithSubject(builder, reason, '\u0000');
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [reason]);
-    else group.push(reason);
-  }
+  const groups = groupBy(reasons, (reason) => formatWithSubject(builder, reason, '\u0000'));
   return [...groups.values()].map((group) => {
     const [only] = group;
     if (only !== undefined && group.length === 1) return formatReasonGroup(builder, only);

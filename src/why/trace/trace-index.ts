@@ -1,3 +1,4 @@
+import { addToGroup } from '../../core/arrays.ts';
 import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
 import { partitionPoint } from '../../core/order.ts';
 import {
@@ -72,10 +73,7 @@ export class TraceIndex {
       last[handler] = row;
     }
     const opId = op[row] as OpId;
-    if (opId === NO_OP) return;
-    const rows = this.byOp.get(opId);
-    if (rows === undefined) this.byOp.set(opId, [row]);
-    else rows.push(row);
+    if (opId !== NO_OP) addToGroup(this.byOp, opId, row);
   }
 
   /**

@@ -1,3 +1,4 @@
+import { isPrefix } from '../../../core/arrays.ts';
 import { READ } from '../../../history/columns.ts';
 import { addReadProvingOrder, checkBlockOrder } from '../linearize-ordered-groups.ts';
 import { invalidResult, type LinearizabilityResult, type ObjectHistory, type ObjectOperations, VALID_RESULT } from '../object-history.ts';
@@ -84,9 +85,4 @@ export function assignListBlocks(
     block[i] = position[id] === 0 ? 2 * sequence.length + 1 : 2 * position[id] - 1;
   }
   return { block, hasThinAirRead: sequence.some((id) => appended[id] === 0) };
-}
-
-function isPrefix(prefix: Int32Array, whole: Int32Array): boolean {
-  for (let at = 0; at < prefix.length; at++) if (prefix[at] !== whole[at]) return false;
-  return true;
 }

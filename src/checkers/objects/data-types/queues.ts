@@ -1,3 +1,4 @@
+import { addToGroup } from '../../../core/arrays.ts';
 import { ENQUEUE, NEVER } from '../../../history/columns.ts';
 import { NO_VALUE } from '../../../history/value-dictionary.ts';
 import { invalidResult, type LinearizabilityResult, type ObjectHistory } from '../object-history.ts';
@@ -52,10 +53,10 @@ function pairOperations(history: ObjectHistory): PairedOperations | Linearizabil
   const unknownDequeues: number[] = [];
   for (let i = 0; i < count; i++) {
     const code = value[i];
-    if (effect[i] === ENQUEUE) push(enqueuesByValue, code, i);
+    if (effect[i] === ENQUEUE) addToGroup(enqueuesByValue, code, i);
     else if (ret[i] === NEVER) unknownDequeues.push(i);
     else if (code === NO_VALUE) empty.push(i);
-    else push(dequeuesByValue, code, i);
+    else addToGroup(dequeuesByValue, code, i);
   }
   for (const [code, dequeues] of dequeuesByValue) {
     const enqueues = enqueuesByValue.get(code);
@@ -83,12 +84,6 @@ function pairOperations(history: ObjectHistory): PairedOperations | Linearizabil
     dequeueReturn: dequeue.map((i) => rankOf(ret, i)),
   };
   return { items, empty, unknownDequeues };
-}
-
-function push(lists: Map<number, number[]>, code: number, i: number): void {
-  const known = lists.get(code);
-  if (known === undefined) lists.set(code, [i]);
-  else known.push(i);
 }
 
 /**

@@ -1,10 +1,11 @@
+import { isPrefix } from '../../../core/arrays.ts';
 import type { CheckProgress } from '../../model.ts';
 import { explainUnsourcedRead } from '../../shared/explanation.ts';
 import type { AnomalyCollector, AnomalyName } from '../anomalies.ts';
 import { formatKey, formatMicroOpValue, formatTxnId, formatValueCode } from '../explain/format.ts';
 import { isRead, isUpdate, type TransactionHistory, transactionOf } from '../transaction-history.ts';
 import type { WriterIndex } from '../writer-index.ts';
-import { isPrefix, type ListVersions, listElementsOf, REPEAT_MARKER } from './versions.ts';
+import { type ListVersions, listElementsOf, REPEAT_MARKER } from './versions.ts';
 
 /**
  * The current transaction's accesses to each key. An entry is current only if `stamp` equals that

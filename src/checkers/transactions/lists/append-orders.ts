@@ -1,10 +1,11 @@
+import { isPrefix } from '../../../core/arrays.ts';
 import type { CheckProgress } from '../../model.ts';
 import type { TransactionAnalysis } from '../analysis.ts';
 import type { AnomalyCollector } from '../anomalies.ts';
 import { formatKey, formatMicroOpValue, formatTxnId, formatValueCode } from '../explain/format.ts';
 import { IntPairMap } from '../pair-map.ts';
 import { isAborted, isRead, isUpdate } from '../transaction-history.ts';
-import { isPrefix, listElementsOf } from './versions.ts';
+import { listElementsOf } from './versions.ts';
 
 /**
  * The order of a list's appends. Unlike `ListVersions`, it allows for dirty reads and repeated

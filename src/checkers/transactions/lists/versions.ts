@@ -1,3 +1,4 @@
+import { isPrefix } from '../../../core/arrays.ts';
 import type { CheckProgress } from '../../model.ts';
 import { IntPairMap } from '../pair-map.ts';
 import { isRead, type TransactionHistory, transactionOf } from '../transaction-history.ts';
@@ -115,9 +116,4 @@ function* matchReadsToLongest(history: TransactionHistory, lists: ListVersions, 
     const fits = codes.length === 0 || isPrefix(codes, listElementsOf(history, lists.longest[key]));
     lists.length[m] = fits ? codes.length : -1;
   }
-}
-
-export function isPrefix(prefix: Int32Array, whole: Int32Array): boolean {
-  for (let i = 0; i < prefix.length; i++) if (prefix[i] !== whole[i]) return false;
-  return true;
 }
