@@ -126,15 +126,6 @@ export class ArgumentReader {
     return isProblem(word) ? word : word.text;
   }
 
-  /** Reads a node name and returns its index in `names`. */
-  node(names: readonly string[]): number | Problem {
-    const word = this.word('a node');
-    if (isProblem(word)) return word;
-    const index = findNode(word, names);
-    if (isProblem(index)) this.next -= 1;
-    return index;
-  }
-
   /** Reads a duration and returns it in microseconds. */
   duration(description = 'a duration', signed = false): number | Problem {
     const word = this.word(description);

@@ -3,8 +3,11 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type ReplayResult, replayTranscript } from '../../src/book/transcripts/replay.ts';
 import { openSession } from '../../src/commands/index.ts';
+import { runToCompletion } from '../../src/core/run-to-completion.ts';
 import { unifiedDiff } from '../../src/frontends/verify/diff.ts';
+import type { Session } from '../../src/session/session.ts';
 import type { CommandJob, CommandReply } from '../../src/session/types.ts';
+import { TRACE_CAPTION, TRACE_REASON } from '../../src/sim/trace.ts';
 import { PROJECT_ROOT } from './terminal.ts';
 
 /** Returns the sorted paths of all test transcripts, relative to the project root. */
@@ -58,7 +61,7 @@ export async function replayTranscriptFile(path: string): Promise<TranscriptResu
     open: openSession,
     run: (job) => Promise.resolve(runJobToCompletion(job)),
     onClusterEnd: (session) => {
-      for (const rule of session.firedRuleIds()) rules.add(`${session.system} ${rule}`);
+      for (const rule of firedRuleIds(session as Session)) rules.add(`${session.system} ${rule}`);
     },
   })) as ReplayResult;
   const failures = [
@@ -69,4 +72,14 @@ export async function replayTranscriptFile(path: string): Promise<TranscriptResu
   if (update && result.text !== before) writeFileSync(join(PROJECT_ROOT, path), result.text);
   const diff = update ? '' : unifiedDiff(before.split('\n'), result.text.split('\n'), path).join('\n');
   return { diff, failures, commands: result.commands, rules };
+}
+
+/** Ids of the explanation rules that fired in a session's run, which this replays. */
+function firedRuleIds(session: Session): ReadonlySet<string> {
+  const unlimited = Number.POSITIVE_INFINITY;
+  const { trace } = runToCompletion(session.record({ traceInFull: [], maxEvents: unlimited }, { budget: unlimited }));
+  const ruleIds = new Set<string>();
+  for (let row = 1; row <= trace.length; row++)
+    if (trace.kind[row] === TRACE_REASON || trace.kind[row] === TRACE_CAPTION) ruleIds.add(trace.because(row).rule.id);
+  return ruleIds;
 }

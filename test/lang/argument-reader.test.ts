@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { isProblem, Problem } from '../../src/core/problem.ts';
-import { ArgumentReader } from '../../src/lang/argument-reader.ts';
+import { ArgumentReader, findNode } from '../../src/lang/argument-reader.ts';
 import { parseLine } from '../../src/lang/parse.ts';
+import type { WordToken } from '../../src/lang/statement.ts';
 
 function readerFor(line: string): ArgumentReader {
   const found = parseLine(line);
@@ -14,9 +15,9 @@ const errorSpan = (found: unknown): unknown => (isProblem(found) ? [found.at?.fr
 describe('ArgumentReader', () => {
   it('reads each kind of argument', () => {
     const reader = readerFor('delay a -> b 50ms 3 20% 0.25x "ok"');
-    expect(reader.node(['a', 'b'])).toBe(0);
+    expect(reader.value()).toBe('a');
     expect(reader.keyword('->')).toBe('->');
-    expect(reader.node(['a', 'b'])).toBe(1);
+    expect(reader.value()).toBe('b');
     expect(reader.duration()).toBe(50_000);
     expect(reader.integer('n', 1, 9)).toBe(3);
     expect(reader.percent('a share')).toBe(20);
@@ -28,7 +29,6 @@ describe('ArgumentReader', () => {
 
   it('consumes nothing if the argument has the wrong kind', () => {
     const reader = readerFor('delay z -> b');
-    expect(errorSpan(reader.node(['a', 'b']))).toEqual([6, 7]);
     expect(errorSpan(reader.duration())).toEqual([6, 7]);
     expect(errorSpan(reader.integer('n', 1, 9))).toEqual([6, 7]);
     expect(reader.value()).toBe('z');
@@ -55,7 +55,9 @@ describe('ArgumentReader', () => {
 
   it('suggests corrections for options, nodes and quotes', () => {
     expect(String(readerFor('read x levle=one').rejectOptions(['level']))).toContain('did you mean level=?');
-    expect(String(readerFor('crash node2').node(['node1', 'n2']))).toContain('did you mean node1?');
+    const node = readerFor('crash node2').peek() as WordToken;
+    expect(String(findNode(node, ['node1', 'n2']))).toContain('did you mean node1?');
+    expect(errorSpan(findNode(node, ['a', 'b']))).toEqual([6, 11]);
     const reader = readerFor("set x 'a b");
     reader.skip();
     reader.skip();

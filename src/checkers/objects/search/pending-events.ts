@@ -40,16 +40,6 @@ export class PendingEventList {
     return entry;
   }
 
-  /** The operations called before the first remaining return, in call order. */
-  open(): readonly number[] {
-    const { events } = this.history;
-    const open: number[] = [];
-    for (let entry = this.next[0]; entry < this.end && events[entry] > 0; entry = this.next[entry]) {
-      open.push(events[entry] - 1);
-    }
-    return open;
-  }
-
   take(i: number): void {
     this.unlink(this.history.call[i]);
     const end = this.history.ret[i];
