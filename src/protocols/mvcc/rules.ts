@@ -19,6 +19,12 @@ export const sqlRules = defineRules({
     summary: 'the write is not committed yet, and {key} stays locked until the transaction ends',
     caption: 'the transaction locked {key} and wrote it, but the write was not committed yet',
   },
+  rowLocked: {
+    effect: 'waited',
+    template: 'row {key} is locked until the transaction started by {holder:node} ends',
+    summary: 'the transaction started by {holder:node} holds the lock on {key} until it commits or rolls back',
+    caption: 'the statement had to wait, because {holder:node} had an open transaction that held the lock on {key}',
+  },
   connectionGone: {
     effect: 'refused',
     template: "the transaction's connection to {node:node} broke, so the transaction is rolled back",

@@ -134,12 +134,6 @@ export const rules = defineRules({
     decides: APPLYING,
     caption: '{node:node} started its SQL thread, which applies the transactions that it has received',
   },
-  rowLocked: {
-    effect: 'waited',
-    template: 'row {key} is locked until the transaction started by {holder:node} ends',
-    summary: 'the transaction started by {holder:node} holds the lock on {key} until it commits or rolls back',
-    caption: 'the statement had to wait, because {holder:node} had an open transaction that held the lock on {key}',
-  },
   deadlock: {
     effect: 'refused',
     template: '{node:node} detected a deadlock and rolled back the transaction that had done the least work',

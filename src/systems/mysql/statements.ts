@@ -102,7 +102,7 @@ function evaluateWrite(statement: WriteStatement, current: RowValue): RowValue |
 function waitForLock(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, txn: Txn, call: OpId, query: Query, key: string): void {
   state.blocked = [...state.blocked, { txn: txn.id, call, query }];
   const holder = state.txns.get(blockersOf(state.locks, txn.id)[0] ?? 0)?.client ?? env.self;
-  effects.because?.(rules.rowLocked, { key, holder });
+  effects.because?.(sqlRules.rowLocked, { key, holder });
   effects.awaits?.(call, { need: 1, of: [env.self], have: [], what: '{key}, locked by {holder:node}', facts: { key, holder } });
   effects.timer(mysqlTimers.lockWait, txn.id, env.config.lockWaitTimeoutUs, env.config.lockWaitTimeoutUs);
   const cycle = findDeadlockCycle(state.locks, txn.id);

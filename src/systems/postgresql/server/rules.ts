@@ -78,12 +78,6 @@ export const rules = defineRules({
       'a standby that crashed cannot be recovered by pg_rewind. {node:node} was started with its old primary instead, and `follow` works now that it is running',
     caption: '{node:node} was a standby that had not been shut down cleanly, so pg_rewind failed',
   },
-  rowLocked: {
-    effect: 'waited',
-    template: 'row {key} is locked until the transaction started by {holder:node} ends',
-    summary: 'the transaction started by {holder:node} holds the lock on {key} until it commits or rolls back',
-    caption: 'the statement had to wait, because {holder:node} had an open transaction that held the lock on {key}',
-  },
   deadlock: {
     effect: 'refused',
     template: 'after 1 s (deadlock_timeout) {node:node} found a cycle of lock waits and aborted this transaction',

@@ -93,7 +93,7 @@ function write(env: PgEnv, state: PgState, effects: PgEffects, txn: Txn, call: O
   }
   state.blocked = [...state.blocked, { txn: txn.id, call, query }];
   const holder = state.txns.get(blockersOf(state.locks, txn.id)[0] ?? 0)?.client ?? env.self;
-  effects.because?.(rules.rowLocked, { key, holder });
+  effects.because?.(sqlRules.rowLocked, { key, holder });
   effects.awaits?.(call, { need: 1, of: [env.self], have: [], what: '{key}, locked by {holder:node}', facts: { key, holder } });
   effects.timer(pgTimers.deadlock, txn.id, DEADLOCK_TIMEOUT_US, DEADLOCK_TIMEOUT_US);
 }
