@@ -123,6 +123,10 @@ export class Scanner {
     }
     const text = this.take(BARE_WORD);
     this.tokens.push({ kind: 'word', word: { text, quoted: false, ...this.place(from, this.position) } });
+    return this.rejectQuoteInWord();
+  }
+
+  private rejectQuoteInWord(): Problem | undefined {
     if (this.source[this.position] !== '"') return undefined;
     return this.problem(
       'a quote begins inside a word',
@@ -225,13 +229,7 @@ export class Scanner {
         from: name.from,
       });
     this.tokens.push({ kind: 'option', option: { name, written, value: { text, quoted: false, ...this.place(start, this.position) } } });
-    if (this.source[this.position] !== '"') return undefined;
-    return this.problem(
-      'a quote begins inside a word',
-      'put the whole value in quotes, with \\" for a quote in it',
-      this.position,
-      this.position + 1,
-    );
+    return this.rejectQuoteInWord();
   }
 
   private take(pattern: RegExp): string {

@@ -274,6 +274,12 @@ export class ExplanationBuilder {
     return result;
   }
 
+  /** Blames one of the `clockFaults` and describes it. */
+  explainClockFault({ verb, command, nodes }: InjectedFault): Line {
+    this.blame(verb === 'skew' ? 'skew' : 'drift', command, nodes);
+    return line(`the clock on ${this.names(nodes)} is wrong because of `, this.citeCommand(command));
+  }
+
   private activeFault(verb: string, matches: (fault: InjectedFault) => boolean, row = this.index.lastRow): InjectedFault | undefined {
     const last = this.faults.findLast((f) => f.row <= row && f.verb === verb && matches(f));
     return last === undefined || clearsFault(last.text) ? undefined : last;

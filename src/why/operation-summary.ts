@@ -501,8 +501,5 @@ function describeClockFaults(builder: ExplanationBuilder, { findings }: Operatio
     .clockFaults()
     .filter(({ command }) => findings?.causes.includes(command) ?? true)
     .slice(0, 2)
-    .map((fault) => {
-      builder.blame(fault.verb === 'skew' ? 'skew' : 'drift', fault.command, fault.nodes);
-      return line(`the clock on ${builder.names(fault.nodes)} is wrong because of `, builder.citeCommand(fault.command));
-    });
+    .map((fault) => builder.explainClockFault(fault));
 }

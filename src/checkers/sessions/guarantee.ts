@@ -212,7 +212,8 @@ function combineViolations(
   // Recheck the shrunk witness, because it may now show a different violation.
   const recheck = shouldShrink ? runToCompletion(checkRegisters(guarantee, selectRows(columns, witness), SHRINK_STEPS, false)) : undefined;
   if (recheck?.valid === false && recheck.reason !== undefined) return { ...recheck, witness };
-  const genericReason = `the reads among ${formatIds(columns, witness)} violate the guarantee, whichever writes they read from`;
+  const ids = joinWithAnd(witness.map((row) => `#${columns.id[row]}`));
+  const genericReason = `the reads among ${ids} violate the guarantee, whichever writes they read from`;
   const [only] = violations;
   const reason = violations.length === 1 && only !== undefined ? only.reason : genericReason;
   return { valid: false, witness, reason };
@@ -246,11 +247,6 @@ function isWriteNeeded(columns: HistoryColumns, witness: readonly number[], writ
     !returnsValueOf(columns, removedRead, write) ||
     witness.some((row) => row !== removedRead && isSuccessfulRead(columns, row) && returnsValueOf(columns, row, write))
   );
-}
-
-function formatIds({ id }: HistoryColumns, rows: readonly number[]): string {
-  const ids = rows.map((row) => `#${id[row]}`);
-  return joinWithAnd(ids);
 }
 
 /** Builds the consistency model for a session guarantee. */

@@ -189,12 +189,7 @@ export function onReadTimer(env: EtcdEnv, memory: EtcdState, effects: EtcdEffect
 }
 
 function failRound(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, reply: EtcdReply): void {
-  const previousOp = effects.op;
-  for (const read of memory.reads.batch) {
-    effects.serving(read.op);
-    effects.reply(read.op, reply);
-  }
-  effects.serving(previousOp);
+  forEachRead(effects, memory.reads.batch, (op) => effects.reply(op, reply));
   endRound(env, memory, effects);
 }
 

@@ -1,6 +1,6 @@
 import { SharedMap, SharedRef } from '../../core/copy.ts';
 import { indexKey, unindexKey } from './prefix-index.ts';
-import type { EtcdStore, EtcdWriteCommand, ForcedRecovery, KeyValue, Lease } from './types.ts';
+import type { EtcdStore, EtcdWriteCommand, KeyValue, Lease } from './types.ts';
 
 export function createEtcdStore(restored: Readonly<Record<string, string>> = {}): EtcdStore {
   const store = {
@@ -63,13 +63,7 @@ function put(store: EtcdStore, key: string, value: string): void {
   store.keys.set(key, { value, create: old === undefined ? rev : old.create, mod: rev, version: old === undefined ? 1 : old.version + 1 });
 }
 
-interface StoreSnapshot {
-  readonly rev: number;
-  readonly leases: SharedMap<string, Lease>;
-  readonly recovery: ForcedRecovery | undefined;
-  readonly keys: SharedMap<string, KeyValue>;
-  readonly tombstones: SharedMap<string, number>;
-}
+type StoreSnapshot = Readonly<Pick<EtcdStore, 'rev' | 'keys' | 'tombstones' | 'leases' | 'recovery'>>;
 
 export function snapshotStore(store: EtcdStore): SharedRef<object> {
   const snapshot: StoreSnapshot = {

@@ -22,7 +22,6 @@ export interface EtcdConfig extends RaftConfig {
   readonly restored?: Readonly<Record<string, string>>;
 }
 
-/** A client request. */
 export type EtcdRequest =
   /** With `ttlUs`, the client first sends a `grant`, and then attaches the key to that lease. */
   | { readonly kind: 'put'; readonly key: string; readonly value: string; readonly timeoutUs: number; readonly ttlUs?: number }

@@ -4,6 +4,7 @@ import { parseDuration } from '../../core/units.ts';
 import { standardOperations } from '../helpers.ts';
 import type { OperationCall, OperationSpec } from '../system.ts';
 import { type ConsistencyLevel, isSerial, quorumLevelOf } from './consistency-levels.ts';
+import type { CasRequest } from './messages.ts';
 import type { CassandraConfig } from './options.ts';
 
 /**
@@ -29,14 +30,7 @@ export type CassandraRequest = { readonly timeoutUs: number } & (
     }
   | { readonly kind: 'read'; readonly key: string; readonly level: ConsistencyLevel }
   | { readonly kind: 'add'; readonly key: string; readonly delta: number; readonly level: ConsistencyLevel }
-  | {
-      readonly kind: 'cas';
-      readonly key: string;
-      readonly expected: string | null;
-      readonly value: string;
-      readonly serial: ConsistencyLevel;
-      readonly commit: ConsistencyLevel;
-    }
+  | CasRequest
   | { readonly kind: 'compact' | 'flush' | 'repair'; readonly nodes: readonly MachineId[]; readonly localRanges: boolean }
 );
 

@@ -14,7 +14,7 @@ import {
 import { isSerial } from './consistency-levels.ts';
 import { onCounterAdd, onCounterMutation, onCounterResponse, onCounterTimeout } from './coordinator/counter.ts';
 import { onHintAck, onHintsTimer } from './coordinator/hinted-handoff.ts';
-import { onAccept, onBackoffTimer, onCas, onPaxosTimer, onPromise, onSerialRead } from './coordinator/lightweight-transaction.ts';
+import { onAccept, onBackoffTimer, onPaxosTimer, onPromise, startTransaction } from './coordinator/lightweight-transaction.ts';
 import { onRead, onReadTimer, onReplicaReadResponse } from './coordinator/read.ts';
 import { onReadRepairAck } from './coordinator/read-repair.ts';
 import { onWrite, onWriteAcked, onWriteTimer } from './coordinator/write.ts';
@@ -59,10 +59,10 @@ export const server: Process<CassandraState, CommitLogRecord, CassandraMessage, 
       case 'write':
         return onWrite(env, state, effects, op, message.key, message.row, message.level);
       case 'read':
-        if (isSerial(message.level)) return onSerialRead(env, state, effects, op, message.key, message.level);
+        if (isSerial(message.level)) return startTransaction(env, state, effects, op, message.key, message.level, undefined);
         return onRead(env, state, effects, op, message.key, message.level);
       case 'cas':
-        return onCas(env, state, effects, op, message);
+        return startTransaction(env, state, effects, op, message.key, message.serial, message);
       case 'add':
         return onCounterAdd(env, state, effects, op, message.key, message.delta, message.level);
       case 'repair':

@@ -184,10 +184,7 @@ export function explainClockFaults(builder: ExplanationBuilder, nodes?: readonly
   return builder
     .clockFaults()
     .filter((fault) => nodes === undefined || fault.nodes.some((node) => nodes.includes(node)))
-    .map((fault) => {
-      builder.blame(fault.verb === 'skew' ? 'skew' : 'drift', fault.command, fault.nodes);
-      return tree(line(`the clock on ${builder.names(fault.nodes)} is wrong because of `, builder.citeCommand(fault.command)));
-    });
+    .map((fault) => tree(builder.explainClockFault(fault)));
 }
 
 /**

@@ -97,9 +97,9 @@ export function findBackgroundReasons(
 export function mergeReasonsAcrossNodes(builder: ExplanationBuilder, reasons: readonly ReasonGroup[]): readonly Line[] {
   const groups = groupBy(reasons, (reason) => formatWithSubject(builder, reason, '\u0000'));
   return [...groups.values()].map((group) => {
-    const [only] = group;
-    if (only !== undefined && group.length === 1) return formatReasonGroup(builder, only);
-    return line(formatWithSubject(builder, only as ReasonGroup, builder.names(group.map(({ proc }) => proc).toSorted(compareNumbers))));
+    const first = group[0] as ReasonGroup;
+    if (group.length === 1) return formatReasonGroup(builder, first);
+    return line(formatWithSubject(builder, first, builder.names(group.map(({ proc }) => proc).toSorted(compareNumbers))));
   });
 }
 

@@ -21,25 +21,10 @@ const MAX_BACKOFF_US = 100_000;
 /**
  * Runs a lightweight transaction (StorageProxy.cas, Paxos v1): prepare, read, propose and commit,
  * one round trip each. A failed condition and a SERIAL read propose an empty update, so that no
- * older proposal can be decided afterwards (CASSANDRA-12126).
+ * older proposal can be decided afterwards (CASSANDRA-12126). Without `cas` it is a SERIAL or
+ * LOCAL_SERIAL read: prepare, propose, then read at quorum.
  */
-export function onCas(env: CassandraEnv, state: CassandraState, effects: CassandraEffects, op: OpId, cas: CasRequest): void {
-  startTransaction(env, state, effects, op, cas.key, cas.serial, cas);
-}
-
-/** Runs a SERIAL or LOCAL_SERIAL read: prepare, propose an empty update, then read at quorum. */
-export function onSerialRead(
-  env: CassandraEnv,
-  state: CassandraState,
-  effects: CassandraEffects,
-  op: OpId,
-  key: string,
-  serial: ConsistencyLevel,
-): void {
-  startTransaction(env, state, effects, op, key, serial, undefined);
-}
-
-function startTransaction(
+export function startTransaction(
   env: CassandraEnv,
   state: CassandraState,
   effects: CassandraEffects,

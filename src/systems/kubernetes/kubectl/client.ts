@@ -131,10 +131,7 @@ function sendNextRequest(env: KubectlEnv, state: KubectlState, effects: KubectlE
   if (step === 'resolve' || step === 'visit') {
     if (!isWorker) {
       effects.because?.(kubectlRules.noPods, { node: at });
-      finishTask(state, effects, task, {
-        status: 'fail',
-        error: request.verb === 'curl' ? errorMessages.noHost(request.name) : errorMessages.noDns,
-      });
+      failLookup(state, effects, task);
       return;
     }
     task.call =
@@ -152,16 +149,18 @@ function sendNextRequest(env: KubectlEnv, state: KubectlState, effects: KubectlE
   task.call = effects.call('apiserver', at, { ...buildApiRequest(effects, task), command: effects.op }, HTTP2_TIMEOUTS);
 }
 
+function failLookup(state: KubectlState, effects: KubectlEffects, task: KubectlTask): void {
+  const { verb, name } = task.request;
+  finishTask(state, effects, task, { status: 'fail', error: verb === 'curl' ? errorMessages.noHost(name) : errorMessages.noDns });
+}
+
 /** Handles a connection that was refused or lost before a response arrived. */
 function onConnectionFailure(env: KubectlEnv, state: KubectlState, effects: KubectlEffects, task: KubectlTask, reason: CloseReason): void {
-  const { at, request, step } = task;
+  const { at, step } = task;
   if (step === 'resolve' || step === 'visit') {
     if (reason === 'refused')
       effects.because?.(kubectlRules.processDown, { node: at, process: step === 'resolve' ? 'coredns' : 'containers' });
-    finishTask(state, effects, task, {
-      status: 'fail',
-      error: request.verb === 'curl' ? errorMessages.noHost(request.name) : errorMessages.noDns,
-    });
+    failLookup(state, effects, task);
     return;
   }
   const servers = env.machinesRunning('apiserver');
