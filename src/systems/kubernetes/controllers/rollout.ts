@@ -1,3 +1,4 @@
+import { sum } from '../../../core/arrays.ts';
 import type { Pod, ReplicaSet, Rollout, StoredObject, Workload } from '../objects.ts';
 
 /** The default maxSurge and maxUnavailable of a rolling update. */
@@ -5,7 +6,6 @@ const ROLLING_UPDATE_FRACTION = 0.25;
 
 const maxPods = (replicas: number): number => replicas + Math.ceil(replicas * ROLLING_UPDATE_FRACTION);
 const minAvailable = (replicas: number): number => replicas - Math.floor(replicas * ROLLING_UPDATE_FRACTION);
-const sum = (counts: readonly number[]): number => counts.reduce((total, count) => total + count, 0);
 const totalSize = (sets: readonly ReplicaSet[]): number => sum(sets.map(({ replicas }) => replicas));
 
 /**
