@@ -42,9 +42,16 @@ export type Line = readonly (string | StyledSpan)[];
 export type Block =
   /**
    * Word-wrapped text, with an optional hanging indent for continuation lines. `isMilestones` marks
-   * the events during a wait, which may give away the answer to a question.
+   * the events during a wait, which may give away the answer to a question. `isRemedies` marks the
+   * suggestions of `why`, which may solve an exercise.
    */
-  | { readonly kind: 'text'; readonly lines: readonly Line[]; readonly hangingIndent?: number; readonly isMilestones?: true }
+  | {
+      readonly kind: 'text';
+      readonly lines: readonly Line[];
+      readonly hangingIndent?: number;
+      readonly isMilestones?: true;
+      readonly isRemedies?: true;
+    }
   /** Preformatted lines, which are truncated with `…` and never wrapped. */
   | { readonly kind: 'picture'; readonly lines: readonly Line[] }
   /** Machine-readable lines, which are never wrapped or truncated. */

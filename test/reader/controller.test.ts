@@ -7,6 +7,7 @@ import { progressKeysOf } from '../../src/book/exercises/progress-keys.ts';
 import { EMPTY_PROGRESS, exerciseProgress, parseProgress, serializeProgress } from '../../src/book/progress.ts';
 import { openSession } from '../../src/commands/index.ts';
 import { isProblem, Problem } from '../../src/core/problem.ts';
+import { activeCommandExercise } from '../../src/reader/controller/book-commands.ts';
 import {
   type BookAction,
   type BookEffect,
@@ -63,6 +64,17 @@ function openReader(place?: string, progress = EMPTY_PROGRESS, memoryProblem?: P
 }
 
 const submit = (line: string): BookAction => ({ type: 'submit-line', line });
+
+const logOf = ({ panel }: BookState): string =>
+  render(panel.log.at(-1)?.blocks ?? [], { width: 200, colour: false, ascii: false }).join('\n');
+
+/** Reads on until the state satisfies the condition. */
+function readUntil(place: string, isThere: (state: BookState) => boolean): ReturnType<typeof openReader> {
+  const reader = openReader(place);
+  for (let i = 0; i < 50 && !isThere(reader.store.state); i++) reader.send({ type: 'advance' }, { type: 'skip-animation' });
+  expect(isThere(reader.store.state)).toBe(true);
+  return reader;
+}
 
 function answerTo(part: InteractivePart): readonly BookAction[] {
   switch (part.kind === 'run' ? 'run' : part.exercise.kind) {
@@ -129,6 +141,40 @@ describe('the reader without a terminal', () => {
   });
 });
 
+describe('why in an exercise', () => {
+  const REMEDIES = /What would (change|have prevented) it/;
+
+  function failToSell(): ReturnType<typeof openReader> {
+    const reader = readUntil('1.6.1', (state) => activeCommandExercise(state) !== undefined);
+    reader.send(submit('ben@a: set seat ben'));
+    return reader;
+  }
+
+  it.each(['why', 'why 4', 'why more', 'show; why', 'why did that fail?', 'expect ok'])('gives the cause but no remedy for %s', (line) => {
+    const output = logOf(failToSell().send(submit(line)));
+    expect(output).toContain('could not replicate the write to a majority');
+    expect(output).not.toMatch(REMEDIES);
+    expect(output).not.toContain('seat@c');
+    expect(output).toContain('For help, type hint.');
+  });
+
+  it('gives no remedy after resuming', () => {
+    const { progress } = failToSell().send(submit('why'));
+    expect(logOf(openReader(undefined, progress).store.state)).toMatch(/Cause: .*\nRemedies are hidden/s);
+  });
+
+  it.each(['wait 3s; ben@c: set seat ben', 'solution', 'skip'])('gives remedies again after %s', (line) => {
+    expect(logOf(failToSell().send(submit(line), submit('why 4')))).toMatch(REMEDIES);
+  });
+
+  it('does not say what would have prevented a lost write', () => {
+    const { send } = readUntil('lying-ok', (state) => activeCommandExercise(state) !== undefined);
+    const output = logOf(send(submit('partition a; ana: set order ana; crash a; promote b'), submit('why')));
+    expect(output).toMatch(/the order is gone.*Cause: .*Remedies are hidden/s);
+    expect(logOf(send(submit('solution'), submit('why')))).toContain('What would have prevented it');
+  });
+});
+
 describe('a linked sandbox', () => {
   const open = (commands: string): BookAction => ({ type: 'open-link', fragment: `#run=${commands}` });
   const linkCommands = ({ link }: BookState) => link?.log.map(({ command }) => command);
@@ -169,17 +215,6 @@ describe('a linked sandbox', () => {
 });
 
 describe('a question at the prompt', () => {
-  const logOf = ({ panel }: BookState): string =>
-    render(panel.log.at(-1)?.blocks ?? [], { width: 200, colour: false, ascii: false }).join('\n');
-
-  /** Reads on until the state satisfies the condition. */
-  function readUntil(place: string, isThere: (state: BookState) => boolean): ReturnType<typeof openReader> {
-    const reader = openReader(place);
-    for (let i = 0; i < 50 && !isThere(reader.store.state); i++) reader.send({ type: 'advance' }, { type: 'skip-animation' });
-    expect(isThere(reader.store.state)).toBe(true);
-    return reader;
-  }
-
   it('opens the glossary or the search, and leaves no sandbox behind', () => {
     const { send } = openReader('1');
     const defined = send(submit('what is a quorum?'));

@@ -108,6 +108,8 @@ export interface ExerciseCluster<S> {
   /** Do not cache it: starting over replaces it. */
   readonly session: SessionApi;
   readonly client?: ClientAccess;
+  /** If set, it replaces the remedies of `why`, which may solve the exercise. */
+  readonly insteadOfRemedies?: Line | undefined;
   start(): Task<ClusterReport<S>>;
   /** Called after each typed line. A line that is `replayed` from a bookmark is no new attempt. */
   grade(replayed: boolean): Task<ClusterReport<S>>;

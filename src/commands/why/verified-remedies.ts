@@ -214,5 +214,5 @@ function renderSuggestionList(label: string, suggestions: readonly SuggestionRec
   suggestions.forEach(([command, caveat], i) => {
     pieces.push(i === 0 ? '' : ' · ', styled(command, 'command'), caveat === undefined ? '' : ` (${caveat})`);
   });
-  return [{ kind: 'text', lines: [pieces.filter((piece) => piece !== '')], hangingIndent: 2 }];
+  return [{ kind: 'text', lines: [pieces.filter((piece) => piece !== '')], hangingIndent: 2, isRemedies: true }];
 }

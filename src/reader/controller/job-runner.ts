@@ -11,7 +11,7 @@ import { styled, textBlock } from '../../view/block.ts';
 import { LINK_SETTINGS, runLink } from '../links/run-link.ts';
 import { compareScenarios } from '../playback/compare-scenarios.ts';
 import { takeSnapshot } from '../playback/record-run.ts';
-import { type LineResult, runReaderLine } from '../playback/sandbox-command.ts';
+import { type LineResult, replaceRemedies, runReaderLine } from '../playback/sandbox-command.ts';
 import { SceneRunner } from '../playback/scene-runner.ts';
 import type { QuestionRequest } from '../practice/round.ts';
 import { bookGlossary } from '../reference/glossary.ts';
@@ -277,7 +277,9 @@ export class JobRunner {
       const answer = meaning.kind === 'run' ? yield* run(meaning.command) : { ...result, blocks: [] };
       result = { ...answer, blocks: [...renderAdvice(meaning), ...answer.blocks] };
     }
-    const { blocks, numbers, quit } = result;
+    const { numbers, quit } = result;
+    const note = target.kind === 'exercise' ? this.clusterOf(target).insteadOfRemedies : undefined;
+    const blocks = note === undefined ? result.blocks : replaceRemedies(result.blocks, note);
     this.dispatch({
       type: 'output',
       target,

@@ -50,6 +50,13 @@ export function* runReaderLine(
   return { blocks, numbers, quit: false };
 }
 
+/** Removes the remedies of `why` and of a failed `expect`, and puts `note` in place of the last. */
+export function replaceRemedies(blocks: readonly Block[], note: Line): readonly Block[] {
+  const isRemedies = (block: Block): boolean => block.kind === 'text' && block.isRemedies === true;
+  const last = blocks.findLastIndex(isRemedies);
+  return blocks.flatMap((block, i) => (i === last ? [textBlock(note)] : isRemedies(block) ? [] : [block]));
+}
+
 /** Replaces the placeholder key `x` in the suggested fix with the key used last. */
 function renderRejection(session: SessionApi, problem: Problem, source: string): readonly Block[] {
   const key = session.operations().at(-1)?.key ?? 'x';

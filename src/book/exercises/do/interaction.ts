@@ -103,6 +103,12 @@ function clusterOf(run: ExerciseRun): ExerciseCluster<CommandExerciseState> {
     get session() {
       return run.session;
     },
+    get insteadOfRemedies() {
+      const { status, sawSolution } = run.state;
+      if (status !== 'open' || sawSolution) return undefined;
+      const help = run.exercise.hints.length > 0 ? 'hint' : 'solution';
+      return [styled('Remedies are hidden during an exercise. For help, type ', 'dim'), styled(help, 'command'), styled('.', 'dim')];
+    },
     start,
     grade,
     handle,
