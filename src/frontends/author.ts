@@ -1,9 +1,11 @@
 import { closeSync, openSync, rmSync, writeFileSync } from 'node:fs';
+import { MarkdownDocument } from '../book/markdown/document.ts';
 import { parseChapter } from '../book/parse/chapter.ts';
 import { isMarkdownLesson, parseLesson } from '../book/parse/lesson.ts';
 import { MARKDOWN_STARTER, SCRIPT_STARTER } from '../book/starters.ts';
 import { findExerciseShortcuts, validateChapter } from '../book/validate/chapter.ts';
 import { lintChapter, lintMeasuredNumbers } from '../book/validate/lint.ts';
+import { validatePictures } from '../book/validate/pictures.ts';
 import { pushAll } from '../core/arrays.ts';
 import { isProblem, Problem } from '../core/problem.ts';
 import { sanitizeForTerminal } from '../core/text.ts';
@@ -88,8 +90,12 @@ function findProblems(
   const open = monitoredSessions(file);
   const validate = (seed: number, editorial: boolean): readonly Problem[] =>
     validateChapter(chapter, (options) => open({ seed, ...options }), editorial);
-  const found = [...problems];
-  if (isMarkdown) pushAll(found, strict ? lintChapter(chapter, text) : lintMeasuredNumbers(chapter, text.split(/\r?\n/)));
+  const lines = text.split(/\r?\n/);
+  // An unclosed fence comes first, because it explains the errors in the text that it holds.
+  const unclosed = isMarkdown ? new MarkdownDocument(lines).unclosedFences.map(({ problem }) => problem) : [];
+  const found = [...unclosed, ...problems];
+  if (isMarkdown) pushAll(found, strict ? lintChapter(chapter, text) : lintMeasuredNumbers(chapter, lines));
+  if (isMarkdown) pushAll(found, validatePictures(chapter, text, open));
   for (let seed = 1; seed <= seeds; seed++) pushAll(found, validate(seed, strict));
   // Different seeds often find the same problem, so remove duplicates.
   const keyOf = ({ at, what }: Problem): string => `${at?.line}:${at?.from}:${what}`;

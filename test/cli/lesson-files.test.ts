@@ -43,6 +43,47 @@ it('reports a shortcut through an exercise as advice, even with --strict', () =>
   });
 });
 
+const TRANSCRIPT = '```cap transcript\n> crash c\n';
+const NEXT_BLOCK = '\nSome text.\n\n```cap\nread x\n```\n';
+
+it('reports a fence that runs into the next one, although the lesson still loads', () => {
+  const broken = [
+    ...['', '``\n', '``` end\n', '```cap\n', '~~~\n', '    ```\n', 'done```\n'].map((closing) => TRANSCRIPT + closing + NEXT_BLOCK),
+    `\`\`\`text\nA picture\n${NEXT_BLOCK}`,
+    `\`\`\`cap\nread x\n${NEXT_BLOCK}`,
+    `\`\`\`\n${NEXT_BLOCK}`,
+    '~~~cap transcript\n> crash c\n```\n~~~cap\nread x\n~~~\n',
+  ];
+  const files = broken.map((text, i) => workspace.writeFile(`fence-${i}.md`, `Intro.\n\n${text}`));
+  const { code, stdout } = workspace.run(['author', 'check', '--seeds', '1', ...files]);
+  for (const file of files) expect(stdout).toContain(`${file}:3:1: this fence is not closed before the one on line `);
+  expect(stdout).toContain('end it with a line ```');
+  expect(code).toBe(1);
+  expect(workspace.run(['export', 'fence-0.md', '-o', 'fence.html']).code).toBe(0);
+});
+
+it('accepts a block that is shown inside a longer or different fence', () => {
+  workspace.writeFile('shown.md', `\`\`\`\`md${NEXT_BLOCK}\`\`\`\`\n~~~md${NEXT_BLOCK}~~~\n${NEXT_BLOCK}`);
+  expect(workspace.run(['author', 'check', '--seeds', '1', 'shown.md']).code).toBe(0);
+});
+
+it.each([NEXT_BLOCK, '\nSome text.\n'])('does not record over the text after an unclosed transcript', (rest) => {
+  workspace.writeFile('open.md', TRANSCRIPT + rest);
+  expect(workspace.run(['verify', '--update', 'open.md'])).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('open.md:1:1: this fence'),
+  });
+  expect(readFileSync(join(workspace.path, 'open.md'), 'utf8')).toBe(TRANSCRIPT + rest);
+});
+
+it('reports a rejected command in a picture', () => {
+  workspace.writeFile('picture.md', codeFence('cap picture', '> state z'));
+  expect(workspace.run(['author', 'check', 'picture.md'])).toMatchObject({
+    code: 1,
+    stdout: expect.stringContaining('picture.md:2:3: this command was rejected'),
+  });
+});
+
 it('names the right command for a file', () => {
   workspace.writeFile('talk.md', MARKDOWN_STARTER);
   expect(workspace.run(['run', 'talk.md'])).toMatchObject({ code: 2, stderr: expect.stringContaining('cap-tutor verify talk.md') });

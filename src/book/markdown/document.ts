@@ -5,7 +5,15 @@ import type { SpeakerNote } from '../types.ts';
 import { LimitExceeded, TokenConverter } from './converter.ts';
 import { LessonLexer, MAX_NESTING, MAX_PARAGRAPH, MAX_TABLE_CELLS, type RefusedToken } from './lexer.ts';
 import type { ProseNode } from './model.ts';
-import { type BackgroundRange, prepareSource, type SourceComment, type SourceRun, wholeLineSpan } from './source-runs.ts';
+import {
+  type BackgroundRange,
+  normalizeInfo,
+  prepareSource,
+  type SourceComment,
+  type SourceRun,
+  type UnclosedFence,
+  wholeLineSpan,
+} from './source-runs.ts';
 
 /** The parts that give a lesson its structure. Line numbers start at 1. */
 export type Segment = SceneHeading | CodeFence | ProseSegment;
@@ -63,6 +71,7 @@ export class MarkdownDocument {
   readonly comments: readonly SourceComment[];
   readonly notes: readonly SpeakerNote[];
   readonly problems: readonly Problem[];
+  readonly unclosedFences: readonly UnclosedFence[];
   private readonly lines: readonly string[];
   private readonly lexer = new LessonLexer();
   private readonly converter = new TokenConverter(this.lexer);
@@ -72,11 +81,12 @@ export class MarkdownDocument {
    * first use, so it must have no underlined headings or link definitions.
    */
   constructor(lines: readonly string[], start: number = frontMatterLength(lines), lazy: boolean = false) {
-    const { runs, backgrounds, comments, notes, linesWithoutNotes, problems } = prepareSource(lines, start);
+    const { runs, backgrounds, comments, notes, linesWithoutNotes, problems, unclosedFences } = prepareSource(lines, start);
     this.lines = linesWithoutNotes;
     this.comments = comments;
     this.notes = notes;
     this.problems = problems;
+    this.unclosedFences = unclosedFences;
     for (const [i, run] of runs.entries()) {
       if (run.kind === 'fence') this.addFence(run);
       else if (run.kind === 'heading') this.addHeading(this.lex(run)[0] as Tokens.Heading, run.lineNumbers[0] ?? 1);
@@ -194,13 +204,8 @@ export class MarkdownDocument {
 
   private addFence({ lines, lineNumbers: [line = 1] }: SourceRun): void {
     const isClosed = !this.problems.some(({ at }) => at?.line === line);
-    const info = (lines[0] ?? '').replace(/^ *(`+|~+)/, '').trim();
-    this.segments.push({
-      kind: 'fence',
-      info: info.replace(/\s+/g, ' ').toLowerCase(),
-      body: lines.slice(1, isClosed ? -1 : undefined),
-      line,
-    });
+    const info = normalizeInfo((lines[0] ?? '').replace(/^ *(`+|~+)/, ''));
+    this.segments.push({ kind: 'fence', info, body: lines.slice(1, isClosed ? -1 : undefined), line });
   }
 
   private addHeading(token: Tokens.Heading, line: number, lastLine: number = line): void {

@@ -31,6 +31,12 @@ export interface BackgroundRange {
   readonly lastLine: number;
 }
 
+/** A fence whose closing line is missing or damaged, so that it holds the text after it. */
+export interface UnclosedFence {
+  readonly info: string;
+  readonly problem: Problem;
+}
+
 export interface PreparedSource {
   readonly backgrounds: readonly BackgroundRange[];
   readonly runs: readonly SourceRun[];
@@ -39,6 +45,8 @@ export interface PreparedSource {
   /** All lines of the file. One that held only a note has an empty comment instead. */
   readonly linesWithoutNotes: readonly string[];
   readonly problems: readonly Problem[];
+  /** Those that the end of a later block closes are valid Markdown, and are not in `problems`. */
+  readonly unclosedFences: readonly UnclosedFence[];
 }
 
 /** The only comment that stays in the text, because it refers to the words before it. */
@@ -53,6 +61,8 @@ const HTML_LINE = /^ {0,3}<\/?[a-z][\w-]*(?:[\s>/]|$)/i;
 const RAW_ELEMENT = /^ {0,3}<(script|style|pre|textarea)(?:[\s>]|$)/i;
 /** Matches the start of a comment, or else an escape or code span, which may hide one. */
 const COMMENT_START = /\\.|(?<!`)(`{1,3})(?!`).*?(?<!`)\1(?!`)|<!--/g;
+
+export const normalizeInfo = (info: string): string => info.trim().replace(/\s+/g, ' ').toLowerCase();
 
 export const isBookFence = (info: string): boolean => /^(cap|guess|exercise)(?:\s|$)/i.test(info.trim());
 
@@ -79,7 +89,8 @@ export function prepareSource(input: readonly string[], start: number): Prepared
   const builder = new RunBuilder(lines, input, problems);
   for (let i = start; i < lines.length; i++) i = builder.addFence(i) ?? builder.addRawElement(i) ?? builder.addLine(i);
   builder.endBackground(lines.length);
-  return { backgrounds: builder.backgrounds, runs: builder.runs, comments: builder.comments, notes, linesWithoutNotes: lines, problems };
+  const { backgrounds, runs, comments, unclosedFences } = builder;
+  return { backgrounds, runs, comments, notes, linesWithoutNotes: lines, problems, unclosedFences };
 }
 
 interface FenceExtent {
@@ -104,6 +115,20 @@ function findFence(lines: readonly string[], index: number): FenceExtent | undef
   return { ticks, info, atMargin, isClosed: false, last };
 }
 
+/**
+ * A fence that lacks its closing line runs on to that of a later block. It then holds a line that
+ * would have closed it, but for the text after the backticks.
+ */
+function describeUnclosedFence(lines: readonly string[], index: number, { ticks, isClosed, last }: FenceExtent): Problem | undefined {
+  const at = wholeLineSpan(lines[index] ?? '', index + 1);
+  const remedy = `end it with a line ${clipInput(ticks)}`;
+  if (!isClosed) return new Problem('this fence is never closed', remedy, at);
+  const inner = lines.slice(index + 1, last).findIndex((line) => isMarginFence(line) && line.trimStart().startsWith(ticks));
+  if (inner < 0) return undefined;
+  const what = `this fence is not closed before the one on line ${index + inner + 2}`;
+  return new Problem(what, `${remedy}, or use a longer fence if it should show the other`, at);
+}
+
 const isMarginFence = (line: string): boolean => MARGIN.test(FENCE.exec(line)?.[1] ?? 'none');
 const opensBookFence = (line: string): boolean => isMarginFence(line) && isBookFence(FENCE.exec(line)?.[3] ?? '');
 
@@ -112,6 +137,7 @@ class RunBuilder {
   readonly runs: SourceRun[] = [];
   readonly comments: SourceComment[] = [];
   readonly backgrounds: BackgroundRange[] = [];
+  readonly unclosedFences: UnclosedFence[] = [];
   private background: Omit<BackgroundRange, 'lastLine'> | undefined;
   private readonly lines: string[];
   private readonly linesWithNotes: readonly string[];
@@ -132,10 +158,9 @@ class RunBuilder {
   addFence(index: number): number | undefined {
     const fence = findFence(this.lines, index);
     if (fence === undefined) return undefined;
-    if (fence.atMargin && !fence.isClosed) {
-      const at = wholeLineSpan(this.lines[index] ?? '', index + 1);
-      this.problems.push(new Problem('this fence is never closed', `end it with a line ${clipInput(fence.ticks)}`, at));
-    }
+    const problem = fence.atMargin ? describeUnclosedFence(this.lines, index, fence) : undefined;
+    if (problem !== undefined) this.unclosedFences.push({ info: normalizeInfo(fence.info), problem });
+    if (problem !== undefined && !fence.isClosed) this.problems.push(problem);
     const isBook = fence.atMargin && isBookFence(fence.info);
     if (isBook) this.startRun('fence');
     else if (this.inHtml && fence.atMargin) this.push('', index);

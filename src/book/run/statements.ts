@@ -1,7 +1,6 @@
 import type { SourceSpan } from '../../core/problem.ts';
 import { Problem } from '../../core/problem.ts';
 import { runToCompletion } from '../../core/run-to-completion.ts';
-import type { Statement } from '../../lang/statement.ts';
 import { runStatement } from '../../session/run-statement.ts';
 import type { CommandReply, SessionApi } from '../../session/types.ts';
 import type { CommandLine, ExpectationResult, StatementResult, Task } from '../types.ts';
@@ -29,24 +28,37 @@ export function* runLines(session: SessionApi, lines: readonly CommandLine[]): T
   return results;
 }
 
-/** Returns the error of the first rejected command, if any. */
-export function firstRejection(results: readonly StatementResult[]): Problem | undefined {
-  for (const { reply } of results) if (reply.problem !== undefined) return reply.problem;
-  return undefined;
+export const spanOfLine = ({ source, line, column }: CommandLine): SourceSpan => ({ from: column, to: column + source.length, line });
+
+/** The error of a rejected command, at its line in the file. */
+function rejectionOf({ line, reply: { problem } }: StatementResult): Problem | undefined {
+  return problem && new Problem(problem.what, problem.remedy, spanOfLine(line));
 }
+
+export const firstRejection = (results: readonly StatementResult[]): Problem | undefined =>
+  results.map(rejectionOf).find((problem) => problem !== undefined);
+
+/** Words a rejection for the author, as in "the solution was rejected: …". */
+export const describeRejection = (subject: string, problem: Problem | undefined): readonly Problem[] =>
+  problem === undefined ? [] : [new Problem(`${subject} was rejected: ${problem.what}`, problem.remedy, problem.at)];
 
 /**
- * Evaluates `expect` statements. They do not change the last client result, so any number can check
- * it.
+ * Runs the lines and evaluates their `expect` statements. Those do not change the last client
+ * result, so any number can check it.
  */
 export function* checkExpectations(session: SessionApi, expects: readonly CommandLine[]): Task<readonly ExpectationResult[]> {
-  return (yield* runLines(session, expects)).map(({ statement, reply }) => toExpectationResult(statement, reply));
+  return expectationResults(yield* runLines(session, expects));
 }
 
-export function toExpectationResult(statement: Statement, reply: CommandReply): ExpectationResult {
-  const text = statement.text;
-  if (reply.problem !== undefined) return { text, held: false, problem: reply.problem };
-  const row = reply.rows.at(-1);
+/** The results of the `expect` statements among `results`. */
+export const expectationResults = (results: readonly StatementResult[]): readonly ExpectationResult[] =>
+  results.filter(({ statement }) => statement.verb === 'expect').map(toExpectationResult);
+
+function toExpectationResult(result: StatementResult): ExpectationResult {
+  const { text } = result.statement;
+  const problem = rejectionOf(result);
+  if (problem !== undefined) return { text, held: false, problem };
+  const row = result.reply.rows.at(-1);
   return { text, held: row?.held === true, ...(row?.actual === undefined ? {} : { actual: row.actual }) };
 }
 
@@ -57,10 +69,15 @@ export const allExpectationsHold = (results: readonly ExpectationResult[]): bool
 export const findRunProblems = (session: SessionApi, lines: readonly CommandLine[]): readonly Problem[] =>
   runToCompletion(runLines(session, lines)).flatMap(statementProblems);
 
-export function statementProblems({ line, statement, reply }: StatementResult): readonly Problem[] {
-  const at: SourceSpan = { from: line.column, to: line.column + line.source.length, line: line.line };
-  if (reply.problem !== undefined) return [new Problem(`this command was rejected: ${reply.problem.what}`, reply.problem.remedy, at)];
+/** Runs the lines, and reports the first rejected command as a part of `subject`. */
+export const findRejection = (subject: string, session: SessionApi, lines: readonly CommandLine[]): readonly Problem[] =>
+  describeRejection(subject, firstRejection(runToCompletion(runLines(session, lines))));
+
+export function statementProblems(result: StatementResult): readonly Problem[] {
+  const { line, statement, reply } = result;
+  if (reply.problem !== undefined) return describeRejection('this command', rejectionOf(result));
   const failed = reply.rows.find(({ held }) => held === false);
   if (failed === undefined) return [];
-  return [new Problem(`${statement.text} does not hold: ${failed.actual ?? 'the result differs'}`, 'correct the claim, or the run', at)];
+  const what = `${statement.text} does not hold: ${failed.actual ?? 'the result differs'}`;
+  return [new Problem(what, 'correct the claim, or the run', spanOfLine(line))];
 }

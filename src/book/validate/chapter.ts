@@ -1,4 +1,4 @@
-import { isProblem, Problem } from '../../core/problem.ts';
+import { isProblem, Problem, type SourceSpan } from '../../core/problem.ts';
 import { runToCompletion } from '../../core/run-to-completion.ts';
 import type { SessionApi } from '../../session/types.ts';
 import { claimedBlock, expandBackground } from '../background.ts';
@@ -46,7 +46,13 @@ function validateStandaloneBlock(block: PageBlock, open: SessionFactory, strict:
   const { exercise } = block;
   return kindOf(exercise)
     .validate(exercise, open, strict)
-    .map((error) => (isProblem(error) ? error : new Problem(`exercise ${exercise.slug}: ${error}`, undefined, exercise.at)));
+    .map((error) => toProblem(error, `exercise ${exercise.slug}`, exercise.at));
+}
+
+/** An error without a place in its block, as in a generated command, is put at the block's start. */
+function toProblem(error: string | Problem, subject: string, at: SourceSpan): Problem {
+  if (!isProblem(error)) return new Problem(`${subject}: ${error}`, undefined, at);
+  return (error.at?.line ?? 0) < (at.line ?? 0) ? new Problem(error.what, error.remedy, at) : error;
 }
 
 /**
@@ -77,7 +83,7 @@ function validatePrediction({ prediction, name }: RunBlock, session: SessionApi,
   const results = prediction.choices.map(({ expects }) => runToCompletion(checkExpectations(session.fork(), expects)));
   const errors = validateChoices(prediction.choices, results, strict);
   const unnamed = name === undefined ? ['its block has no name, so the answer cannot be saved: write cap name=…'] : [];
-  return [...unnamed, ...errors].map((what) => new Problem(`the guess "${prediction.ask}": ${what}`, undefined, prediction.at));
+  return [...unnamed, ...errors].map((error) => toProblem(error, `the guess "${prediction.ask}"`, prediction.at));
 }
 
 /**

@@ -1,4 +1,5 @@
-import { allExpectationsHold } from '../run/statements.ts';
+import type { Problem } from '../../core/problem.ts';
+import { allExpectationsHold, describeRejection } from '../run/statements.ts';
 import type { AnswerChoice, ExpectationResult } from '../types.ts';
 
 /** Exactly one choice must be correct. If `strict`, it needs a rule or the others feedback. */
@@ -6,9 +7,9 @@ export function validateChoices(
   choices: readonly AnswerChoice[],
   results: readonly (readonly ExpectationResult[])[],
   strict: boolean,
-): readonly string[] {
+): readonly (string | Problem)[] {
   const rejected = results.flat().find((result) => result.problem !== undefined);
-  if (rejected !== undefined) return [`${rejected.text} was rejected: ${rejected.problem?.toString()}`];
+  if (rejected !== undefined) return describeRejection(rejected.text, rejected.problem);
   const correct = results.flatMap((result, i) => (allExpectationsHold(result) ? [i] : []));
   const needsFeedback = strict && !correct.some((i) => choices[i]?.rule !== undefined);
   const withoutFeedback = choices.filter((choice, i) => needsFeedback && !correct.includes(i) && choice.feedback === undefined);

@@ -1,4 +1,4 @@
-import { isTranscriptCollection } from '../../book/markdown/document.ts';
+import { isTranscriptCollection, isTranscriptFence, MarkdownDocument } from '../../book/markdown/document.ts';
 import { isMarkdownLesson, parseLesson } from '../../book/parse/lesson.ts';
 import { type ReplayOptions, type ReplayResult, replayTranscript } from '../../book/transcripts/replay.ts';
 import { openSession } from '../../commands/index.ts';
@@ -112,6 +112,11 @@ function reportOrUpdate(file: string, source: TextFile, result: ReplayResult, { 
       ),
     ];
   if (result.text === source.text) return codes;
+  const unclosed = describeUnclosedTranscript(source.text, file);
+  if (unclosed !== undefined) {
+    process.stderr.write(unclosed);
+    return [...codes, EXIT_CODE.checkFailed];
+  }
   if (!update) {
     process.stdout.write(colourDiff(unifiedDiff(source.text.split('\n'), result.text.split('\n'), file), ascii));
     return [...codes, EXIT_CODE.checkFailed];
@@ -123,6 +128,15 @@ function reportOrUpdate(file: string, source: TextFile, result: ReplayResult, { 
     return codes;
   }
   return [...codes, ...writeTranscript(file, encodeLikeOriginal(source, result.text))];
+}
+
+/** The text after an unclosed transcript counts as its output, so recording would delete it. */
+function describeUnclosedTranscript(text: string, file: string): string | undefined {
+  if (!isMarkdownLesson(text, file)) return undefined;
+  const lines = text.split(/\r?\n/);
+  const problem = new MarkdownDocument(lines).unclosedFences.find(({ info }) => isTranscriptFence(info))?.problem;
+  const line = problem?.at?.line ?? 1;
+  return problem && formatDiagnostic(problem, { file, line, source: lines[line - 1] ?? '' });
 }
 
 function writeTranscript(file: string, bytes: Uint8Array): number[] {

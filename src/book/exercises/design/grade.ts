@@ -4,7 +4,7 @@ import { runToCompletion } from '../../../core/run-to-completion.ts';
 import { readHistory } from '../../../history/read.ts';
 import { parseCommandLine } from '../../parse/fields.ts';
 import { RunCache } from '../../run/cache.ts';
-import { runLines, toExpectationResult } from '../../run/statements.ts';
+import { expectationResults, firstRejection, runLines, spanOfLine } from '../../run/statements.ts';
 import type { CommandLine, ExpectationResult, SessionFactory, SourceLine, Task } from '../../types.ts';
 import type { PuzzleRules } from '../puzzle/rules.ts';
 import { toPuzzleResult } from '../puzzle/rules.ts';
@@ -86,11 +86,9 @@ function parseAll(sources: readonly SourceLine[]): readonly CommandLine[] | Prob
 
 function* runAndCheck(lines: readonly CommandLine[], open: SessionFactory): Task<IncidentResult> {
   const ran = yield* runLines(open({}), lines);
-  const problem = ran.find(({ reply }) => reply.problem !== undefined)?.reply.problem;
+  const problem = firstRejection(ran);
   if (problem !== undefined) return { held: false, problem };
-  const results = ran
-    .filter(({ statement }) => statement.verb === 'expect')
-    .map(({ statement, reply }) => toExpectationResult(statement, reply));
+  const results = expectationResults(ran);
   const failed = results.find(({ held }) => !held);
   return { held: failed === undefined && results.length > 0, ...(failed?.actual === undefined ? {} : { actual: failed.actual }) };
 }
@@ -99,12 +97,14 @@ function* runAndCheck(lines: readonly CommandLine[], open: SessionFactory): Task
 function checkRecordedHistory(lines: readonly string[], goal: readonly CommandLine[]): IncidentResult {
   const columns = readHistory(new TextEncoder().encode(lines.join('\n')), 'the recorded history', 'jsonl');
   const recorded = isProblem(columns) ? columns : resolveDataTypes(columns, undefined, 'the recorded history');
-  if (isProblem(recorded)) return { held: false, problem: recorded };
-  for (const { words, place } of goal.flatMap(({ statements }) => statements)) {
+  // Its position is not one in the chapter.
+  if (isProblem(recorded)) return { held: false, problem: new Problem(recorded.what, recorded.remedy) };
+  for (const { words, line } of goal.flatMap((line) => line.statements.map(({ words }) => ({ words, line })))) {
     const [check, name, violated] = words.map(({ text }) => text);
-    const request = check === 'check' && name !== undefined ? parseModel(name, undefined, place) : undefined;
-    if (request === undefined)
-      return { held: false, problem: new Problem('a recorded history supports only expect check MODEL', 'expect check linearizable') };
+    const request =
+      check === 'check' && name !== undefined
+        ? parseModel(name, undefined, spanOfLine(line))
+        : new Problem('a recorded history supports only expect check MODEL', 'expect check linearizable', spanOfLine(line));
     if (isProblem(request)) return { held: false, problem: request };
     const { valid } = runToCompletion(checkRequestedModel(request, recorded, { steps: 100_000, order: false }));
     if (valid !== (violated !== 'violated')) return { held: false, actual: `${name} ${valid === true ? 'holds' : 'is violated'}` };

@@ -1,4 +1,6 @@
+import type { Problem } from '../../../core/problem.ts';
 import { runToCompletion } from '../../../core/run-to-completion.ts';
+import { describeRejection, findRejection } from '../../run/statements.ts';
 import type { SessionFactory } from '../../types.ts';
 import type { ExerciseKind } from '../kind.ts';
 import { puzzleInteraction } from '../puzzle/interaction.ts';
@@ -23,8 +25,8 @@ export const designKind: ExerciseKind<DesignExercise> = {
   print: printDesign,
 };
 
-function validateDesign(design: DesignExercise, open: SessionFactory, strict: boolean): readonly string[] {
-  const errors = validateIncidents(design, open, strict);
+function validateDesign(design: DesignExercise, open: SessionFactory, strict: boolean): readonly (string | Problem)[] {
+  const errors = [...findRejection('its setup', open({}), design.setup), ...validateIncidents(design, open, strict)];
   if (errors.length > 0) return errors;
   if (runToCompletion(designRules.solve(design, open)) === undefined) return ['it has no correct answer'];
   // A near miss may leave settings out, so it stands for all the answers that it matches.
@@ -39,12 +41,11 @@ function validateDesign(design: DesignExercise, open: SessionFactory, strict: bo
  * Each incident must run with every combination of options, passing with some and failing with
  * others.
  */
-function validateIncidents(design: DesignExercise, open: SessionFactory, strict: boolean): readonly string[] {
+function validateIncidents(design: DesignExercise, open: SessionFactory, strict: boolean): readonly (string | Problem)[] {
   const answers = enumerateDesignAnswers(design).map((answer) => ({ answer, ...runToCompletion(designRules.grade(design, answer, open)) }));
   const rejected = answers.find(({ results }) => results.some(({ problem }) => problem !== undefined));
   const broken = rejected?.results.find(({ problem }) => problem !== undefined);
-  if (broken !== undefined)
-    return [`with ${rejected?.answer.join(', ')} the incident "${broken.text}" was rejected: ${broken.problem?.toString()}`];
+  if (broken !== undefined) return describeRejection(`with ${rejected?.answer.join(', ')} the incident "${broken.text}"`, broken.problem);
   return design.incidents.flatMap(({ text }, i) => {
     const held = answers.filter(({ results }) => results[i]?.held === true).length;
     if (held > 0 && (!strict || held < answers.length)) return [];

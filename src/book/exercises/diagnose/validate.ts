@@ -1,7 +1,7 @@
 import { Problem } from '../../../core/problem.ts';
 import { runToCompletion } from '../../../core/run-to-completion.ts';
 import { clipInput } from '../../../core/text.ts';
-import { findRunProblems } from '../../run/statements.ts';
+import { findRunProblems, spanOfLine } from '../../run/statements.ts';
 import type { SessionFactory } from '../../types.ts';
 import { Client } from './client.ts';
 import type { DiagnoseExercise, Fault } from './parse.ts';
@@ -42,9 +42,9 @@ function findBrokenCommands(
   const inSetup = findRunProblems(healthy, setup);
   if (inSetup.length > 0) return inSetup;
   const client = new Client(healthy, healthy, probes);
-  const refused = probes.flatMap(({ source, line, column }) => {
-    const problem = client.check(source);
-    const at = { from: column, to: column + source.length, line };
+  const refused = probes.flatMap((probe) => {
+    const problem = client.check(probe.source);
+    const at = spanOfLine(probe);
     return problem === undefined ? [] : [new Problem(`the reader could not run this probe: ${problem.what}`, problem.remedy, at)];
   });
   if (refused.length > 0) return refused;

@@ -4,7 +4,7 @@ import type { Statement } from '../../../lang/statement.ts';
 import type { SessionApi } from '../../../session/types.ts';
 import { EMPTY_EXERCISE_PROGRESS, type ExerciseProgress } from '../../progress.ts';
 import { firstRejection, runLines } from '../../run/statements.ts';
-import type { CommandLine, ExpectationResult, SessionFactory, StatementResult, Task } from '../../types.ts';
+import type { ExpectationResult, SessionFactory, Task } from '../../types.ts';
 import type { ExerciseVerdict } from './grade.ts';
 import { gradeCommandExercise, parseSessionScript } from './grade.ts';
 import { isNearMissAttempt } from './near-miss.ts';
@@ -57,13 +57,12 @@ export class ExerciseRun {
   }
 
   /** Runs the setup in a new session. Call it before the reader types, and again after `reset`. */
-  *start(): Task<readonly StatementResult[]> {
+  *start(): Task<void> {
     this.currentSession = this.open({});
     const ran = yield* runLines(this.currentSession, this.exercise.setup);
     this.baseline = parseSessionScript(this.currentSession).map(formatStatement);
     const problem = firstRejection(ran);
     if (problem !== undefined) this.update({ problem });
-    return ran;
   }
 
   /**
@@ -141,22 +140,4 @@ export class ExerciseRun {
   private update(change: Partial<ExerciseRunState>): void {
     this.currentState = { ...this.currentState, ...change };
   }
-}
-
-/**
- * Runs lines as a reader would, grading after each until the exercise is solved. Used by chapter
- * validation and tests.
- */
-export function* runAndGradeLines(
-  run: ExerciseRun,
-  lines: readonly CommandLine[],
-): Task<{ readonly ran: readonly StatementResult[]; readonly verdict: ExerciseVerdict }> {
-  const ran: StatementResult[] = [];
-  let verdict: ExerciseVerdict | undefined;
-  for (const line of lines) {
-    ran.push(...(yield* runLines(run.session, [line])));
-    verdict = yield* run.grade();
-    if (verdict.solved) break;
-  }
-  return { ran, verdict: verdict ?? (yield* run.grade()) };
 }

@@ -3,7 +3,7 @@ import { parseLine } from '../../../lang/parse.ts';
 import type { Statement } from '../../../lang/statement.ts';
 import type { SessionApi } from '../../../session/types.ts';
 import { RunCache } from '../../run/cache.ts';
-import { allExpectationsHold, checkExpectations, runLines, toExpectationResult } from '../../run/statements.ts';
+import { allExpectationsHold, checkExpectations, runLines } from '../../run/statements.ts';
 import type { ExpectationResult, SessionFactory, Task } from '../../types.ts';
 import { fingerprintNearMiss, fingerprintSession } from './near-miss.ts';
 import type { CommandExercise, NearMiss } from './types.ts';
@@ -42,11 +42,8 @@ export function* gradeCommandExercise(exercise: CommandExercise, session: Sessio
 }
 
 /** Runs the follow-up commands on `session`, and checks their expectations and the goal's. */
-function* checkGoal({ again, goal }: CommandExercise, session: SessionApi): Task<readonly ExpectationResult[]> {
-  return (yield* runLines(session, [...again, ...goal]))
-    .filter(({ statement }) => statement.verb === 'expect')
-    .map(({ statement, reply }) => toExpectationResult(statement, reply));
-}
+const checkGoal = ({ again, goal }: CommandExercise, session: SessionApi): Task<readonly ExpectationResult[]> =>
+  checkExpectations(session, [...again, ...goal]);
 
 /** For each line of the checklist, whether `goal` meets it. */
 export const listTicks = (exercise: CommandExercise, goal: readonly ExpectationResult[]): readonly boolean[] =>

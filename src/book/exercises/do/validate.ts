@@ -1,22 +1,24 @@
+import type { Problem } from '../../../core/problem.ts';
 import { runToCompletion } from '../../../core/run-to-completion.ts';
 import { formatStatement } from '../../../lang/format.ts';
 import { parseGeneratedCommand } from '../../parse/fields.ts';
-import { firstRejection } from '../../run/statements.ts';
+import { describeRejection, findRejection, findRunProblems, firstRejection, runLines, statementProblems } from '../../run/statements.ts';
 import type { CommandLine, SessionFactory } from '../../types.ts';
-import { ExerciseRun, runAndGradeLines } from './exercise-run.ts';
+import { ExerciseRun } from './exercise-run.ts';
+import type { ExerciseVerdict } from './grade.ts';
 import type { CommandExercise, NearMiss } from './types.ts';
 
-export function validateCommandExercise(exercise: CommandExercise, open: SessionFactory, strict: boolean): readonly string[] {
+export function validateCommandExercise(exercise: CommandExercise, open: SessionFactory, strict: boolean): readonly (string | Problem)[] {
   const run = new ExerciseRun(exercise, open);
-  const rejected = firstRejection(runToCompletion(run.start()));
-  if (rejected !== undefined) return [`its setup was rejected: ${rejected.toString()}`];
+  runToCompletion(run.start());
+  if (run.state.problem !== undefined) return describeRejection('its setup', run.state.problem);
   const start = runToCompletion(run.grade());
   const badGoal = start.goal.find(({ problem }) => problem !== undefined);
-  if (badGoal !== undefined) return [`the goal's ${badGoal.text} was rejected: ${badGoal.problem?.toString()}`];
+  if (badGoal !== undefined) return describeRejection(`the goal's ${badGoal.text}`, badGoal.problem);
   if (start.solved) return ['its setup already satisfies the goal'];
   const hints =
     !strict || exercise.hints.length >= 2 ? [] : ['it has fewer than two hints: give a gentle one, then one close to the answer'];
-  const errors = [...hints, ...validateSolution(exercise, exercise.solution, 'the solution', open)];
+  const errors = [...hints, ...validateDemonstration(exercise, open)];
   exercise.also.forEach((solution, i) => {
     errors.push(...validateSolution(exercise, solution, `alternative solution ${i + 1}`, open));
     if (strict && isSameScript(solution, exercise.solution)) errors.push(`alternative solution ${i + 1} is the same as the solution`);
@@ -25,15 +27,29 @@ export function validateCommandExercise(exercise: CommandExercise, open: Session
   return [...errors, ...validateNearMisses(exercise, open, strict)];
 }
 
+/**
+ * `export` and `present` run the whole solution and then its test. Grading ignores a rejected
+ * follow-up command, because it may not apply to every attempt, but here it must run.
+ */
+function validateDemonstration(exercise: CommandExercise, open: SessionFactory): readonly (string | Problem)[] {
+  const { setup, solution, again, goal } = exercise;
+  const session = open({}).fork();
+  const results = runToCompletion(runLines(session, [...setup, ...solution]));
+  const inTest = firstRejection(results) === undefined ? findRejection('the test of the solution', session.fork(), again) : [];
+  const errors = inTest.length > 0 ? inTest : validateSolution(exercise, solution, 'the solution', open);
+  return errors.length > 0 ? errors : [...results.flatMap(statementProblems), ...findRunProblems(session, [...again, ...goal])];
+}
+
 function validateSolution(
   exercise: CommandExercise,
   solution: readonly CommandLine[],
   name: string,
   open: SessionFactory,
-): readonly string[] {
-  const { ran, verdict } = runFromSetup(exercise, solution, open);
-  const rejected = firstRejection(ran);
-  if (rejected !== undefined) return [`${name} was rejected: ${rejected.toString()}`];
+): readonly (string | Problem)[] {
+  // Grading stops at the goal, so the commands after it are tried separately.
+  const rejected = findRejection(name, open({}).fork(), [...exercise.setup, ...solution]);
+  if (rejected.length > 0) return rejected;
+  const { verdict } = runFromSetup(exercise, solution, open);
   if (verdict.solved) return [];
   const missing = verdict.goal.filter(({ held }) => !held).map(({ text, actual }) => `${text} (${actual ?? 'not met'})`);
   if (missing.length === 0) return [`${name} takes more than ${exercise.most} commands`];
@@ -44,8 +60,8 @@ function validateSolution(
  * Each near miss must change the cluster, miss the goal and trigger its own feedback. If `strict`,
  * there must be at least two.
  */
-function validateNearMisses(exercise: CommandExercise, open: SessionFactory, strict: boolean): readonly string[] {
-  const errors: string[] = [];
+function validateNearMisses(exercise: CommandExercise, open: SessionFactory, strict: boolean): readonly (string | Problem)[] {
+  const errors: (string | Problem)[] = [];
   if (strict && exercise.near.length < 2) errors.push('it has fewer than two near misses');
   const indexByFeedback = new Map<string, number>();
   exercise.near.forEach((near, i) => {
@@ -60,10 +76,10 @@ function validateNearMisses(exercise: CommandExercise, open: SessionFactory, str
   return errors;
 }
 
-function validateNearMiss(exercise: CommandExercise, near: NearMiss, name: string, open: SessionFactory): readonly string[] {
-  const { ran, verdict, changed } = runFromSetup(exercise, near.commands, open);
-  const rejected = firstRejection(ran);
-  if (rejected !== undefined) return [`${name} was rejected: ${rejected.toString()}`];
+function validateNearMiss(exercise: CommandExercise, near: NearMiss, name: string, open: SessionFactory): readonly (string | Problem)[] {
+  const rejected = findRejection(name, open({}).fork(), [...exercise.setup, ...near.commands, ...near.when]);
+  if (rejected.length > 0) return rejected;
+  const { verdict, changed } = runFromSetup(exercise, near.commands, open);
   if (verdict.solved) return [`${name} reaches the goal`];
   if (!changed) return [`${name} changes nothing`];
   if (verdict.nearMiss === near) return validateDelayedNearMiss(exercise, near, name, open);
@@ -78,7 +94,12 @@ function validateNearMiss(exercise: CommandExercise, near: NearMiss, name: strin
  * Checks that waiting ten seconds before the last command does not trigger the feedback for a
  * different mistake.
  */
-function validateDelayedNearMiss(exercise: CommandExercise, near: NearMiss, name: string, open: SessionFactory): readonly string[] {
+function validateDelayedNearMiss(
+  exercise: CommandExercise,
+  near: NearMiss,
+  name: string,
+  open: SessionFactory,
+): readonly (string | Problem)[] {
   const { verdict } = runFromSetup(
     exercise,
     [...near.commands.slice(0, -1), parseGeneratedCommand('wait 10s'), ...near.commands.slice(-1)],
@@ -88,12 +109,22 @@ function validateDelayedNearMiss(exercise: CommandExercise, near: NearMiss, name
   return [`${name}, ten seconds later, triggers the feedback of another near miss: ${verdict.nearMiss.feedback}`];
 }
 
-export function runFromSetup(exercise: CommandExercise, lines: readonly CommandLine[], open: SessionFactory) {
+/** Runs lines as a reader would, grading after each until the exercise is solved. */
+export function runFromSetup(
+  exercise: CommandExercise,
+  lines: readonly CommandLine[],
+  open: SessionFactory,
+): { readonly verdict: ExerciseVerdict; readonly changed: boolean } {
   const run = new ExerciseRun(exercise, open);
   runToCompletion(run.start());
   const before = run.session.script();
-  const played = runToCompletion(runAndGradeLines(run, lines));
-  return { ...played, changed: run.session.script() !== before };
+  let verdict: ExerciseVerdict | undefined;
+  for (const line of lines) {
+    runToCompletion(runLines(run.session, [line]));
+    verdict = runToCompletion(run.grade());
+    if (verdict.solved) break;
+  }
+  return { verdict: verdict ?? runToCompletion(run.grade()), changed: run.session.script() !== before };
 }
 
 const canonicalize = (lines: readonly CommandLine[]): string =>

@@ -8,7 +8,7 @@ import type { SessionApi } from '../../../session/types.ts';
 import { displayValue } from '../../../view/operation-result.ts';
 import { RunCache } from '../../run/cache.ts';
 import { runAndPoll } from '../../run/run-and-poll.ts';
-import { firstRejection, runLines } from '../../run/statements.ts';
+import { expectationResults, firstRejection, runLines } from '../../run/statements.ts';
 import type { ExpectationResult, SessionFactory, Task } from '../../types.ts';
 import type { PuzzleChoices, PuzzleOption, PuzzleRules } from '../puzzle/rules.ts';
 import { toPuzzleResult } from '../puzzle/rules.ts';
@@ -48,21 +48,22 @@ function shuffle(options: readonly PuzzleOption[], slug: string): readonly Puzzl
   return keyed.sort((a, b) => compareNumbers(a.at, b.at)).map(({ option }) => option);
 }
 
-/**
- * When each item first became true, in virtual microseconds after the setup; undefined if it never
- * did.
- */
-type ItemTimes = readonly (number | undefined)[];
+interface ItemMeasurements {
+  /** When each item first became true, in virtual microseconds after the setup, if it ever did. */
+  readonly times: (number | undefined)[];
+  /** The error of each item's condition, if it was rejected when it was last polled. */
+  readonly rejections: (Problem | undefined)[];
+}
 
-const cache = new RunCache<OrderExercise, ItemTimes>();
+const cache = new RunCache<OrderExercise, ItemMeasurements>();
 
-function* measureItemTimes(order: OrderExercise, open: SessionFactory): Task<ItemTimes> {
+export function* measureItems(order: OrderExercise, open: SessionFactory): Task<ItemMeasurements> {
   const cached = cache.forFactory(open).get(order);
   if (cached !== undefined) return cached;
   // Use a forked session, which does not explain failed expectations. They are polled hundreds of
   // times, and explanations are slow.
   const session = open({}).fork();
-  const times: (number | undefined)[] = order.items.map(() => undefined);
+  const measured: ItemMeasurements = { times: order.items.map(() => undefined), rejections: [] };
   yield* runLines(session, order.setup);
   const startUs = session.nowUs;
   const statements = order.command.flatMap((line) => line.statements);
@@ -70,26 +71,32 @@ function* measureItemTimes(order: OrderExercise, open: SessionFactory): Task<Ite
     const sinceUs = session.nowUs - startUs;
     // Only the last statement is polled; earlier ones run normally.
     if (i < statements.length - 1) yield* runLines(session, [{ source: statement.text, statements: [statement], line: 1, column: 0 }]);
-    else yield* runAndPoll(session, statement, (afterUs) => pollItems(session, order, times, sinceUs + afterUs));
+    else yield* runAndPoll(session, statement, (afterUs) => pollItems(session, order, measured, sinceUs + afterUs));
   }
-  cache.forFactory(open).set(order, times);
-  return times;
+  cache.forFactory(open).set(order, measured);
+  return measured;
 }
 
-function* pollItems(session: SessionApi, { items }: OrderExercise, times: (number | undefined)[], afterUs: number): Task<boolean> {
+function* pollItems(
+  session: SessionApi,
+  { items }: OrderExercise,
+  { times, rejections }: ItemMeasurements,
+  afterUs: number,
+): Task<boolean> {
   for (const [i, { when }] of items.entries()) {
     if (times[i] !== undefined) continue;
     // A condition that includes a command runs on a fork, so it cannot affect the cluster.
     const hasCommand = when.some(({ statements }) => statements.some(({ verb }) => verb !== 'expect'));
-    const ran = (yield* runLines(hasCommand ? session.fork() : session, when)).filter(({ statement }) => statement.verb === 'expect');
-    if (ran.every(({ reply }) => reply.rows.at(-1)?.held === true)) times[i] = afterUs;
+    const ran = yield* runLines(hasCommand ? session.fork() : session, when);
+    rejections[i] = firstRejection(ran);
+    if (expectationResults(ran).every(({ held }) => held)) times[i] = afterUs;
   }
   return times.every((at) => at !== undefined);
 }
 
 /** Checks that no item in the answer happened before an item listed ahead of it. */
 function* checkEventOrder(order: OrderExercise, answer: readonly string[], open: SessionFactory): Task<readonly ExpectationResult[]> {
-  const times = yield* measureItemTimes(order, open);
+  const { times } = yield* measureItems(order, open);
   let latestUs = 0;
   return answer.map((id) => {
     const { text } = assertDefined(order.items[Number(id) - 1], 'the answer lists only known items');
@@ -104,7 +111,7 @@ function* checkEventOrder(order: OrderExercise, answer: readonly string[], open:
 /** Returns the order observed in the simulation, or the one found by the consistency checker. */
 function* findCorrectOrder(order: OrderExercise, open: SessionFactory): Task<readonly string[] | undefined> {
   if (order.legal === undefined) {
-    const times = yield* measureItemTimes(order, open);
+    const { times } = yield* measureItems(order, open);
     if (times.some((at) => at === undefined)) return undefined;
     const ids = times.map((at = 0, i) => ({ at, id: String(i + 1) }));
     return ids.sort((a, b) => a.at - b.at).map(({ id }) => id);

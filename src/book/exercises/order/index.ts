@@ -1,7 +1,9 @@
+import type { Problem } from '../../../core/problem.ts';
 import { runToCompletion } from '../../../core/run-to-completion.ts';
 import type { Line } from '../../../view/block.ts';
 import { styled } from '../../../view/block.ts';
 import { formatRoundedTime } from '../../../view/rounded-time.ts';
+import { describeRejection, findRejection } from '../../run/statements.ts';
 import type { SessionFactory } from '../../types.ts';
 import type { ExerciseKind } from '../kind.ts';
 import { puzzleInteraction } from '../puzzle/interaction.ts';
@@ -10,7 +12,7 @@ import type { PuzzleState } from '../puzzle/state.ts';
 import type { ViewPart } from '../view.ts';
 import { statusMark } from '../view.ts';
 import type { Worksheet } from '../worksheet.ts';
-import { orderRules } from './grade.ts';
+import { measureItems, orderRules } from './grade.ts';
 import type { OrderExercise } from './parse.ts';
 import { parseOrderExercise } from './parse.ts';
 
@@ -42,9 +44,13 @@ function viewOrder(_: OrderExercise, { choices, picks, result }: PuzzleState, ve
   return [{ kind: 'choices', label: 'Items to put in order', options }, { kind: 'checklist', title: 'Your order:', lines }, ...verdict];
 }
 
-function validateOrder(order: OrderExercise, open: SessionFactory, strict: boolean): readonly string[] {
-  const { steps, problem } = runToCompletion(orderRules.listChoices(order, open));
-  if (problem !== undefined) return [`its setup or command was rejected: ${problem.toString()}`];
+function validateOrder(order: OrderExercise, open: SessionFactory, strict: boolean): readonly (string | Problem)[] {
+  const inCommands = findRejection('its setup or command', open({}).fork(), [...order.setup, ...order.command]);
+  if (inCommands.length > 0) return inCommands;
+  const { rejections } = runToCompletion(measureItems(order, open));
+  const inConditions = rejections.flatMap((problem, i) => describeRejection(`the condition of item ${i + 1}`, problem));
+  if (inConditions.length > 0) return inConditions;
+  const { steps } = runToCompletion(orderRules.listChoices(order, open));
   if (runToCompletion(orderRules.solve(order, open)) === undefined) return ['it has no correct answer'];
   const shown = steps[0]?.options.map(({ id }) => id) ?? [];
   const isTrivial = strict && runToCompletion(orderRules.grade(order, shown, open)).correct;

@@ -1,7 +1,14 @@
 import { isProblem, type Problem } from '../../../core/problem.ts';
 import { runToCompletion } from '../../../core/run-to-completion.ts';
-import { allExpectationsHold, checkExpectations, firstRejection, runLines } from '../../run/statements.ts';
-import type { ExpectationResult, SessionFactory, Task } from '../../types.ts';
+import {
+  allExpectationsHold,
+  checkExpectations,
+  describeRejection,
+  firstRejection,
+  runLines,
+  statementProblems,
+} from '../../run/statements.ts';
+import type { ExpectationResult, SessionFactory, StatementResult, Task } from '../../types.ts';
 import { validateChoices } from '../../validate/choices.ts';
 import type { ExerciseKind } from '../kind.ts';
 import type { Worksheet } from '../worksheet.ts';
@@ -51,8 +58,7 @@ interface PredictionResult {
   readonly results: readonly (readonly ExpectationResult[])[];
   /** Indexes of the choices whose expectations all held. A valid chapter has exactly one. */
   readonly correctChoices: readonly number[];
-  /** Set if the setup or command was rejected, which means the exercise is broken. */
-  readonly problem?: Problem;
+  readonly ran: readonly StatementResult[];
 }
 
 /** Runs a predict exercise in a new session and checks each choice. */
@@ -63,16 +69,15 @@ function* evaluatePrediction(exercise: PredictExercise, open: SessionFactory): T
   const fork = session.fork();
   for (const { expects } of exercise.choices) results.push(yield* checkExpectations(fork, expects));
   const correctChoices = results.flatMap((choiceResults, i) => (allExpectationsHold(choiceResults) ? [i] : []));
-  const problem = firstRejection(ran);
-  return problem === undefined ? { results, correctChoices } : { results, correctChoices, problem };
+  return { results, correctChoices, ran };
 }
 
 function validatePredictExercise(exercise: PredictExercise, open: SessionFactory, strict: boolean): readonly (string | Problem)[] {
   const template = templateOf(exercise);
   if (template !== undefined) return runToCompletion(validateTemplate(template, open, strict));
-  const { results, problem } = runToCompletion(evaluatePrediction(exercise, open));
-  if (problem !== undefined) return [`its setup or command was rejected: ${problem.toString()}`];
-  return validateChoices(exercise.choices, results, strict);
+  const { results, ran } = runToCompletion(evaluatePrediction(exercise, open));
+  const rejected = describeRejection('its setup or command', firstRejection(ran));
+  return rejected.length > 0 ? rejected : [...ran.flatMap(statementProblems), ...validateChoices(exercise.choices, results, strict)];
 }
 
 function printPredictExercise(exercise: PredictExercise, open: SessionFactory): Worksheet {

@@ -2,7 +2,7 @@ import { isProblem, Problem } from '../../../core/problem.ts';
 import { SeededRandom, seedOf } from '../../../core/random.ts';
 import { EVENTS_PER_SLICE } from '../../../session/time-slice.ts';
 import type { SessionApi } from '../../../session/types.ts';
-import { allExpectationsHold, checkExpectations, runLines, statementProblems } from '../../run/statements.ts';
+import { allExpectationsHold, checkExpectations, describeRejection, runLines, statementProblems } from '../../run/statements.ts';
 import type { CommandLine, ExpectationResult, SessionFactory, Task } from '../../types.ts';
 import { type Combination, formatCombination } from './parameters.ts';
 import { fillTemplate, type Template, type Variant } from './parse.ts';
@@ -96,16 +96,8 @@ function* runVariant(template: Template, combination: Combination, session: Sess
 }
 
 function* checkLines(session: SessionApi, expects: readonly CommandLine[]): Task<readonly ExpectationResult[] | Problem> {
-  const results: ExpectationResult[] = [];
-  for (const line of expects) {
-    for (const result of yield* checkExpectations(session, [line])) {
-      const at = { line: line.line, from: line.column, to: line.column + line.source.length };
-      if (result.problem !== undefined)
-        return new Problem(`${result.text} was rejected: ${result.problem.what}`, result.problem.remedy, at);
-      results.push(result);
-    }
-  }
-  return results;
+  const results = yield* checkExpectations(session, expects);
+  return results.flatMap(({ text, problem }) => describeRejection(text, problem))[0] ?? results;
 }
 
 function* findAnswer({ choices }: Variant, session: SessionApi): Task<number | Problem> {

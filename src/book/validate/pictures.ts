@@ -1,0 +1,31 @@
+import { isProblem, type Problem } from '../../core/problem.ts';
+import { runToCompletion } from '../../core/run-to-completion.ts';
+import { expandBackground } from '../background.ts';
+import { isTranscriptCollection } from '../markdown/document.ts';
+import { parseCommandLine } from '../parse/fields.ts';
+import { chapterSessionFactory } from '../run/section-setup.ts';
+import { describeRejection, firstRejection, runLines } from '../run/statements.ts';
+import { parseTranscript } from '../transcripts/transcript.ts';
+import type { Chapter, SessionFactory } from '../types.ts';
+
+/**
+ * Reports the rejected commands of `cap picture` blocks. A lesson shows only their recorded output,
+ * so they are run in the sessions in which `verify` records them.
+ */
+export function validatePictures(chapter: Chapter, text: string, baseFactory: SessionFactory): readonly Problem[] {
+  const blocks = chapter.sections.flatMap((section) => expandBackground(section.blocks));
+  const pictureLines = new Set(blocks.flatMap((block) => (block.kind === 'picture' ? block.lines.map(({ line }) => line) : [])));
+  const open = chapterSessionFactory(chapter, baseFactory);
+  const { scenarios } = parseTranscript(text, chapter.file, !isTranscriptCollection(text.split(/\r?\n/)));
+  return scenarios.flatMap((steps) => {
+    const session = open({});
+    let target = session;
+    const lastPicture = steps.findLastIndex(({ line }) => pictureLines.has(line));
+    return steps.slice(0, lastPicture + 1).flatMap(({ source, line, column, background }, i) => {
+      if (background !== steps[i - 1]?.background) target = background === undefined ? session : session.fork();
+      const parsed = parseCommandLine(source, line, column);
+      const results = isProblem(parsed) ? [] : runToCompletion(runLines(target, [parsed]));
+      return pictureLines.has(line) ? describeRejection('this command', firstRejection(results)) : [];
+    });
+  });
+}
