@@ -132,7 +132,7 @@ function guaranteesHelp(system: System): readonly Block[] {
 }
 
 /** Lists the accepted forms of a real tool, and the flags that choose the node or set an option. */
-function renderTool({ programs, forms, flags = {}, ownVerbs }: Tool): readonly Block[] {
+function renderTool({ programs, forms, flags = {}, ownVerbs }: Pick<Tool, 'programs' | 'forms' | 'flags' | 'ownVerbs'>): readonly Block[] {
   const lines = forms
     .filter(({ runs, when }) => runs !== undefined && when === undefined)
     .map(({ typed }): Line => ['  ', styled(typed, 'command')]);
@@ -143,6 +143,9 @@ function renderTool({ programs, forms, flags = {}, ownVerbs }: Tool): readonly B
   return [textBlock([styled(`${programs[0]} commands`, 'heading')]), textBlock(...lines)];
 }
 
+/** Programs that share their forms are listed once. */
+const listDistinctTools = ({ tools = [] }: System): readonly Tool[] => tools.filter((tool, i) => tool.forms !== tools[i - 1]?.forms);
+
 function systemHelp(system: System): readonly Block[] {
   return [
     renderSystemTitle(system),
@@ -150,8 +153,7 @@ function systemHelp(system: System): readonly Block[] {
     ...renderGuarantees(system),
     textBlock([styled('operations', 'heading')]),
     twoColumns(system.operations.map((op) => [['  ', styled(op.example, 'command')], [op.help]])),
-    // Programs that share their forms are listed once.
-    ...(system.tools ?? []).filter((tool, i, all) => tool.forms !== all[i - 1]?.forms).flatMap(renderTool),
+    ...listDistinctTools(system).flatMap(renderTool),
     textBlock([styled('options', 'heading')]),
     ...optionList(
       system.options.filter((option) => option.hidden !== true),
@@ -205,6 +207,14 @@ function otherSystemsHelp(verb: string, current: System): readonly Block[] {
   return rows.length === 0
     ? []
     : [textBlock([`${current.title} has no command "${verb}". It is available on other systems:`]), twoColumns(rows)];
+}
+
+/** Lists the forms that begin with `name` at the prompt of one of the system's real tools. */
+function toolCommandHelp(name: string, system: System): readonly Block[] {
+  return listDistinctTools(system).flatMap((tool) => {
+    const forms = tool.forms.filter(({ typed }) => typed.toLowerCase().split(' ', 1)[0]?.split('|').includes(name));
+    return tool.interactive === true ? renderTool({ programs: tool.programs, forms }) : [];
+  });
 }
 
 /** Help on a system, model or command. These take priority over glossary terms of the same name. */
@@ -267,6 +277,7 @@ export const helpCommand: Command<HelpTopic | null> = {
     const blocks = [
       ...(entry === undefined ? [] : renderGlossaryEntry(entry)),
       ...optionList(named, options),
+      ...toolCommandHelp(name, system),
       ...otherSystemsHelp(name, system),
     ];
     return blocks.length > 0 ? { blocks } : unknownTopic(context, topic);

@@ -40,7 +40,9 @@ const legendCommand: Command<null> = {
   changes: 'view',
   parse: noArgumentsParser('legend'),
   extraHelp: () => [legendBlock()],
-  run: synchronousCommand(() => ({ blocks: [legendBlock()] })),
+  run: synchronousCommand(() => ({
+    blocks: [legendBlock(), textBlock(['help history', styled(' explains the symbols on a timeline', 'dim')])],
+  })),
 };
 
 function optionalNodeParser(example: string): (statement: Statement) => WordToken | null | Problem {

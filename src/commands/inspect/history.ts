@@ -9,6 +9,7 @@ import { faultIntervalsOf } from '../../session/fault-intervals.ts';
 import { operationHistoryOf, SYSTEM_CLIENT } from '../../session/history-operations.ts';
 import type { SessionState } from '../../session/state.ts';
 import type { Block } from '../../view/block.ts';
+import { type PictureSymbol, symbolTable } from '../../view/cluster/symbols.ts';
 import { figureBlock } from '../../view/diagram/figure.ts';
 import { drawTimeline, type OperationInterval } from '../../view/diagram/timeline.ts';
 import { rejectExtraArguments } from '../arguments.ts';
@@ -24,6 +25,22 @@ import { formatOperationLabel, formatOperationResult } from './operation-labels.
 
 type ExportFormat = '--json' | '--edn';
 
+const TIMELINE_SYMBOLS: readonly PictureSymbol[] = [
+  { symbol: '7 ana@c', meaning: 'command 7, from the client ana; the node is named if the client used one other than its own' },
+  { symbol: 'you', meaning: 'the client of the commands that name none' },
+  {
+    symbol: 'you#2',
+    meaning: 'the same client while an earlier operation is pending or has an unknown outcome, so that the two may overlap',
+  },
+  { symbol: 'W x=1', meaning: 'a write of 1 to the key x' },
+  { symbol: 'R x', meaning: 'a read of x; the value follows the outcome' },
+  { symbol: 'C x 1→2', meaning: 'a compare-and-set of x from 1 to 2' },
+  { symbol: 'D x', meaning: 'a delete of x' },
+  { symbol: '├──┤', meaning: 'an operation, from its call to its reply' },
+  { symbol: '├─╌╌▶', meaning: 'no reply, or an unknown outcome: solid while the client waited' },
+  { symbol: '░░░', meaning: 'how long a fault lasted' },
+];
+
 /**
  * Draws operations, their results and faults on a timeline. If the history is not linearizable,
  * marks the violating operation.
@@ -32,6 +49,7 @@ export const historyCommand: Command<ExportFormat | undefined> = {
   verb: 'history',
   usage: ['history', 'history --json', 'history --edn'],
   help: 'show client operations and faults on a timeline, or print the history as JSON or EDN for `cap-tutor check` and other checkers',
+  extraHelp: () => [symbolTable('Symbols on the timeline', TIMELINE_SYMBOLS)],
   example: 'history',
   group: 'look',
   changes: 'view',

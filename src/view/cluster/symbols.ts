@@ -35,8 +35,10 @@ export const PICTURE_SYMBOLS: readonly PictureSymbol[] = [
 
 const SYMBOL_WIDTH = 18;
 
-/** The table of symbols for a terminal. */
-export function legendBlock(): Block {
-  const lines = PICTURE_SYMBOLS.map(({ symbol, meaning }): Line => [styled(symbol.padEnd(SYMBOL_WIDTH), 'key'), meaning]);
-  return { kind: 'text', lines: [[styled('Symbols in the cluster view', 'strong')], ...lines], hangingIndent: SYMBOL_WIDTH };
+export function symbolTable(title: string, symbols: readonly PictureSymbol[]): Block {
+  const lines = symbols.map(({ symbol, meaning }): Line => [styled(symbol.padEnd(SYMBOL_WIDTH), 'key'), meaning]);
+  return { kind: 'text', lines: [[styled(title, 'strong')], ...lines], hangingIndent: SYMBOL_WIDTH };
 }
+
+/** The table of symbols for a terminal. */
+export const legendBlock = (): Block => symbolTable('Symbols in the cluster view', PICTURE_SYMBOLS);
