@@ -203,6 +203,15 @@ it('reads histories as they are saved and pasted', () => {
 });
 
 it.each([
+  '{“process”:0,“f”:“write”,“value”:1,“call”:1,“return”:?}',
+  '{"process":0,\u00a0"f":"write",\u200b"value":1,"call":1,"return":?}',
+  '{“process":0,"f":‘write’,"value":1,"call":1,"return":?}',
+  '{:process 0,\u00a0:type :invoke, :f :write,\ufeff:value [“é” 1)}',
+])('gives the column of an error as it was pasted: %s', (line) => {
+  expect(() => check(line)).toThrow(expect.objectContaining({ line: 1, column: line.search(/[?)]/) + 1 }));
+});
+
+it.each([
   ['write', 'read', '6', 'linearizable,sequential,causal,read-your-writes,regular,k-staleness,convergence'],
   ['add', 'read', '[6]', 'linearizable,set-full,convergence'],
   ['enqueue', 'dequeue', '6', 'linearizable'],

@@ -32,12 +32,13 @@ export function skipComment(cursor: ByteCursor): number {
  * ASCII of the same byte length. The contents of strings never change. Returns 1 if it replaced
  * something, 0 if not, or `NEED_INPUT`.
  */
-export function repairTypography({ data, at, end, isLastChunk }: ByteCursor): number {
+export function repairTypography(cursor: ByteCursor): number {
+  const { data, at, end, isLastChunk } = cursor;
   const width = data[at] < 0xe0 ? 2 : 3;
   if (at + width > end) return isLastChunk ? 0 : NEED_INPUT;
   const character = decoder.decode(data.subarray(at, at + width));
   if (INVISIBLE.test(character)) {
-    data.fill(SPACE, at, at + width);
+    cursor.overwrite(at, new Array<number>(width).fill(SPACE));
     return 1;
   }
   const closers = '“”„'.includes(character) ? '“”' : '‘’‚'.includes(character) ? '‘’' : undefined;
@@ -47,8 +48,8 @@ export function repairTypography({ data, at, end, isLastChunk }: ByteCursor): nu
     if (byte === 10) return 0;
     if (byte === 0x5c) to++;
     else if (byte === QUOTE || (byte === 0xe2 && to + 3 <= end && closers.includes(decodeUtf8(data.subarray(to, to + 3))))) {
-      data.set([SPACE, SPACE, QUOTE], at);
-      if (byte !== QUOTE) data.set([QUOTE, SPACE, SPACE], to);
+      cursor.overwrite(at, [SPACE, SPACE, QUOTE]);
+      if (byte !== QUOTE) cursor.overwrite(to, [QUOTE, SPACE, SPACE]);
       return 1;
     }
   }

@@ -29,6 +29,8 @@ export class ByteCursor {
   isLastChunk = false;
   problem: Problem | undefined;
   readonly file: string;
+  /** The bytes that `overwrite` replaced, so that errors can show the line as it was written. */
+  private overwritten: { readonly at: number; readonly bytes: Uint8Array }[] = [];
 
   constructor(file: string) {
     this.file = file;
@@ -49,8 +51,14 @@ export class ByteCursor {
     this.at -= from;
     this.lineStart -= from;
     this.end = size;
+    this.overwritten = this.overwritten.filter(({ at }) => at >= from).map(({ at, bytes }) => ({ at: at - from, bytes }));
     // A parser that peeks one byte past the end must not see stale data.
     if (size < this.data.length) this.data[size] = 0;
+  }
+
+  overwrite(at: number, bytes: readonly number[]): void {
+    this.overwritten.push({ at, bytes: this.data.slice(at, at + bytes.length) });
+    this.data.set(bytes, at);
   }
 
   newline(): void {
@@ -96,10 +104,10 @@ export class ByteCursor {
   private locate(from: number, to: number): { from: number; to: number; line: number; file: string } {
     const start = Math.max(0, this.lineStart);
     const before = this.lineStart < 0 ? -this.lineStart : 0;
-    const column = before + decodeUtf8(this.data.subarray(start, Math.min(from, this.end))).length;
+    const column = before + this.originalText(start, Math.min(from, this.end)).length;
     const found = this.data.subarray(0, this.end).indexOf(NEWLINE, from);
     const lineEnd = found < 0 ? this.end : found;
-    const width = Math.max(1, decodeUtf8(this.data.subarray(Math.min(from, this.end), Math.min(to, lineEnd))).length);
+    const width = Math.max(1, this.originalText(Math.min(from, this.end), Math.min(to, lineEnd)).length);
     return { from: column, to: column + width, line: this.line, file: this.file };
   }
 
@@ -109,7 +117,19 @@ export class ByteCursor {
     const found = this.data.subarray(0, this.end).indexOf(NEWLINE, start);
     const to = Math.min(found < 0 ? this.end : found, Math.max(at, start) + MAX_EXCERPT_BYTES);
     const padding = this.lineStart < 0 ? ' '.repeat(Math.min(-this.lineStart, 1 << 20)) : '';
-    return padding + decodeUtf8(this.data.subarray(start, to)).replace(/\r$/, '');
+    return padding + this.originalText(start, to).replace(/\r$/, '');
+  }
+
+  /** Decodes a range as it was before `overwrite`, without a character that `to` cuts in two. */
+  private originalText(from: number, to: number): string {
+    const copy = this.data.slice(from, to);
+    let length = copy.length;
+    for (const { at, bytes } of this.overwritten) {
+      if (at < from || at >= to) continue;
+      if (at + bytes.length <= to) copy.set(bytes, at - from);
+      else length = at - from;
+    }
+    return decodeUtf8(copy.subarray(0, length));
   }
 }
 
