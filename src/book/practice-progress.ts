@@ -1,5 +1,5 @@
 import type { Extensible } from './stored-json.ts';
-import { flatten, isIntegerInRange, isRecord, keepUnknown, mergeUnknown } from './stored-json.ts';
+import { flatten, isCount, isRecord, keepUnknown, mergeUnknown } from './stored-json.ts';
 
 /** The results of practice. Field names here and in `SkillRecord` are part of the file format. */
 export interface PracticeProgress extends Extensible {
@@ -42,8 +42,6 @@ export function parsePractice(value: unknown): PracticeProgress | undefined {
   }
   return { skills, unreadable, ...keepUnknown(rest) };
 }
-
-const isCount = (value: unknown): value is number => isIntegerInRange(value, 0, Number.MAX_SAFE_INTEGER);
 
 function parseSkillRecord(value: unknown): SkillRecord | undefined {
   if (!isRecord(value)) return undefined;

@@ -17,3 +17,5 @@ export const isRecord = (value: unknown): value is Readonly<Record<string, unkno
 
 export const isIntegerInRange = (value: unknown, min: number, max: number): value is number =>
   typeof value === 'number' && Number.isInteger(value) && value >= min && value <= max;
+
+export const isCount = (value: unknown): value is number => isIntegerInRange(value, 0, Number.MAX_SAFE_INTEGER);

@@ -1,7 +1,7 @@
 import { seedOf } from '../core/random.ts';
 import { sanitizeText } from './parse/fields.ts';
 import type { Extensible } from './stored-json.ts';
-import { isIntegerInRange, isRecord, keepUnknown, mergeUnknown } from './stored-json.ts';
+import { isCount, isRecord, keepUnknown, mergeUnknown } from './stored-json.ts';
 
 /** A written answer and its ticks. Field names are part of the file format. */
 export interface WrittenProgress extends Extensible {
@@ -60,8 +60,6 @@ export function mergeWritten(a: WrittenProgress, b: WrittenProgress): WrittenPro
   for (const [id, count] of Object.entries(b.points)) counts.set(id, Math.max(count, counts.get(id) ?? 0));
   return { answers, points: Object.fromEntries(counts), ...mergeUnknown(a, b) };
 }
-
-const isCount = (value: unknown): value is number => isIntegerInRange(value, 0, Number.MAX_SAFE_INTEGER);
 
 /** Skips damaged entries, so that they do not cost the reader the rest of the file. */
 export function parseWritten(value: unknown): WrittenProgress | undefined {

@@ -1,5 +1,5 @@
 import type { SourceSpan } from '../../core/problem.ts';
-import { YamlFieldReader } from '../parse/fields.ts';
+import type { MappingShape, YamlFieldReader } from '../parse/fields.ts';
 import type { YamlNode } from '../parse/yaml.ts';
 import type { Exercise } from '../types.ts';
 
@@ -43,6 +43,8 @@ export interface NearMissAnswer {
   readonly feedback: string;
 }
 
+const NEAR_MISS: MappingShape = { what: 'a near miss', keys: ['answer', 'feedback'], remedy: 'give it answer: and feedback:' };
+
 /**
  * Parses a `near:` list of likely wrong answers. `parseAnswer` parses each `answer:` value or
  * reports an error.
@@ -51,18 +53,14 @@ export function parseNearMissAnswers(
   fields: YamlFieldReader,
   parseAnswer: (answer: YamlNode, nearMissFields: YamlFieldReader) => NearMissAnswer['answer'] | undefined,
 ): readonly NearMissAnswer[] {
-  return fields.items('near').flatMap((item) => {
-    if (item.kind !== 'map')
-      return fields.reject('near', 'a near miss must be written as key: value', 'give it answer: and feedback:') ?? [];
-    const nearMissFields = new YamlFieldReader(item, 'a near miss', ['answer', 'feedback']);
+  return fields.mappings('near', NEAR_MISS, (nearMissFields) => {
     const value = nearMissFields.get('answer');
     const answer =
       value === undefined
         ? nearMissFields.reject('answer', 'a near miss needs answer:', 'give the wrong answer that it matches')
         : parseAnswer(value, nearMissFields);
     const feedback = nearMissFields.text('feedback', 'If one node fails, every write fails.');
-    fields.problems.push(...nearMissFields.problems);
-    return answer === undefined || feedback === undefined ? [] : [{ answer, feedback }];
+    return answer === undefined || feedback === undefined ? undefined : { answer, feedback };
   });
 }
 

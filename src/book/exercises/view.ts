@@ -1,6 +1,7 @@
 import type { Problem } from '../../core/problem.ts';
 import type { ExerciseVerb } from '../../lang/book-commands.ts';
 import type { Block, Line, StyledSpan } from '../../view/block.ts';
+import { styled } from '../../view/block.ts';
 
 /** What an exercise shows in one state, in terms that any front end can draw. */
 export interface ExerciseView {
@@ -96,6 +97,17 @@ export const HELP_ACTIONS: readonly ViewAction[] = [
 export function statusMark(held: boolean | undefined, isChecking: boolean = false): StyledSpan {
   if (held === undefined) return { text: isChecking ? '… ' : '· ', style: 'dim' };
   return held ? { text: '✓ ', style: 'ok' } : { text: '✗ ', style: 'lost' };
+}
+
+/** States the reader's answer and the correct one. `given` is undefined if the question was passed. */
+export function describeVerdict(given: string | undefined, correct: string, isCorrect: boolean): readonly Line[] {
+  const answer: Line = ['Correct answer: ', styled(correct, 'strong')];
+  if (given === undefined) return [answer];
+  if (isCorrect) return [[styled('✓ Correct: ', 'ok'), styled(given, 'strong')]];
+  return [
+    [styled('✗ Your answer: ', 'lost'), given],
+    ['  ', ...answer],
+  ];
 }
 
 /** A text part, or nothing if there is no text. */

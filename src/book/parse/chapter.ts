@@ -7,7 +7,7 @@ import { wholeLineSpan } from '../markdown/source-runs.ts';
 import type { ChapterParseResult, Section } from '../types.ts';
 import { sanitizeText, YamlFieldReader } from './fields.ts';
 import { buildSections, scanForTerms } from './sections.ts';
-import { parseYaml } from './yaml.ts';
+import { parseYamlMap } from './yaml.ts';
 
 const FRONT_MATTER_KEYS = ['title', 'slug', 'minutes', 'summary', 'promises'];
 const CHAPTER_FILE_NAME = /^(?:.*[\\/])?(\d{1,4})-[^\\/]*\.md$/i;
@@ -145,14 +145,8 @@ function parseFrontMatter(lines: readonly string[], optional: boolean): FrontMat
       problems: [new Problem('the front matter is never closed', 'end it with a --- line', { from: 0, to: 3, line: 1 })],
       lineCount: 1,
     };
-  const yaml = parseYaml(lines.slice(1, end).join('\n'), 2);
+  const yaml = parseYamlMap(lines.slice(1, end), 2, 'the front matter', 'for example title: The CAP theorem');
   if (isProblem(yaml)) return { problems: [yaml], lineCount: end + 1 };
-  if (yaml.kind !== 'map') {
-    return {
-      problems: [new Problem('the front matter must be written as key: value', 'for example title: The CAP theorem', yaml.at)],
-      lineCount: end + 1,
-    };
-  }
   // A lesson may carry keys for other tools, such as `author:`.
   const entries = yaml.entries.filter(({ key }) => !optional || FRONT_MATTER_KEYS.includes(key.text));
   const fields = new YamlFieldReader({ ...yaml, entries }, 'the front matter', FRONT_MATTER_KEYS);

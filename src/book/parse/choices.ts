@@ -3,18 +3,21 @@ import { clipInput } from '../../core/text.ts';
 import { formatValue } from '../../lang/format.ts';
 import { quote } from '../../lang/quoted-strings.ts';
 import type { AnswerChoice, CommandLine, Prediction } from '../types.ts';
-import { parseCommandLine, toFilePosition, YamlFieldReader } from './fields.ts';
-import { parseYaml, type YamlNode } from './yaml.ts';
+import { type MappingShape, parseCommandLine, toFilePosition, YamlFieldReader } from './fields.ts';
+import { parseYamlMap } from './yaml.ts';
 
-const CHOICE_KEYS = ['text', 'value', 'outcome', 'error', 'expect', 'feedback'];
+const CHOICE: MappingShape = {
+  what: 'a choice',
+  keys: ['text', 'value', 'outcome', 'error', 'expect', 'feedback'],
+  remedy: 'for example - value: apple',
+};
 const OUTCOMES = ['ok', 'fail', 'unknown'];
 
 /** Parses the body of a `guess` fence that opens on `line`. */
 export function parsePrediction(body: readonly string[], line: number): Prediction | readonly Problem[] {
   const at: SourceSpan = { from: 0, to: 3, line };
-  const yaml = parseYaml(body.join('\n'), line + 1);
+  const yaml = parseYamlMap(body, line + 1, 'a guess', 'begin with ask:');
   if (isProblem(yaml)) return [yaml];
-  if (yaml.kind !== 'map') return [new Problem('a guess must be written as key: value', 'begin with ask:', yaml.at)];
   const fields = new YamlFieldReader(yaml, 'a guess', ['ask', 'choices', 'scored']);
   const ask = fields.text('ask', 'What does c tell Ben?');
   const choices = parseChoices(fields);
@@ -25,31 +28,24 @@ export function parsePrediction(body: readonly string[], line: number): Predicti
 /** Parses `choices:`. The limit is nine because the reader answers with one digit. */
 export function parseChoices(fields: YamlFieldReader, acceptsRules: boolean = false): readonly AnswerChoice[] {
   const items = fields.items('choices');
-  const choices = items.flatMap((item) => parseChoice(item, fields, acceptsRules ? [...CHOICE_KEYS, 'rule'] : CHOICE_KEYS));
+  const choices = fields.mappings('choices', acceptsRules ? { ...CHOICE, keys: [...CHOICE.keys, 'rule'] } : CHOICE, parseChoice);
   if (items.length < 2) fields.reject('choices', 'there are too few choices', 'give at least two choices');
   if (items.length > 9) fields.reject('choices', 'there are more than nine choices', 'remove some: readers answer with a single digit');
   return choices;
 }
 
-function parseChoice(item: YamlNode, parent: YamlFieldReader, keys: readonly string[]): readonly AnswerChoice[] {
-  if (item.kind !== 'map') {
-    parent.problems.push(new Problem('a choice must be written as key: value', 'for example - value: apple', item.at));
-    return [];
-  }
-  const fields = new YamlFieldReader(item, 'a choice', keys);
+function parseChoice(fields: YamlFieldReader): AnswerChoice | undefined {
   const expects = [...expandShorthands(fields), ...parseExpectations(fields, 'expect')];
   if (expects.length === 0 && fields.problems.length === 0) {
     const what = 'a choice needs a condition that makes it correct';
-    fields.problems.push(new Problem(what, 'add value:, outcome:, error: or expect:', item.at));
+    fields.problems.push(new Problem(what, 'add value:, outcome:, error: or expect:', fields.at));
   }
   const text = fields.optional('text') ?? fields.optional('value') ?? fields.optional('outcome') ?? fields.optional('error');
   if (text === undefined) fields.text('text', 'the old value');
   const feedback = fields.optional('feedback');
   const rule = fields.optional('rule');
-  parent.problems.push(...fields.problems);
-  return text === undefined
-    ? []
-    : [{ text, expects, ...(feedback === undefined ? {} : { feedback }), ...(rule === undefined ? {} : { rule }) }];
+  if (text === undefined) return undefined;
+  return { text, expects, ...(feedback === undefined ? {} : { feedback }), ...(rule === undefined ? {} : { rule }) };
 }
 
 /**

@@ -4,7 +4,7 @@ import { clipInput } from '../../core/text.ts';
 import type { ExerciseParser } from '../exercises/kind.ts';
 import { EXERCISE_KINDS } from '../exercises/registry.ts';
 import type { Exercise } from '../types.ts';
-import { parseYaml, type YamlMap } from './yaml.ts';
+import { parseYamlMap, type YamlMap } from './yaml.ts';
 
 const PARSERS: ReadonlyMap<string, ExerciseParser<Exercise>> = new Map(EXERCISE_KINDS.flatMap(({ parsers }) => Object.entries(parsers)));
 
@@ -14,9 +14,8 @@ const PARSERS: ReadonlyMap<string, ExerciseParser<Exercise>> = new Map(EXERCISE_
  */
 export function parseExercise(body: readonly string[], line: number): Exercise | readonly Problem[] {
   const at: SourceSpan = { from: 0, to: 3, line };
-  const yaml = parseYaml(body.join('\n'), line + 1);
+  const yaml = parseYamlMap(body, line + 1, 'an exercise', 'begin with kind: predict');
   if (isProblem(yaml)) return [yaml];
-  if (yaml.kind !== 'map') return [new Problem('an exercise must be written as key: value', 'begin with kind: predict', yaml.at)];
   const parse = findParser(yaml, at);
   return isProblem(parse) ? [parse] : parse(yaml, at);
 }

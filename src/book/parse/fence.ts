@@ -1,6 +1,7 @@
 import { pushAll } from '../../core/arrays.ts';
 import { isProblem, Problem, type SourceSpan } from '../../core/problem.ts';
 import { clipInput } from '../../core/text.ts';
+import { visibleCommandsOf } from '../command-lines.ts';
 import { parseTimeline } from '../exercises/timeline/parse.ts';
 import { type CodeFence, isCommandFence, isTranscriptFence, PLAY_OPTION } from '../markdown/document.ts';
 import { parseTranscriptFence } from '../transcripts/transcript.ts';
@@ -48,7 +49,7 @@ function parsePlayOption(info: string, lines: readonly CommandLine[], at: Source
   if (option === null) return undefined;
   const [, wanted] = option;
   if (wanted === undefined) return 'last';
-  const verbs = lines.flatMap(({ statements }) => statements.map(({ verb }) => verb)).filter((verb) => verb !== 'expect');
+  const verbs = visibleCommandsOf(lines).map(({ verb }) => verb);
   const index = verbs.findLastIndex((verb, i) => verb === wanted || String(i + 1) === wanted);
   const remedy = 'name a verb, as in play=wait, or count the commands from 1 without expects, as in play=3';
   return index < 0 ? new Problem(`this block has no command ${clipInput(wanted)} to play`, remedy, at) : index;

@@ -49,6 +49,13 @@ export function sanitizeText(text: string): string {
   return text.replaceAll('\t', '    ').split('\n').map(sanitizeForTerminal).join('\n');
 }
 
+/** Describes the items of a list. `what` reads like `a choice`, and `remedy` shows how to write one. */
+export interface MappingShape {
+  readonly what: string;
+  readonly keys: readonly string[];
+  readonly remedy: string;
+}
+
 /**
  * Reads typed values from a YAML mapping and collects errors, so an author sees them all at once. A
  * missing or invalid value records a problem and returns `undefined`.
@@ -134,6 +141,20 @@ export class YamlFieldReader {
     const value = this.get(key);
     if (value === undefined || (value.kind === 'text' && value.text.trim() === '')) return [];
     return value.kind === 'list' ? value.items : [value];
+  }
+
+  /** Reads a list of mappings with `parse`, and collects their errors. */
+  mappings<T>(key: string, shape: MappingShape, parse: (fields: YamlFieldReader) => T | undefined): readonly T[] {
+    return this.items(key).flatMap((item) => {
+      if (item.kind !== 'map') {
+        this.problems.push(new Problem(`${shape.what} must be written as key: value`, shape.remedy, item.at));
+        return [];
+      }
+      const fields = new YamlFieldReader(item, shape.what, shape.keys);
+      const parsed = parse(fields);
+      this.problems.push(...fields.problems);
+      return parsed === undefined ? [] : [parsed];
+    });
   }
 
   commands(key: string): readonly CommandLine[] {

@@ -1,5 +1,6 @@
 import { pushAll } from '../../core/arrays.ts';
 import { isProblem, Problem, type SourceSpan } from '../../core/problem.ts';
+import { runLinesOf, statementsOf } from '../command-lines.ts';
 import { EXERCISE_KINDS } from '../exercises/registry.ts';
 import type { CodeFence, MarkdownDocument, ProseSegment, SceneHeading, Segment } from '../markdown/document.ts';
 import { parseTitle, titleOf } from '../markdown/fragment.ts';
@@ -271,7 +272,7 @@ class SectionBuilder {
       this.pendingPrediction = undefined;
     }
     const { level, blocks } = this.section;
-    const [first] = blocks.flatMap((block) => (block.kind === 'run' ? block.lines.flatMap(({ statements }) => statements) : []));
+    const [first] = statementsOf(runLinesOf(blocks));
     // In a lesson, a section without commands passes the cluster on to the next one.
     const continues =
       this.sections.length > 0 && !this.hasOwnSession && (first === undefined ? this.options.lenient : first.verb !== 'use');

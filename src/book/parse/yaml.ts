@@ -65,6 +65,12 @@ export function parseYaml(source: string, firstLine: number): YamlNode | Problem
   }
 }
 
+/** Like `parseYaml`, for a mapping. `what` names it in the error, as in `a guess`. */
+export function parseYamlMap(lines: readonly string[], firstLine: number, what: string, remedy: string): YamlMap | Problem {
+  const yaml = parseYaml(lines.join('\n'), firstLine);
+  return isProblem(yaml) || yaml.kind === 'map' ? yaml : new Problem(`${what} must be written as key: value`, remedy, yaml.at);
+}
+
 class LineTable {
   private readonly starts: number[] = [0];
   private readonly firstLine: number;

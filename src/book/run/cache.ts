@@ -1,4 +1,4 @@
-import type { SessionFactory } from '../types.ts';
+import type { SessionFactory, Task } from '../types.ts';
 
 /**
  * Caches simulation results, which are deterministic. Each session factory has its own entries
@@ -11,5 +11,12 @@ export class RunCache<K, V> {
     const entries = this.byFactory.get(open) ?? new Map<K, V>();
     this.byFactory.set(open, entries);
     return entries;
+  }
+
+  /** Returns the cached result, or else runs `simulate` and stores its result. */
+  *getOrRun(open: SessionFactory, key: K, simulate: () => Task<V>): Task<V> {
+    const result = this.forFactory(open).get(key) ?? (yield* simulate());
+    this.forFactory(open).set(key, result);
+    return result;
   }
 }

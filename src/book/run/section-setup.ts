@@ -1,4 +1,5 @@
 import { type LinkedList, linkedListToArray } from '../../core/linked-list.ts';
+import { runLinesOf } from '../command-lines.ts';
 import type { Chapter, CommandLine, RunBlock, Section, SessionFactory } from '../types.ts';
 import { RunCache } from './cache.ts';
 
@@ -9,7 +10,7 @@ export function inheritedCommandLists({ sections }: Pick<Chapter, 'sections'>): 
   for (const section of sections) {
     if (!section.continues) previous = undefined;
     lists.set(section, previous);
-    for (const { lines } of runBlocksOf(section)) for (const item of lines) previous = { item, previous };
+    for (const item of runLinesOf(section.blocks)) previous = { item, previous };
   }
   return lists;
 }

@@ -3,7 +3,7 @@ import { Problem } from '../../core/problem.ts';
 import { runToCompletion } from '../../core/run-to-completion.ts';
 import { runStatement } from '../../session/run-statement.ts';
 import type { CommandReply, SessionApi } from '../../session/types.ts';
-import type { CommandLine, ExpectationResult, StatementResult, Task } from '../types.ts';
+import type { AnswerChoice, CommandLine, ExpectationResult, StatementResult, Task } from '../types.ts';
 
 // The reader layer runs commands only through this module.
 export { runStatement };
@@ -64,6 +64,18 @@ function toExpectationResult(result: StatementResult): ExpectationResult {
 
 export const allExpectationsHold = (results: readonly ExpectationResult[]): boolean =>
   results.length > 0 && results.every(({ held }) => held);
+
+/** The results of each choice's expectations. They take command numbers, so they run on a copy. */
+export function* checkChoices(session: SessionApi, choices: readonly AnswerChoice[]): Task<readonly (readonly ExpectationResult[])[]> {
+  const fork = session.fork();
+  const results: (readonly ExpectationResult[])[] = [];
+  for (const { expects } of choices) results.push(yield* checkExpectations(fork, expects));
+  return results;
+}
+
+/** The indexes of the choices whose expectations all held. A valid question has exactly one. */
+export const correctChoicesOf = (results: readonly (readonly ExpectationResult[])[]): readonly number[] =>
+  results.flatMap((result, i) => (allExpectationsHold(result) ? [i] : []));
 
 /** Runs the lines, and reports each rejected command and each `expect` that does not hold. */
 export const findRunProblems = (session: SessionApi, lines: readonly CommandLine[]): readonly Problem[] =>

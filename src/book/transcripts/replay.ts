@@ -9,7 +9,7 @@ import type { Chapter, SessionFactory } from '../types.ts';
 import { parseTranscript, rewriteTranscript, type TranscriptStep } from './transcript.ts';
 
 /** Transcripts are recorded at 80 columns, in Unicode and without colour. */
-export const TRANSCRIPT_RENDER_OPTIONS: RenderOptions = { width: 80, colour: false, ascii: false };
+const TRANSCRIPT_RENDER_OPTIONS: RenderOptions = { width: 80, colour: false, ascii: false };
 
 /** The lines that a transcript records for one reply to the command line `source`. */
 export function renderTranscriptReply({ blocks, problem }: Pick<CommandReply, 'blocks' | 'problem'>, source: string): readonly string[] {

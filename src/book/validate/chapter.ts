@@ -2,11 +2,12 @@ import { isProblem, Problem, type SourceSpan } from '../../core/problem.ts';
 import { runToCompletion } from '../../core/run-to-completion.ts';
 import type { SessionApi } from '../../session/types.ts';
 import { claimedBlock, expandBackground } from '../background.ts';
+import { hasExpectation } from '../command-lines.ts';
 import { kindOf } from '../exercises/registry.ts';
 import { playBlockCommand } from '../run/play.ts';
 import { chapterSessionFactory } from '../run/section-setup.ts';
-import { checkExpectations, findRunProblems, runLines, statementProblems } from '../run/statements.ts';
-import type { Chapter, CommandLine, PageBlock, RunBlock, Section, SessionFactory } from '../types.ts';
+import { checkChoices, findRunProblems, runLines, statementProblems } from '../run/statements.ts';
+import type { Chapter, PageBlock, RunBlock, Section, SessionFactory } from '../types.ts';
 import { validateChoices } from './choices.ts';
 
 /**
@@ -80,7 +81,7 @@ function validateCommands({ lines, play, at }: RunBlock, session: SessionApi): r
  */
 function validatePrediction({ prediction, name }: RunBlock, session: SessionApi, strict: boolean): readonly Problem[] {
   if (prediction === undefined) return [];
-  const results = prediction.choices.map(({ expects }) => runToCompletion(checkExpectations(session.fork(), expects)));
+  const results = runToCompletion(checkChoices(session, prediction.choices));
   const errors = validateChoices(prediction.choices, results, strict);
   const unnamed = name === undefined ? ['its block has no name, so the answer cannot be saved: write cap name=…'] : [];
   return [...unnamed, ...errors].map((error) => toProblem(error, `the guess "${prediction.ask}"`, prediction.at));
@@ -107,9 +108,9 @@ const validateClaims = (section: Section): readonly Problem[] =>
 export function hasAssertion(block: PageBlock | undefined): boolean {
   switch (block?.kind) {
     case 'run':
-      return block.lines.some(hasExpect);
+      return hasExpectation(block.lines);
     case 'comparison':
-      return block.scenarios.some(({ lines }) => lines.some(hasExpect));
+      return block.scenarios.some(({ lines }) => hasExpectation(lines));
     case 'timeline':
     case 'exercise':
       return kindOf(block.exercise).hasAssertion(block.exercise);
@@ -117,5 +118,3 @@ export function hasAssertion(block: PageBlock | undefined): boolean {
       return false;
   }
 }
-
-const hasExpect = ({ statements }: CommandLine): boolean => statements.some(({ verb }) => verb === 'expect');

@@ -1,5 +1,5 @@
 import type { Problem } from '../../core/problem.ts';
-import { allExpectationsHold, describeRejection } from '../run/statements.ts';
+import { correctChoicesOf, describeRejection } from '../run/statements.ts';
 import type { AnswerChoice, ExpectationResult } from '../types.ts';
 
 /** Exactly one choice must be correct. If `strict`, it needs a rule or the others feedback. */
@@ -10,7 +10,7 @@ export function validateChoices(
 ): readonly (string | Problem)[] {
   const rejected = results.flat().find((result) => result.problem !== undefined);
   if (rejected !== undefined) return describeRejection(rejected.text, rejected.problem);
-  const correct = results.flatMap((result, i) => (allExpectationsHold(result) ? [i] : []));
+  const correct = correctChoicesOf(results);
   const needsFeedback = strict && !correct.some((i) => choices[i]?.rule !== undefined);
   const withoutFeedback = choices.filter((choice, i) => needsFeedback && !correct.includes(i) && choice.feedback === undefined);
   const errors = withoutFeedback.map(({ text }) => `the wrong choice "${text}" has no feedback`);

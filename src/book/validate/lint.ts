@@ -1,6 +1,7 @@
 import { isProblem, Problem, type SourceSpan } from '../../core/problem.ts';
 import { splitIntoCells, textWidth } from '../../view/text-width.ts';
 import { expandBackground } from '../background.ts';
+import { visibleCommandsOf } from '../command-lines.ts';
 import { isCommandFence, isTranscriptFence, MarkdownDocument, type Segment } from '../markdown/document.ts';
 import { descendantsOf } from '../markdown/model.ts';
 import { estimateReadingMinutes } from '../parse/reading-time.ts';
@@ -53,14 +54,7 @@ function lintWideEmoji(line: string, locate: () => SourceSpan): readonly Problem
 /** Checks that each number marker refers to an existing command of a named block. */
 export function lintMeasuredNumbers({ sections, file }: Chapter, lines: readonly string[]): readonly Problem[] {
   const runs = sections.flatMap(({ blocks }) => expandBackground(blocks).flatMap((block) => (block.kind === 'run' ? [block] : [])));
-  const known = new Set(
-    runs.flatMap((run) =>
-      run.lines
-        .flatMap(({ statements }) => statements)
-        .filter(({ verb }) => verb !== 'expect')
-        .map((_, i) => `${run.name} ${i + 1}`),
-    ),
-  );
+  const known = new Set(runs.flatMap((run) => visibleCommandsOf(run.lines).map((_, i) => `${run.name} ${i + 1}`)));
   return lines.flatMap((line, i) => {
     const at = { from: 0, to: Math.max(1, line.length), line: i + 1, file };
     const { references, hasStrayMarker } = findNumberMarkers(line);

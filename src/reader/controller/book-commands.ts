@@ -1,5 +1,7 @@
+import { startsCluster, visibleCommandsOf } from '../../book/command-lines.ts';
 import { definitionsAskedFor } from '../../commands/prompt/interpret.ts';
 import { isProblem } from '../../core/problem.ts';
+import { assertDefined } from '../../core/unreachable.ts';
 import { type ExerciseVerb, parseBookCommand } from '../../lang/book-commands.ts';
 import { normalizeTypedCommand } from '../format/command-line.ts';
 import { bookGlossary } from '../reference/glossary.ts';
@@ -184,23 +186,16 @@ function queueCommand(state: BookState, exercisePart: ExercisePart | undefined, 
 }
 
 function matchesRunCommands({ lines }: RunPart, line: string): boolean {
-  const commands = lines.flatMap(({ statements }) => statements).filter(({ verb }) => verb !== 'expect');
-  return (
-    commands
-      .map(({ text }) => text)
-      .join(';')
-      .replaceAll(' ', '') === line.replaceAll(' ', '')
-  );
+  const commands = visibleCommandsOf(lines).map(({ text }) => text);
+  return commands.join(';').replaceAll(' ', '') === line.replaceAll(' ', '');
 }
 
 /** A new sandbox starts from the cluster state shown in the header. */
 function currentSandboxOrigin({ reading }: BookState): SandboxOrigin {
-  const scene = reading.scenes[reading.scene];
-  if (scene === undefined) throw new Error('invariant violated: the reader is in a scene');
+  const scene = assertDefined(reading.scenes[reading.scene], 'the reader is in a scene');
   const { run, steps } = lastVisibleStep(reading);
   // A command typed before the scene's `use` has run gets that system instead of the default one.
   const next = steps === 0 ? currentInteractivePart(reading) : undefined;
-  if (next?.kind === 'run' && next.setup.length === 0 && next.lines.flatMap(({ statements }) => statements)[0]?.verb === 'use')
-    return { kind: 'sandbox', scene, run: next, steps: 1 };
+  if (next?.kind === 'run' && next.setup.length === 0 && startsCluster(next.lines)) return { kind: 'sandbox', scene, run: next, steps: 1 };
   return { kind: 'sandbox', scene, run, steps };
 }

@@ -5,6 +5,7 @@ import type { Bookmark, ExerciseProgress, ReaderProgress } from '../../book/prog
 import type { Chapter } from '../../book/types.ts';
 import type { ReferenceRequest } from '../../commands/prompt/interpret.ts';
 import type { Problem } from '../../core/problem.ts';
+import { assertDefined } from '../../core/unreachable.ts';
 import type { ExerciseVerb } from '../../lang/book-commands.ts';
 import type { JobProgress } from '../../session/types.ts';
 import type { Block } from '../../view/block.ts';
@@ -335,11 +336,8 @@ export function createInitialState({ notes, now = { day: 0, ms: 0 }, ...rest }: 
   };
 }
 
-export function currentChapter(state: BookState): Chapter {
-  const chapter = state.chapters[state.chapter];
-  if (chapter === undefined) throw new Error('invariant violated: one chapter of the book is open');
-  return chapter;
-}
+export const currentChapter = ({ chapters, chapter }: BookState): Chapter =>
+  assertDefined(chapters[chapter], 'one chapter of the book is open');
 
 /** A reference page that is made of the chapters' text. */
 export interface ProsePage {

@@ -4,11 +4,10 @@ import { type Definitions, definitionsAskedFor, type ReferenceRequest, renderDef
 import { isProblem } from '../../core/problem.ts';
 import { clipInput } from '../../core/text.ts';
 import type { GlossaryEntry } from '../../glossary/entry.ts';
-import { builtInEntries } from '../../glossary/glossary.ts';
 import { type Block, styled, textBlock } from '../../view/block.ts';
 import { describeProgress } from '../progress/overview.ts';
 import { buildCheatSheet, listSources } from '../reference/back-matter.ts';
-import { bookGlossary, isBuiltInChapter } from '../reference/glossary.ts';
+import { bookGlossary, isTaughtIn } from '../reference/glossary.ts';
 import { searchBook } from '../reference/search.ts';
 import type { BookState, ProsePage } from './book-state.ts';
 import { currentChapter } from './book-state.ts';
@@ -21,7 +20,7 @@ const showPage = (state: BookState, content: ProsePage | readonly Block[]): Book
 });
 
 function showDefinitions(state: BookState, definitions: Definitions): BookState {
-  const isInThisBook = state.chapters.some(isBuiltInChapter) || definitions.entries.every((entry) => !builtInEntries().includes(entry));
+  const isInThisBook = definitions.entries.every((entry) => isTaughtIn(state.chapters, entry));
   return showPage(state, renderDefinitions(definitions, isInThisBook ? 'learn' : undefined));
 }
 

@@ -37,7 +37,7 @@ export const isLastStep = ({ play, step }: PlayerState): boolean => step === pla
 export const travelProgress = ({ elapsedMs }: PlayerState): number => Math.min(1, elapsedMs / TRAVEL_MS);
 
 /** True if a tick would change the player. */
-export const isPlayerMoving = (player: PlayerState): boolean => player.isPlaying || travelProgress(player) < 1;
+const isPlayerMoving = (player: PlayerState): boolean => player.isPlaying || travelProgress(player) < 1;
 
 /** Returns undefined if the action closes the player. */
 export function reducePlayer(player: PlayerState, action: PlayerAction): PlayerState | undefined {

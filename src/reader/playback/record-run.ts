@@ -1,6 +1,7 @@
 import { playBlockCommand } from '../../book/run/play.ts';
-import { allExpectationsHold, checkExpectations, endsSlice } from '../../book/run/statements.ts';
+import { checkChoices, correctChoicesOf, endsSlice } from '../../book/run/statements.ts';
 import type { Task } from '../../book/types.ts';
+import { partitionPoint } from '../../core/order.ts';
 import { isProblem, type Problem } from '../../core/problem.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Statement } from '../../lang/statement.ts';
@@ -83,16 +84,9 @@ export interface RunRecording extends QuestionScope {
   readonly play?: Play;
 }
 
-/** The number of steps on the lines before `line`, found by binary search. */
-export function countStepsBefore({ steps }: RunRecording, line: number): number {
-  let [low, high] = [0, steps.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((steps[middle]?.line ?? line) < line) low = middle + 1;
-    else high = middle;
-  }
-  return low;
-}
+/** The number of steps on the lines before `line`. */
+export const countStepsBefore = ({ steps }: RunRecording, line: number): number =>
+  partitionPoint(0, steps.length, (i) => (steps[i]?.line ?? line) < line);
 
 /**
  * Simulates a scripted example and records each step. `continues` is true if the session holds the
@@ -129,9 +123,7 @@ export function* recordRun(session: SessionApi, run: RunPart, continues: boolean
       });
     }
   }
-  const correctChoices: number[] = [];
-  for (const [i, { expects }] of (run.prediction?.choices ?? []).entries())
-    if (allExpectationsHold(yield* checkExpectations(session.fork(), expects))) correctChoices.push(i);
+  const correctChoices = run.prediction === undefined ? [] : correctChoicesOf(yield* checkChoices(session, run.prediction.choices));
   const play = run.play === undefined ? undefined : yield* playBlockCommand(session, steps, run.play);
   return {
     ...start,

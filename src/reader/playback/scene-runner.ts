@@ -1,6 +1,7 @@
 import { runLines } from '../../book/run/statements.ts';
 import type { CommandLine, SessionFactory, Task } from '../../book/types.ts';
 import { linkedListToArray } from '../../core/linked-list.ts';
+import { assertDefined } from '../../core/unreachable.ts';
 import type { SessionApi } from '../../session/types.ts';
 import type { PagePart, RunPart, Scene } from '../state/page-parts.ts';
 import { type RunRecording, recordRun } from './record-run.ts';
@@ -42,8 +43,7 @@ export class SceneRunner {
       this.session ??= this.takeOverSession() ?? (yield* this.sessionAfter(linkedListToArray(this.scene.setup)));
       this.recordings.set(sharedRun, yield* recordRun(this.session, sharedRun, continues));
     }
-    const recording = this.recordings.get(run);
-    if (recording === undefined) throw new Error('invariant violated: a scene plays its own runs');
+    const recording = assertDefined(this.recordings.get(run), 'a scene plays its own runs');
     if (run === this.scene.parts.findLast(isSharedRun)) this.handOverSession(run);
     return recording;
   }

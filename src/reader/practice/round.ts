@@ -12,7 +12,7 @@ import { describeDueDate, recordOf } from './schedule.ts';
 import type { Skill } from './skills.ts';
 import { drawQuestion, findSkills, teachingSection } from './skills.ts';
 
-export const ROUND_LENGTH = 10;
+const ROUND_LENGTH = 10;
 
 export interface RoundOptions {
   readonly topic: string;

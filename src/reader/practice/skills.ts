@@ -8,12 +8,12 @@ import { shippedData } from '../../core/shipped-data.ts';
 import { didYouMean, isMisspelling } from '../../core/suggest.ts';
 import { clipInput } from '../../core/text.ts';
 import { assertDefined } from '../../core/unreachable.ts';
-import { builtInEntries, termAndAliases } from '../../glossary/glossary.ts';
+import { termAndAliases } from '../../glossary/glossary.ts';
 import { stemWords } from '../../glossary/stemming.ts';
 import type { BookLocation } from '../controller/locations.ts';
 import { findLocation } from '../controller/locations.ts';
 import { contentSectionsOf } from '../reference/back-matter.ts';
-import { bookGlossary, isBuiltInChapter } from '../reference/glossary.ts';
+import { bookGlossary, isBuiltInChapter, isTaughtIn } from '../reference/glossary.ts';
 
 /** Something to practise: a source of questions, and the section that teaches it. */
 export interface Skill {
@@ -161,9 +161,7 @@ function skillsOfTerm(chapters: readonly Chapter[], name: string): readonly Skil
   const entry = bookGlossary(chapters).lookUp(name);
   const phrases = [name, ...(entry === undefined ? [] : termAndAliases(entry))].map(stemWords).filter((stems) => stems.join('').length > 2);
   const named = listSkills(chapters).filter((skill) => phrases.some((stems) => stems.every((stem) => stemsOf(skill).includes(stem))));
-  // The sections of the written glossary are those of the built-in book.
-  const isDefinedHere = entry !== undefined && (chapters.some(isBuiltInChapter) || !builtInEntries().includes(entry));
-  const nearby = isDefinedHere ? skillsOfPlace(chapters, entry.section) : [];
+  const nearby = entry !== undefined && isTaughtIn(chapters, entry) ? skillsOfPlace(chapters, entry.section) : [];
   const inSection = nearby.filter((skill) => teachingSection(chapters, skill).number === entry?.section);
   return named.length + inSection.length > 0 ? [...new Set([...named, ...inSection])] : nearby;
 }

@@ -1,3 +1,4 @@
+import { statementsOf } from '../../book/command-lines.ts';
 import type { Bookmark, ChoiceId, ExerciseProgress } from '../../book/progress.ts';
 import type { AnswerChoice } from '../../book/types.ts';
 import { isInteractivePart, type PagePart, type Scene } from '../state/page-parts.ts';
@@ -59,7 +60,9 @@ export function relocateBookmark(bookmark: Bookmark, scenes: readonly Scene[]): 
 
 export const choiceId = ({ text, expects }: AnswerChoice): ChoiceId => ({
   text,
-  expect: expects.flatMap(({ statements }) => statements.map((statement) => statement.text.replace(/^expect\s+/, ''))).join('; '),
+  expect: statementsOf(expects)
+    .map((statement) => statement.text.replace(/^expect\s+/, ''))
+    .join('; '),
 });
 
 /** The current index of a recorded answer, or undefined if the question no longer offers it. */

@@ -1,5 +1,6 @@
 import { isScored, progressKeysOf } from '../../book/exercises/progress-keys.ts';
 import { kindOf } from '../../book/exercises/registry.ts';
+import { escapeMarkdown } from '../../book/exercises/substitution.ts';
 import { type ChapterProgress, chapterProgress, EMPTY_EXERCISE_PROGRESS, type ReaderProgress } from '../../book/progress.ts';
 import type { Chapter, Section } from '../../book/types.ts';
 import { formatCount, joinWithAnd } from '../../core/text.ts';
@@ -65,9 +66,6 @@ export function formatChapterScore(chapter: Chapter, progress: ReaderProgress, r
   ].flatMap((line) => (line === false ? [] : [`- ${line}`]));
   return lines.length === 0 ? '' : `**Your results in chapter ${chapter.number}:**\n\n${lines.join('\n')}`;
 }
-
-/** A title is plain text. */
-const escapeMarkdown = (text: string): string => text.replace(/[\\`*_~[\]<&$]/g, '\\$&');
 
 /** Counts the questions and exercises in `sections`. Missed and skipped ones count as done. */
 export function countTasks(

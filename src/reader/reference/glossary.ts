@@ -10,6 +10,10 @@ const glossaries = new WeakMap<readonly Chapter[], Glossary>();
 /** True for the chapters that the written glossary's section numbers refer to. */
 export const isBuiltInChapter = ({ slug }: Chapter): boolean => releasedLayoutOf(slug) !== undefined;
 
+/** False for an entry of the written glossary in another book, which lacks the entry's section. */
+export const isTaughtIn = (chapters: readonly Chapter[], entry: GlossaryEntry): boolean =>
+  chapters.some(isBuiltInChapter) || !builtInEntries().includes(entry);
+
 /** The written glossary, plus the terms that third-party chapters mark with `<!-- word -->`. */
 export function bookGlossary(chapters: readonly Chapter[]): Glossary {
   const cached = glossaries.get(chapters);

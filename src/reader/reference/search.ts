@@ -1,3 +1,4 @@
+import { visibleCommandsOf } from '../../book/command-lines.ts';
 import { parseFragment } from '../../book/markdown/fragment.ts';
 import { descendantsOf, type Inline, inlineContentOf, type ProseNode, paragraphOf, plainText, textOf } from '../../book/markdown/model.ts';
 import type { Chapter, PageBlock } from '../../book/types.ts';
@@ -70,7 +71,7 @@ function searchableText(block: PageBlock): readonly ProseNode[] {
   if (block.kind === 'background') return block.blocks.flatMap(searchableText);
   if (block.kind === 'exercise') return [paragraphOf(textOf(`${block.exercise.title}: `), ...fieldContent(block.exercise.question))];
   if (block.kind !== 'run') return [];
-  const commands = block.lines.flatMap(({ statements }) => statements).filter(({ verb }) => verb !== 'expect');
+  const commands = visibleCommandsOf(block.lines);
   return [paragraphOf(...fieldContent(block.prediction?.ask ?? '')), paragraphOf(textOf(commands.map(({ text }) => text).join('; ')))];
 }
 

@@ -1,3 +1,4 @@
+import { startsCluster, statementsOf } from '../../book/command-lines.ts';
 import type { ProseNode } from '../../book/markdown/model.ts';
 import { descendantsOf, paragraphOf, textOf } from '../../book/markdown/model.ts';
 import type { CommandLine, PageBlock } from '../../book/types.ts';
@@ -31,8 +32,6 @@ export function leadInOf(blocks: readonly PageBlock[], index: number): readonly 
 
 const hasEmphasis = (nodes: readonly ProseNode[]): boolean => descendantsOf(nodes).some(({ kind }) => kind === 'strong' || kind === 'em');
 
-const startsCluster = (lines: readonly CommandLine[]): boolean => lines.flatMap(({ statements }) => statements)[0]?.verb === 'use';
-
 /** Commands that only inspect the cluster. `read` is not one, because it may repair a replica. */
 const VIEW_VERBS: ReadonlySet<string> = new Set(
   'expect show state log history diagram play why check compare get nslookup curl'.split(' '),
@@ -40,7 +39,7 @@ const VIEW_VERBS: ReadonlySet<string> = new Set(
 
 /** Lists the commands of `setup` that built the cluster on which `lines` run, if there are any. */
 export function describeSetup(setup: readonly CommandLine[], lines: readonly CommandLine[]): readonly ProseNode[] {
-  const statements = setup.flatMap((line) => line.statements).filter(({ verb }) => !VIEW_VERBS.has(verb));
+  const statements = statementsOf(setup).filter(({ verb }) => !VIEW_VERBS.has(verb));
   if (statements.length === 0 || startsCluster(lines)) return [];
   const start = statements.findLastIndex(({ verb }) => verb === 'use');
   const commands = statements.slice(Math.max(0, start)).map(textWithAmpersand).join('; ');

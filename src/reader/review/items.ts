@@ -1,5 +1,5 @@
 import type { QuestionGenerator } from '../../book/exercises/generator.ts';
-import { isScored } from '../../book/exercises/progress-keys.ts';
+import { isScored, progressKeyOf } from '../../book/exercises/progress-keys.ts';
 import { kindOf } from '../../book/exercises/registry.ts';
 import type { ReaderProgress } from '../../book/progress.ts';
 import { chapterProgress, EMPTY_EXERCISE_PROGRESS, exerciseProgress, recordExerciseProgress } from '../../book/progress.ts';
@@ -14,7 +14,7 @@ import type { ReviewItem } from '../state/page-parts.ts';
 function listTasks(chapter: Chapter, progress: ReaderProgress): readonly ReviewItem[] {
   return chapter.sections.flatMap((section) =>
     section.blocks.flatMap((block, index) => {
-      const name = 'exercise' in block ? block.exercise.slug : block.kind === 'run' && block.prediction !== undefined && block.name;
+      const name = progressKeyOf(block);
       return name && isScored(block) ? [{ chapter, section, index, name, record: exerciseProgress(progress, chapter.slug, name) }] : [];
     }),
   );

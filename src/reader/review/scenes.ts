@@ -1,3 +1,4 @@
+import { runLinesOf } from '../../book/command-lines.ts';
 import { kindOf } from '../../book/exercises/registry.ts';
 import { boldText, paragraphOf } from '../../book/markdown/model.ts';
 import type { ReaderProgress } from '../../book/progress.ts';
@@ -42,7 +43,7 @@ export function repeatQuestion(repeats: ReviewItem): readonly PagePart[] {
       { ...part, ...(exercise && { exercise }), repeats },
     ];
   }
-  const earlier = section.blocks.slice(0, index).flatMap((block) => (block.kind === 'run' ? block.lines : []));
+  const earlier = runLinesOf(section.blocks.slice(0, index));
   const setup = part.standalone ? [] : [...inheritedCommands(chapter, section), ...earlier];
   const prediction = part.prediction && { ...part.prediction, choices: reorderChoices(part.prediction.choices, repeats) };
   return [

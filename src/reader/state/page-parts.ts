@@ -1,3 +1,4 @@
+import { runLinesOf, statementsOf } from '../../book/command-lines.ts';
 import type { Interaction } from '../../book/exercises/interaction.ts';
 import type { Scoring } from '../../book/exercises/kind.ts';
 import { kindOf } from '../../book/exercises/registry.ts';
@@ -122,7 +123,7 @@ export interface Scene {
 
 /** Returns the `expect` statements of all choices in the run's prediction. */
 export const choiceExpectationsOf = ({ prediction }: RunPart): readonly Statement[] =>
-  prediction?.choices.flatMap((choice) => choice.expects.flatMap(({ statements }) => statements)) ?? [];
+  prediction?.choices.flatMap((choice) => statementsOf(choice.expects)) ?? [];
 
 export const expandBackgroundParts = (parts: readonly PagePart[]): readonly PagePart[] =>
   parts.flatMap((part) => (part.kind === 'background' ? part.parts : [part]));
@@ -179,10 +180,7 @@ export function buildScenes(chapter: Chapter, earlierTerms: Iterable<string> = [
 
 /** `setup` lists the commands that have run before the first block. */
 function partsOf(blocks: readonly PageBlock[], setup: () => readonly CommandLine[], isBackground: boolean = false): readonly PagePart[] {
-  const commandsBefore = (index: number): readonly CommandLine[] => [
-    ...setup(),
-    ...blocks.slice(0, index).flatMap((block) => (block.kind === 'run' ? block.lines : [])),
-  ];
+  const commandsBefore = (index: number): readonly CommandLine[] => [...setup(), ...runLinesOf(blocks.slice(0, index))];
   return blocks.map((block, i) => {
     const part = partOf(block, block.kind === 'background' ? commandsBefore(i) : []);
     return isBackground && part.kind === 'run' ? { ...part, standalone: true, setup: commandsBefore(i) } : part;

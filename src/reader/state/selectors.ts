@@ -1,3 +1,4 @@
+import { statementsOf } from '../../book/command-lines.ts';
 import { definedTerms } from '../../book/markdown/model.ts';
 import type { Prediction } from '../../book/types.ts';
 import { deepEqual } from '../../core/copy.ts';
@@ -82,7 +83,7 @@ const asksOnlyLatency = (run: RunPart): boolean => choiceExpectationsOf(run).eve
 function isTimed(run: RunPart): boolean {
   const timed =
     timedRuns.get(run) ??
-    [...choiceExpectationsOf(run), ...run.lines.flatMap(({ statements }) => statements)].some(
+    [...choiceExpectationsOf(run), ...statementsOf(run.lines)].some(
       ({ verb, words }) => verb === 'expect' && words.some(({ text }) => text === 'took'),
     );
   timedRuns.set(run, timed);
@@ -92,7 +93,7 @@ function isTimed(run: RunPart): boolean {
 export const isGeneratedQuestionOpen = (reading: ReaderState): boolean => runAwaitingAnswer(reading)?.firstHiddenLine !== undefined;
 
 /** True once the command that a run's question is about has finished on screen. */
-export const isAnswerShown = ({ state, recording, shownSteps }: RunState): boolean =>
+const isAnswerShown = ({ state, recording, shownSteps }: RunState): boolean =>
   recording !== undefined && (state === 'done' || shownSteps > recording.answerStep);
 
 /**

@@ -1,3 +1,4 @@
+import { describeVerdict } from '../../book/exercises/view.ts';
 import type { Line } from '../../view/block.ts';
 import { styled } from '../../view/block.ts';
 import type { QuestionView } from '../state/selectors.ts';
@@ -16,12 +17,5 @@ export const LABELS = {
 
 export function predictionVerdict(view: Exclude<QuestionView, { readonly kind: 'open' }>): readonly Line[] {
   if (view.kind === 'pending') return view.text === '' ? [] : [['Your answer: ', styled(view.text, 'strong')]];
-  if (view.isCorrect) return [[styled('✓ Correct: ', 'ok'), styled(view.text, 'strong')]];
-  const answer: Line = ['Correct answer: ', styled(view.answer, 'strong')];
-  return view.text === ''
-    ? [answer]
-    : [
-        [styled('✗ Your answer: ', 'lost'), view.text],
-        ['  ', ...answer],
-      ];
+  return describeVerdict(view.text === '' ? undefined : view.text, view.answer, view.isCorrect);
 }

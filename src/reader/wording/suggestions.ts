@@ -1,3 +1,4 @@
+import { statementsOf } from '../../book/command-lines.ts';
 import type { PagePart } from '../state/page-parts.ts';
 import type { ReaderState } from '../state/reader-state.ts';
 import { currentExercise, isClusterHidden, revealedParts } from '../state/reader-state.ts';
@@ -16,7 +17,7 @@ const isRun = (part: PagePart): boolean => part.kind === 'run';
 export function exampleCommands(reading: ReaderState): readonly string[] {
   const parts = revealedParts(reading);
   const shown = reading.selectedRun === undefined ? parts : parts.slice(0, parts.indexOf(reading.selectedRun) + 1);
-  const statements = shown.flatMap((part) => (part.kind === 'run' ? part.lines.flatMap((line) => line.statements) : []));
+  const statements = shown.flatMap((part) => (part.kind === 'run' ? statementsOf(part.lines) : []));
   const current = statements.slice(statements.findLastIndex(({ verb }) => verb === 'use') + 1);
   const latestByVerb = new Map(current.filter(({ verb }) => !NEVER_SUGGESTED.has(verb)).map(({ verb, text }) => [verb, text]));
   return [...latestByVerb.values()];

@@ -58,8 +58,7 @@ function* runDesignIncident(
   const run = fill(incident.run);
   const goal = fill(incident.goal);
   const key = [...run, ...goal].map(({ source }) => source).join('\n');
-  const result = cache.forFactory(open).get(key) ?? (yield* evaluateIncident(run, goal, incident.recorded, open));
-  cache.forFactory(open).set(key, result);
+  const result = yield* cache.getOrRun(open, key, () => evaluateIncident(run, goal, incident.recorded, open));
   return { text: incident.text, ...result };
 }
 

@@ -1,6 +1,6 @@
 import { isProblem, type Problem, type SourceSpan } from '../../../core/problem.ts';
 import { clipInput } from '../../../core/text.ts';
-import { parseCommandLine, sanitizeText, YamlFieldReader } from '../../parse/fields.ts';
+import { type MappingShape, parseCommandLine, sanitizeText, YamlFieldReader } from '../../parse/fields.ts';
 import type { YamlMap, YamlNode } from '../../parse/yaml.ts';
 import type { SourceLine } from '../../types.ts';
 import type { NearMissAnswer } from '../fields.ts';
@@ -29,7 +29,7 @@ export interface DesignIncident {
 }
 
 const DESIGN_KEYS = [...COMMON_EXERCISE_KEYS, 'choose', 'incidents', 'near'];
-const INCIDENT_KEYS = ['text', 'run', 'recorded', 'goal'];
+const INCIDENT: MappingShape = { what: 'an incident', keys: ['text', 'run', 'recorded', 'goal'], remedy: 'give it run: and goal:' };
 /** Chapter validation simulates every combination of options, so their number is capped. */
 const MAX_COMBINATIONS = 100;
 
@@ -43,7 +43,7 @@ export function parseDesignExercise(map: YamlMap, at: SourceSpan): DesignExercis
   const fields = new YamlFieldReader(map, 'a design exercise', DESIGN_KEYS);
   const common = parseCommonFields(fields, at);
   const choose = parseSettings(fields);
-  const incidents = fields.items('incidents').flatMap((item) => parseIncident(item, fields, choose));
+  const incidents = fields.mappings('incidents', INCIDENT, (incident) => parseIncident(incident, choose));
   if (!fields.has('incidents')) fields.reject('incidents', 'a design exercise needs incidents:', 'each has run: and goal:');
   const near = parseNearMissAnswers(fields, (answer, nearMissFields) => parseAnswer(answer, nearMissFields, choose));
   if (common === undefined || fields.problems.length > 0) return fields.problems;
@@ -66,9 +66,7 @@ function parseSettings(fields: YamlFieldReader): DesignSettings {
   return choose;
 }
 
-function parseIncident(item: YamlNode, parent: YamlFieldReader, choose: DesignSettings): readonly DesignIncident[] {
-  if (item.kind !== 'map') return parent.reject('incidents', 'an incident must be written as key: value', 'give it run: and goal:') ?? [];
-  const fields = new YamlFieldReader(item, 'an incident', INCIDENT_KEYS);
+function parseIncident(fields: YamlFieldReader, choose: DesignSettings): DesignIncident {
   const recorded = fields.has('recorded');
   const run = fields.sources(recorded ? 'recorded' : 'run');
   const goal = fields.sources('goal');
@@ -81,9 +79,8 @@ function parseIncident(item: YamlNode, parent: YamlFieldReader, choose: DesignSe
     const parsed = parseCommandLine(substituteChoices(line.source, choose, first), line.line, line.column);
     if (isProblem(parsed)) fields.problems.push(parsed);
   }
-  parent.problems.push(...fields.problems);
   const text = fields.optional('text') ?? [...run, ...goal].map(({ source }) => source.trim()).join('; ');
-  return [{ text, run, recorded, goal }];
+  return { text, run, recorded, goal };
 }
 
 /**

@@ -1,8 +1,9 @@
 import { type Line, styled, textBlock, toPlainText } from '../../../view/block.ts';
+import { statementsOf } from '../../command-lines.ts';
 import { EMPTY_EXERCISE_PROGRESS } from '../../progress.ts';
 import type { ExerciseUpdate, Interaction, Simulation } from '../interaction.ts';
 import type { ExerciseInput, ExerciseView, ViewPart } from '../view.ts';
-import { HELP_ACTIONS, textParts } from '../view.ts';
+import { describeVerdict, HELP_ACTIONS, textParts } from '../view.ts';
 import { FaultyCluster } from './cluster.ts';
 import type { DiagnoseExercise, Fault } from './parse.ts';
 import { type Evidence, findEvidence, observe, resultText } from './probes.ts';
@@ -44,7 +45,7 @@ export const diagnosisInteraction: Interaction<DiagnoseExercise, DiagnosisState>
   cluster: {
     open: (exercise, open) => new FaultyCluster(exercise, open),
     demonstration: ({ actual, after, probes }) => ({ title: 'The fault and the probes', lines: [...actual.commands, ...after, ...probes] }),
-    usefulVerbs: ({ probes }) => probes.flatMap(({ statements }) => statements.map(({ verb }) => verb)),
+    usefulVerbs: ({ probes }) => statementsOf(probes).map(({ verb }) => verb),
     hiding: { isHidden: (state) => !isFinished(state) },
   },
   load: loadEvidence,
@@ -131,7 +132,7 @@ function viewDiagnosis(exercise: DiagnoseExercise, state: DiagnosisState): Exerc
     return { title, question, parts, actions: [{ label: 'Start over', input: 'reset' }, ...HELP_ACTIONS], announcement: [] };
   }
   const chosen = chosenFault(exercise, state);
-  const verdict = describeVerdict(chosen, actual);
+  const verdict = describeVerdict(chosen?.text, actual.text, chosen?.text === actual.text);
   const parts: readonly ViewPart[] = [
     { kind: 'figure', block: textBlock(...verdict, ...describeEvidence(state.evidence)) },
     { kind: 'feedback', markdown: actual.explanation, ...(chosen === undefined ? {} : { correct: chosen.text === actual.text }) },
@@ -139,16 +140,6 @@ function viewDiagnosis(exercise: DiagnoseExercise, state: DiagnosisState): Exerc
     ...textParts(state.revealedBy === 'presentation' ? undefined : lesson),
   ];
   return { title, question, parts, actions: [], announcement: [...verdict.map(toPlainText), actual.explanation] };
-}
-
-function describeVerdict(chosen: Fault | undefined, actual: Fault): readonly Line[] {
-  const fault = styled(actual.text, 'strong');
-  if (chosen === undefined) return [['Correct answer: ', fault]];
-  if (chosen.text === actual.text) return [[styled('✓ Correct: ', 'ok'), fault]];
-  return [
-    [styled('✗ Your answer: ', 'lost'), chosen.text],
-    ['  Correct answer: ', fault],
-  ];
 }
 
 function describeEvidence(evidence: Evidence | undefined): readonly Line[] {

@@ -3,8 +3,8 @@ import { Problem } from '../../../core/problem.ts';
 import { SeededRandom, seedOf } from '../../../core/random.ts';
 import { clipInput } from '../../../core/text.ts';
 import { parseRequiredCommands } from '../../parse/choices.ts';
-import { YamlFieldReader } from '../../parse/fields.ts';
-import type { YamlMap, YamlNode } from '../../parse/yaml.ts';
+import { type MappingShape, YamlFieldReader } from '../../parse/fields.ts';
+import type { YamlMap } from '../../parse/yaml.ts';
 import type { CommandLine, Exercise } from '../../types.ts';
 import { COMMON_EXERCISE_KEYS, parseCommonFields, SKILL_KEYS } from '../fields.ts';
 
@@ -33,7 +33,11 @@ export interface Fault {
 }
 
 const KEYS = [...COMMON_EXERCISE_KEYS, ...SKILL_KEYS, 'faults', 'after', 'probes'];
-const FAULT_KEYS = ['text', 'commands', 'explanation', 'actual'];
+const FAULT: MappingShape = {
+  what: 'a fault',
+  keys: ['text', 'commands', 'explanation', 'actual'],
+  remedy: 'give it text:, commands: and explanation:',
+};
 /** A choice is made with one digit. */
 const MAX_FAULTS = 9;
 
@@ -45,7 +49,7 @@ export function parseDiagnoseExercise(map: YamlMap, at: SourceSpan): DiagnoseExe
   const items = fields.items('faults');
   if (items.length < 2 || items.length > MAX_FAULTS)
     fields.reject('faults', `a diagnose exercise needs 2 to ${MAX_FAULTS} faults:`, 'give each one text:, commands: and explanation:');
-  const faults = items.flatMap((item) => parseFault(item, fields));
+  const faults = fields.mappings('faults', FAULT, parseFault);
   fields.problems.push(...findConflicts(faults));
   if (common === undefined || fields.problems.length > 0) return fields.problems;
   return { kind: 'diagnose', ...common, after, probes, ...drawFault(faults, seedOf(common.slug)) };
@@ -64,18 +68,12 @@ export const linesWithFault = ({ setup, after }: DiagnoseExercise, { commands }:
   ...after,
 ];
 
-function parseFault(item: YamlNode, parent: YamlFieldReader): readonly Fault[] {
-  if (item.kind !== 'map') {
-    parent.problems.push(new Problem('a fault must be written as key: value', 'give it text:, commands: and explanation:', item.at));
-    return [];
-  }
-  const fields = new YamlFieldReader(item, 'a fault', FAULT_KEYS);
+function parseFault(fields: YamlFieldReader): Fault | undefined {
   const text = fields.text('text', 'c has crashed');
   const commands = parseRequiredCommands(fields, 'commands', 'crash c');
   const explanation = fields.text('explanation', 'Node c refuses connections at once.');
   const isFixed = fields.flag('actual', false);
-  parent.problems.push(...fields.problems);
-  return text === undefined || explanation === undefined ? [] : [{ text, commands, explanation, isFixed, at: item.at }];
+  return text === undefined || explanation === undefined ? undefined : { text, commands, explanation, isFixed, at: fields.at };
 }
 
 function findConflicts(faults: readonly Fault[]): readonly Problem[] {

@@ -36,7 +36,9 @@ export function* gradeCommandExercise(exercise: CommandExercise, session: Sessio
       nearMiss.when.length > 0
         ? allExpectationsHold(yield* checkExpectations(before, nearMiss.when))
         : fingerprintSession(session, nearMiss) === (yield* fingerprintNearMiss(exercise, nearMiss, open));
-    if (matches && (yield* ticksOfNearMiss(exercise, nearMiss, open)).every((tick, i) => tick === ticks[i])) return { ...result, nearMiss };
+    if (!matches) continue;
+    const expected = yield* cachedTicks.getOrRun(open, nearMiss, () => ticksOfNearMiss(exercise, nearMiss, open));
+    if (expected.every((tick, i) => tick === ticks[i])) return { ...result, nearMiss };
   }
   return result;
 }
@@ -52,13 +54,9 @@ export const listTicks = (exercise: CommandExercise, goal: readonly ExpectationR
 const cachedTicks = new RunCache<NearMiss, readonly boolean[]>();
 
 function* ticksOfNearMiss(exercise: CommandExercise, near: NearMiss, open: SessionFactory): Task<readonly boolean[]> {
-  const cached = cachedTicks.forFactory(open).get(near);
-  if (cached !== undefined) return cached;
   const session = open({});
   yield* runLines(session, [...exercise.setup, ...near.commands]);
-  const ticks = listTicks(exercise, yield* checkGoal(exercise, session.fork()));
-  cachedTicks.forFactory(open).set(near, ticks);
-  return ticks;
+  return listTicks(exercise, yield* checkGoal(exercise, session.fork()));
 }
 
 /**

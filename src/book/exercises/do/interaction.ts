@@ -1,6 +1,7 @@
 import type { ExerciseVerb } from '../../../lang/book-commands.ts';
 import type { Line } from '../../../view/block.ts';
 import { styled, toPlainText } from '../../../view/block.ts';
+import { statementsOf } from '../../command-lines.ts';
 import type { Task } from '../../types.ts';
 import type { ClusterReport, ExerciseCluster, Interaction } from '../interaction.ts';
 import type { ExerciseView } from '../view.ts';
@@ -38,7 +39,7 @@ export const commandInteraction: Interaction<CommandExercise, CommandExerciseSta
     },
     // With the verbs of the mistakes among them, the list does not outline a solution.
     usefulVerbs: ({ solution, also, near }) =>
-      [solution, ...also, ...near.map(({ commands }) => commands)].flat().flatMap(({ statements }) => statements.map(({ verb }) => verb)),
+      [solution, ...also, ...near.map(({ commands }) => commands)].flatMap(statementsOf).map(({ verb }) => verb),
   },
   load: () => undefined,
   update: (_, state, { type }) => (type === 'pass' && state.run !== undefined ? { state: { ...state, finished: true } } : undefined),

@@ -2,6 +2,7 @@ import type { Statement } from '../../../lang/statement.ts';
 import { stripToolPrefix } from '../../../session/command-suggestions.ts';
 import type { SessionApi } from '../../../session/types.ts';
 import { findSystem, type System } from '../../../systems/index.ts';
+import { statementsOf } from '../../command-lines.ts';
 import { RunCache } from '../../run/cache.ts';
 import { runLines } from '../../run/statements.ts';
 import type { SessionFactory, Task } from '../../types.ts';
@@ -36,14 +37,12 @@ const cache = new RunCache<NearMiss, string>();
  * Runs the commands of an anticipated wrong answer in a new session and returns a fingerprint of
  * the resulting state.
  */
-export function* fingerprintNearMiss(exercise: CommandExercise, near: NearMiss, open: SessionFactory): Task<string> {
-  const cached = cache.forFactory(open).get(near);
-  if (cached !== undefined) return cached;
-  const session = open({});
-  yield* runLines(session, [...exercise.setup, ...near.commands]);
-  const fingerprint = fingerprintSession(session, near);
-  cache.forFactory(open).set(near, fingerprint);
-  return fingerprint;
+export function fingerprintNearMiss(exercise: CommandExercise, near: NearMiss, open: SessionFactory): Task<string> {
+  return cache.getOrRun(open, near, function* () {
+    const session = open({});
+    yield* runLines(session, [...exercise.setup, ...near.commands]);
+    return fingerprintSession(session, near);
+  });
 }
 
 function isRead(statement: Statement | undefined, system: System): boolean {
@@ -54,7 +53,7 @@ function isRead(statement: Statement | undefined, system: System): boolean {
 
 function nearMissIncludesRead({ commands }: NearMiss, systemName: string): boolean {
   const system = findSystem(systemName);
-  return system !== undefined && commands.some(({ statements }) => statements.some((statement) => isRead(statement, system)));
+  return system !== undefined && statementsOf(commands).some((statement) => isRead(statement, system));
 }
 
 /**
@@ -66,7 +65,7 @@ export function isNearMissAttempt(near: NearMiss, typed: readonly Statement[], s
   const system = findSystem(systemName);
   if (system === undefined || typed.length === 0) return false;
   if (!isRead(typed.at(-1), system)) return true;
-  const mistake = near.commands.flatMap(({ statements }) => statements);
+  const mistake = statementsOf(near.commands);
   if (!isRead(mistake.at(-1), system)) return false;
   const changes = (statement: Statement): boolean => !isRead(statement, system);
   return typed.some(changes) || (!mistake.some(changes) && typed.at(-1)?.options.length !== 0);

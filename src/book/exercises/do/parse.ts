@@ -1,39 +1,33 @@
-import type { SourceSpan } from '../../../core/problem.ts';
-import { Problem } from '../../../core/problem.ts';
+import type { Problem, SourceSpan } from '../../../core/problem.ts';
+import { hasExpectation } from '../../command-lines.ts';
 import { parseExpectations, parseRequiredCommands } from '../../parse/choices.ts';
-import { YamlFieldReader } from '../../parse/fields.ts';
-import type { YamlMap, YamlNode } from '../../parse/yaml.ts';
+import { type MappingShape, YamlFieldReader } from '../../parse/fields.ts';
+import type { YamlMap } from '../../parse/yaml.ts';
 import { COMMON_EXERCISE_KEYS, parseCommonFields } from '../fields.ts';
 import type { CommandExercise, NearMiss } from './types.ts';
 
 const DO_KEYS = [...COMMON_EXERCISE_KEYS, 'again', 'goal', 'solution', 'also', 'near'];
 const BREAK_KEYS = [...DO_KEYS, 'most'];
-const NEAR_MISS_KEYS = ['commands', 'when', 'feedback'];
+const NEAR_MISS: MappingShape = { what: 'a near miss', keys: ['commands', 'when', 'feedback'], remedy: 'give it commands: and feedback:' };
 
 export function parseCommandExercise(map: YamlMap, kind: 'do' | 'break' | 'repair', at: SourceSpan): CommandExercise | readonly Problem[] {
   const fields = new YamlFieldReader(map, `a ${kind} exercise`, kind === 'break' ? BREAK_KEYS : DO_KEYS);
   const common = parseCommonFields(fields, at);
   const goal = parseExpectations(fields, 'goal');
   const again = fields.commands('again');
-  const hasGoal = goal.length > 0 || again.some(({ statements }) => statements.some(({ verb }) => verb === 'expect'));
+  const hasGoal = goal.length > 0 || hasExpectation(again);
   if (!hasGoal && fields.problems.length === 0) fields.reject('goal', 'the exercise needs goal:', 'for example goal: expect apple');
   const solution = parseRequiredCommands(fields, 'solution', 'read x@c level=serializable');
   const also = fields.items('also').map((alternative) => fields.commandsOf(alternative, 'also'));
-  const near = fields.items('near').flatMap((item) => parseNearMiss(item, fields));
+  const near = fields.mappings('near', NEAR_MISS, parseNearMiss);
   const most = kind === 'break' && fields.has('most') ? fields.integer('most', 1, 99, '5') : undefined;
   if (common === undefined || fields.problems.length > 0) return fields.problems;
   return { kind: 'do', ...common, again, goal, solution, also, near, ...(most === undefined ? {} : { most }) };
 }
 
-function parseNearMiss(item: YamlNode, parent: YamlFieldReader): readonly NearMiss[] {
-  if (item.kind !== 'map') {
-    parent.problems.push(new Problem('a near miss must be written as key: value', 'give it commands: and feedback:', item.at));
-    return [];
-  }
-  const fields = new YamlFieldReader(item, 'a near miss', NEAR_MISS_KEYS);
+function parseNearMiss(fields: YamlFieldReader): NearMiss | undefined {
   const commands = parseRequiredCommands(fields, 'commands', 'read x@a');
   const feedback = fields.text('feedback', 'a is the leader, so it has the newest value. Read from a follower.');
   const when = parseExpectations(fields, 'when');
-  parent.problems.push(...fields.problems);
-  return feedback === undefined ? [] : [{ commands, when, feedback }];
+  return feedback === undefined ? undefined : { commands, when, feedback };
 }

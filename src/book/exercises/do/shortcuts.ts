@@ -1,5 +1,6 @@
 import { isProblem } from '../../../core/problem.ts';
 import { formatStatement } from '../../../lang/format.ts';
+import { statementsOf } from '../../command-lines.ts';
 import { parseFragment } from '../../markdown/fragment.ts';
 import { descendantsOf } from '../../markdown/model.ts';
 import { parseCommandLine, parseGeneratedCommand } from '../../parse/fields.ts';
@@ -22,9 +23,7 @@ export function findShortcuts(exercise: CommandExercise, open: SessionFactory): 
   const attempts = [quoted, quoted.flatMap((line) => [line, PAUSE])];
   const isGivenAway = containsSolution(quoted, exercise) || (idle === undefined && attempts.some(passes));
   // If the solution waits before it acts, time is what the exercise teaches.
-  const teachesWaiting = exercise.solution
-    .flatMap(({ statements }) => statements)
-    .some(({ verb }, i, all) => verb === 'wait' && i < all.length - 1);
+  const teachesWaiting = statementsOf(exercise.solution).some(({ verb }, i, all) => verb === 'wait' && i < all.length - 1);
   const retried = teachesWaiting ? [] : exercise.near.map(({ commands }) => [...commands, PAUSE, ...commands.slice(-1)]).filter(passes);
   return [
     ...(isGivenAway ? ['the commands in its question solve it: state the goal, or give forms such as set KEY VALUE'] : []),

@@ -1,6 +1,7 @@
 import type { Problem } from '../../../core/problem.ts';
 import { runToCompletion } from '../../../core/run-to-completion.ts';
 import { formatStatement } from '../../../lang/format.ts';
+import { statementsOf } from '../../command-lines.ts';
 import { parseGeneratedCommand } from '../../parse/fields.ts';
 import { describeRejection, findRejection, findRunProblems, firstRejection, runLines, statementProblems } from '../../run/statements.ts';
 import type { CommandLine, SessionFactory } from '../../types.ts';
@@ -127,6 +128,5 @@ export function runFromSetup(
   return { verdict: verdict ?? runToCompletion(run.grade()), changed: run.session.script() !== before };
 }
 
-const canonicalize = (lines: readonly CommandLine[]): string =>
-  lines.flatMap(({ statements }) => statements.map(formatStatement)).join('\n');
+const canonicalize = (lines: readonly CommandLine[]): string => statementsOf(lines).map(formatStatement).join('\n');
 const isSameScript = (a: readonly CommandLine[], b: readonly CommandLine[]): boolean => canonicalize(a) === canonicalize(b);

@@ -6,6 +6,7 @@ import { assertDefined } from '../../../core/unreachable.ts';
 import type { Operation } from '../../../history/operation.ts';
 import type { SessionApi } from '../../../session/types.ts';
 import { displayValue } from '../../../view/operation-result.ts';
+import { statementsOf, visibleCommandsOf } from '../../command-lines.ts';
 import { RunCache } from '../../run/cache.ts';
 import { runAndPoll } from '../../run/run-and-poll.ts';
 import { expectationResults, firstRejection, runLines } from '../../run/statements.ts';
@@ -57,23 +58,23 @@ interface ItemMeasurements {
 
 const cache = new RunCache<OrderExercise, ItemMeasurements>();
 
-export function* measureItems(order: OrderExercise, open: SessionFactory): Task<ItemMeasurements> {
-  const cached = cache.forFactory(open).get(order);
-  if (cached !== undefined) return cached;
+export const measureItems = (order: OrderExercise, open: SessionFactory): Task<ItemMeasurements> =>
+  cache.getOrRun(open, order, () => runAndMeasureItems(order, open));
+
+function* runAndMeasureItems(order: OrderExercise, open: SessionFactory): Task<ItemMeasurements> {
   // Use a forked session, which does not explain failed expectations. They are polled hundreds of
   // times, and explanations are slow.
   const session = open({}).fork();
   const measured: ItemMeasurements = { times: order.items.map(() => undefined), rejections: [] };
   yield* runLines(session, order.setup);
   const startUs = session.nowUs;
-  const statements = order.command.flatMap((line) => line.statements);
+  const statements = statementsOf(order.command);
   for (const [i, statement] of statements.entries()) {
     const sinceUs = session.nowUs - startUs;
     // Only the last statement is polled; earlier ones run normally.
     if (i < statements.length - 1) yield* runLines(session, [{ source: statement.text, statements: [statement], line: 1, column: 0 }]);
     else yield* runAndPoll(session, statement, (afterUs) => pollItems(session, order, measured, sinceUs + afterUs));
   }
-  cache.forFactory(open).set(order, measured);
   return measured;
 }
 
@@ -86,7 +87,7 @@ function* pollItems(
   for (const [i, { when }] of items.entries()) {
     if (times[i] !== undefined) continue;
     // A condition that includes a command runs on a fork, so it cannot affect the cluster.
-    const hasCommand = when.some(({ statements }) => statements.some(({ verb }) => verb !== 'expect'));
+    const hasCommand = visibleCommandsOf(when).length > 0;
     const ran = yield* runLines(hasCommand ? session.fork() : session, when);
     rejections[i] = firstRejection(ran);
     if (expectationResults(ran).every(({ held }) => held)) times[i] = afterUs;

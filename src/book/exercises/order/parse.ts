@@ -1,6 +1,6 @@
 import type { Problem, SourceSpan } from '../../../core/problem.ts';
-import { YamlFieldReader } from '../../parse/fields.ts';
-import type { YamlMap, YamlNode } from '../../parse/yaml.ts';
+import { type MappingShape, YamlFieldReader } from '../../parse/fields.ts';
+import type { YamlMap } from '../../parse/yaml.ts';
 import type { CommandLine } from '../../types.ts';
 import { COMMON_EXERCISE_KEYS, flattenYamlStrings, parseCommonFields, parseNearMissAnswers } from '../fields.ts';
 import type { Puzzle } from '../puzzle/rules.ts';
@@ -25,6 +25,7 @@ export interface OrderExercise extends Puzzle {
 }
 
 const ORDER_KEYS = [...COMMON_EXERCISE_KEYS, 'command', 'items', 'legal', 'near'];
+const ITEM: MappingShape = { what: 'an item', keys: ['text', 'when'], remedy: 'give it text: and when:' };
 const TOTAL_ORDER_MODELS = ['sequential', 'linearizable'] as const;
 
 /**
@@ -35,7 +36,7 @@ export function parseOrderExercise(map: YamlMap, at: SourceSpan): OrderExercise 
   const fields = new YamlFieldReader(map, 'an order exercise', ORDER_KEYS);
   const common = parseCommonFields(fields, at);
   const command = fields.commands('command');
-  const items = fields.items('items').flatMap((item) => parseItem(item, fields));
+  const items = fields.mappings('items', ITEM, parseItem);
   const legal = TOTAL_ORDER_MODELS.find((model) => model === fields.optional('legal'));
   if (fields.has('legal') && legal === undefined) {
     fields.reject('legal', 'legal: must name a model with a single total order', `one of ${TOTAL_ORDER_MODELS.join(', ')}`);
@@ -57,15 +58,12 @@ export function parseOrderExercise(map: YamlMap, at: SourceSpan): OrderExercise 
   return { kind: 'order', ...common, command, items, near, ...(legal === undefined ? {} : { legal }) };
 }
 
-function parseItem(item: YamlNode, parent: YamlFieldReader): OrderExercise['items'] {
-  if (item.kind !== 'map') return parent.reject('items', 'an item must be written as key: value', 'give it text: and when:') ?? [];
-  const fields = new YamlFieldReader(item, 'an item', ['text', 'when']);
+function parseItem(fields: YamlFieldReader): OrderExercise['items'][number] | undefined {
   const text = fields.text('text', 'c has stored it');
   // The condition may start with a command, which runs on a fork:
   // `get nodes; expect row n1 NotReady`.
   const when = fields.commands('when');
   const last = when.at(-1)?.statements.at(-1);
   if (last?.verb !== 'expect') fields.reject('when', 'when: must end with an expect', 'for example when: expect order@c = ana');
-  parent.problems.push(...fields.problems);
-  return text === undefined ? [] : [{ text, when }];
+  return text === undefined ? undefined : { text, when };
 }

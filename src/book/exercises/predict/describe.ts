@@ -3,6 +3,7 @@ import { textBlock } from '../../../view/block.ts';
 import { errorLines, isReadOrFailure, summarizedSteps, summarizeResult } from '../../../view/operation-result.ts';
 import { render } from '../../../view/render.ts';
 import type { ClusterOverview, ResultRecord } from '../../../view/view-model.ts';
+import { visibleCommandsOf } from '../../command-lines.ts';
 import { parseFragment } from '../../markdown/fragment.ts';
 import { plainText } from '../../markdown/model.ts';
 import { runStatement } from '../../run/statements.ts';
@@ -15,10 +16,9 @@ import type { UsableVariant } from './variants.ts';
 
 const PLAIN_OUTPUT = { width: 200, colour: false, ascii: false };
 
-const toPlainText = (markdown: string): string => plainText(parseFragment(markdown));
+const withoutMarkup = (markdown: string): string => plainText(parseFragment(markdown));
 
-const visibleCommands = (lines: readonly CommandLine[]): readonly string[] =>
-  lines.flatMap(({ statements }) => statements.filter(({ verb }) => verb !== 'expect').map(textWithAmpersand));
+const visibleCommands = (lines: readonly CommandLine[]): readonly string[] => visibleCommandsOf(lines).map(textWithAmpersand);
 
 /** `answer` is the index of the correct choice. */
 export function* describeVariant(exercise: PredictExercise, answer: number, open: SessionFactory): Task<QuestionText> {
@@ -29,11 +29,11 @@ export function* describeVariant(exercise: PredictExercise, answer: number, open
       ...(yield* describeSetup(setup, open)),
       ...visibleCommands(command).map((line) => `> ${line}`),
       '',
-      toPlainText(question),
+      withoutMarkup(question),
     ].join('\n'),
     choices: choices.map((choice) => choice.text),
     answer: text,
-    explanation: toPlainText(`${rule}\n\n${lesson}`),
+    explanation: withoutMarkup(`${rule}\n\n${lesson}`),
     script: [...setup, ...command, ...expects].map(({ source }) => `${source}\n`).join(''),
   };
 }

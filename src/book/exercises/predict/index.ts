@@ -1,13 +1,6 @@
 import { isProblem, type Problem } from '../../../core/problem.ts';
 import { runToCompletion } from '../../../core/run-to-completion.ts';
-import {
-  allExpectationsHold,
-  checkExpectations,
-  describeRejection,
-  firstRejection,
-  runLines,
-  statementProblems,
-} from '../../run/statements.ts';
+import { checkChoices, correctChoicesOf, describeRejection, firstRejection, runLines, statementProblems } from '../../run/statements.ts';
 import type { ExpectationResult, SessionFactory, StatementResult, Task } from '../../types.ts';
 import { validateChoices } from '../../validate/choices.ts';
 import type { ExerciseKind } from '../kind.ts';
@@ -56,8 +49,6 @@ function prepareTemplate(template: Template, open: SessionFactory): PredictExerc
 interface PredictionResult {
   /** The results of each choice's expectations. */
   readonly results: readonly (readonly ExpectationResult[])[];
-  /** Indexes of the choices whose expectations all held. A valid chapter has exactly one. */
-  readonly correctChoices: readonly number[];
   readonly ran: readonly StatementResult[];
 }
 
@@ -65,11 +56,7 @@ interface PredictionResult {
 function* evaluatePrediction(exercise: PredictExercise, open: SessionFactory): Task<PredictionResult> {
   const session = open({});
   const ran = yield* runLines(session, [...exercise.setup, ...exercise.command]);
-  const results: (readonly ExpectationResult[])[] = [];
-  const fork = session.fork();
-  for (const { expects } of exercise.choices) results.push(yield* checkExpectations(fork, expects));
-  const correctChoices = results.flatMap((choiceResults, i) => (allExpectationsHold(choiceResults) ? [i] : []));
-  return { results, correctChoices, ran };
+  return { ran, results: yield* checkChoices(session, exercise.choices) };
 }
 
 function validatePredictExercise(exercise: PredictExercise, open: SessionFactory, strict: boolean): readonly (string | Problem)[] {
@@ -89,7 +76,7 @@ function printPredictExercise(exercise: PredictExercise, open: SessionFactory): 
       .filter(({ verb }) => verb !== 'expect')
       .map(({ text, written = text, background }) => ({ ...line, source: background ? `${written} &` : written })),
   );
-  const [correct = -1] = runToCompletion(evaluatePrediction(exercise, open)).correctChoices;
+  const [correct = -1] = correctChoicesOf(runToCompletion(evaluatePrediction(exercise, open)).results);
   const rule = choices[correct]?.rule;
   return {
     task: [

@@ -1,5 +1,6 @@
 import { findModel, models } from '../../../checkers/index.ts';
 import type { Problem, SourceSpan } from '../../../core/problem.ts';
+import { statementsOf } from '../../command-lines.ts';
 import { parseChoices, parseRequiredCommands } from '../../parse/choices.ts';
 import { parseGeneratedCommand as line, YamlFieldReader } from '../../parse/fields.ts';
 import type { YamlMap } from '../../parse/yaml.ts';
@@ -78,7 +79,7 @@ const NON_CLIENT_VERBS = new Set(
 function operationChoices(fields: YamlFieldReader, lines: readonly CommandLine[]): readonly GeneratedChoice[] {
   const model = fields.optional('model') ?? 'linearizable';
   if (findModel(model) === undefined) fields.reject('model', `there is no model "${model}"`, 'for example model: linearizable');
-  const operations = lines.flatMap(({ statements }) => statements).map((statement, i) => ({ statement, n: i + 1 }));
+  const operations = statementsOf(lines).map((statement, i) => ({ statement, n: i + 1 }));
   const clientOperations = operations.filter(({ statement }) => !NON_CLIENT_VERBS.has(statement.verb)).slice(-9);
   if (clientOperations.length < 2) fields.reject('history', 'the history needs at least two operations', 'add more operations');
   if (fields.problems.length > 0) return [];

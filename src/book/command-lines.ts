@@ -1,0 +1,16 @@
+import type { Statement } from '../lang/statement.ts';
+import type { CommandLine, PageBlock } from './types.ts';
+
+export const statementsOf = (lines: readonly CommandLine[]): readonly Statement[] => lines.flatMap(({ statements }) => statements);
+
+/** The statements that a page shows, which are all but `expect`. */
+export const visibleCommandsOf = (lines: readonly CommandLine[]): readonly Statement[] =>
+  statementsOf(lines).filter(({ verb }) => verb !== 'expect');
+
+export const hasExpectation = (lines: readonly CommandLine[]): boolean => statementsOf(lines).some(({ verb }) => verb === 'expect');
+
+export const startsCluster = (lines: readonly CommandLine[]): boolean => statementsOf(lines)[0]?.verb === 'use';
+
+/** The lines that the blocks run on their section's cluster. Optional background runs on a copy. */
+export const runLinesOf = (blocks: readonly PageBlock[]): readonly CommandLine[] =>
+  blocks.flatMap((block) => (block.kind === 'run' ? block.lines : []));
