@@ -142,6 +142,23 @@ describe('check: values', () => {
     expect(code).toBe(2);
   });
 
+  const LONG = 700_000;
+  const staleRead = (i: number): readonly [string, unknown] => (i % 2 === 0 ? ['write', i] : ['read', i === LONG - 1 ? 0 : i - 1]);
+  it.each<[string, (i: number) => readonly [string, unknown]]>([
+    ['sequential', staleRead],
+    ['causal', staleRead],
+    ['k-staleness=2', staleRead],
+    ['linearizable', (i) => ['enqueue', i]],
+    ['convergence', (i) => (i === LONG - 1 ? ['read', [1]] : ['add', i])],
+  ])('refuses a history that can be read, but whose check for %s would fill the heap', (model, operationAt) => {
+    const lines = Array.from({ length: LONG }, (_, i) => {
+      const [f, v] = operationAt(i);
+      return JSON.stringify({ p: i % 5, f, v, c: 2 * i, r: 2 * i + 1 });
+    });
+    const result = workspace.run(['check', '-', '--model', model], lines.join('\n'), { NODE_OPTIONS: '--max-old-space-size=40' });
+    expect(result).toMatchObject({ code: 2, stderr: expect.stringContaining('too large for the memory limit') });
+  });
+
   it('accepts a read of the --initial value', () => {
     const { stdout, code } = workspace.run(['check', '-', '--initial', '0'], read('0'));
     expect(stdout).toBe('✓ valid  -: linearizable, as a register: 1 operation\nnote: the initial value is 0\n');

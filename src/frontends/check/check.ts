@@ -22,7 +22,7 @@ import { ProgressMeter } from '../io/progress-meter.ts';
 import { SignalHandler } from '../io/signals.ts';
 import { openHistoryInput, readHistoryInput } from './history-input.ts';
 import { verdictJsonLines } from './json-report.ts';
-import { checkHistoryFitsInMemory } from './memory-limit.ts';
+import { checkHistoryFitsInMemory, estimateCheckBytes } from './memory-limit.ts';
 import { verdictBlocks } from './text-report.ts';
 import { type ModelVerdict, toModelVerdict } from './verdict-by-key.ts';
 
@@ -106,6 +106,8 @@ async function checkModel(
   const checker = checkHistoryFile(requested, recorded, searchOptions, file);
   const { keys, transactions } = recorded.columns;
   const reserve = transactions === undefined ? BYTES_PER_VERDICT * keys.length : 0;
+  const tooLarge = checkHistoryFitsInMemory(file, reserve + estimateCheckBytes(model.name, recorded));
+  if (tooLarge !== undefined) return tooLarge;
   for (;;) {
     const memoryProblem = checkHistoryFitsInMemory(file, reserve);
     if (memoryProblem !== undefined) return memoryProblem;

@@ -1,4 +1,5 @@
 import { getHeapStatistics } from 'node:v8';
+import type { TypedHistory } from '../../checkers/model.ts';
 import { Problem } from '../../core/problem.ts';
 import { clipInput } from '../../core/text.ts';
 import { heapLimit, higherLimitSetting, limitMb, USABLE_SHARE } from '../io/memory-guard.ts';
@@ -13,4 +14,20 @@ export function checkHistoryFitsInMemory(path: string, reserve = 0): Problem | u
     `${clipInput(path, 200)}: the history is too large for the memory limit of ${limitMb()} MB`,
     `set ${higherLimitSetting()}, or record a shorter history`,
   );
+}
+
+/**
+ * Measured heap bytes per operation, for the checkers that allocate them in one step, during which
+ * the heap cannot be watched. The others use typed arrays, which are outside the heap, or yield often.
+ */
+function bytesPerOperation(model: string, type: string): number {
+  if (model === 'sequential' && type !== 'set') return 300;
+  if (type === 'queue') return 200;
+  if (model === 'convergence') return type === 'register' ? 0 : 100;
+  return /causal|staleness/.test(model) ? 100 : 0;
+}
+
+/** The heap that a check may need before it can first be stopped. */
+export function estimateCheckBytes(model: string, { columns, types }: TypedHistory): number {
+  return columns.count * Math.max(0, ...[...new Set(types)].map(({ name }) => bytesPerOperation(model, name)));
 }
