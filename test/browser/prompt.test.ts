@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import type { Page } from 'playwright-core';
 import { expect, it } from 'vitest';
-import { exportPage, openPage, PHONE } from './harness.ts';
+import { exportChapter, exportPage, openPage, PHONE } from './harness.ts';
 
 const promptOf = (page: Page) => page.getByRole('textbox', { name: 'Command', exact: true });
 const waitForOutput = (page: Page, text: string) => page.getByRole('log').getByText(text).first().waitFor();
@@ -46,4 +46,42 @@ it('runs, copies, cancels and closes links on a phone without a clipboard', asyn
   await waitForOutput(page, 'interrupted');
   await page.getByRole('button', { name: 'Close playground' }).click();
   await page.waitForURL(({ hash }) => !hash.startsWith('#run='));
+});
+
+const SLOW_SETTLE = 'use etcd; drift b 1000x; slow c 2m; set x 1; settle';
+
+it.each([SLOW_SETTLE, 'use kubernetes; apply web replicas=2; wait 10s; partition n1 n2; kubectl delete pod web-1; wait 10d'])(
+  'shows the progress of "%s", and Cancel leaves the cluster as it was',
+  async (line) => {
+    const commands = line.split('; ');
+    const page = await openPage(`${await exportPage('split')}#run=use+etcd`);
+    const prompt = promptOf(page);
+    const type = async (text: string): Promise<void> => {
+      await prompt.fill(text);
+      await prompt.press('Enter');
+    };
+    const readState = async (marker: string): Promise<string> => {
+      await type(`state; show # ${marker}`);
+      await waitForOutput(page, marker);
+      return (await page.getByRole('log').innerText()).split(marker)[1] ?? '';
+    };
+    await type(commands.slice(0, -1).join('; '));
+    const before = await readState('first');
+    await type(commands.at(-1) ?? '');
+    await page.getByText(/^time .*, \d+ events$/).waitFor();
+    await page.getByRole('button', { name: 'Cancel' }).click();
+    await waitForOutput(page, 'the command was undone');
+    expect(before).toContain('leader');
+    expect(await readState('second')).toBe(before);
+  },
+);
+
+it("shows the progress of a lesson's own slow example", async () => {
+  // The export runs the example too, so it is much shorter than `settle`.
+  const commands = SLOW_SETTLE.replace('settle', 'wait 59s; wait 59s; wait 59s; wait 59s');
+  const page = await openPage(await exportChapter(`# Talk\n\n## Slow\n\nText.\n\n\`\`\`cap\n${commands}\n\`\`\`\n`));
+  const progress = page.getByRole('status').getByText(/time .*, \d+ events/);
+  await page.keyboard.press('Enter');
+  await progress.waitFor();
+  await progress.waitFor({ state: 'detached', timeout: 120_000 });
 });
