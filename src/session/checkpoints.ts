@@ -22,7 +22,7 @@ export class Checkpoints {
    */
   saveIfDue(entry: TimelineEntry, state: SessionState, events: number): void {
     this.eventsSinceLast += events + COMMAND_OVERHEAD_EVENTS;
-    if (this.eventsSinceLast < 6 * copyCost(state)) return;
+    if (this.eventsSinceLast < eventsWorthACopy(state)) return;
     this.save(entry, state);
   }
 
@@ -72,6 +72,9 @@ export class Checkpoints {
     entries.splice(victim, 1);
   }
 }
+
+/** After this many events, copying the state adds little to what they cost. */
+export const eventsWorthACopy = (state: SessionState): number => 6 * copyCost(state);
 
 /**
  * Estimated cost of copying the state, in handler calls. Containers are copied and their elements

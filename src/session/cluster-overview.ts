@@ -13,8 +13,22 @@ import type { SessionState } from './state.ts';
 export function buildClusterOverview(
   state: SessionState,
   texts: ReadonlyMap<number, string>,
-  nodes: readonly NodeOverview[] = state.nodes.map((name, i) => nodeOverview(state, name, i)),
+  nodes?: readonly NodeOverview[],
 ): ClusterOverview {
+  return { ...overviewWithoutNodes(state, texts), ...listNodes(state, nodes) };
+}
+
+/** The part of an overview that grows with the stored data. */
+export type NodeListing = Required<Pick<ClusterOverview, 'nodes' | 'staleValues'>>;
+
+export function listNodes(
+  state: SessionState,
+  nodes: readonly NodeOverview[] = state.nodes.map((name, i) => nodeOverview(state, name, i)),
+): NodeListing {
+  return { nodes, staleValues: findStaleValues(state, nodes) };
+}
+
+export function overviewWithoutNodes(state: SessionState, texts: ReadonlyMap<number, string>): Omit<ClusterOverview, keyof NodeListing> {
   const sides = partitionSidesOf(state);
   const cutBy = sides.length > 1 ? latestPartitionCommand(state) : 0;
   return {
@@ -23,8 +37,6 @@ export function buildClusterOverview(
     nowUs: state.world.nowUs,
     client: state.currentClient,
     settings: state.options,
-    nodes,
-    staleValues: findStaleValues(state, nodes),
     clients: [...state.clients.values()].map((client) => ({ name: client.name, home: state.name(client.home) })),
     waits: [...state.open.values()].flatMap(({ op, client, waitsFor: what, sinceUs }) =>
       what === undefined ? [] : [{ op, client, what, sinceUs }],

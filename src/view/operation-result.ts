@@ -169,9 +169,11 @@ export function summarizeResult(
     const args = statement.words.map(({ text }) => text);
     return [applyWording(wording, { args, fencingToken: row.fencingToken, statement, tookUs: row.tookUs, overview })];
   }
-  const stored = overview.nodes.find(({ name }) => name === row.node)?.values.find(({ key }) => key === row.key)?.value;
-  if (row.kind === 'cas' && row.compared === true && typeof stored === 'string' && stored !== row.expected && isConverged(overview))
-    return [[{ text: `rejected: the value is ${displayValue(stored)}`, style: 'fail' }]];
+  if (row.kind === 'cas' && row.compared === true) {
+    const stored = overview.nodes.find(({ name }) => name === row.node)?.values.find(({ key }) => key === row.key)?.value;
+    if (typeof stored === 'string' && stored !== row.expected && isConverged(overview))
+      return [[{ text: `rejected: the value is ${displayValue(stored)}`, style: 'fail' }]];
+  }
   return row.client === undefined ? [] : [summarizeOutcome(row, timed)];
 }
 

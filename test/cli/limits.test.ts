@@ -6,6 +6,7 @@ import { unifiedDiff } from '../../src/frontends/verify/diff.ts';
 import { foldDiagram } from '../../src/view/diagram/fold-repeats.ts';
 import type { DiagramData } from '../../src/view/diagram/steps.ts';
 import { CliWorkspace } from '../harness/cli-workspace.ts';
+import { scriptWithKeys } from '../harness/long-lesson.ts';
 import { keys, startCapTutor, TemporaryHome } from '../harness/terminal.ts';
 
 const workspace = new CliWorkspace();
@@ -72,13 +73,27 @@ it('accepts a long script that needs little memory', () => {
   ).toBe(0);
 });
 
-/** The script is short, but each command's snapshot holds every key on every node. */
-const FILLS_WHEN_RUN = `use riak nodes=5\n${Array.from({ length: 4000 }, (_, i) => `set k${i} v\n`).join('')}`;
+/** The script is short, but the snapshot after each `settle` holds every key on every node. */
+const FILLS_WHEN_RUN = `use etcd nodes=5\n${Array.from({ length: 4000 }, (_, i) => `set k${i} v; settle\n`).join('')}`;
 
 it.each(['html', 'md', 'cast', 'svg'])('stops an export to .%s that fills the heap, and writes nothing', (format) => {
   const result = workspace.run(['export', workspace.writeFile('keys.cap', FILLS_WHEN_RUN), '-o', `keys.${format}`], '', SMALL_HEAP);
   expect(result).toMatchObject({ code: 2, stdout: '', stderr: expect.stringContaining('the memory limit of 100 MB is nearly reached') });
   expect(existsSync(`${workspace.path}/keys.${format}`)).toBe(false);
+});
+
+it('exports thousands of keys in a small heap', () => {
+  const result = workspace.run(['export', workspace.writeFile('keys.cap', scriptWithKeys(2000)), '-o', 'fits.md'], '', SMALL_HEAP);
+  expect(result).toMatchObject({ code: 0, stderr: '' });
+});
+
+it('stops `author check` when a lesson fills the heap', () => {
+  const result = workspace.run(
+    ['author', 'check', workspace.writeFile('shows.cap', FILLS_WHEN_RUN.replaceAll('settle', 'show'))],
+    '',
+    SMALL_HEAP,
+  );
+  expect(result).toMatchObject({ code: 2, stdout: '', stderr: expect.stringContaining('the memory limit of 100 MB is nearly reached') });
 });
 
 it('closes a presentation that fills the heap, and says why', async () => {

@@ -5,6 +5,7 @@ import type { Chapter } from '../../src/book/types.ts';
 import { validateChapter } from '../../src/book/validate/chapter.ts';
 import { openSession } from '../../src/commands/index.ts';
 import { runToCompletion } from '../../src/core/run-to-completion.ts';
+import { assertDefined } from '../../src/core/unreachable.ts';
 import { renderAsciicast } from '../../src/frontends/export/asciicast.ts';
 import { findFailedExpectations } from '../../src/frontends/export/failed-expectations.ts';
 import { renderHandout } from '../../src/frontends/export/markdown.ts';
@@ -12,7 +13,8 @@ import { renderSceneSvg } from '../../src/frontends/export/scene-svg.ts';
 import { renderStaticBook } from '../../src/frontends/export/static-book.ts';
 import { takeSnapshot } from '../../src/reader/playback/record-run.ts';
 import { Session } from '../../src/session/session.ts';
-import { continuingLesson } from '../harness/long-lesson.ts';
+import { findSystem } from '../../src/systems/index.ts';
+import { continuingLesson, scriptWithKeys } from '../harness/long-lesson.ts';
 import { parse } from './helpers.ts';
 
 afterEach(() => vi.restoreAllMocks());
@@ -29,6 +31,20 @@ it.each<[string, (chapter: Chapter) => unknown]>([
   const execute = vi.spyOn(Session.prototype, 'execute');
   render(chapter);
   expect(execute).toHaveBeenCalledTimes(1 + 3 * 12);
+});
+
+it.each<[string, (chapter: Chapter) => unknown]>([
+  ['.html', (chapter) => renderStaticBook([chapter])],
+  ['.svg', (chapter) => renderSceneSvg(chapter)],
+  ['the check for failed expectations', (chapter) => findFailedExpectations(chapter)],
+])('lists a number of stored values that is linear in the keys for %s', (_, render) => {
+  const inspect = vi.spyOn(assertDefined(findSystem('etcd'), 'etcd is loaded'), 'inspect');
+  const countListed = (keys: number): number => {
+    inspect.mockClear();
+    render(parse(scriptWithKeys(keys).replaceAll('0\n', '0; wait 10ms\n'), 'keys.cap'));
+    return inspect.mock.results.reduce((sum, { value }) => sum + value.entries.length, 0);
+  };
+  expect(countListed(1500) / countListed(150)).toBeLessThan(12);
 });
 
 it('copies no history for the static text of scenes without a question', () => {

@@ -4,3 +4,7 @@ export function continuingLesson(scenes: number): string {
   const rest = Array.from({ length: scenes }, (_, i) => scene(`Scene ${i}`, `set x v${i}\nread x\nread x@b`));
   return ['# Talk\n', scene('Start', 'use etcd'), ...rest].join('\n');
 }
+
+/** A script that writes each of its keys once, on five nodes. */
+export const scriptWithKeys = (keys: number): string =>
+  `use etcd nodes=5\n${Array.from({ length: keys }, (_, i) => `set k${i} v${i}\n`).join('')}`;

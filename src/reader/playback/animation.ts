@@ -1,5 +1,6 @@
 import { runStatement } from '../../book/run/statements.ts';
 import type { Task } from '../../book/types.ts';
+import { parseDuration } from '../../core/units.ts';
 import type { Statement } from '../../lang/statement.ts';
 import type { CommandReply, SessionApi } from '../../session/types.ts';
 import type { ClusterOverview } from '../../view/view-model.ts';
@@ -17,12 +18,12 @@ const EVENTS_PER_SAMPLE = 10;
 /** A sample costs more than simulating that many events. In a time-lapse, this is at most 25 ms. */
 const MIN_SAMPLE_GAP_US = 500_000;
 
-/** Runs a statement and, if it is a `wait`, captures a frame at each visible change. */
+/** Runs a statement and, if it is a `wait` that may become a time-lapse, captures a frame at each visible change. */
 export function* runAndCaptureFrames(
   session: SessionApi,
   statement: Statement,
 ): Task<{ readonly reply: CommandReply; readonly frames: readonly AnimationFrame[] }> {
-  if (statement.verb !== 'wait') return { reply: yield* runStatement(session, statement), frames: [] };
+  if (!mayBeTimeLapse(statement)) return { reply: yield* runStatement(session, statement), frames: [] };
   const startUs = session.nowUs;
   const frames: AnimationFrame[] = [];
   let previous = fingerprint(session.overview());
@@ -46,6 +47,12 @@ export function* runAndCaptureFrames(
   } finally {
     waiting.return(undefined as never);
   }
+}
+
+function mayBeTimeLapse({ verb, words }: Statement): boolean {
+  if (verb !== 'wait') return false;
+  const us = parseDuration(words.map(({ text }) => text).join(' '));
+  return typeof us !== 'number' || us >= MIN_TIME_LAPSE_US;
 }
 
 /**

@@ -34,10 +34,10 @@ function readHistory(view: HistoryView): History {
   return history;
 }
 
-export function takeSnapshot(session: SessionApi): ClusterSnapshot {
+export function takeSnapshot(session: SessionApi, overview: ClusterOverview = session.overview()): ClusterSnapshot {
   const view = session.captureHistory();
   return {
-    overview: session.overview(),
+    overview,
     get rows(): History['rows'] {
       return readHistory(view).rows;
     },
@@ -93,7 +93,7 @@ export const countStepsBefore = ({ steps }: RunRecording, line: number): number 
  * cluster of an earlier section.
  */
 export function* recordRun(session: SessionApi, run: RunPart, continues: boolean = false): Task<RunRecording> {
-  const start = run.setup.length === 0 && !continues ? {} : { start: takeSnapshot(session) };
+  const start = run.setup.length === 0 && !continues ? {} : { start: takeSnapshot(session, session.captureOverview()) };
   const steps: RecordedStep[] = [];
   for (const [line, { statements }] of run.lines.entries()) {
     for (const statement of statements) {
@@ -108,7 +108,9 @@ export function* recordRun(session: SessionApi, run: RunPart, continues: boolean
         if (hasFailed) steps[steps.length - 1] = { ...last, ...failure };
         continue;
       }
-      const after = takeSnapshot(session);
+      // The results of other commands are worded from the nodes, whenever their line is drawn.
+      const isWordedFromRow = ownRow?.client === undefined ? statement.verb === 'wait' : ownRow.compared !== true;
+      const after = takeSnapshot(session, isWordedFromRow ? session.captureOverview() : session.overview());
       steps.push({
         n,
         statement,
@@ -212,6 +214,7 @@ function findQuestionKey(steps: readonly RecordedStep[], firstHiddenStep: number
   };
   const [key, ...others] = new Set(expectations.flatMap(keysOf));
   // An operation such as `get pods` has a key that no node stores.
-  const isStored = steps.some(({ after }) => after.overview.nodes.some(({ values }) => values.some((entry) => entry.key === key)));
-  return others.length === 0 && isStored ? key : undefined;
+  const storesKey = ({ after }: RecordedStep): boolean =>
+    after.overview.nodes.some(({ values }) => values.some((entry) => entry.key === key));
+  return key !== undefined && others.length === 0 && steps.findLast(storesKey) !== undefined ? key : undefined;
 }

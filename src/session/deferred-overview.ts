@@ -1,0 +1,89 @@
+import { runToCompletion } from '../core/run-to-completion.ts';
+import { assertDefined } from '../core/unreachable.ts';
+import type { ClusterOverview } from '../view/view-model.ts';
+import { eventsWorthACopy } from './checkpoints.ts';
+import { listNodes, type NodeListing, overviewWithoutNodes } from './cluster-overview.ts';
+import type { SessionInternals, TimelineEntry } from './command.ts';
+import type { SessionState } from './state.ts';
+import { replayCommand } from './timeline.ts';
+
+/** With fewer stored values on all nodes together, listing them costs no more than a replay. */
+const MIN_DEFERRED_VALUES = 500;
+/** A screen shows a few overviews, and asks for each of them many times. */
+const MAX_CACHED_LISTINGS = 4;
+
+/**
+ * Captures an overview after each command of a long run. Listing every stored value each time would
+ * take quadratic time and memory, so a large cluster's nodes are listed only when they are read, by
+ * replaying from a copy of the state.
+ */
+export class OverviewRecorder {
+  private segment: Segment | undefined;
+
+  capture(session: SessionInternals): ClusterOverview {
+    const { state, head, commandTexts } = session;
+    const { segment } = this;
+    const rest = overviewWithoutNodes(state, commandTexts);
+    if (head !== undefined && segment?.covers(state, head) === true)
+      return {
+        ...rest,
+        get nodes(): NodeListing['nodes'] {
+          return segment.listAt(head).nodes;
+        },
+        get staleValues(): NodeListing['staleValues'] {
+          return segment.listAt(head).staleValues;
+        },
+      };
+    const listing = listNodes(state);
+    const values = listing.nodes.reduce((sum, node) => sum + node.values.length, 0);
+    this.segment = head === undefined || values < MIN_DEFERRED_VALUES ? undefined : new Segment(session, head, values);
+    return { ...rest, ...listing };
+  }
+}
+
+interface Position {
+  readonly entry: TimelineEntry;
+  readonly state: SessionState;
+}
+
+/** Consecutive commands that are about as cheap to replay as the state is to list and copy. */
+class Segment {
+  private readonly session: SessionInternals;
+  private readonly liveState: SessionState;
+  private readonly start: Position;
+  private readonly maxCost: number;
+  /** Where the last replay ended. Overviews are mostly read in order. */
+  private cursor: Position | undefined;
+  private readonly listings = new Map<TimelineEntry, NodeListing>();
+
+  constructor(session: SessionInternals, head: TimelineEntry, values: number) {
+    this.session = session;
+    this.liveState = session.state;
+    this.start = { entry: head, state: session.state.copy() };
+    this.maxCost = values + eventsWorthACopy(session.state);
+  }
+
+  covers(state: SessionState, head: TimelineEntry): boolean {
+    const { events, n } = this.start.entry;
+    // `use` and time travel replace the state, and `close` advances it without a timeline entry.
+    return state === this.liveState && state.world.events === head.events && head.events - events + head.n - n <= this.maxCost;
+  }
+
+  listAt(entry: TimelineEntry): NodeListing {
+    const listing = this.listings.get(entry) ?? listNodes(this.replayTo(entry));
+    this.listings.set(entry, listing);
+    const [oldest = entry] = this.listings.keys();
+    if (this.listings.size > MAX_CACHED_LISTINGS) this.listings.delete(oldest);
+    return listing;
+  }
+
+  private replayTo(entry: TimelineEntry): SessionState {
+    const { start, cursor } = this;
+    const from = cursor !== undefined && cursor.entry.n <= entry.n ? cursor : { ...start, state: start.state.copy() };
+    const path: TimelineEntry[] = [];
+    for (let at = entry; at !== from.entry; at = assertDefined(at.prev, 'a segment is one path of the timeline')) path.push(at);
+    for (const next of path.reverse()) runToCompletion(replayCommand(this.session, from.state, next, { budget: Number.POSITIVE_INFINITY }));
+    this.cursor = { entry, state: from.state };
+    return from.state;
+  }
+}
