@@ -1,5 +1,6 @@
 import { closeSync, openSync, rmSync, writeFileSync } from 'node:fs';
 import { MarkdownDocument } from '../book/markdown/document.ts';
+import { isBookFence } from '../book/markdown/source-runs.ts';
 import { parseChapter } from '../book/parse/chapter.ts';
 import { isMarkdownLesson, parseLesson } from '../book/parse/lesson.ts';
 import { MARKDOWN_STARTER, SCRIPT_STARTER } from '../book/starters.ts';
@@ -91,17 +92,22 @@ function findProblems(
   const validate = (seed: number, editorial: boolean): readonly Problem[] =>
     validateChapter(chapter, (options) => open({ seed, ...options }), editorial);
   const lines = text.split(/\r?\n/);
-  // An unclosed fence comes first, because it explains the errors in the text that it holds.
-  const unclosed = isMarkdown ? new MarkdownDocument(lines).unclosedFences.map(({ problem }) => problem) : [];
-  const found = [...unclosed, ...problems];
+  const unclosed = isMarkdown ? new MarkdownDocument(lines).unclosedFences : [];
+  // An unclosed block comes first, because it explains the errors in the text that it holds.
+  const found = [...unclosed.filter(({ info }) => isBookFence(info)).map(({ problem }) => problem), ...problems];
   if (isMarkdown) pushAll(found, strict ? lintChapter(chapter, text) : lintMeasuredNumbers(chapter, lines));
-  if (isMarkdown) pushAll(found, validatePictures(chapter, text, open));
   for (let seed = 1; seed <= seeds; seed++) pushAll(found, validate(seed, strict));
   // Different seeds often find the same problem, so remove duplicates.
   const keyOf = ({ at, what }: Problem): string => `${at?.line}:${at?.from}:${what}`;
   const errors = new Map(found.map((problem) => [keyOf(problem), problem]));
   const editorial = strict || !isMarkdown ? [] : [...lintChapter(chapter, text), ...validate(1, true)];
-  // Shortcuts are advice even if `strict`, so that files that passed with earlier releases still do.
-  const advice = [...editorial, ...findExerciseShortcuts(chapter, (options) => open({ seed: 1, ...options }))];
+  // The rest may be intended. It is advice even if `strict`, so that files that passed with earlier
+  // releases still do.
+  const advice = [
+    ...editorial,
+    ...unclosed.map(({ problem }) => problem),
+    ...(isMarkdown ? validatePictures(chapter, text, open) : []),
+    ...findExerciseShortcuts(chapter, (options) => open({ seed: 1, ...options })),
+  ];
   return { errors: [...errors.values()], advice: advice.filter((problem) => !errors.has(keyOf(problem))) };
 }

@@ -13,14 +13,18 @@ function loadExercise(file: string, slug: string) {
   return (line: string) => runFromSetup(exercise, [parseGeneratedCommand(line)], chapterSessionFactory(chapter, openSession)).verdict;
 }
 
-it('accepts only the token that the lock gave in chapter 9, and says so', () => {
+it('refuses a token that the lock cannot have given in chapter 9, and says so', () => {
   const grade = loadExercise('09-locks-and-leases.md', 'pay-once');
-  for (const token of [3, 4, 5, 6, 7, 8, 9, 10, 100]) {
+  for (const token of [3, 4, 5, 6, 10, 60, 100]) {
     const { solved, nearMiss } = grade(`late: lock payout; late: set paid late @bank fence=${token}`);
     expect(solved, `token ${token}`).toBe(token === 6);
     if (!solved) expect(nearMiss?.feedback, `token ${token}`).toMatch(/token that the lock returns/);
   }
-  expect(grade('late: lock payout; late: set paid late @bank fence=60').solved).toBe(false);
+});
+
+it('accepts the higher token that the lock gives after other writes in chapter 9', () => {
+  const grade = loadExercise('09-locks-and-leases.md', 'pay-once');
+  expect(grade('late: set note 1; late: lock payout; late: set paid late @bank fence=7').solved).toBe(true);
 });
 
 it('accepts only the tokens of the two jobs in chapter 12, and says so', () => {

@@ -49,9 +49,7 @@ const NEXT_BLOCK = '\nSome text.\n\n```cap\nread x\n```\n';
 it('reports a fence that runs into the next one, although the lesson still loads', () => {
   const broken = [
     ...['', '``\n', '``` end\n', '```cap\n', '~~~\n', '    ```\n', 'done```\n'].map((closing) => TRANSCRIPT + closing + NEXT_BLOCK),
-    `\`\`\`text\nA picture\n${NEXT_BLOCK}`,
     `\`\`\`cap\nread x\n${NEXT_BLOCK}`,
-    `\`\`\`\n${NEXT_BLOCK}`,
     '~~~cap transcript\n> crash c\n```\n~~~cap\nread x\n~~~\n',
   ];
   const files = broken.map((text, i) => workspace.writeFile(`fence-${i}.md`, `Intro.\n\n${text}`));
@@ -60,6 +58,14 @@ it('reports a fence that runs into the next one, although the lesson still loads
   expect(stdout).toContain('end it with a line ```');
   expect(code).toBe(1);
   expect(workspace.run(['export', 'fence-0.md', '-o', 'fence.html']).code).toBe(0);
+});
+
+it.each(['text', ''])('only advises if a fence of plain text ("%s") holds the start of another, which may be intended', (info) => {
+  workspace.writeFile('plain.md', `\`\`\`${info}\nA picture\n${NEXT_BLOCK}${NEXT_BLOCK}`);
+  expect(workspace.run(['author', 'check', '--seeds', '1', 'plain.md'])).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining('plain.md:1:1: advice: this fence is not closed before the one on line '),
+  });
 });
 
 it('accepts a block that is shown inside a longer or different fence', () => {
@@ -76,11 +82,11 @@ it.each([NEXT_BLOCK, '\nSome text.\n'])('does not record over the text after an 
   expect(readFileSync(join(workspace.path, 'open.md'), 'utf8')).toBe(TRANSCRIPT + rest);
 });
 
-it('reports a rejected command in a picture', () => {
+it('only advises about a rejected command in a picture, which may show the error on purpose', () => {
   workspace.writeFile('picture.md', codeFence('cap picture', '> state z'));
   expect(workspace.run(['author', 'check', 'picture.md'])).toMatchObject({
-    code: 1,
-    stdout: expect.stringContaining('picture.md:2:3: this command was rejected'),
+    code: 0,
+    stdout: expect.stringContaining('picture.md:2:3: advice: this command was rejected'),
   });
 });
 
