@@ -89,7 +89,8 @@ async function solve(reader: HeadlessReader): Promise<void> {
     const { form, answer, explanation } = questionOf(part.exercise);
     await (form.choices === undefined ? reader.type(answer) : reader.press(String(form.choices.indexOf(answer) + 1)));
     expect.soft(reader.screen).toContain('✓ Correct: ');
-    expect.soft(reader.screen.replace(/\s+/g, ' ')).toContain(explanation.slice(-30));
+    const withoutSidePanel = reader.screen.replace(/│.*/g, '');
+    expect.soft(withoutSidePanel.replace(/\s+/g, ' ')).toContain(explanation.slice(-30));
     return;
   }
   if (part.exercise.kind === 'diagnose') {

@@ -116,7 +116,8 @@ function renderChapterEnd(state: TuiState, draw: RowRenderer): readonly string[]
   const offer = practiceTopic === undefined ? '' : `Type \`practice ${practiceTopic}\` for a round of new questions on this chapter.`;
   const score = draw.markdown(`${results}\n\n${offer}`);
   if (overview.length === 0) return score;
-  return [...score, '', ...draw.markdown('**The whole book:**'), '', ...render(overview, { ...draw.look, width: draw.width })];
+  // Without a blank row after it, no screen ends with the title.
+  return [...score, '', ...draw.markdown('**The whole book:**'), ...render(overview, { ...draw.look, width: draw.width })];
 }
 
 /**
