@@ -147,6 +147,15 @@ describe('causal checkers on long histories', () => {
     }
   });
 
+  it('explain a final read of the first write by the overwritten value alone', () => {
+    const [w, r] = [writeFactory(), readFactory()];
+    const relay = Array.from({ length: 20_000 }, (_, i) => (i % 2 === 0 ? w(`p${i % 5}`, 'x', `v${i}`) : r(`p${i % 5}`, 'x', `v${i - 1}`)));
+    const history = numberSequentially([...relay, r('p4', 'x', 'v0')]);
+    const verdict = checkWithOrder(causal, history, 20_000_000);
+    expect(verdict).toMatchObject({ valid: false, reason: expect.stringContaining('although it comes causally after') });
+    expect(verdict.witness).toEqual(checkWithOrder(weakCausal, history, 20_000_000).witness);
+  });
+
   it('omit the evidence when a bare verdict is requested', () => {
     const thinAirRead = numberSequentially([readFactory()('p', 'x', 'air')]);
     for (const model of [weakCausal, causalConvergent, causal, pram])

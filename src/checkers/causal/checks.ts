@@ -33,7 +33,8 @@ export interface RequiredOrdering {
 
 /** A set of operations that violates the model under the current reads-from assignment. */
 interface Refutation {
-  readonly rows: readonly number[];
+  /** Lazy, because it takes a search for each write-order edge and many refutations are discarded. */
+  collectRows(): readonly number[];
   readonly because: CausalViolation;
 }
 
@@ -221,7 +222,7 @@ function observerRows({ first, next, predecessor, source }: EffectiveHistory, ch
 /** Finds a read of a value that was never written. */
 function findThinAirRead({ source, chain, columns }: EffectiveHistory): Refutation | undefined {
   for (let i = 0; i < columns.count; i++) {
-    if (source[i] === THIN_AIR && chain[i] !== NONE) return { rows: [i], because: { kind: 'thin-air', read: i } };
+    if (source[i] === THIN_AIR && chain[i] !== NONE) return { collectRows: () => [i], because: { kind: 'thin-air', read: i } };
   }
   return undefined;
 }
@@ -242,13 +243,11 @@ function refuteByOrderingCycle(
 ): Refutation {
   const steps = findBlockingCycle(sequence, graph.history);
   const orders = steps.map(({ from, to, edge }) => ({ from, to, by: edge === NONE ? NONE : graph.edges.by[edge] }));
-  return { rows: [...collectProofRows(graph, steps, justifyBy)], because: { kind: 'orders', process, orders } };
+  return { collectRows: () => [...collectProofRows(graph, steps, justifyBy)], because: { kind: 'orders', process, orders } };
 }
 
 function buildRefutation(graph: CausalGraph, steps: readonly PathStep[], rows: readonly number[], violation: CausalViolation): Refutation {
-  const all = collectProofRows(graph, steps, 'edges');
-  for (const row of rows) all.add(row);
-  return { rows: [...all], because: violation };
+  return { collectRows: () => [...new Set([...collectProofRows(graph, steps, 'edges'), ...rows])], because: violation };
 }
 
 function requirePath(graph: CausalGraph, from: number, to: number, edgeLimit: number): readonly PathStep[] {

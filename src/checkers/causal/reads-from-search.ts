@@ -35,7 +35,7 @@ export function* searchReadsFrom(
     const history = buildEffectiveHistory(columns, mapping.value, sessions);
     const result = yield* check(history, budget);
     if (result === 'out' || !('because' in result)) return { outcome: result, conflictRows, refuted, last };
-    const rows = withConfirmingReads(history, result.rows);
+    const rows = withConfirmingReads(history, result.collectRows());
     for (const row of rows) conflictRows.add(row);
     last = result;
     refuted++;
