@@ -142,18 +142,21 @@ const server: Process<RegisterState, Disk, Message, unknown> = {
   pendingWork: (_env, state) => (state.pending.size > 0 ? 'an operation' : undefined),
 };
 
-const client: Process<undefined, never, ClientInvocation<RegisterRequest> | Outcome, unknown> = {
-  boot: () => undefined,
-  onCall(_env, _state, effects, op, invocation) {
+/** The client's state is the call of each operation. */
+const client: Process<Map<OpId, OpId>, never, ClientInvocation<RegisterRequest> | Outcome, unknown> = {
+  boot: () => new Map(),
+  onCall(_env, calls, effects, op, invocation) {
     const { request, at } = invocation as ClientInvocation<RegisterRequest>;
-    effects.call('register', at, { kind: 'request', request });
+    calls.set(op, effects.call('register', at, { kind: 'request', request }));
     effects.timer(clientTimers.clientTimeout, op, 3_000_000, 3_000_000);
   },
   onResponse(_env, _state, effects, _call, message) {
     effects.cancel(clientTimers.clientTimeout, effects.op);
     effects.reply(effects.op, (message as Extract<Message, { kind: 'answer' }>).outcome);
   },
-  onTimer(_env, _state, effects, _kind, op) {
+  onTimer(_env, calls, effects, _kind, op) {
+    // A late answer would otherwise end the operation a second time.
+    effects.close(calls.get(op) as OpId);
     effects.reply(op, { status: 'unknown', error: 'no answer' });
   },
   onClose(_env, _state, effects, _call, reason) {
