@@ -125,6 +125,11 @@ describe('the history of a session', () => {
         const session = openSeededSession('etcd', seed);
         // An undo is detected through reused ranks, so an operation must follow it.
         const rows = rowsOf(session, [...lines, 'read x']);
+        const refusal = readInChunks(rows.join('\n'), 1 << 20);
+        if (isProblem(refusal) && refusal.what.startsWith('this undoes a rewind after')) {
+          expect(lines.join('; ')).toMatch(/rewind.*; (?!undo|redo|rewind).*; undo/);
+          return;
+        }
         if (undoesPastStart(lines, seed)) {
           expect(() => read(rows)).toThrow('this undoes more commands than were run');
           return;
@@ -155,6 +160,42 @@ describe('the history of a session', () => {
     expect(withIds(columns)).toEqual(withIds(operationsToColumns(session.operations())));
     expect(columns.count).toBe(2);
     expect(columns.faults).toEqual([]);
+  });
+
+  it('lets undo skip the row of every read-only command', () => {
+    const views = openSeededSession('etcd', 1).commandTable.filter(({ changes, verb }) => changes === 'view' && verb !== 'load');
+    const command = (n: number, text: string): string => JSON.stringify({ n, kind: text.split(' ')[0], command: text, outcome: 'done' });
+    const write = '{"n":4,"kind":"set","outcome":"ok","key":"x","value":"1","call":1,"return":2}';
+    const undone = views.filter(
+      ({ verb }) => read([command(1, 'partition c'), command(2, verb), command(3, 'undo'), write]).faults.length === 0,
+    );
+    expect(views.length).toBeGreaterThan(15);
+    expect(undone.map(({ verb }) => verb)).toEqual(views.map(({ verb }) => verb));
+  });
+
+  it('undoes a rewind, and not the command before it', () => {
+    const columns = read(rowsOf(openSeededSession('etcd', 1), ['partition c', 'wait 1s', 'rewind 500ms', 'undo 2', 'read x']));
+    expect(columns.faults).toHaveLength(1);
+    expect(read(rowsOf(openSeededSession('etcd', 1), ['rewind 0ms', 'undo', 'read x'])).count).toBe(1);
+  });
+
+  it('refuses to undo a rewind after operations have reused its ranks', () => {
+    const rows = rowsOf(openSeededSession('etcd', 1), ['read x', 'rewind 0ms', 'set x 1', 'undo 2', 'read x']);
+    expect(() => read(rows)).toThrow('this undoes a rewind after other operations have run');
+  });
+
+  it('detects a rewind from the rank at which an operation timed out', () => {
+    const session = openSeededSession('etcd', 0);
+    const columns = read(rowsOf(session, ['crash a', 'delete x@b &', 'delete x@a', 'rewind 0ms', 'wait', 'read x']));
+    expect(withIds(columns)).toEqual(withIds(operationsToColumns(session.operations())));
+    expect(columns.count).toBe(2);
+  });
+
+  it('counts a background operation for undo where it began, and only once', () => {
+    const faultsOf = (lines: readonly string[]) => read(rowsOf(openSeededSession('etcd', 1), [...lines, 'read x'])).faults;
+    expect(faultsOf(['set x 1 &', 'partition c', 'wait 1s', 'undo 2'])).toEqual([]);
+    expect(faultsOf(['partition c', 'set x 1 &', 'undo'])).toHaveLength(1);
+    expect(() => faultsOf(['set x 1', 'set x 2 &', 'undo 2', 'wait 1ms', 'undo 2'])).toThrow('this undoes more commands than were run');
   });
 });
 

@@ -45,7 +45,7 @@ export class ResultRowParser {
     if (kind === undefined) return 0;
     rows.setFile(record.file ?? '');
     if (record.outcome === 'invalid') {
-      rows.skipRow();
+      rows.skipRow(n);
       return 0;
     }
     const control = TRANSACTION_COMMANDS.find((verb) => verb === kind);
@@ -93,6 +93,7 @@ export class ResultRowParser {
       status,
       call: record.call,
       ret,
+      endRank: record.return ?? Number.POSITIVE_INFINITY,
       callUs: Math.round(record.atMs * 1000),
       returnUs: Math.round(record.atMs * 1000) + Math.round(record.tookMs * 1000),
     });

@@ -51,6 +51,9 @@ const READ_ONLY_COMMANDS = [
   'why',
   'check',
   'help',
+  'legend',
+  'glossary',
+  'pacelc',
   'systems',
   'options',
   'fork',
@@ -65,48 +68,76 @@ const READ_ONLY_COMMANDS = [
 class Segment {
   readonly rows: OperationRow[] = [];
   readonly rewinds: Rewind[] = [];
-  /**
-   * One entry per state-changing command, undefined unless it is a fault. Entries from
-   * `undoPosition` on have been undone and can be redone.
-   */
-  private readonly undoStack: (FaultCommand | undefined)[] = [];
+  /** The number of state-changing commands in effect. Those up to `redoLimit` can be redone. */
   private undoPosition = 0;
-  /** The number of the command that created this cluster. */
-  private readonly firstCommand: number;
-  rowsSeen = 0;
+  private redoLimit = 0;
+  /** The fault commands, each with the number of state-changing commands before it. */
+  private readonly faults: { readonly position: number; readonly fault: FaultCommand }[] = [];
+  /** The `rewind` commands, each with its position and the number of rows before it. */
+  private readonly rewindCommands: { readonly position: number; readonly rowIndex: number }[] = [];
+  /** The highest command number so far, at first that of the command that created this cluster. */
+  private lastCommand: number;
 
   constructor(firstCommand: number) {
-    this.firstCommand = firstCommand;
+    this.lastCommand = firstCommand;
   }
 
-  /** Records a state-changing command and discards the redo entries. */
-  recordCommand(fault: FaultCommand | undefined): void {
-    this.undoStack.length = this.undoPosition;
-    this.undoStack.push(fault);
-    this.undoPosition++;
+  /** Notes the row of command `n`. Skipped numbers belong to operations that are still running. */
+  advanceTo(n: number): void {
+    if (n > this.lastCommand + 1) this.pushCommands(n - this.lastCommand - 1);
+    this.lastCommand = Math.max(this.lastCommand, n);
   }
 
-  /** Undoes `count` commands. Returns false if the segment has fewer. */
-  undo(count: number, n: number): boolean {
-    // Command numbers without a row belong to operations that are still running.
-    const running = Math.max(0, n - this.firstCommand - this.rowsSeen);
-    if (count > this.undoPosition + running) return false;
-    this.undoPosition = Math.max(0, this.undoPosition - count);
+  /** Records a state-changing command. A late row's command was recorded when its number was skipped. */
+  recordCommand(n: number, fault?: FaultCommand): void {
+    const isLate = n > 0 && n < this.lastCommand;
+    if (isLate && fault === undefined) return;
+    this.pushCommands(1);
+    if (fault !== undefined) this.faults.push({ position: this.undoPosition - 1, fault });
+  }
+
+  /** A new command discards those that could be redone. */
+  private pushCommands(count: number): void {
+    for (const list of [this.faults, this.rewindCommands]) while ((list.at(-1)?.position ?? -1) >= this.undoPosition) list.pop();
+    this.undoPosition += count;
+    this.redoLimit = this.undoPosition;
+  }
+
+  /** Undoes `count` commands. Returns an error message if the rows cannot show the result. */
+  undo(count: number, n: number): string | undefined {
+    if (count > this.undoPosition)
+      return 'this undoes more commands than were run on the cluster, so these rows do not describe the resulting state';
+    const target = this.undoPosition - count;
+    // Operations after the rewind reused the ranks of those that come back.
+    if (
+      this.rewindCommands.some(
+        ({ position, rowIndex }) => position >= target && position < this.undoPosition && rowIndex < this.rows.length,
+      )
+    )
+      return 'this undoes a rewind after other operations have run, so these rows do not form a single history';
+    this.undoPosition = target;
     this.recordRewind(n);
-    return true;
+    return undefined;
   }
 
   redo(count: number, n: number): void {
-    this.undoPosition = Math.min(this.undoStack.length, this.undoPosition + count);
+    this.undoPosition = Math.min(this.redoLimit, this.undoPosition + count);
+    this.recordRewind(n);
+  }
+
+  /** A `rewind` is itself a command that `undo` can take back. */
+  rewind(n: number): void {
+    this.pushCommands(1);
+    this.rewindCommands.push({ position: this.undoPosition - 1, rowIndex: this.rows.length });
     this.recordRewind(n);
   }
 
   /** The fault commands that have not been undone, in order. */
   get faultCommands(): readonly FaultCommand[] {
-    return this.undoStack.slice(0, this.undoPosition).filter((fault) => fault !== undefined);
+    return this.faults.filter(({ position }) => position < this.undoPosition).map(({ fault }) => fault);
   }
 
-  recordRewind(n: number): void {
+  private recordRewind(n: number): void {
     this.rewinds.push({ n, rowIndex: this.rows.length, cutoff: Number.POSITIVE_INFINITY });
   }
 
@@ -141,7 +172,7 @@ class Segment {
     let rowIndex = rows.length;
     let minRank = Number.POSITIVE_INFINITY;
     for (const rewind of rewinds.slice().reverse()) {
-      for (; rowIndex > rewind.rowIndex; rowIndex--) minRank = Math.min(minRank, rows[rowIndex - 1].ret);
+      for (; rowIndex > rewind.rowIndex; rowIndex--) minRank = Math.min(minRank, rows[rowIndex - 1].endRank);
       for (; called < byNumber.length && byNumber[called].n > rewind.n; called++) minRank = Math.min(minRank, byNumber[called].call);
       rewind.cutoff = minRank;
     }
@@ -176,14 +207,14 @@ export class SessionRowCollector {
   }
 
   /** Counts a row that does not affect the history. */
-  skipRow(): void {
-    this.segment.rowsSeen++;
+  skipRow(n: number): void {
+    this.segment.advanceTo(n);
   }
 
   add(row: OperationRow): void {
     this.segment.rows.push(row);
-    this.segment.recordCommand(undefined);
-    this.segment.rowsSeen++;
+    this.segment.advanceTo(row.n);
+    this.segment.recordCommand(row.n);
   }
 
   /**
@@ -196,17 +227,15 @@ export class SessionRowCollector {
       this.startSegment(n);
       return undefined;
     }
-    segment.rowsSeen++;
-    if (kind === 'undo') {
-      if (!segment.undo(parseCount(words), n))
-        return 'this undoes more commands than were run on the cluster, so these rows do not describe the resulting state';
-    } else if (kind === 'redo') segment.redo(parseCount(words), n);
-    else if (kind === 'rewind') segment.recordRewind(n);
+    segment.advanceTo(n);
+    if (kind === 'undo') return segment.undo(parseCount(words), n);
+    if (kind === 'redo') segment.redo(parseCount(words), n);
+    else if (kind === 'rewind') segment.rewind(n);
     else if (kind === 'switch' || kind === 'load')
       return `the session moved to another timeline (${kind}), so its rows do not form a single history`;
     else if (!READ_ONLY_COMMANDS.includes(kind)) {
       const fault = FAULT_COMMANDS.includes(kind) ? { n, words: [kind, ...words], rowIndex: segment.rows.length } : undefined;
-      segment.recordCommand(fault);
+      segment.recordCommand(n, fault);
     }
     return undefined;
   }

@@ -34,6 +34,8 @@ export interface OperationRow {
   call: number;
   /** The operation's return rank, or `Infinity` if it never returned. */
   ret: number;
+  /** The rank at which the client stopped waiting, also if the outcome is unknown. */
+  readonly endRank: number;
   readonly callUs: number;
   readonly returnUs: number;
 }
