@@ -53,7 +53,11 @@ export function checkScriptFitsInMemory(text: string, parse: (line: string) => u
   );
   const before = liveBytes();
   const parsed = sample.map((line) => parse(line)).map((result) => (isProblem(result) ? undefined : result));
-  const sampleBytes = liveBytes() - before;
+  const withSample = liveBytes();
+  parsed.fill(undefined);
+  // Other allocations, such as code compiled meanwhile, would count a hundredfold, so the sample
+  // counts only as far as dropping it frees memory again.
+  const sampleBytes = withSample - Math.max(before, liveBytes());
   // The smaller ratio keeps one unusually long line in the sample from inflating the estimate.
   const needed = before + copies * sampleBytes * Math.min(lines.length / parsed.length, text.length / sample.join('\n').length);
   if (needed <= USABLE_SHARE * heapLimit()) return undefined;
