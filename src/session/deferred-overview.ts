@@ -1,3 +1,4 @@
+import { sum } from '../core/arrays.ts';
 import { runToCompletion } from '../core/run-to-completion.ts';
 import { assertDefined } from '../core/unreachable.ts';
 import type { ClusterOverview } from '../view/view-model.ts';
@@ -35,7 +36,7 @@ export class OverviewRecorder {
         },
       };
     const listing = listNodes(state);
-    const values = listing.nodes.reduce((sum, node) => sum + node.values.length, 0);
+    const values = sum(listing.nodes.map((node) => node.values.length));
     this.segment = head === undefined || values < MIN_DEFERRED_VALUES ? undefined : new Segment(session, head, values);
     return { ...rest, ...listing };
   }
