@@ -1,9 +1,10 @@
 import type { MachineId } from '../core/ids.ts';
 
 /**
- * Explains one protocol decision. `template` is a sentence with placeholders: `{x}`
- * prints a fact verbatim, `{x:node}` and `{x:nodes}` print node names, and `{x:time}` formats
- * microseconds. Every rule must appear in at least one transcript.
+ * Explains one protocol decision. `template` is a sentence with placeholders such as `{x}`,
+ * `{x:node}` and `{x:time}`; src/why/text/template.ts lists them. A text may say only what its node
+ * did or knew: whether the write survived elsewhere is for `why` to find out. Every rule must appear
+ * in at least one transcript.
  */
 export interface ExplanationRule {
   readonly id: string;
@@ -46,6 +47,8 @@ export interface ExplanationRule {
     | 'repaired'
     | 'detected'
     | 'noted';
+  /** The fact that lists the nodes which, according to the text, have stored the write. */
+  readonly holders?: string;
   /** Set if a write was acknowledged with less than the replication that was asked for. */
   readonly weakensAcknowledgement?: true;
   /** Set if the decision can determine the results of later operations. */

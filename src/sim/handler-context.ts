@@ -36,6 +36,7 @@ export class HandlerContext implements Env<unknown, unknown>, Effects<unknown> {
   op: OpId = NO_OP;
   because: ((rule: ExplanationRule, facts: RuleFacts) => void) | undefined;
   awaits: ((op: OpId, need: WaitCondition) => void) | undefined;
+  wrote: ((op: OpId, version: unknown) => void) | undefined;
   announce: ((kind: Milestone['kind'], text: string) => void) | undefined;
   /** When the current message was sent. */
   sentUs = 0;
@@ -56,6 +57,7 @@ export class HandlerContext implements Env<unknown, unknown>, Effects<unknown> {
   setTracing(on: boolean): void {
     this.because = on ? (rule, facts) => this.addReason({ rule, facts }) : undefined;
     this.awaits = on ? (op, need) => this.addTraceRow(TRACE_AWAITS, op, need) : undefined;
+    this.wrote = on ? (op, version) => this.world.trace?.addWrite(op, this.self, this.row, version) : undefined;
   }
 
   setListener(listener: ((milestone: Milestone) => void) | undefined): void {
