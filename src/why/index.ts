@@ -4,9 +4,12 @@ export { buildSpaceTimeDiagram } from './diagrams/space-time.ts';
 export { explainCommand } from './explain-command.ts';
 export { explainOperation } from './explain-operation.ts';
 export { redirectToNode } from './suggest-remedies.ts';
+export type { Claim } from './text/claim.ts';
+export { type Clause, type ClauseFacts, clause, condenseClauses, isSameClause, mergeClauses, nodesIn } from './text/clause.ts';
 export { describeSimulationStep } from './text/event-descriptions.ts';
 export { fillTemplate, formatExplanationRule } from './text/explanation-templates.ts';
 export { formatNameList } from './text/format.ts';
+export { formatClauseAsText, formatParagraph, type Naming } from './text/format-clause.ts';
 export { TraceIndex } from './trace/trace-index.ts';
 export type {
   ActiveFault,

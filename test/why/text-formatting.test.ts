@@ -1,14 +1,11 @@
 import { describe, expect, it } from 'vitest';
+import { commandReference } from '../../src/core/references.ts';
+import { toPlainText } from '../../src/core/text.ts';
 import { defineRules } from '../../src/sim/explanation-rules.ts';
 import { redirectToNode } from '../../src/why/suggest-remedies.ts';
-import {
-  durationsInRuleText,
-  fillTemplate,
-  formatExplanationRule,
-  individualNodesInRuleText,
-  nodesInRuleText,
-} from '../../src/why/text/explanation-templates.ts';
+import { clause, commandsCitedBy, condenseClauses, durationsIn, individualNodesIn, nodesIn } from '../../src/why/text/clause.ts';
 import { describeFrequency, formatNameList } from '../../src/why/text/format.ts';
+import { formatClauseAsText, formatParagraph } from '../../src/why/text/format-clause.ts';
 
 const names = (proc: number): string => String.fromCharCode(97 + proc);
 const rules = defineRules({
@@ -16,26 +13,46 @@ const rules = defineRules({
 });
 const facts = { node: 2, key: 'x', held: [0, 1], age: 1_400_000, n: 3 };
 
-describe('formatRule', () => {
+const naming = { names, commandText: (n) => `crash ${names(n)}` };
+const refusal = (given) => ({ template: rules.refused.template, facts: given, rule: rules.refused });
+const paragraph = (...clauses) => toPlainText(formatParagraph(condenseClauses(clauses), naming));
+
+describe('a clause', () => {
   it('fills in plain facts, node names and durations', () => {
-    expect(formatExplanationRule(rules.refused, facts, names)).toBe('c refused x: a and b hold it since 1.4 s, 3 needed');
-    expect(fillTemplate('votes for {who:node}', { who: 1 }, names)).toBe('votes for b');
-    expect(formatExplanationRule(rules.refused, { ...facts, held: [] }, names)).toContain(': none hold it');
+    expect(formatClauseAsText(refusal(facts), naming)).toBe('c refused x: a and b hold it since 1.4 s, 3 needed');
+    expect(formatClauseAsText(clause('votes from {who:any}', { who: [1, 2] }), naming)).toBe('votes from b or c');
+    expect(formatClauseAsText(refusal({ ...facts, held: [] }), naming)).toContain(': none hold it');
   });
 
   it('throws if a fact is missing or has the wrong type', () => {
     const { age: _, ...rest } = facts;
-    expect(() => formatExplanationRule(rules.refused, rest, names)).toThrow('rule "refused" was stated without its fact {age:time}');
-    expect(() => formatExplanationRule(rules.refused, { ...facts, node: 'c' }, names)).toThrow(
-      'rule "refused", fact {node:node} is not a number: "c"',
-    );
-    expect(() => formatExplanationRule(rules.refused, { ...facts, held: 'a' }, names)).toThrow('is not a list of nodes');
+    expect(() => formatClauseAsText(refusal(rest), naming)).toThrow('rule "refused" was stated without its fact {age}');
+    expect(() => formatClauseAsText(refusal({ ...facts, node: 'c' }), naming)).toThrow('rule "refused", fact {node:node} is not a number');
+    expect(() => formatClauseAsText(refusal({ ...facts, held: 'a' }), naming)).toThrow('fact {held:nodes} is not a number');
   });
 
-  it('finds the nodes and durations that a rule mentions', () => {
-    expect(nodesInRuleText(rules.refused, facts)).toEqual([2, 0, 1]);
-    expect(individualNodesInRuleText(rules.refused, facts)).toEqual([2]);
-    expect(durationsInRuleText(rules.refused, facts)).toEqual([1_400_000]);
+  it('knows the nodes, durations and commands that it mentions', () => {
+    expect(nodesIn(refusal(facts))).toEqual([2, 0, 1]);
+    expect(individualNodesIn(refusal(facts))).toEqual([2]);
+    expect(durationsIn(refusal(facts))).toEqual([1_400_000]);
+    const inner = clause('a stopped ({why})', { why: commandReference(1) });
+    const outer = clause('after {n:command}, {inner:clause}, and {text} is only a value', { n: 2, inner, text: '(command 7)' });
+    expect(commandsCitedBy(outer)).toEqual([2, 1]);
+    expect(paragraph(outer)).toBe('After `crash c` (command 2), a stopped (`crash b`, command 1), and (command 7) is only a value.');
+  });
+
+  it('capitalizes its own words, but never a name or a value', () => {
+    expect(paragraph(clause('a majority agreed'), clause('{node:node} agreed', { node: 0 }), clause('{key} changed', { key: 'the' }))).toBe(
+      'A majority agreed. a agreed. the changed.',
+    );
+  });
+
+  it('merges with another only where its template allows a list', () => {
+    const about = (template) => [2, 1, 2].map((node) => clause(template, { node }));
+    expect(paragraph(...about('{node:each} {node?was|were} down'))).toBe('b and c were down.');
+    expect(paragraph(...about('{node:node} was down'))).toBe('c was down. b was down.');
+    const stored = (node, data) => clause('{node:each} stored {data:item}', { node, data });
+    expect(paragraph(stored(0, 'x'), stored(0, 'y'), stored(1, 'z'))).toBe('a stored x and y. b stored z.');
   });
 });
 

@@ -5,7 +5,7 @@ import type { ExplanationRule } from '../../sim/explanation-rules.ts';
 import { TRACE_AWAITS, TRACE_LOST, TRACE_MESSAGE } from '../../sim/trace.ts';
 import type { Line, TreeNode } from '../../view/block.ts';
 import type { ExplanationBuilder } from '../explanation-builder.ts';
-import { durationsInRuleText, nodesInRuleText } from '../text/explanation-templates.ts';
+import { durationsIn, nodesIn } from '../text/clause.ts';
 import { count, describeFrequency, line, styledSpan, tree } from '../text/format.ts';
 import { findBackgroundReasons, groupRepeatedReasons, type ReasonGroup } from '../trace/protocol-decisions.ts';
 import { collectQuorumWaits, isQuorumMet, lastRowOfWait } from '../trace/quorum-waits.ts';
@@ -137,8 +137,8 @@ function findLostIncoming(builder: ExplanationBuilder, row: number): readonly nu
   const { trace, losses } = builder.index;
   const self = trace.machine[row] as MachineId;
   const { rule, facts } = trace.because(row);
-  const named = rule.effect === 'detected' ? nodesInRuleText(rule, facts).filter((proc) => proc !== self) : [];
-  const windowUs = maxOf(durationsInRuleText(rule, facts), 0);
+  const named = rule.effect === 'detected' ? nodesIn({ ...rule, facts }).filter((proc) => proc !== self) : [];
+  const windowUs = maxOf(durationsIn({ ...rule, facts }), 0);
   // Without a timeout to bound the search, look for lost messages only if the event is a failure
   // detection, starting from the peer's last delivered message.
   if (windowUs === 0 && rule.effect !== 'detected') return [];

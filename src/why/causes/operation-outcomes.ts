@@ -18,7 +18,7 @@ import {
 } from '../../sim/trace.ts';
 import type { TreeNode } from '../../view/block.ts';
 import type { ExplanationBuilder } from '../explanation-builder.ts';
-import { nodesInRuleText } from '../text/explanation-templates.ts';
+import { nodesIn } from '../text/clause.ts';
 import { line, styledSpan, tree } from '../text/format.ts';
 import { classifyDeliveries, describeUndelivered } from '../trace/message-delivery.ts';
 import {
@@ -103,12 +103,12 @@ export function explainFailure(builder: ExplanationBuilder, input: OperationToEx
     return [...(broken.length > 0 ? broken : explainUndeliveredClientMessages(builder, input)), ...otherReasons(builder, input).flat()];
   const proc = trace.machine[chosen] as MachineId;
   const { rule, facts } = trace.because(chosen);
-  const named = nodesInRuleText(rule, facts);
+  const named = nodesIn({ ...rule, facts });
   const detected = findBackgroundReasons(builder, new Set([proc]), 1, chosen, ['detected', 'stepped-down']);
   const latest = new Map<string, number>();
   for (const row of detected) {
     const reason = trace.because(row);
-    latest.set(`${reason.rule.effect} ${nodesInRuleText(reason.rule, reason.facts).join()}`, row);
+    latest.set(`${reason.rule.effect} ${nodesIn({ ...reason.rule, facts: reason.facts }).join()}`, row);
   }
   const children = [...latest.values()].slice(-4).map((row) => explainClusterEvent(builder, [row], input.callUs));
   const before = groupRepeatedReasons(

@@ -14,7 +14,7 @@ import {
 } from '../../sim/trace.ts';
 import type { TreeNode } from '../../view/block.ts';
 import { ExplanationBuilder } from '../explanation-builder.ts';
-import { individualNodesInRuleText } from '../text/explanation-templates.ts';
+import { individualNodesIn } from '../text/clause.ts';
 import { line, styledSpan, tree } from '../text/format.ts';
 import { classifyDeliveries, describeUndelivered } from '../trace/message-delivery.ts';
 import { findOperationReasons, formatReasonGroup, groupRepeatedReasons, mergeReasonsAcrossNodes } from '../trace/protocol-decisions.ts';
@@ -141,7 +141,7 @@ export function findHintedHandoffEvents(builder: ExplanationBuilder, write: OpId
       facts['from'] !== node &&
       rule.effect !== 'answered' &&
       rule.effect !== 'waited' &&
-      individualNodesInRuleText(rule, facts).includes(node)
+      individualNodesIn({ ...rule, facts }).includes(node)
     );
   });
 }

@@ -1,5 +1,4 @@
 import { pushAll } from '../../core/arrays.ts';
-import { joinWithAnd } from '../../core/text.ts';
 import { formatDuration } from '../../core/units.ts';
 import type { Outcome, Value } from '../../sim/process.ts';
 import type { Line, StyledSpan, TextStyle, TreeNode } from '../../view/block.ts';
@@ -57,9 +56,9 @@ export function tree(head: Line, children: readonly TreeNode[] = []): TreeNode {
 /**
  * Formats `a`, `a and b` or `a, b and c`. Lists of more than five show the first four and a count.
  */
-export function formatNameList(names: readonly string[]): string {
-  if (names.length > 5) return `${names.slice(0, 4).join(', ')} and ${names.length - 4} more`;
-  return joinWithAnd(names);
+export function formatNameList(names: readonly string[], conjunction: 'and' | 'or' = 'and'): string {
+  const shown = names.length > 5 ? [...names.slice(0, 4), `${names.length - 4} more`] : names;
+  return shown.length < 2 ? shown.join('') : `${shown.slice(0, -1).join(', ')} ${conjunction} ${shown.at(-1)}`;
 }
 
 /**

@@ -7,7 +7,8 @@ import type { ExplanationRule } from '../../sim/explanation-rules.ts';
 import { TRACE_REASON } from '../../sim/trace.ts';
 import type { Line } from '../../view/block.ts';
 import type { ExplanationBuilder } from '../explanation-builder.ts';
-import { expandCommandReferences, fillTemplate, formatExplanationRule, individualNodesInRuleText } from '../text/explanation-templates.ts';
+import { individualNodesIn } from '../text/clause.ts';
+import { formatExplanationRule } from '../text/explanation-templates.ts';
 import { describeFrequency, line, styledSpan } from '../text/format.ts';
 
 /**
@@ -32,7 +33,7 @@ export function groupRepeatedReasons(builder: ExplanationBuilder, rows: readonly
     if (trace.kind[row] !== TRACE_REASON) continue;
     const { rule, facts } = trace.because(row);
     const proc = trace.machine[row] as MachineId;
-    const key = `${proc} ${rule.id} ${individualNodesInRuleText(rule, facts).join()}`;
+    const key = `${proc} ${rule.id} ${individualNodesIn({ ...rule, facts }).join()}`;
     const existing = result.get(key);
     if (existing === undefined) result.set(key, { proc, rule, rows: [row] });
     else existing.rows.push(row);
@@ -131,15 +132,15 @@ export function formatSummaryClauses(
       'A ',
     );
     if (template === undefined) continue;
-    const mentioned = individualNodesInRuleText({ template }, facts);
+    const mentioned = individualNodesIn({ template, facts });
     const recorder = trace.machine[row] as MachineId;
     const subject = mentioned.includes(recorder) ? recorder : mentioned[0];
     const hasSingleSubject = subject !== undefined && (subject === recorder || mentioned.length === 1);
-    const key = fillTemplate(
-      template,
+    const key = formatExplanationRule(
+      { ...rule, template },
       facts,
       (proc) => (hasSingleSubject && proc === subject ? nodeReference(NO_MACHINE) : builder.name(proc)),
-      rule.id,
+      builder.context.commandText,
     );
     const machineIds = groups.get(key)?.procs ?? new Set();
     if (hasSingleSubject) machineIds.add(subject);
@@ -148,8 +149,7 @@ export function formatSummaryClauses(
     groups.set(key, { row, procs: machineIds });
   }
   return [...groups].map(([key, { row, procs: machineIds }]) => {
-    const text = expandNodeReferences(key, () => builder.names([...machineIds].toSorted(compareNumbers)));
-    const clause = expandCommandReferences(text, builder.context.commandText);
+    const clause = expandNodeReferences(key, () => builder.names([...machineIds].toSorted(compareNumbers)));
     builder.rulesByClause.set(clause, trace.because(row).rule);
     return clause;
   });

@@ -1,0 +1,115 @@
+import type { MachineId } from '../../core/ids.ts';
+import { COMMAND_REFERENCE, expandNodeReferences } from '../../core/references.ts';
+import { capitalize, joinWithAnd, toPlainText } from '../../core/text.ts';
+import { formatDuration } from '../../core/units.ts';
+import type { Line } from '../../view/block.ts';
+import type { Clause, ClauseFact } from './clause.ts';
+import { formatNameList, line, quoteCommand, styledSpan } from './format.ts';
+import { type Placeholder, parseTemplate } from './template.ts';
+
+/** Turns the numbers in a clause into names. Without `commandText`, commands are cited by number. */
+export interface Naming {
+  readonly names: (machine: MachineId) => string;
+  readonly commandText?: (n: number) => string;
+}
+
+const MAX_NAMED_ITEMS = 3;
+
+/** Throws if a fact is missing or has the wrong type, which is a bug in the clause's author. */
+export function formatClause({ template, facts, rule }: Clause, naming: Naming): Line {
+  const owner = `rule "${rule?.id ?? template}"`;
+  const parts = parseTemplate(template);
+  return line(
+    ...parts.map((part, i) => {
+      if (typeof part === 'string') return part;
+      const fact = facts[part.name];
+      if (fact === undefined) throw new Error(`${owner} was stated without its fact {${part.name}}`);
+      if (!('kind' in part)) return Array.isArray(fact) && fact.length > 1 ? part.plural : part.singular;
+      const previous = parts[i - 1];
+      return formatFact(fact, part, naming, owner, typeof previous === 'string' && previous.endsWith('('));
+    }),
+  );
+}
+
+export function formatClauseAsText(text: Clause, naming: Naming): string {
+  return toPlainText(formatClause(text, naming));
+}
+
+/** Adds a full stop, and a capital unless the sentence begins with a name, a value or a command. */
+export function formatSentence(sentence: Clause, naming: Naming): Line {
+  const [first = '', ...rest] = formatClause(sentence, naming);
+  return line(typeof first === 'string' && beginsWithWord(sentence, naming) ? capitalize(first) : first, rest, '.');
+}
+
+export function formatParagraph(sentences: readonly Clause[], naming: Naming): Line {
+  return line(...sentences.flatMap((sentence, i) => [i === 0 ? '' : ' ', formatSentence(sentence, naming)]));
+}
+
+function beginsWithWord({ template, facts }: Clause, naming: Naming): boolean {
+  const [first] = parseTemplate(template);
+  if (first === undefined || typeof first === 'string' || !('kind' in first)) return true;
+  const [fact] = [facts[first.name]].flat();
+  if (first.kind === 'clause') return beginsWithWord(fact as Clause, naming);
+  // The default client's name is a pronoun.
+  return (first.kind === 'node' || first.kind === 'each') && naming.names(fact as MachineId) === 'you';
+}
+
+function formatFact(fact: ClauseFact, { name, kind }: Placeholder, naming: Naming, owner: string, isInParentheses: boolean): Line | string {
+  const items: readonly unknown[] = [fact].flat();
+  const numbers = (): readonly number[] => {
+    if (items.every((item) => typeof item === 'number')) return items;
+    throw new Error(`${owner}, fact {${name}:${kind}} is not a number or a list of numbers: ${JSON.stringify(fact)}`);
+  };
+  switch (kind) {
+    case 'node':
+    case 'each':
+    case 'nodes':
+      return items.length === 0 ? 'none' : formatNameList(numbers().map(naming.names));
+    case 'any':
+      return formatNameList(numbers().map(naming.names), 'or');
+    case 'item':
+      return formatItems(items.map(String));
+    case 'time':
+      return formatDuration(numbers()[0] ?? 0);
+    case 'value':
+      return [styledSpan(String(fact), 'value')];
+    case 'code':
+      return quoteCommand(String(fact));
+    case 'command':
+      return joinLines(numbers().map((n) => citeCommand(n, naming, isInParentheses)));
+    case 'quote':
+      return joinLines(numbers().map((n) => (naming.commandText === undefined ? [`command ${n}`] : quoteCommand(naming.commandText(n)))));
+    case 'clause':
+      return joinLines((items as readonly Clause[]).map((inner) => formatClause(inner, naming)));
+    case 'text':
+      return expandReferences(items.join(', '), naming, isInParentheses);
+    default:
+      throw new Error(`${owner} has a placeholder of the unknown kind "${kind}"`);
+  }
+}
+
+function formatItems(items: readonly string[]): string {
+  const named = MAX_NAMED_ITEMS - 1;
+  return joinWithAnd(items.length > MAX_NAMED_ITEMS ? [...items.slice(0, named), `${items.length - named} more`] : items);
+}
+
+function joinLines(lines: readonly Line[]): Line {
+  return line(...lines.flatMap((item, i) => [i === 0 ? '' : i === lines.length - 1 ? ' and ' : ', ', item]));
+}
+
+/** Formats "`remove cart milk` (command 6)", without nesting parentheses. */
+function citeCommand(n: number, { commandText }: Naming, isInParentheses: boolean): Line {
+  if (commandText === undefined) return [`command ${n}`];
+  return line(quoteCommand(commandText(n)), isInParentheses ? `, command ${n}` : ` (command ${n})`);
+}
+
+function expandReferences(text: string, naming: Naming, isInParentheses: boolean): Line {
+  const pieces = text.split(COMMAND_REFERENCE);
+  return line(
+    ...pieces.map((piece, i) => {
+      if (i % 2 === 0) return expandNodeReferences(piece, naming.names);
+      const before = pieces[i - 1] ?? '';
+      return citeCommand(Number(piece), naming, before === '' ? isInParentheses : before.endsWith('('));
+    }),
+  );
+}
