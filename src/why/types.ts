@@ -30,7 +30,9 @@ export interface TraceContext {
   readonly diskRecoveries?: readonly DiskRecovery[];
 }
 
-export interface DefaultInEffect extends NotableDefault {
+export interface DefaultInEffect extends Omit<NotableDefault, 'value'> {
+  /** False if the script changed the option. */
+  readonly isDefault: boolean;
   /** Undefined if the option is unset by default. */
   readonly value: string | undefined;
 }

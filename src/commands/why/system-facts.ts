@@ -1,13 +1,14 @@
 import type { SessionInternals, TimelineEntry } from '../../session/command.ts';
 import type { Machine } from '../../sim/entities.ts';
+import type { NotableDefault } from '../../systems/system.ts';
 import type { DefaultInEffect, DiskRecovery } from '../../why/index.ts';
 import { settingsOf } from './variant-runs.ts';
 
 // What a system declares for `why`, narrowed to the current run.
 
 /**
- * The system's notable defaults that the script has not replaced for a command, or for the write
- * that the command missed.
+ * The system's notable options with the values that they had for a command, or for the write that
+ * the command missed.
  */
 export function listDefaultsInEffect(session: SessionInternals, entry: TimelineEntry, write?: number): readonly DefaultInEffect[] {
   const { system, setup, results } = session.state;
@@ -15,10 +16,13 @@ export function listDefaultsInEffect(session: SessionInternals, entry: TimelineE
   const own = [entry.n, write, results.get(entry.n)?.txn];
   const sources = session.path().filter(({ n, command }) => own.includes(n) || (n < entry.n && command.verb === 'config'));
   const settings = [...Object.entries(setup.options), ...sources.flatMap((source) => settingsOf(session, source))];
-  const isSet = (option: string): boolean => settings.some(([name, value]) => name === option && value !== defaultOf(name));
+  const currentValue = (option: string): string | undefined => settings.findLast(([name]) => name === option)?.[1] ?? defaultOf(option);
+  const isSet = (option: string): boolean => currentValue(option)?.toLowerCase() !== defaultOf(option)?.toLowerCase();
+  const applies = ({ option, value, whenSet }: NotableDefault): boolean =>
+    value === undefined ? whenSet === true || !isSet(option) : value.toLowerCase() === currentValue(option)?.toLowerCase();
   return (system.notableDefaults ?? [])
-    .filter(({ option, unless = [], verbs }) => ![option, ...unless].some(isSet) && (verbs?.includes(entry.statement.verb) ?? true))
-    .map((notable) => ({ ...notable, value: defaultOf(notable.option) }));
+    .filter((notable) => applies(notable) && !notable.unless?.some(isSet) && (notable.verbs?.includes(entry.statement.verb) ?? true))
+    .map((notable) => ({ ...notable, value: currentValue(notable.option), isDefault: !isSet(notable.option) }));
 }
 
 /** The usual recovery for each node that is still down after losing its disk. */

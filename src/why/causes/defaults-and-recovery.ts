@@ -30,9 +30,10 @@ export function describeDefaults(
     .map(describeDefault);
 }
 
-function describeDefault({ option, value, consequence }: DefaultInEffect): Line {
+function describeDefault({ option, value, consequence, isDefault }: DefaultInEffect): Line {
   if (value === undefined) return line(quoteCommand(option), ` is not set by default, so ${consequence}`);
   const setting = quoteCommand(`${option}=${value}`);
+  if (!isDefault) return consequence === undefined ? line('the limit is ', setting) : line('with ', setting, `, ${consequence}`);
   return consequence === undefined ? line('the limit is the default, ', setting) : line('with the default ', setting, `, ${consequence}`);
 }
 
