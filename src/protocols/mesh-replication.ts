@@ -26,7 +26,7 @@ export const meshRules = defineRules({
   reconnecting: {
     effect: 'detected',
     template: 'the connection from {peer:node} to {node:node} broke and is being reopened',
-    caption: '{node:node} lost the replication connection to {peer:node}, and kept trying to reopen it',
+    caption: '{node:each} lost the replication {peer?connection|connections} to {peer:each}, and kept trying to reconnect',
   },
 });
 

@@ -17,14 +17,15 @@ export interface ExplanationRule {
   /**
    * Replaces `template` in the captions of `play`. Null if the decision is only noise there.
    * `{change}` stands for the data that the handler stored, such as "x = 2". If there is none,
-   * `template` is used, and a caption-only rule is left out. `{x:item}` prints a fact that merges
-   * into a list, as in "pod(s) {pod:item}".
+   * `template` is used, and a caption-only rule is left out.
    */
   readonly caption?: string | null;
   /** `play` keeps a major decision if there is room, and a minor one only if it led to a change. */
   readonly prominence?: 'major' | 'minor';
   /** The ids of rules whose captions add nothing when the same handler records this one. */
   readonly replaces?: readonly string[];
+  /** Set if the node only asks whether an attempt would succeed. `play` tells the answers only if no attempt follows. */
+  readonly isTrial?: true;
   /** Set if only `play` shows the rule. */
   readonly isCaptionOnly?: true;
   /** Replaces `summary` if the operation never received a response. */

@@ -99,14 +99,15 @@ export const etcdRules = defineRules({
   removedMemberExited: {
     effect: 'stepped-down',
     template: '{node:node} was rejected by {from:node} and exited: the member has been permanently removed from the cluster',
-    summary: '{node:node} exited on learning that {restart} had changed the membership',
-    caption: '{node:node} learnt from {from:node} that it had been removed from the cluster, and exited',
+    summary: '{node:each} exited on learning that {restart} had changed the membership',
+    caption: '{node:each} learnt from {from:node} that {node?it|they} had been removed from the cluster, and exited',
   },
   startedWithoutLog: {
     effect: 'noted',
     template: '{node:node} started with an empty log after {wipe}, and had forgotten the writes and votes that it had promised to keep',
     summary: '{node:node} had forgotten its log in {wipe}, but still counted as a voter',
-    caption: '{node:node} found no write-ahead log, and started as a new member under its old identity',
+    caption:
+      '{node:each} found no write-ahead log, and started as {node?a new member|new members} under {node?its old identity|their old identities}',
     decides: { topic: 'empty log', explains: ['lost', 'stale'] },
   },
   commitOutOfRange: {

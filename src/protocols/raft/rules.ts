@@ -4,46 +4,49 @@ import { defineRules } from '../../sim/explanation-rules.ts';
 export const raftRules = defineRules({
   voteGranted: {
     effect: 'noted',
-    template: '{voter:node} granted {candidate:node} a {kind} for term {term}',
+    template: '{voter:each} granted {candidate:node} a {kind} for term {term}',
     prominence: 'major',
     replaces: ['higherTerm'],
-    caption: '{voter:node} granted a {kind} for term {term} to {candidate:node}, whose log was at least as up to date as its own',
+    caption:
+      '{voter:each} granted a {kind} for term {term} to {candidate:node}, whose log was at least as up to date as {voter?its|their} own',
   },
   alreadyVoted: {
     effect: 'refused',
-    template: "{voter:node} rejected {candidate:node}'s {kind} request, having already voted for {votedFor:node} in term {term}",
+    template: "{voter:each} rejected {candidate:node}'s {kind} request, having already voted for {votedFor:node} in term {term}",
     caption:
-      '{voter:node} rejected the {kind} request from {candidate:node}, because it had already voted for {votedFor:node} in term {term}',
+      '{voter:each} rejected the {kind} request from {candidate:node}, because {voter?it|they} had already voted for {votedFor:node} in term {term}',
   },
   voteHasLeader: {
     effect: 'refused',
-    template: "{voter:node} rejected {candidate:node}'s {kind} request: {leader:node} is already the leader of term {term}",
-    caption: '{voter:node} rejected the {kind} request from {candidate:node}, because {leader:node} was already the leader of term {term}',
+    template: "{voter:each} rejected {candidate:node}'s {kind} request: {leader:node} is already the leader of term {term}",
+    caption: '{voter:each} rejected the {kind} request from {candidate:node}, because {leader:node} was already the leader of term {term}',
   },
   voteLogBehind: {
     effect: 'refused',
     template:
       "{voter:node} rejected {candidate:node}'s {kind} request: the candidate's log (last entry {theirIndex}, term {theirTerm}) is less up to date than the voter's (last entry {index}, term {term})",
-    caption: '{voter:node} rejected the {kind} request from {candidate:node}, whose log was less up to date than its own',
+    caption: '{voter:each} rejected the {kind} request from {candidate:node}, whose log was less up to date than {voter?its|their} own',
   },
   voteOldTerm: {
     effect: 'refused',
-    template: "{voter:node} rejected {candidate:node}'s {kind} request for term {asked}: the current term is {term}",
-    caption: '{voter:node} rejected the {kind} request from {candidate:node} for term {asked}, because it was already in term {term}',
+    template: "{voter:each} rejected {candidate:node}'s {kind} request for term {asked}: the current term is {term}",
+    caption:
+      '{voter:each} rejected the {kind} request from {candidate:node} for term {asked}, because {voter?it was|they were} already in term {term}',
   },
   voteInLease: {
     effect: 'refused',
     template:
-      "{voter:node} ignored {candidate:node}'s {kind} request: the leader, {leader:node}, had been in contact within the election timeout (lease is not expired)",
+      "{voter:each} ignored {candidate:node}'s {kind} request: the leader, {leader:node}, had been in contact within the election timeout (lease is not expired)",
     caption:
-      '{voter:node} ignored the {kind} request from {candidate:node}, because it had heard from the leader, {leader:node}, within the election timeout',
+      '{voter:each} ignored the {kind} request from {candidate:node}, because {voter?it|they} had heard from the leader, {leader:node}, within the election timeout',
   },
   preVoteRequested: {
+    isTrial: true,
     effect: 'detected',
-    template: '{node:node} received no heartbeat for {waited:time} (the election timeout) and requested pre-votes for term {term}',
-    summary: '{node:node} received no heartbeat from a leader and tried to start an election',
+    template: '{node:each} received no heartbeat for {waited:time} (the election timeout) and requested pre-votes for term {term}',
+    summary: '{node:each} received no heartbeat from a leader and tried to start an election',
     caption:
-      '{node:node} heard from no leader within its election timeout, and asked for pre-votes to see whether it could win term {term}',
+      '{node:each} heard from no leader within {node?its election timeout|their election timeouts}, and asked for pre-votes to see whether {node?it|they} could win term {term}',
   },
   voteRequested: {
     effect: 'detected',
@@ -63,8 +66,8 @@ export const raftRules = defineRules({
   },
   follows: {
     effect: 'elected',
-    template: '{node:node} started following {leader:node} in term {term}',
-    caption: '{node:node} heard from {leader:node} and accepted it as the leader of term {term}',
+    template: '{node:each} started following {leader:node} in term {term}',
+    caption: '{node:each} heard from {leader:node} and accepted it as the leader of term {term}',
     replaces: ['higherTerm'],
   },
   quorumLost: {
@@ -88,8 +91,8 @@ export const raftRules = defineRules({
   },
   oldLeader: {
     effect: 'refused',
-    template: '{node:node} rejected a message from {from:node}, the leader of term {old}: the current term is {term}',
-    caption: '{node:node} rejected a message that {from:node} had sent as the leader of term {old}, because term {term} had begun',
+    template: '{node:each} rejected a message from {from:node}, the leader of term {old}: the current term is {term}',
+    caption: '{node:each} rejected a message that {from:node} had sent as the leader of term {old}, because term {term} had begun',
     prominence: 'minor',
   },
   appended: {
@@ -98,7 +101,7 @@ export const raftRules = defineRules({
     unansweredSummary: '{leader:node} could not replicate the write to a majority',
     caption: 'the leader, {leader:node}, appended the request to its log as entry {index}, and sent the entry to {others:nodes}',
   },
-  stored: { effect: 'stored', template: '{node:node} flushed the log to disk up to entry {index}', caption: null },
+  stored: { effect: 'stored', template: '{node:each} flushed the log to disk up to entry {index}', caption: null },
   committed: {
     effect: 'stored',
     template: 'entry {index} is committed: it is on disk on {have:nodes} (quorum: {need})',
@@ -119,31 +122,31 @@ export const raftRules = defineRules({
   truncated: {
     effect: 'dropped',
     template:
-      '{node:node} discarded entry {index} of term {term}, not known to be committed: it conflicts with the log of the leader, {leader:node}',
-    summary: "{node:node} discarded the write because it was not in the new leader's log",
-    caption: '{node:node} discarded its uncommitted entries that conflicted with the log of the leader, {leader:node}',
+      '{node:each} discarded entry {index} of term {term}, not known to be committed: it conflicts with the log of the leader, {leader:node}',
+    summary: "{node:each} discarded the write because it was not in the new leader's log",
+    caption: '{node:each} discarded {node?its|their} uncommitted entries that conflicted with the log of the leader, {leader:node}',
   },
   mismatch: {
     effect: 'refused',
     template: "{node:node} did not have the leader's entry {index} of term {term} and rejected the entries after it",
-    caption: "{node:node} rejected the leader's new entries, because it did not have the entry before them",
+    caption: "{node:each} rejected the leader's new entries, because {node?it|they} did not have the preceding entry",
     prominence: 'major',
   },
   backedUp: {
     effect: 'repaired',
-    template: '{leader:node} retried replication to {follower:node} from entry {next}',
-    caption: '{leader:node} went back in its log, and sent {follower:node} the entries from {next} on',
+    template: '{leader:node} retried replication to {follower:each} from entry {next}',
+    caption: '{leader:node} went back in its log, and sent {follower:each} the entries from {next} on',
   },
   snapshotSent: {
     effect: 'repaired',
     template:
       '{leader:node} had compacted the entries that {follower:node} needs (after {match}) and sent a snapshot at entry {index} instead',
-    caption: '{leader:node} had already compacted the entries that {follower:node} lacked, so it sent a snapshot instead',
+    caption: '{leader:node} had already compacted the entries that {follower:each} lacked, so it sent a snapshot instead',
   },
   snapshotInstalled: {
     effect: 'repaired',
-    template: '{node:node} installed the snapshot at entry {index} of term {term}',
-    caption: '{node:node} replaced its state with the snapshot at entry {index}',
+    template: '{node:each} installed the snapshot at entry {index} of term {term}',
+    caption: '{node:each} replaced {node?its|their} state with the snapshot at entry {index}',
   },
   proposalDropped: {
     effect: 'dropped',

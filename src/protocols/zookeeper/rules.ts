@@ -5,9 +5,9 @@ export const zkRules = defineRules({
   // Explanations of leader election.
   leaderLost: {
     effect: 'detected',
-    template: '{node:node} lost the leader, {leader:node}, which {why}, and stopped serving clients to start an election',
-    summary: '{node:node} lost contact with the leader, {leader:node}, and stopped serving clients to start an election',
-    caption: '{node:node} lost contact with the leader, {leader:node}, stopped serving clients and voted for itself',
+    template: '{node:each} lost the leader, {leader:node}, which {why}, and stopped serving clients to start an election',
+    summary: '{node:each} lost contact with the leader, {leader:node}, and stopped serving clients to start an election',
+    caption: '{node:each} lost contact with the leader, {leader:node}, stopped serving clients and voted for {node?itself|themselves}',
   },
   quorumLost: {
     effect: 'stepped-down',
@@ -19,30 +19,35 @@ export const zkRules = defineRules({
     effect: 'noted',
     template: '{node:node} started with an empty database after {wipe}, and voted as if it had never stored a write',
     summary: '{node:node} had forgotten its log in {wipe}, but still voted (db.autocreate=true)',
-    caption: '{node:node} found no database, so it created an empty one and took part in the election',
+    caption: '{node:each} found no database, so {node?it|they} created an empty one and took part in the election',
     decides: { topic: 'empty database', explains: ['lost', 'stale'] },
   },
   emptyDatabaseAbstains: {
     effect: 'noted',
     template: '{node:node} had no database after {wipe}, so it did not vote (db.autocreate=false)',
     summary: '{node:node} had no database after {wipe}, so it did not vote (db.autocreate=false)',
-    caption: '{node:node} found no database, so it waited for a leader without voting',
+    caption: '{node:each} found no database, so {node?it|they} waited for a leader without voting',
     decides: { topic: 'abstention', explains: ['unavailable', 'slow'] },
   },
   databaseRestored: {
     effect: 'repaired',
-    template: '{node:node} copied the database of {leader:node}, and could vote again',
+    template: '{node:each} copied the database of {leader:node}, and could vote again',
     decides: { topic: 'abstention' },
   },
-  electionJoined: captionOnly('{node:node} knew of no leader, and voted for itself', 'detected'),
-  logReloaded: captionOnly('{node:node} reloaded its whole log, including {change}, which it did not know to be committed'),
-  voteChanged: captionOnly('{node:node} changed its vote to {candidate:node}, which had {advantage}', 'elected'),
-  winnerFollowed: captionOnly('{node:node} saw that a majority had voted for {leader:node}, and began to follow it', 'elected'),
+  electionJoined: captionOnly('{node:each} knew of no leader, and voted for {node?itself|themselves}', 'detected'),
+  logReloaded: captionOnly(
+    '{node:each} reloaded {node?its whole log|their whole logs}, including {change}, which {node?it|they} did not know to be committed',
+  ),
+  voteChanged: captionOnly('{node:each} changed {node?its vote|their votes} to {candidate:node}, which had {advantage}', 'elected'),
+  winnerFollowed: captionOnly('{node:each} saw that a majority had voted for {leader:node}, and began to follow it', 'elected'),
   leaderFound: captionOnly(
-    '{node:node} learnt from the replies that a majority already followed {leader:node}, and joined them',
+    '{node:each} learnt from the replies that a majority already followed {leader:node}, and joined them',
     'elected',
   ),
-  historyReceived: captionOnly('{node:node} accepted epoch {epoch}, and synchronised its log with that of {leader:node}', 'repaired'),
+  historyReceived: captionOnly(
+    '{node:each} accepted epoch {epoch}, and synchronised {node?its log|their logs} with that of {leader:node}',
+    'repaired',
+  ),
   elected: {
     effect: 'elected',
     template: '{node:node} was elected by {votes:nodes}; its last zxid is {zxid}',
@@ -62,9 +67,9 @@ export const zkRules = defineRules({
   truncated: {
     effect: 'dropped',
     template:
-      '{node:node} discarded uncommitted transaction {zxid}: it is not in the history of {leader:node}, the leader of epoch {epoch}',
-    summary: '{node:node} discarded the write: it was never committed, and the new leader, {leader:node}, did not have it',
-    caption: '{node:node} discarded its uncommitted transactions that the new leader, {leader:node}, did not have',
+      '{node:each} discarded uncommitted transaction {zxid}: it is not in the history of {leader:node}, the leader of epoch {epoch}',
+    summary: '{node:each} discarded the write: it was never committed, and the new leader, {leader:node}, did not have it',
+    caption: '{node:each} discarded {node?its|their} uncommitted transactions that the new leader, {leader:node}, did not have',
     replaces: ['historyReceived'],
   },
   // Explanations of how writes are forwarded and committed.
@@ -79,7 +84,7 @@ export const zkRules = defineRules({
     unansweredSummary: '{leader:node} could not replicate the write to a majority',
     caption: 'the leader, {leader:node}, logged the change as transaction {zxid}, and proposed it to {others:nodes}',
   },
-  proposalLogged: captionOnly('{node:node} wrote the transaction to disk and acknowledged it', 'stored'),
+  proposalLogged: captionOnly('{node:each} wrote the transaction to disk and acknowledged it', 'stored'),
   committed: {
     effect: 'stored',
     template: 'transaction {zxid} is committed: it is on disk on {have:nodes} (quorum: {need})',
@@ -94,7 +99,7 @@ export const zkRules = defineRules({
   changedNothing: {
     effect: 'refused',
     template: '{node:node} applied transaction {zxid}, which changed nothing: {error}',
-    summary: '{reason}, so nothing was changed',
+    summary: 'nothing was changed, because {reason}',
     caption: '{node:node} applied the transaction, but {reason}, so nothing changed',
   },
   // Explanations of how reads are served.
@@ -112,10 +117,10 @@ export const zkRules = defineRules({
   // Explanations of client connections and sessions.
   notServing: {
     effect: 'refused',
-    template: '{node:node} had no leader and closed the connection (ZooKeeperServer not running)',
-    summary: '{node:node} had no leader and so could not serve clients',
-    unansweredSummary: '{node:node} had no leader and so could not serve clients',
-    caption: "{node:node} had no leader, so it closed the client's connection",
+    template: '{node:each} had no leader and closed the connection (ZooKeeperServer not running)',
+    summary: '{node:each} had no leader and so could not serve clients',
+    unansweredSummary: '{node:each} had no leader and so could not serve clients',
+    caption: "{node:each} had no leader, so {node?it|they} closed the client's connection",
   },
   readOnly: {
     effect: 'refused',
@@ -128,7 +133,7 @@ export const zkRules = defineRules({
     template:
       '{node:node} refused the session: the client has seen zxid {seen}, the server only {last}, so the client must try another server',
     summary: '{node:node} refused the connection because the client had already seen newer data',
-    caption: '{node:node} refused the session, because the client had already seen newer data than it had',
+    caption: '{node:each} refused the session, because the client had already seen newer data than {node?it|they} had',
   },
   expired: {
     effect: 'detected',
@@ -156,7 +161,7 @@ export const zkRules = defineRules({
   lockGranted: {
     effect: 'answered',
     template: '{node:node} applied transaction {zxid}, which passed the lock to the next waiter with fencing token {fence}',
-    summary: '{how}, and this client was next in the queue',
+    summary: 'this client was next in the queue when {how}',
     caption: '{node:node} passed the lock to the next client in the queue, with fencing token {fence}',
   },
 });

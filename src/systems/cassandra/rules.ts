@@ -85,10 +85,10 @@ export const rules = defineRules({
   },
   ignoredOlder: {
     ...EXPLAINS_WINNING_VALUE,
-    template: '{node:node} ignored a write of {key} with timestamp {ts}: the stored timestamp is {held}, and the last write wins',
-    summary: '{node:node} kept the other value after comparing timestamps (last-write-wins)',
+    template: '{node:each} ignored a write of {key} with timestamp {ts}: the stored timestamp is {held}, and the last write wins',
+    summary: '{node:each} kept the other value after comparing timestamps (last-write-wins)',
     effect: 'dropped',
-    caption: '{node:node} ignored the write to {key}, because its timestamp, {ts}, was older than the stored one, {held} (last write wins)',
+    caption: '{node:each} ignored the write to {key}, because its timestamp, {ts}, was older than the stored one, {held} (last write wins)',
   },
   counterLeader: {
     template: '{leader:node} leads this update of the counter {key}: its own shard is now {share}',
@@ -104,21 +104,21 @@ export const rules = defineRules({
     caption: '{coordinator:node} kept the write as a hint for {target:node}, which {state}',
   },
   hintRefused: {
-    template: '{coordinator:node} stored no hint for {target:node}: {why}',
-    summary: 'hinted handoff skipped {target:node} because {why}',
+    template: '{coordinator:node} stored no hint for {target:each}: {why}',
+    summary: 'hinted handoff skipped {target:each} because {why}',
     effect: 'dropped',
-    caption: '{coordinator:node} kept no hint for {target:node}, because {why}',
+    caption: '{coordinator:node} kept no hint for {target:each}, because {why}',
   },
   hintSent: {
     template: '{coordinator:node} sends {target:node} the hint for {key} with timestamp {ts}',
     effect: 'repaired',
-    caption: '{coordinator:node} sent {target:node} the missed writes, which it had kept as hints (hinted handoff)',
+    caption: '{coordinator:node} sent {target:each} the missed writes, which it had kept as hints (hinted handoff)',
   },
   hintDelivered: {
-    template: '{target:node} applied the hint for {key}',
-    summary: '{target:node} received the write later through hinted handoff',
+    template: '{target:each} applied the hint for {key}',
+    summary: '{target:each} received the write later through hinted handoff',
     effect: 'repaired',
-    caption: '{coordinator:node} deleted the hints that {target:node} had acknowledged',
+    caption: '{coordinator:node} deleted the hints that {target:each} had acknowledged',
   },
   hintExpired: {
     template: "{target:node}'s hint for {key} was discarded: at {age:time}, it was older than gc_grace_seconds",
@@ -167,9 +167,9 @@ export const rules = defineRules({
     caption: 'the coordinator wrote the newest row to {stale:nodes} before it answered the client (read repair)',
   },
   repairAcked: {
-    template: '{peer:node} has the newest row now',
+    template: '{peer:each} {peer?has|have} the newest row now',
     effect: 'repaired',
-    caption: '{peer:node} acknowledged the repair',
+    caption: '{peer:each} acknowledged the repair',
     prominence: 'minor',
   },
   repairOff: {
@@ -190,55 +190,56 @@ export const rules = defineRules({
   },
   // Explanations of the failure detector's decisions.
   convicted: {
-    template: '{node:node} marked {peer:node} down after {silence:time} without a heartbeat (phi {phi})',
-    summary: '{node:node} marked {peer:node} down',
+    template: '{node:each} marked {peer:each} down after {silence:time} without a heartbeat (phi {phi})',
+    summary: '{node:each} marked {peer:each} down',
     effect: 'detected',
-    caption: '{node:node} marked {peer:node} down, because the gossip had brought no new heartbeat for {silence:time}',
+    caption: '{node:each} marked {peer:each} down, because the gossip had brought no new heartbeat for {silence:time}',
   },
   markedUp: {
-    template: '{node:node} marked {peer:node} up again after {down:time}',
-    summary: '{node:node} marked {peer:node} up again',
+    template: '{node:each} marked {peer:each} up again after {down:time}',
+    summary: '{node:each} marked {peer:each} up again',
     effect: 'detected',
-    caption: '{node:node} marked {peer:node} up again, because the heartbeats had resumed',
+    caption: '{node:each} marked {peer:each} up again, because the heartbeats had resumed',
   },
   // Explanations of storage events, such as commit log replay.
   replayed: {
-    template: '{node:node} replayed its commit log (records: {records})',
+    template: '{node:each} replayed {node?its commit log|their commit logs} (records: {records})',
     effect: 'noted',
-    caption: '{node:node} rebuilt its data from its commit log',
+    caption: '{node:each} rebuilt {node?its|their} data from {node?its commit log|their commit logs}',
   },
   expiredTombstone: {
-    template: '{node:node} left the tombstone of {key} out of its answer: gc_grace_seconds has elapsed',
-    summary: 'the tombstone for {key} was older than gc_grace_seconds, so {node:node} left it out of the read',
+    template: '{node:each} left the tombstone of {key} out of {node?its answer|their answers}: gc_grace_seconds has elapsed',
+    summary: 'the tombstone for {key} was older than gc_grace_seconds, so {node:each} left it out of the read',
     effect: 'dropped',
-    caption: '{node:node} ignored the tombstone of {key}, which was older than gc_grace_seconds',
+    caption: '{node:each} ignored the tombstone of {key}, which was older than gc_grace_seconds',
   },
   purged: {
-    template: '{node:node} dropped the tombstone of {key}, written {age:time} ago: gc_grace_seconds has elapsed',
-    summary: 'the tombstone for {key} was dropped on {node:node}',
+    template: '{node:each} dropped the tombstone of {key}, written {age:time} ago: gc_grace_seconds has elapsed',
+    summary: 'the tombstone for {key} was dropped on {node:each}',
     effect: 'dropped',
-    caption: '{node:node} dropped the tombstone of {key}, which was older than gc_grace_seconds, and so forgot the deletion',
+    caption: '{node:each} dropped the tombstone of {key}, which was older than gc_grace_seconds, and so forgot the deletion',
   },
   // Explanations of the Paxos rounds of lightweight transactions.
   promised: {
-    template: '{node:node} promised ballot {ballot}',
+    template: '{node:each} promised ballot {ballot}',
     effect: 'noted',
-    caption: '{node:node} promised to accept no ballot older than {ballot}',
+    caption: '{node:each} promised to accept no ballot older than {ballot}',
   },
   promiseRefused: {
-    template: '{node:node} refused ballot {ballot}: it has promised {promised}',
+    template: '{node:each} refused ballot {ballot}: {node?it has|they have} promised {promised}',
     effect: 'refused',
-    caption: '{node:node} refused ballot {ballot}, having already given its promise to a ballot that ranked higher',
+    caption: '{node:each} refused ballot {ballot}, having already given {node?its promise|their promises} to a ballot that ranked higher',
   },
   proposalAccepted: {
-    template: '{node:node} accepted ballot {ballot}',
+    template: '{node:each} accepted ballot {ballot}',
     effect: 'noted',
-    caption: '{node:node} accepted the proposal of ballot {ballot}',
+    caption: '{node:each} accepted the proposal of ballot {ballot}',
   },
   proposalRefused: {
-    template: '{node:node} did not accept ballot {ballot}: it has promised {promised}',
+    template: '{node:each} did not accept ballot {ballot}: {node?it has|they have} promised {promised}',
     effect: 'refused',
-    caption: '{node:node} rejected the proposal of ballot {ballot}, having since given its promise to a ballot that ranked higher',
+    caption:
+      '{node:each} rejected the proposal of ballot {ballot}, having since given {node?its promise|their promises} to a ballot that ranked higher',
   },
   finishesRound: {
     template: '{coordinator:node} found ballot {found} accepted but not committed, and finishes that round first',
@@ -297,10 +298,10 @@ export const rules = defineRules({
     caption: 'the Merkle trees showed that {a:node} differed from {b:node}',
   },
   streamed: {
-    template: '{from:node} streamed the mismatched ranges to {to:node} (rows: {rows})',
-    summary: 'repair streamed the differing rows from {from:node} to {to:node}',
+    template: '{from:node} streamed the mismatched ranges to {to:each} (rows: {rows})',
+    summary: 'repair streamed the differing rows from {from:node} to {to:each}',
     effect: 'repaired',
-    caption: '{from:node} streamed the rows in the differing ranges to {to:node}',
+    caption: '{from:node} streamed the rows in the differing ranges to {to:each}',
   },
   repairFailed: {
     template: 'the repair needs {missing:nodes}, which did not respond',
@@ -310,15 +311,15 @@ export const rules = defineRules({
   },
   // Explanations of messages dropped because they arrived too late.
   expired: {
-    template: "{node:node} dropped a message that was {age:time} old: the coordinator's timeout is {limit:time}",
+    template: "{node:each} dropped a message that was {age:time} old: the coordinator's timeout is {limit:time}",
     effect: 'dropped',
-    caption: '{node:node} dropped a delayed message, because the coordinator had stopped waiting for it after {limit:time}',
+    caption: '{node:each} dropped a delayed message, because the coordinator had stopped waiting for it after {limit:time}',
     prominence: 'minor',
   },
-  replicaStored: captionOnly('{node:node} stored {change} and acknowledged the write'),
-  replicaRepaired: captionOnly('{node:node} replaced its stale row with {change}'),
-  hintApplied: captionOnly('{node:node} caught up by storing {change} from the hints'),
-  streamApplied: captionOnly('{node:node} caught up by storing {change} from {from:node}'),
+  replicaStored: captionOnly('{node:each} stored {change} and acknowledged the write'),
+  replicaRepaired: captionOnly('{node:each} replaced {node?its stale row|their stale rows} with {change}'),
+  hintApplied: captionOnly('{node:each} caught up by storing {change} from the hints'),
+  streamApplied: captionOnly('{node:each} caught up by storing {change} from {from:node}'),
   localRead: {
     ...captionOnly('{node:node} answered from its own replica without asking another, because {level} needed only one', 'answered'),
     replaces: ['servedBy', 'keyNotFound'],
@@ -353,10 +354,10 @@ export const rules = defineRules({
     ...captionOnly('a majority had accepted the proposal, so {node:node} sent the commit to the replicas'),
     replaces: ['writeSent', 'decided'],
   },
-  commitApplied: captionOnly('{node:node} received the commit and stored {change}'),
+  commitApplied: captionOnly('{node:each} received the commit and stored {change}'),
   treesRequested: captionOnly('{node:node} asked {nodes:nodes} for Merkle trees, which summarise their data as hashes'),
   treesMatched: captionOnly('the Merkle trees were equal, so there was nothing to repair', 'answered'),
-  flushed: captionOnly('{node:node} wrote its memtables to disk as SSTables'),
+  flushed: captionOnly('{node:each} wrote {node?its|their} memtables to disk as SSTables'),
   coordinatorStored: {
     ...captionOnly(
       'as the coordinator, {node:node} stored {change} with timestamp {ts}, sent it to the live replicas, and waited until {count} had it ({level})',

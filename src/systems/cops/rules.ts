@@ -20,7 +20,7 @@ export const rules = defineRules({
       '{node:node} received {key} but holds it back: it depends on {missing} at time {time}, which has not arrived from {origin:node}',
     summary: '{node:node} had received the write but held it back: it depends on a write to {missing} that had not arrived yet',
     caption:
-      '{node:node} received the write to {key} but held it back, because it depended on a write to {missing} that had not arrived from {origin:node}',
+      '{node:each} received the write to {key} but held it back, because it depended on a write to {missing} that had not arrived from {origin:node}',
   },
   madeVisible: {
     effect: 'stored',
@@ -31,13 +31,13 @@ export const rules = defineRules({
     ...EXPLAINS_WINNING_VALUE,
     effect: 'dropped',
     template:
-      '{node:node} ignored the write to {key} at time {time} from {origin:node}: it has one at time {held} from ' +
+      '{node:each} ignored the write to {key} at time {time} from {origin:node}: {node?it has|they have} one at time {held} from ' +
       '{winner:node}. The higher Lamport time wins, and node order breaks ties',
-    summary: '{node:node} kept the other value, which is later in Lamport timestamp order',
+    summary: '{node:each} kept the other value, which is later in Lamport timestamp order',
     caption:
-      '{node:node} ignored the write to {key} from {origin:node} (Lamport time {time}), because the one from {winner:node} (time {held}) came later in the order (last writer wins)',
+      '{node:each} ignored the write to {key} from {origin:node} (Lamport time {time}), because the one from {winner:node} (time {held}) came later in the order (last writer wins)',
   },
-  dependenciesChecked: captionOnly('{node:node} checked that no dependency was missing, and made {change} visible'),
+  dependenciesChecked: captionOnly('{node:each} checked that no dependency was missing, and made {change} visible'),
   storedLocally: {
     ...captionOnly(
       '{node:node} stored {change} at Lamport time {time}, and replied before replicating it. The write depended on {after}',

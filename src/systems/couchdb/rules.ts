@@ -63,12 +63,12 @@ export const rules = defineRules({
   // Explanations of replication between databases.
   keptAsConflict: {
     effect: 'dropped',
-    template: '{node:node} kept revision {loser} of {key} as a conflict; {held} won because it {why}',
+    template: '{node:each} kept revision {loser} of {key} as a conflict; {held} won because it {why}',
     summary:
       '{node:node} kept both revisions and chose {shown}: the higher revision id wins ({first} over {second}), ' +
       'whichever was written last',
     caption:
-      '{node:node} kept both revisions of {key} as a conflict, and chose {first} over {second} as the winner by revision id, not by time',
+      '{node:each} kept both revisions of {key} as a conflict, and chose {first} over {second} as the winner by revision id, not by time',
   },
   missing: {
     effect: 'noted',
@@ -125,11 +125,11 @@ export const rules = defineRules({
     summary: 'only {have:nodes} responded, so CouchDB returned a result without a read quorum',
     caption: 'only {have:nodes} had answered, short of the quorum of {need}, but {node:node} returned a result anyway',
   },
-  nodeDown: { effect: 'detected', template: '{node:node} marked {peer:node} down after {for:time} without a response' },
+  nodeDown: { effect: 'detected', template: '{node:each} marked {peer:each} down after {for:time} without a response' },
   pushed: {
     effect: 'repaired',
-    template: '{node:node} replicated revisions of {keys} to {peer:node}',
-    caption: '{node:node} pushed its revisions to {peer:node} (internal replication)',
+    template: '{node:node} replicated revisions of {keys} to {peer:each}',
+    caption: '{node:node} pushed its revisions to {peer:each} (internal replication)',
     prominence: 'minor',
   },
   replicasTimedOut: {
@@ -138,9 +138,9 @@ export const rules = defineRules({
     summary: 'too few replicas of {key} responded to {node:node}',
     unansweredSummary: 'too few replicas of {key} responded to {node:node}',
   },
-  revisionCreated: captionOnly('{node:node} wrote {change} to disk as revision {rev}'),
+  revisionCreated: captionOnly('{node:each} wrote {change} to disk as revision {rev}'),
   revisionsOffered: captionOnly('the replicator asked {target:node} which of the latest revisions it lacked'),
-  revisionsMerged: captionOnly('{node:node} added the revisions that it had lacked, which gave it {change}'),
+  revisionsMerged: captionOnly('{node:each} added the revisions that {node?it|they} had lacked, which gave {node?it|them} {change}'),
   nothingMissing: {
     ...captionOnly('{target:node} already had every revision, so there was nothing to send', 'answered'),
     replaces: ['missing'],

@@ -71,7 +71,7 @@ export const rules = defineRules({
   voteBlockedByLease: {
     effect: 'refused',
     template: '{voter:node} cannot vote yet: a lease that it may have granted is valid for another {left:time}',
-    caption: "{voter:node} would not vote yet, because the old leader's lease might still have been valid",
+    caption: "{voter:each} would not vote yet, because the old leader's lease might still have been valid",
   },
   localRead: {
     effect: 'answered',
@@ -95,19 +95,19 @@ export const rules = defineRules({
   lastWriter: {
     ...EXPLAINS_WINNING_VALUE,
     effect: 'dropped',
-    template: '{node:node} discarded the write to {key} with timestamp {ts} in favour of one with timestamp {held} (last writer wins)',
+    template: '{node:each} discarded the write to {key} with timestamp {ts} in favour of one with timestamp {held} (last writer wins)',
     summary:
       'the merge between regions discarded the write in favour of one made at {winner:node}, which had the later timestamp (last writer wins)',
     caption:
-      '{node:node} discarded the write to {key} with timestamp {ts}, because the one from {winner:node} had the later timestamp {held} (last writer wins)',
+      '{node:each} discarded the write to {key} with timestamp {ts}, because the one from {winner:node} had the later timestamp {held} (last writer wins)',
   },
   streamFailed: {
     effect: 'noted',
-    template: '{node:node} could not replicate {keys} to {peer:node} and will retry',
-    caption: '{node:node} could not replicate its writes to {peer:node}, and kept them for another attempt',
+    template: '{node:node} could not replicate {keys} to {peer:each} and will retry',
+    caption: '{node:node} could not replicate its writes to {peer:each}, and kept them for another attempt',
     prominence: 'major',
   },
-  commitLearned: captionOnly('{node:node} learned that the write was committed, and applied {change}'),
+  commitLearned: captionOnly('{node:each} learned that the write was committed, and applied {change}'),
   regionStored: captionOnly('{node:node} stored {change} with timestamp {ts}, and replied without waiting for another region', 'answered'),
-  streamApplied: captionOnly('{node:node} received {change} from {from:node} (asynchronous replication)'),
+  streamApplied: captionOnly('{node:each} received {change} from {from:node} (asynchronous replication)'),
 });

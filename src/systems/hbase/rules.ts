@@ -57,9 +57,9 @@ export const rules = defineRules({
   },
   rolled: {
     effect: 'noted',
-    template: '{server:node} lost its connection to {node:node} and rolls its WAL',
+    template: '{server:node} lost its connection to {node:each} and rolls its WAL',
     summary: '{server:node} lost its connection to DataNode {node:node} and had to start a new write-ahead log file',
-    caption: '{server:node} lost its connection to {node:node}, and had to start a new WAL file',
+    caption: '{server:node} lost its connection to {node:each}, and had to start a new WAL file',
   },
   aborted: {
     effect: 'detected',
@@ -130,12 +130,12 @@ export const rules = defineRules({
     summary: '{server:node} replayed the write-ahead log and opened the region',
     caption: '{server:node} replayed the old WAL, opened the region and began to serve it',
   },
-  edited: captionOnly('{node:node} appended {change} to the WAL file'),
-  copied: captionOnly('{node:node} copied {change} from the primary, for timeline reads'),
+  edited: captionOnly('{node:each} appended {change} to the WAL file'),
+  copied: captionOnly('{node:each} copied {change} from the primary, for timeline reads'),
   assigned: captionOnly('the master assigned the region to {server:node}', 'elected'),
   unassigned: captionOnly('no region server was left to take over the region', 'detected'),
   recovering: captionOnly('{server:node} could not open the region until it had recovered the old WAL from HDFS', 'detected'),
-  fenced: captionOnly('{node:node} closed the old WAL file, so that the previous owner could no longer write to it (fencing)', 'detected'),
-  restarted: captionOnly('{server:node} aborted and was restarted with empty memory, because {why}', 'dropped'),
+  fenced: captionOnly('{node:each} closed the old WAL file, so that the previous owner could no longer write to it (fencing)', 'detected'),
+  restarted: captionOnly('{server:each} aborted and {server?was|were} restarted with empty memory, because {why}', 'dropped'),
   regionUpdated: captionOnly('{server:node} applied {change} to the region'),
 });

@@ -22,7 +22,7 @@ export const rules = defineRules({
   },
   etcdCommitted: {
     effect: 'answered',
-    template: 'etcd told the API server on {node:node} that the write is committed at revision {rv}',
+    template: 'the API server on {node:node} learnt from etcd that the write is committed at revision {rv}',
     summary:
       'the API server on {node:node} wrote the change to etcd, and a quorum committed it. Controllers and kubelets act on it asynchronously',
     prominence: 'minor',
@@ -38,7 +38,8 @@ export const rules = defineRules({
   cacheDropped: {
     effect: 'detected',
     template: 'the API server on {node:node} dropped its watch cache: its etcd watch had failed with "no leader" for {limit:time}',
-    caption: 'the API server(s) on {node:node} dropped the watch cache, because the local etcd member had known no leader for {limit:time}',
+    caption:
+      'the API {node?server|servers} on {node:each} dropped the watch cache, because the local etcd member had known no leader for {limit:time}',
   },
   noCache: {
     effect: 'refused',
@@ -83,44 +84,48 @@ export const rules = defineRules({
   leaseWon: {
     effect: 'elected',
     template: '{node:node} acquired {lease} and now runs the active instance',
-    caption: '{node:node} acquired the leader lease(s) of {component:item}, and took over the work',
+    caption: '{node:node} acquired the leader {component?lease|leases} of {component:item}, and took over the work',
   },
   leaseLost: {
     effect: 'stepped-down',
     template: '{node:node} could not renew {lease} for {limit:time} and stepped down',
-    caption: '{node:node} could not renew the leader lease(s) of {component:item} for {limit:time}, and stopped acting as leader',
+    caption:
+      '{node:each} could not renew the leader {component?lease|leases} of {component:item} for {limit:time}, and stopped acting as leader',
   },
   podCreated: captionOnly(
-    'the controller manager(s) on {node:node} saw that {name} needed more pods, and created pod(s) {pod:item}',
+    'the controller {node?manager|managers} on {node:each} saw that {name} needed more pods, and created {pod?pod|pods} {pod:item}',
     'repaired',
   ),
-  podDeleted: captionOnly('the controller manager(s) on {node:node} deleted pod(s) {pod:item}, which {name} no longer needed', 'repaired'),
+  podDeleted: captionOnly(
+    'the controller {node?manager|managers} on {node:each} deleted {pod?pod|pods} {pod:item}, which {name} no longer needed',
+    'repaired',
+  ),
   replacementBlocked: captionOnly(
-    'the controller manager(s) on {node:node} could not replace pod {pod} until its kubelet confirmed that it had stopped',
+    'the controller {node?manager|managers} on {node:each} could not replace pod {pod} until its kubelet confirmed that it had stopped',
     'detected',
   ),
-  podBound: captionOnly('the scheduler(s) on {node:node} assigned {binding:item}', 'repaired'),
-  podUnschedulable: captionOnly('the scheduler(s) on {node:node} found no ready worker for pod {pod}', 'detected'),
-  readyReported: captionOnly('the kubelet(s) on {node:node} reported the status {status} to the API server', 'detected'),
+  podBound: captionOnly('the {node?scheduler|schedulers} on {node:each} assigned {binding:item}', 'repaired'),
+  podUnschedulable: captionOnly('the {node?scheduler|schedulers} on {node:each} found no ready worker for pod {pod}', 'detected'),
+  readyReported: captionOnly('the {node?kubelet|kubelets} on {node:each} reported the status {status} to the API server', 'detected'),
   notReady: {
     effect: 'detected',
     template: '{node:node} marked {worker:node} NotReady after {limit:time} without a heartbeat from its kubelet',
     summary: 'the node controller saw no heartbeat from {worker:node} for {limit:time} and marked it NotReady',
     caption:
-      'the node controller on {node:node} had no heartbeat from {worker:node} for {limit:time}, so it marked {worker:node} NotReady and took the pods there out of their Services',
+      'the node controller on {node:node} had no heartbeat from {worker:each} for {limit:time}, so it marked {worker:each} NotReady and took the pods there out of their Services',
   },
   evicted: {
     effect: 'repaired',
-    template: '{node:node} evicted the pods on {worker:node}, which had been tainted for {limit:time}',
+    template: '{node:node} evicted the pods on {worker:each}, which had been tainted for {limit:time}',
     summary: 'the pods on {worker:node} were evicted after it had been NotReady for {limit:time}. They may still be running there',
     caption:
-      '{worker:node} had been NotReady for {limit:time}, so the controller manager on {node:node} marked the pods there for deletion, although they might still be running',
+      '{worker:each} had been NotReady for {limit:time}, so the controller manager on {node:node} marked the pods there for deletion, although they might still be running',
   },
   noEvictions: {
     effect: 'detected',
     template: '{node:node} suspended evictions: {why}',
     summary: '{node:node} suspended evictions because {why}, which suggests a network fault',
-    caption: 'the node controller(s) on {node:node} suspended evictions, since it looks like a network fault when {why}',
+    caption: 'the node {node?controller|controllers} on {node:each} suspended evictions, since it looks like a network fault when {why}',
   },
   heartbeatsMissed: {
     effect: 'detected',
@@ -148,7 +153,7 @@ export const rules = defineRules({
   evictionsSuspended: {
     effect: 'detected',
     decides: NODE_HEALTH,
-    template: '{share} are NotReady, so the node controller adds no taints',
+    template: 'the node controller adds no taints, because {share} are NotReady',
     summary: 'evictions are suspended because {share} are NotReady',
     caption: null,
   },
@@ -163,21 +168,21 @@ export const rules = defineRules({
     decides: { ...NODE_HEALTH, topic: 'heartbeats', commands: /\bget\s+(po|pods?|no|nodes?)\b/ },
     template: 'the API server on {unreachable:node} could not store a heartbeat from {node:node}',
     summary: 'the kubelet on {node:node} stayed connected to the API server on {unreachable:node}, which could not store its heartbeats',
-    caption: 'the API server on {unreachable:node} could not store the heartbeats of {node:node}',
+    caption: 'the API server on {unreachable:node} could not store the heartbeats of {node:each}',
     prominence: 'major',
   },
   heartbeatResumed: {
     effect: 'noted',
     decides: { topic: 'heartbeats' },
     template: 'the kubelet on {node:node} renewed its lease again',
-    caption: 'the heartbeats of {node:node} were stored again',
+    caption: 'the heartbeats of {node:each} were stored again',
     prominence: 'major',
   },
   kubeletReconnected: {
     effect: 'noted',
     template: 'the kubelet on {node:node} reconnects because its connection to the API server on {server:node} failed',
     caption:
-      'the kubelet(s) on {node:node} lost the connection to the API server on {server:node}, and reconnected through the load balancer',
+      'the {node?kubelet|kubelets} on {node:each} lost the connection to the API server on {server:node}, and reconnected through the load balancer',
   },
   started: { effect: 'noted', template: 'the kubelet on {node:node} started {pod}', caption: null },
   endpointChosen: {

@@ -40,10 +40,10 @@ export const rules = defineRules({
   },
   rolledBack: {
     effect: 'dropped',
-    template: '{node:node} rolled back {key} and saved the document in rollback/…/removed.….bson',
-    summary: "{node:node} rolled back the write because it was not in the new primary's oplog",
+    template: '{node:each} rolled back {key} and saved the document in rollback/…/removed.….bson',
+    summary: "{node:each} rolled back the write because it was not in the new primary's oplog",
     caption:
-      '{node:node} rolled back its changes to {key:item}, which the new primary did not have, and saved the documents in a rollback file',
+      '{node:each} rolled back {node?its|their} changes to {key:item}, which the new primary did not have, and saved the documents in a rollback file',
     replaces: ['dropped', 'streamingStarted', 'entriesApplied'],
   },
   // Explanations of reads and read concerns.
@@ -88,21 +88,26 @@ export const rules = defineRules({
   },
   // Explanations of primary elections.
   dryRun: {
+    isTrial: true,
     effect: 'detected',
-    template: '{node:node} had no contact with a primary for {waited:time} and started a dry-run election',
-    summary: '{node:node} had no contact with a primary and tried to start an election',
-    caption: '{node:node} heard from no primary within its election timeout, and held a dry run to see whether it could win an election',
+    template: '{node:each} had no contact with a primary for {waited:time} and started a dry-run election',
+    summary: '{node:each} had no contact with a primary and tried to start an election',
+    caption:
+      '{node:each} heard from no primary within {node?its election timeout|their election timeouts}, and held a dry run to see whether {node?it|they} could win an election',
   },
   candidacy: captionOnly(
     '{node:node} became a candidate in term {term}, voted for itself and asked the others for their votes',
     'detected',
   ),
-  voteGranted: captionOnly('{node:node} voted in {election} for {candidate:node}, whose oplog was at least as recent as its own', 'noted'),
+  voteGranted: captionOnly(
+    '{node:each} voted in {election} for {candidate:node}, whose oplog was at least as recent as {node?its|their} own',
+    'noted',
+  ),
   writable: captionOnly('{node:node} was as up to date as any member that it could reach, and began to accept writes', 'elected'),
   voteDenied: {
     effect: 'refused',
-    template: '{node:node} voted against {candidate:node}: {why}',
-    caption: '{node:node} voted against {candidate:node}, with the reason "{why}"',
+    template: '{node:each} voted against {candidate:node}: {why}',
+    caption: '{node:each} voted against {candidate:node}, with the reason "{why}"',
   },
   elected: {
     effect: 'elected',
@@ -113,10 +118,10 @@ export const rules = defineRules({
   },
   tooFewVoters: {
     effect: 'detected',
-    template: '{node:node} cannot reach {unreachable:nodes}, so it sees no majority',
+    template: '{node:each} cannot reach {unreachable:nodes}, so {node?it sees|they see} no majority',
     summary: 'electing a primary takes {need} voting members, and {node:node} could count on only {have}',
     decides: { topic: 'majority', explains: ['unavailable'], local: true },
-    caption: '{node:node} could not reach {unreachable:nodes}, so it had no majority with which to elect a primary',
+    caption: '{node:each} could not reach {unreachable:nodes}, so {node?it|they} had no majority with which to elect a primary',
   },
   majorityReachable: {
     effect: 'noted',
@@ -127,7 +132,7 @@ export const rules = defineRules({
   noPrimaryKnown: {
     effect: 'noted',
     template: '{node:node} knows of no primary',
-    caption: '{node:node} told the driver that no primary was known',
+    caption: '{node:each} told the driver that no primary was known',
   },
   noMajority: {
     effect: 'stepped-down',

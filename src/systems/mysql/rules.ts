@@ -66,10 +66,10 @@ export const rules = defineRules({
   },
   connectFailed: {
     effect: 'noted',
-    template: '{node:node} could not connect to {unreachable:node} (attempt {attempts})',
-    summary: '{node:node} failed to connect to {unreachable:node}, and waits 60 s between attempts',
+    template: '{node:each} could not connect to {unreachable:node} (attempt {attempts})',
+    summary: '{node:each} failed to connect to {unreachable:node}, and {node?waits|wait} 60 s between attempts',
     decides: NOT_RECEIVING,
-    caption: '{node:node} could not connect to {unreachable:node}, and waited 60 s before the next attempt',
+    caption: '{node:each} could not connect to {unreachable:node}, and waited 60 s before the next attempt',
     prominence: 'major',
   },
   retriesExhausted: {
@@ -79,7 +79,7 @@ export const rules = defineRules({
       '{node:node} gave up connecting to {unreachable:node} after attempt {attempts} (source_retry_count), and receives nothing until `start_replica {node:node}`',
     decides: NOT_RECEIVING,
     caption:
-      '{node:node} gave up connecting to {unreachable:node} after attempt {attempts} (source_retry_count), and stopped its I/O thread',
+      '{node:each} gave up connecting to {unreachable:node} after attempt {attempts} (source_retry_count), and stopped {node?its I/O thread|their I/O threads}',
   },
   ioThreadStopped: {
     effect: 'answered',
@@ -159,16 +159,18 @@ export const rules = defineRules({
   },
   recovered: {
     effect: 'repaired',
-    template: '{node:node} recovered from its binlog: every transaction in it is committed, even if it was never acknowledged',
+    template:
+      '{node:each} recovered from {node?its binlog|their binlogs}: every transaction in {node?it|them} is committed, even if it was never acknowledged',
     decides: APPLYING,
-    caption: '{node:node} replayed its binary log, which restored every transaction in it, acknowledged or not',
+    caption:
+      '{node:each} replayed {node?its binary log|their binary logs}, which restored every transaction in {node?it|them}, acknowledged or not',
   },
   sourceChanged: {
-    ...captionOnly('{node:node} was pointed at {source:node}, and began to replicate from it', 'stepped-down'),
+    ...captionOnly('{node:each} {node?was|were} pointed at {source:node}, and began to replicate from it', 'stepped-down'),
     replaces: ['sqlThreadStarted'],
   },
   cloned: {
-    ...captionOnly('{node:node} erased its own data, in order to copy everything from {source:node}', 'dropped'),
+    ...captionOnly('{node:each} erased {node?its|their} own data, in order to copy everything from {source:node}', 'dropped'),
     replaces: ['sqlThreadStarted'],
   },
   ioThreadStarted: captionOnly('{node:node} started its I/O thread, which fetches transactions from the source'),

@@ -22,8 +22,8 @@ export const rules = defineRules({
     caption: '{node:node} removed the writes to {key} that it had seen, and replied before replicating the deletion',
   },
   merged: {
-    template: '{node:node} merged the updates to {key} from {from:node}',
-    summary: '{node:node} received the write from {from:node}',
+    template: '{node:each} merged the updates to {key} from {from:node}',
+    summary: '{node:each} received the write from {from:node}',
     effect: 'repaired',
     caption: null,
   },
@@ -49,6 +49,6 @@ export const rules = defineRules({
     ...captionOnly('{node:node} stored {change} in memory, and replied before replicating it', 'answered'),
     replaces: ['deleted'],
   },
-  replicated: captionOnly('{node:node} received the update from {from:node} and stored {change}'),
-  concurrentMerged: captionOnly('{node:node} merged the update to {key} from {from:node} with a concurrent one, {how}', 'repaired'),
+  replicated: captionOnly('{node:each} received the update from {from:node} and stored {change}'),
+  concurrentMerged: captionOnly('{node:each} merged the update to {key} from {from:node} with a concurrent one, {how}', 'repaired'),
 });

@@ -46,9 +46,10 @@ export const rules = defineRules({
   },
   restartedEmpty: {
     effect: 'dropped',
-    template: '{node:node} restarted without an append-only file and lost the data held in memory',
+    template: '{node:each} restarted without an append-only file and lost the data held in memory',
     summary: '{node:node} held the write only in memory and lost it on restart',
-    caption: '{node:node} had no append-only file, so it came back without the writes that it had held only in memory',
+    caption:
+      '{node:each} had no append-only file, so {node?it|they} came back without the writes that {node?it|they} had held only in memory',
   },
   replicaOfItself: {
     effect: 'refused',
@@ -76,9 +77,9 @@ export const rules = defineRules({
   },
   demoted: {
     effect: 'stepped-down',
-    template: '{node:node} switched to replicating from {master:node}',
-    summary: '{node:node} switched to replicating from {master:node}',
-    caption: '{node:node} became a replica of {master:node}',
+    template: '{node:each} switched to replicating from {master:node}',
+    summary: '{node:each} switched to replicating from {master:node}',
+    caption: '{node:each} became {node?a replica|replicas} of {master:node}',
   },
   // Explanations specific to Redis Cluster.
   moved: {
@@ -88,13 +89,14 @@ export const rules = defineRules({
   },
   minority: {
     effect: 'refused',
-    template: '{node:node} cannot reach a majority of the masters, which it needs to serve keys and a replica needs to be elected',
-    caption: '{node:node} could not reach a majority of the masters, so it served no keys',
+    template:
+      '{node:each} cannot reach a majority of the masters, which {node?it needs|they need} to serve keys and a replica needs to be elected',
+    caption: '{node:each} could not reach a majority of the masters, so {node?it|they} served no keys',
   },
   rejoining: {
     effect: 'refused',
     template: '{node:node} has only just joined a majority of the masters, and waits in case its slots have a new owner',
-    caption: '{node:node} had only just rejoined the majority, and waited in case its hash slots had a new owner',
+    caption: '{node:each} had only just rejoined the majority, and waited in case {node?its|their} hash slots had a new owner',
   },
   replicaOutdated: {
     effect: 'refused',
@@ -131,11 +133,12 @@ export const rules = defineRules({
   sdown: {
     effect: 'detected',
     template: 'Sentinel {node:node}: +sdown {server:node}, no valid reply for {limit:time}',
-    summary: 'the Sentinel on {node:node} had no reply from {server:node} for {limit:time}',
-    caption: 'the Sentinel(s) on {node:node} had no reply from {server:node} for {limit:time}, and suspected a failure (+sdown)',
+    summary: 'the {node?Sentinel|Sentinels} on {node:each} had no reply from {server:node} for {limit:time}',
+    caption:
+      'the {node?Sentinel|Sentinels} on {node:each} had no reply from {server:each} for {limit:time}, and suspected a failure (+sdown)',
   },
   quorumMissing: captionOnly(
-    'the Sentinel(s) on {node:node} could not start a failover, because fewer than {need} Sentinels agreed that {master:node} was down',
+    'the {node?Sentinel|Sentinels} on {node:each} could not start a failover, because fewer than {need} Sentinels agreed that {master:node} was down',
     'detected',
   ),
   odown: {
@@ -147,7 +150,7 @@ export const rules = defineRules({
   voted: {
     effect: 'noted',
     template: 'Sentinel {node:node}: +vote-for-leader {leader:node} {epoch}',
-    caption: 'the Sentinel(s) on {node:node} voted for the one on {leader:node}, the first to ask in epoch {epoch}',
+    caption: 'the {node?Sentinel|Sentinels} on {node:each} voted for the one on {leader:node}, the first to ask in epoch {epoch}',
   },
   elected: {
     effect: 'elected',
@@ -185,7 +188,7 @@ export const rules = defineRules({
     effect: 'detected',
     template: 'Sentinel {node:node}: +switch-master {old:node} {new:node}',
     decides: FAILOVER_UNBLOCKED,
-    caption: 'the Sentinel(s) on {node:node} recorded that {new:node} had replaced {old:node} as the master',
+    caption: 'the {node?Sentinel|Sentinels} on {node:each} recorded that {new:node} had replaced {old:node} as the master',
   },
   convertedToReplica: {
     effect: 'repaired',

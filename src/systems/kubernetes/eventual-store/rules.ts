@@ -36,7 +36,7 @@ export const eventualStoreRules = defineRules({
     effect: 'dropped',
     template: 'the store on {node:node} discarded {loser} in favour of the concurrent {winner}, {reason}',
     summary: 'last-write-wins discarded it in favour of the concurrent {winner}, {reason}',
-    caption: 'the last write won: the store(s) on {node:node} kept {winner} and discarded {loser}',
+    caption: 'the last write won: the {node?store|stores} on {node:each} kept {winner} and discarded {loser}',
   },
   storeRequestSent: {
     effect: 'waited',

@@ -98,25 +98,25 @@ export const kubectlRules = defineRules({
     effect: 'answered',
     template: '{pod} has the phase that the kubelet on {at:node} last reported',
     summary: 'the pod {pod} is not marked ready. Its status is the last one that {at:node} reported, and may be stale',
-    caption: 'the status of pod(s) {pod:item} was the one that the kubelet on {at:node} had last reported',
+    caption: 'the status of {pod?pod|pods} {pod:item} was the one that the kubelet on {at:node} had last reported',
   },
   deletionUnconfirmed: {
     effect: 'answered',
     template: '{pod} has a deletionTimestamp, and the kubelet on {at:node} has not confirmed that it stopped',
     summary: 'the pod {pod} is marked for deletion, but may keep running until {at:node} confirms that it has stopped. {sequel}',
-    caption: 'pod(s) {pod:item} had been marked for deletion, but the kubelet on {at:node} had not confirmed the shutdown',
+    caption: '{pod?pod|pods} {pod:item} had been marked for deletion, but the kubelet on {at:node} had not confirmed the shutdown',
   },
   unbound: {
     effect: 'answered',
     template: '{pod} has no nodeName',
     summary: 'the pod {pod} is not scheduled yet. That needs an active scheduler and a worker that is Ready and not cordoned',
-    caption: 'pod(s) {pod:item} had not been assigned to a worker',
+    caption: '{pod?pod|pods} {pod:item} had not been assigned to a worker',
   },
   unstarted: {
     effect: 'answered',
     template: '{pod} is bound to {at:node} and still Pending',
     summary: 'the pod {pod} is scheduled on {at:node}, whose kubelet has not reported starting it',
-    caption: 'pod(s) {pod:item} had been assigned to {at:node}, but had not started',
+    caption: '{pod?pod|pods} {pod:item} had been assigned to {at:node}, but had not started',
   },
   conflictRetried: {
     effect: 'noted',
@@ -125,11 +125,11 @@ export const kubectlRules = defineRules({
   },
   awaitingPods: {
     effect: 'answered',
-    template: 'kubectl waits until the kubelet on {at:node} confirms that {pod} has stopped',
+    template: 'the client waits until the kubelet on {at:node} confirms that {pod} has stopped',
     summary: 'the command returns only when the pod is gone, so it waited for the kubelet on {at:node} to stop {pod}',
     unansweredSummary:
       'the pod {pod} is marked for deletion, and kubectl was still waiting for the kubelet on {at:node} to confirm that it had stopped',
-    caption: 'kubectl waited for the kubelet on {at:node} to confirm that {pod} had stopped',
+    caption: 'the client waited for the kubelet on {at:node} to confirm that {pod} had stopped',
   },
   waitTimedOut: {
     effect: 'refused',

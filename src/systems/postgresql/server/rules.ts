@@ -107,12 +107,17 @@ export const rules = defineRules({
   },
   recovered: {
     effect: 'repaired',
-    template: '{node:node} recovered from its WAL: every transaction with a commit record is committed, even if it was never acknowledged',
-    caption: '{node:node} replayed its write-ahead log, which restored every commit in it, acknowledged or not',
+    template:
+      '{node:each} recovered from {node?its|their} WAL: every transaction with a commit record is committed, even if it was never acknowledged',
+    caption:
+      '{node:each} replayed {node?its write-ahead log|their write-ahead logs}, which restored every commit in {node?it|them}, acknowledged or not',
   },
   noStandbyAwaited: captionOnly('{node:node} waited only for its own disk, and not for a standby (asynchronous replication)'),
-  walWritten: captionOnly('{node:node} wrote its buffered write-ahead log to disk', 'repaired'),
-  rewound: captionOnly('{node:node} was restarted as a read-only standby of {source:node}', 'stepped-down'),
-  replayPaused: captionOnly('{node:node} paused replay: it went on receiving the write-ahead log, but no longer applied it'),
-  replayResumed: captionOnly('{node:node} resumed replaying the write-ahead log that it had received'),
+  walWritten: captionOnly('{node:each} wrote {node?its|their} buffered write-ahead log to disk', 'repaired'),
+  rewound: captionOnly(
+    '{node:each} {node?was|were} restarted as {node?a read-only standby|read-only standbys} of {source:node}',
+    'stepped-down',
+  ),
+  replayPaused: captionOnly('{node:each} paused replay: {node?it|they} went on receiving the write-ahead log, but no longer applied it'),
+  replayResumed: captionOnly('{node:each} resumed replaying the write-ahead log that {node?it|they} had received'),
 });
