@@ -38,11 +38,9 @@ export function explainCommand(input: CommandToExplain): Explanation {
       ...summarizeCommand(builder, input, lost, first, last),
       ...describeDiskRecovery(builder, findWipesBehind(builder, input)),
     ]),
-    blamed: builder.blamedCommands,
+    blamed: builder.blamed,
     headline: title,
     roots: truncateTrees(roots),
-    remedies: [],
-    preventions: [],
     gaps: input.gaps === true,
   };
 }

@@ -1,12 +1,12 @@
+import { NO_OP } from '../core/ids.ts';
 import { formatDuration } from '../core/units.ts';
 import { unreachable } from '../core/unreachable.ts';
 import { TRACE_FINISHED, TRACE_SENT } from '../sim/trace.ts';
 import type { Line, TreeNode } from '../view/block.ts';
 import { explainFailure, explainSuccess, explainUnknownOutcome } from './causes/operation-outcomes.ts';
-import { explainClockFaults, explainLostWrite, explainStaleRead } from './causes/stale-and-lost-writes.ts';
+import { explainClockFaults, explainLostWrite, explainStaleRead, findPurgingCommand } from './causes/stale-and-lost-writes.ts';
 import { ExplanationBuilder } from './explanation-builder.ts';
 import { summarizeOperation } from './operation-summary.ts';
-import { suggestPreventions, suggestRemedies } from './suggest-remedies.ts';
 import { describeOutcome, line, quoteCommand, styledSpan, tree } from './text/format.ts';
 import { truncateTrees } from './text/truncate-tree.ts';
 import { findOperationReasons, formatReasonGroup, groupRepeatedReasons } from './trace/protocol-decisions.ts';
@@ -35,15 +35,13 @@ export function explainOperation(input: OperationToExplain): Explanation {
         ];
   const fullBuilder = new ExplanationBuilder(input, fullIndex);
   const summary = summarizeOperation(builder, fullBuilder, input, finished, roots);
-  const needsRemedy =
-    input.outcome?.status !== 'ok' || input.missedWrite !== undefined || input.writeLost === true || builder.blamed.length > 0;
+  const purgedBy = input.missedWrite === undefined ? NO_OP : findPurgingCommand(builder, input, input.missedWrite.op);
   return {
     summary,
-    blamed: builder.blamedCommands,
+    blamed: builder.blamed,
+    ...(purgedBy === NO_OP ? {} : { purgedBy }),
     headline: headline(input),
     roots,
-    remedies: needsRemedy ? suggestRemedies(builder, input) : [],
-    preventions: needsRemedy ? suggestPreventions(builder, input) : [],
     gaps: input.gaps === true,
   };
 }

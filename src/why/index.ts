@@ -3,7 +3,7 @@ export { buildSequenceDiagram } from './diagrams/sequence.ts';
 export { buildSpaceTimeDiagram } from './diagrams/space-time.ts';
 export { explainCommand } from './explain-command.ts';
 export { explainOperation } from './explain-operation.ts';
-export { redirectToNode } from './suggest-remedies.ts';
+export type { BlamedFault } from './explanation-builder.ts';
 export type { Claim } from './text/claim.ts';
 export { type Clause, type ClauseFacts, clause, condenseClauses, isSameClause, mergeClauses, nodesIn } from './text/clause.ts';
 export { describeSimulationStep } from './text/event-descriptions.ts';
@@ -21,8 +21,6 @@ export type {
   LostUpdate,
   MissedWrite,
   OperationToExplain,
-  Prevention,
-  Remedy,
   ReplayFindings,
   ReplicaValue,
   SaferSetting,

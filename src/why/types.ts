@@ -1,8 +1,9 @@
 import type { MachineId, OpId } from '../core/ids.ts';
 import type { Outcome, TimerKind, Value } from '../sim/process.ts';
 import type { Trace } from '../sim/trace.ts';
-import type { AlternativeCommand, NotableDefault } from '../systems/system.ts';
+import type { NotableDefault } from '../systems/system.ts';
 import type { Line, TreeNode } from '../view/block.ts';
+import type { BlamedFault } from './explanation-builder.ts';
 
 /** A trace with the names, command texts and message labels needed to describe it. */
 export interface TraceContext {
@@ -90,17 +91,6 @@ export interface OperationToExplain extends TraceContext {
   readonly source?: SourceWrite;
   /** The causes that replays have confirmed. They override what the trace suggests. */
   readonly findings?: ReplayFindings;
-  /** A warning about retrying, for example that an increment may be applied twice. */
-  readonly retryCaveat?: string;
-  /**
-   * The failed transaction's commands as one line and, if it is still open, the command that rolls
-   * it back.
-   */
-  readonly transaction?: { readonly text: string; readonly rollback?: string };
-  /** Alternative commands that the system suggests for this operation. */
-  readonly alternatives: readonly AlternativeCommand[];
-  /** The system's manual anti-entropy commands, such as `repair`. */
-  readonly repairCommands?: readonly string[];
 }
 
 export interface Setting {
@@ -185,37 +175,14 @@ export interface CommandToExplain extends TraceContext {
 export interface Explanation {
   /** A short plain-language account of what happened. */
   readonly summary: Line;
-  /** The numbers of the commands found to be responsible. */
-  readonly blamed: readonly number[];
+  /** The faults and other commands found to be responsible. */
+  readonly blamed: readonly BlamedFault[];
+  /** The command that purged the tombstone of the delete that a stale read missed. */
+  readonly purgedBy?: OpId;
   readonly headline: Line;
   readonly roots: readonly TreeNode[];
-  /**
-   * Candidate ways to fix or prevent the outcome, most informative first. The caller tries each on
-   * a copy of the session and keeps those that work.
-   */
-  readonly remedies: readonly Remedy[];
-  readonly preventions: readonly Prevention[];
   /** True if the explanation is based on an incomplete trace. */
   readonly gaps: boolean;
-}
-
-/**
- * Commands to run now: the preparatory `steps`, then `command`, which retries or replaces the
- * operation.
- */
-export interface Remedy {
-  readonly steps: readonly string[];
-  readonly command: string;
-  readonly caveat?: string;
-  /** Suggest this remedy only if no other works. */
-  readonly lastResort?: true;
-}
-
-/** Commands that would have prevented the outcome if run just before or after command `op`. */
-export interface Prevention {
-  readonly steps: readonly string[];
-  readonly when: 'before' | 'after';
-  readonly op: number;
 }
 
 export interface LostUpdate {

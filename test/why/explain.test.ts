@@ -16,7 +16,7 @@ const write = (value: string, need: number, version?: number): RegisterRequest =
   need,
   ...(version === undefined ? {} : { version }),
 });
-const remedyLines = ({ remedies }: Explanation): readonly string[] => remedies.map(({ steps, command }) => [...steps, command].join('; '));
+const blamedFaults = ({ blamed }: Explanation): readonly string[] => blamed.map(({ why, command }) => `${why} ${command}`);
 const joinLines = (lines: readonly string[]): string => lines.join('\n');
 
 function writeDuringPartition(): { cluster: TracedCluster; writeOp: number } {
@@ -37,12 +37,12 @@ describe('a successful operation', () => {
     expect(joinLines(lines)).toMatch(/where the time went: 2 messages b–a 1(\.\d)? ms · disk flush on [ab] 0\.\d+ ms/);
   });
 
-  it('blames the fault that slowed it and suggests a repair', () => {
+  it('blames the fault that slowed it', () => {
     const cluster = new TracedCluster(registerProgram);
     cluster.run('slow b 500ms');
     const op = cluster.call('set x apple', write('apple', 3), 0);
     expect(joinLines(cluster.why(op))).toMatch(/2 messages b–a 501 ms because of `slow b 500ms` \(command 1\)/);
-    expect(remedyLines(explainOperation(cluster.input(op)))).toContain('slow b 0ms; set x apple');
+    expect(blamedFaults(explainOperation(cluster.input(op)))).toEqual(['slow 1']);
   });
 });
 
@@ -56,16 +56,8 @@ describe('a stale read', () => {
       '  the latest write, `set x apple` (command 3), was acknowledged just before and was on a and b; the read was served by c',
       '    c did not receive the write: it was lost on link a–c because of `partition a b` (command 2)',
     ]);
-    const explanation = explainOperation(
-      cluster.input(read, { missedWrite, alternatives: [{ command: 'read x@c level=all', caveat: 'slower' }] }),
-    );
-    expect(remedyLines(explanation)).toEqual([
-      'read x@c',
-      'heal; settle; read x@c',
-      'read x@c level=all',
-      'settle; read x@c',
-      'set x apple; read x@c',
-    ]);
+    const explanation = explainOperation(cluster.input(read, { missedWrite }));
+    expect(blamedFaults(explanation)).toEqual(['cut 2']);
     expect(toPlainText(explanation.summary)).toMatch(
       /^The read is stale: it returned init, although `set x apple` \(command 3\) had been acknowledged just before\. c had not received that write\. Cause: `partition a b` \(command 2\)\.$/,
     );
@@ -122,9 +114,7 @@ describe('an operation without an answer', () => {
     const lines = joinLines(cluster.why(op));
     expect(lines).toContain('the request from a to b is queued at b, paused by `pause b` (command 2)');
     expect(lines).toContain('a asked c, but the message was lost because c was down after `crash c` (command 1)');
-    expect(remedyLines(explainOperation(cluster.input(op)))).toEqual(
-      expect.arrayContaining(['resume b; set x apple', 'restart; set x apple', 'resume b; restart; settle; set x apple']),
-    );
+    expect(blamedFaults(explainOperation(cluster.input(op)))).toEqual(['paused 2', 'down 1']);
   });
 
   it('names the fault that keeps a request queued at a slow node', () => {

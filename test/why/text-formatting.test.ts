@@ -2,7 +2,6 @@ import { describe, expect, it } from 'vitest';
 import { commandReference } from '../../src/core/references.ts';
 import { toPlainText } from '../../src/core/text.ts';
 import { defineRules } from '../../src/sim/explanation-rules.ts';
-import { redirectToNode } from '../../src/why/suggest-remedies.ts';
 import { clause, commandsCitedBy, condenseClauses, durationsIn, individualNodesIn, nodesIn } from '../../src/why/text/clause.ts';
 import { describeFrequency, formatNameList } from '../../src/why/text/format.ts';
 import { formatClauseAsText, formatParagraph } from '../../src/why/text/format-clause.ts';
@@ -73,19 +72,5 @@ describe('text helpers', () => {
       'a, b and c',
     ]);
     expect(formatNameList(['a', 'b', 'c', 'd', 'e', 'f'])).toBe('a, b, c, d and 2 more');
-  });
-
-  it.each([
-    ['read x@c', 'read x@a'],
-    ['read x', 'read x@a'],
-    ['read x@c level=serializable', 'read x@a level=serializable'],
-    ['set x apple @b', 'set x apple @a'],
-    ['set x "mail@home" @b', 'set x "mail@home" @a'],
-    ['set x "mail@home"', 'set x@a "mail@home"'],
-    ['alice@b: read x@c', 'alice@b: read x@a'],
-    ['cas x old new &', 'cas x@a old new'],
-    ['repair', 'repair @a'],
-  ])('redirects %s to node a as %s', (text, expected) => {
-    expect(redirectToNode(text, 'a')).toBe(expected);
   });
 });

@@ -159,7 +159,6 @@ export class TracedCluster {
           node: self,
           value: (processes[0]?.memory as { value?: string } | undefined)?.value ?? null,
         })),
-      alternatives: [],
       ...overrides,
     };
   }

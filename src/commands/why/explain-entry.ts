@@ -3,13 +3,11 @@ import { isProblem } from '../../core/problem.ts';
 import { findRepeatedUpdate, isOverwrite } from '../../history/missing-updates.ts';
 import type { Operation } from '../../history/operation.ts';
 import { checkReadStaleness } from '../../history/stale-read.ts';
-import { formatValue } from '../../lang/format.ts';
 import type { CommandContext, CommandResult, SessionInternals, TimelineEntry } from '../../session/command.ts';
 import { operationHistoryOf } from '../../session/history-operations.ts';
 import { pendingOperationRecord } from '../../session/result-records.ts';
-import type { SessionState } from '../../session/state.ts';
-import type { Outcome, Value } from '../../sim/process.ts';
-import type { AlternativeCommand, OperationCall } from '../../systems/index.ts';
+import type { Value } from '../../sim/process.ts';
+import type { OperationCall } from '../../systems/index.ts';
 import { type Block, styled, type TreeNode, textBlock, toPlainText } from '../../view/block.ts';
 import type { CauseRecord, ExplanationRecord, ResultRecord, VerifiedSuggestions } from '../../view/view-model.ts';
 import {
@@ -20,7 +18,6 @@ import {
   type MissedWrite,
   type OperationToExplain,
   type ReplicaValue,
-  redirectToNode,
   type SourceWrite,
 } from '../../why/index.ts';
 import { findOutcomeInTrace, traceSession } from '../inspect/trace-context.ts';
@@ -30,7 +27,7 @@ import { findUpdatesMissedBy, reflectsWrite, withStaleness, writesTo } from './m
 import { isLostCommand, replicaValuesAt } from './replica-values.ts';
 import { listDefaultsInEffect, listDiskRecoveries } from './system-facts.ts';
 import { verifyCauses } from './verified-causes.ts';
-import { NO_SUGGESTIONS, renderSuggestions, suggestSetting, suggestVerifiedRemedies } from './verified-remedies.ts';
+import { renderSuggestions, suggestVerifiedRemedies } from './verified-remedies.ts';
 
 /** Limit on the events traced for commands other than the one being explained. */
 const SURROUNDING_EVENTS = 60_000;
@@ -118,7 +115,6 @@ function* explainClientOperation(
   const latestWrite = missed.at(-1);
   const outcome = findOutcomeInTrace(traceContext.trace, n);
   const lostUpdate = findLostUpdate(state, n, history);
-  const transaction = failedTransactionOf(session, state, entry, outcome);
   // The explanation needs to know only whether a replica has the missed write.
   const reduceToWrite = ({ node, value }: ReplicaValue): ReplicaValue => {
     const earlier = operations.filter(({ id }) => id < n);
@@ -147,22 +143,10 @@ function* explainClientOperation(
     defaults: listDefaultsInEffect(session, entry, latestWrite?.id),
     diskRecoveries: listDiskRecoveries(session),
     purpose: state.system.operations.find(({ verb }) => verb === call.verb)?.help ?? '',
-    ...(call.kind === 'add' && outcome?.status === 'unknown' ? { retryCaveat: `counts twice if command ${n} took effect` } : {}),
     replicaValues: (key) =>
       replicaValuesAt(session, key, latestWrite === undefined || row === undefined ? undefined : row.atUs + row.tookUs).map((replica) =>
         latestWrite === undefined ? replica : reduceToWrite(replica),
       ),
-    alternatives:
-      outcome === undefined || transaction !== undefined
-        ? []
-        : alternativesAt(
-            session,
-            call,
-            state.system.alternatives?.(call, outcome, state.servers) ?? retriesAtOtherNodes(session, n, outcome.node),
-            entry,
-          ),
-    ...(state.system.repairCommands === undefined ? {} : { repairCommands: state.system.repairCommands }),
-    ...(transaction === undefined ? {} : { transaction }),
   };
   const traced = explainOperation(input);
   const isLost = input.writeLost === true || (latestWrite !== undefined && isLostCommand(session, latestWrite.id, isSuspect));
@@ -173,39 +157,14 @@ function* explainClientOperation(
       ? undefined
       : yield* verifyCauses(session, { result, blamed: traced.blamed, missedWrite: latestWrite?.id, isLost });
   const explanation = findings === undefined ? traced : explainOperation({ ...input, findings });
-  const settings = findings?.safer?.protectsWrite === true ? [suggestSetting(findings.safer)] : [];
-  const { remedies, preventions, reachedLimit } =
-    input.writeLost === true && settings.length > 0 ? NO_SUGGESTIONS : yield* suggestVerifiedRemedies(session, entry, row, explanation);
+  const { reachedLimit, ...suggestions } = yield* suggestVerifiedRemedies(session, { ...input, entry, call, row, explanation, findings });
   const summary = reachedLimit
     ? [
         ...explanation.summary,
         findings?.reachedLimit === true ? ' Remedies may be missing too.' : ' The replay limit was reached, so remedies may be missing.',
       ]
     : explanation.summary;
-  return { explanation: { ...explanation, summary }, suggestions: { remedies, preventions: [...preventions, ...settings] } };
-}
-
-/**
- * For an operation that failed inside a transaction, returns the transaction's commands from
- * `begin` as one line. A retry must repeat all of them.
- */
-function failedTransactionOf(
-  session: SessionInternals,
-  state: SessionState,
-  { n }: TimelineEntry,
-  outcome: Outcome | undefined,
-): OperationToExplain['transaction'] {
-  const role = (entry: TimelineEntry | undefined) =>
-    state.system.operations.find(({ verb }) => verb === entry?.statement.verb)?.transaction;
-  if (outcome?.status !== 'fail') return undefined;
-  const client = state.results.get(n)?.client ?? state.currentClient;
-  const clientEntries = session.path().filter((other) => other.n <= n && state.results.get(other.n)?.client === client);
-  const since = clientEntries.slice(clientEntries.findLastIndex((entry) => role(entry)?.startsWith('begins')));
-  const [begin] = since;
-  if (begin === undefined || role(begin)?.startsWith('begins') !== true || since.slice(0, -1).some((entry) => role(entry) === 'ends'))
-    return undefined;
-  const text = since.map((entry) => session.commandTexts.get(entry.n) ?? '').join('; ');
-  return session.state.client(client).txn === begin.n ? { text, rollback: `${client}: rollback` } : { text };
+  return { explanation: { ...explanation, summary }, suggestions };
 }
 
 /**
@@ -265,44 +224,6 @@ function findUnacknowledgedIncrement(
   return indeterminate.length === 1 && increment !== undefined && known + Number(increment.value) === sum && known !== sum
     ? { op: increment.id, value: increment.value }
     : undefined;
-}
-
-/**
- * Sends the alternatives to the same `@node` as the original operation. For a compare-and-set, also
- * suggests retrying with the current value.
- */
-function alternativesAt(
-  session: SessionInternals,
-  call: OperationCall,
-  alternatives: readonly AlternativeCommand[],
-  { n, statement }: TimelineEntry,
-): readonly AlternativeCommand[] {
-  const { at } = statement;
-  const targeted =
-    at === undefined
-      ? alternatives
-      : alternatives.map((alternative) => ({ ...alternative, command: withDefaultNode(alternative.command, at.text) }));
-  if (call.verb !== 'cas' || call.key === undefined) return targeted;
-  const node = session.state.nodeId(session.state.results.get(n)?.node ?? '');
-  const currentValue = replicaValuesAt(session, call.key, undefined).find((replica) => replica.node === node)?.value;
-  if (typeof currentValue !== 'string') return targeted;
-  const command = `cas ${call.key} ${formatValue(currentValue)} ${formatValue(call.value ?? '')}`;
-  return [{ command: at === undefined ? command : withDefaultNode(command, at.text) }, ...targeted];
-}
-
-/** The same command, including its options, sent to each of the other nodes. */
-function retriesAtOtherNodes(
-  { state, commandTexts }: SessionInternals,
-  n: number,
-  queriedNode: number | undefined,
-): readonly AlternativeCommand[] {
-  return state.servers
-    .filter((_, node) => node !== queriedNode)
-    .map((name) => ({ command: redirectToNode(commandTexts.get(n) ?? '', name) }));
-}
-
-function withDefaultNode(command: string, node: string): string {
-  return command.includes('@') ? command : redirectToNode(command, node);
 }
 
 /** The call made by a timeline entry, if it was a client operation. */

@@ -1,3 +1,4 @@
+import { compareNumbers } from '../../core/order.ts';
 import { isProblem } from '../../core/problem.ts';
 import { formatDuration } from '../../core/units.ts';
 import { formatValue } from '../../lang/format.ts';
@@ -5,7 +6,14 @@ import type { SessionInternals, TimelineEntry } from '../../session/command.ts';
 import { findOptionSpec } from '../../session/options.ts';
 import type { Options } from '../../systems/index.ts';
 import type { ResultRecord } from '../../view/view-model.ts';
-import { type Counterfactual, type Factor, type ReplayFindings, type SaferSetting, SLOW_OPERATION_US } from '../../why/index.ts';
+import {
+  type BlamedFault,
+  type Counterfactual,
+  type Factor,
+  type ReplayFindings,
+  type SaferSetting,
+  SLOW_OPERATION_US,
+} from '../../why/index.ts';
 import { withStaleness } from './missed-writes.ts';
 import { isLostCommand } from './replica-values.ts';
 import { entriesUntilResult, ReplayBudget, tryCommandLine } from './trial-run.ts';
@@ -18,8 +26,8 @@ const MAX_SETTLE_EVENTS = 60_000;
 export interface Observation {
   /** For a pending operation, `tookUs` is how long it has waited so far. */
   readonly result: ResultRecord;
-  /** The commands that the trace blames. */
-  readonly blamed: readonly number[];
+  /** The faults that the trace blames. */
+  readonly blamed: readonly BlamedFault[];
   /** The write that a stale read missed. */
   readonly missedWrite: number | undefined;
   /** True if no node has the operation's write, or the write that it missed. */
@@ -65,7 +73,8 @@ class CauseSearch {
   }
 
   *run(): Generator<void, ReplayFindings> {
-    const { result, blamed, isLost } = this.observed;
+    const { result, isLost } = this.observed;
+    const blamed = [...new Set(this.observed.blamed.map(({ command }) => command))].sort(compareNumbers);
     // The remedy for a lost write comes first, in case the budget runs out.
     let safer = isLost ? yield* this.findSaferSetting() : undefined;
     yield* this.dismissClientTimeout();
@@ -244,7 +253,7 @@ class CauseSearch {
   }
 
   private isTraced(factor: Factor): boolean {
-    return commandsOf([factor]).some((n) => this.observed.blamed.includes(n));
+    return commandsOf([factor]).some((n) => this.observed.blamed.some(({ command }) => command === n));
   }
 
   private isFault(factor: Factor): boolean {

@@ -2,8 +2,9 @@ import { isProblem } from '../../core/problem.ts';
 import type { SessionInternals, TimelineEntry } from '../../session/command.ts';
 import { type Block, type Line, styled } from '../../view/block.ts';
 import type { ResultRecord, SuggestionRecord, VerifiedSuggestions } from '../../view/view-model.ts';
-import { type Explanation, type Prevention, type Remedy, type SaferSetting, SLOW_OPERATION_US } from '../../why/index.ts';
+import { type SaferSetting, SLOW_OPERATION_US } from '../../why/index.ts';
 import { withStaleness } from './missed-writes.ts';
+import { type ExplainedOperation, type Prevention, type Remedy, suggestPreventions, suggestRemedies } from './remedy-candidates.ts';
 import { entriesUntilResult, ReplayBudget, replayEntries, tryCommandLine } from './trial-run.ts';
 
 const MAX_REMEDIES = 3;
@@ -21,7 +22,7 @@ export interface TrialFindings extends VerifiedSuggestions {
   readonly reachedLimit: boolean;
 }
 
-export const NO_SUGGESTIONS: TrialFindings = { remedies: [], preventions: [], reachedLimit: false };
+const NO_SUGGESTIONS: TrialFindings = { remedies: [], preventions: [], reachedLimit: false };
 
 /** Tries commands on forks of a session, within one budget of events. */
 class Trials {
@@ -60,24 +61,29 @@ class Trials {
  * Suggests commands that would fix an outcome now or would have prevented it. Each is first
  * verified on a fork of the session.
  */
-export function* suggestVerifiedRemedies(
-  session: SessionInternals,
-  entry: TimelineEntry,
-  row: ResultRecord | undefined,
-  explanation: Explanation,
-): Generator<void, TrialFindings> {
+export function* suggestVerifiedRemedies(session: SessionInternals, operation: ExplainedOperation): Generator<void, TrialFindings> {
+  const safer = operation.findings?.safer;
+  const settings = safer?.protectsWrite === true ? [suggestSetting(safer)] : [];
+  const found = operation.writeLost === true && settings.length > 0 ? NO_SUGGESTIONS : yield* tryCandidates(session, operation);
+  return { ...found, preventions: [...found.preventions, ...settings] };
+}
+
+function* tryCandidates(session: SessionInternals, operation: ExplainedOperation): Generator<void, TrialFindings> {
+  const { entry, row, explanation, missedWrite, writeLost } = operation;
   if (row?.outcome === 'ok' && row.stale !== true && row.tookUs < SLOW_OPERATION_US) return NO_SUGGESTIONS;
+  if (row?.outcome === 'ok' && missedWrite === undefined && writeLost !== true && explanation.blamed.length === 0) return NO_SUGGESTIONS;
+  const remedies = suggestRemedies(session, operation);
   const client = row?.client ?? session.state.open.get(entry.n)?.client ?? session.state.currentClient;
   const trials = new Trials(session);
-  const candidates = explanation.remedies.map((remedy) => ({ ...remedy, command: issuedBy(session, client, remedy.command) }));
+  const candidates = remedies.map((remedy) => ({ ...remedy, command: issuedBy(session, client, remedy.command) }));
   // Waiting for a retry to time out is the expensive part, so do it only if remedies are lacking.
   let verified = yield* selectRemedies(trials, row, candidates, QUICK_RETRY_EVENTS);
   if (verified !== undefined && verified.length < MAX_REMEDIES) verified = yield* selectRemedies(trials, row, candidates, undefined);
   if (verified === undefined) return NO_SUGGESTIONS;
   const prevention = verified.some(({ steps, lastResort }) => steps.length > 0 && lastResort !== true)
     ? undefined
-    : yield* findPrevention(trials, entry, row, explanation.preventions);
-  const retry = explanation.remedies.find(({ steps }) => steps.length > 0)?.command;
+    : yield* findPrevention(trials, entry, row, suggestPreventions(session, operation));
+  const retry = remedies.find(({ steps }) => steps.length > 0)?.command;
   const recovery = retry === undefined ? undefined : yield* findManualRecovery(trials, row, issuedBy(session, client, retry));
   if (recovery !== undefined) verified = [...verified.slice(0, MAX_REMEDIES - 1), recovery];
   return {
@@ -116,7 +122,7 @@ function* selectRemedies(
 }
 
 /** A lost write cannot be recovered, so suggest the setting that would have protected it. */
-export function suggestSetting({ options, replaced, effect }: SaferSetting): SuggestionRecord {
+function suggestSetting({ options, replaced, effect }: SaferSetting): SuggestionRecord {
   return [options, `if set from the start${replaced === '' ? '' : ` instead of ${replaced}`}, ${effect}`];
 }
 
