@@ -44,7 +44,7 @@ export const broker: Process<BrokerState, ReplicationLogEntry<ProducedRecord>, K
       controller: env.config.brokers,
       session: NO_OP,
       failedRegistrations: 0,
-      watermark: Math.min(disk.length, disk.read<{ at: number }>(CHECKPOINT)?.at ?? 0),
+      watermark: checkpointedWatermark(disk),
       visible: new SharedMap(),
       dirty: false,
       checkpointDue: false,
@@ -131,6 +131,11 @@ export const broker: Process<BrokerState, ReplicationLogEntry<ProducedRecord>, K
   scheduledWork: (_env, { leaderState }) =>
     leaderState !== undefined && leaderState.catchUpTargets.size > leaderState.lagging.size ? "a follower's lag timeout" : undefined,
 };
+
+/** The high watermark with which a broker starts. */
+export function checkpointedWatermark(disk: BrokerEnv['disk']): number {
+  return Math.min(disk.length, disk.read<{ at: number }>(CHECKPOINT)?.at ?? 0);
+}
 
 function register(env: BrokerEnv, state: BrokerState, effects: KafkaEffects): void {
   const registration: KafkaMessage = { kind: 'register', at: env.self, incarnation: state.incarnation };

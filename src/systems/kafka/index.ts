@@ -7,7 +7,7 @@ import type { System } from '../system.ts';
 import { broker } from './broker.ts';
 import { alternatives, kafkaClient, operations } from './client.ts';
 import { controller, controllerTimers } from './controller.ts';
-import { describeMessage, inspect, leaderProbe } from './inspect.ts';
+import { describeMessage, inspect, leaderProbe, probeCopy } from './inspect.ts';
 import { CONTROLLER_NAMES, configure, options } from './options.ts';
 import { rules } from './rules.ts';
 import { tools } from './tools.ts';
@@ -59,6 +59,7 @@ export const kafka: System = {
   inspect,
   durabilityOptions: [{ acks: 'all' }, { 'min.insync.replicas': '2' }, { 'flush.messages': '1' }],
   leaderProbe,
+  probeCopy,
   alternatives,
   notableDefaults: [
     { option: 'min.insync.replicas', rules: ['onlyLeaderInSync'], consequence: 'one replica is enough' },

@@ -1,17 +1,19 @@
 import { SharedMap } from '../../core/copy.ts';
-import { type MachineId, NO_MACHINE } from '../../core/ids.ts';
+import { type MachineId, NO_MACHINE, type OpId } from '../../core/ids.ts';
 import { compareCodeUnits } from '../../core/order.ts';
+import { createCopyLookup } from '../../protocols/log-shipping/copies.ts';
 import type { ReplicationLogEntry } from '../../protocols/log-shipping/index.ts';
 import { describeOwnerReply } from '../../protocols/owner-routing-client.ts';
 import { describeRaftMessage as describeRaft } from '../../protocols/raft/message-labels.ts';
 import type { RaftMessage } from '../../protocols/raft/types.ts';
 import type { Machine } from '../../sim/entities.ts';
 import { DOWN_NODE_STATE, formatNodeList } from '../helpers.ts';
-import type { LeaderProbe, NodeState } from '../system.ts';
+import type { CopyState, LeaderProbe, NodeState } from '../system.ts';
+import { checkpointedWatermark } from './broker.ts';
 import { consumedValue, consumeRecord } from './consumer.ts';
 import { type ControllerState, metadataAt } from './controller.ts';
 import type { ClusterMetadata } from './metadata.ts';
-import type { BrokerState, ConsumerTable, KafkaConfig, KafkaMessage, KafkaQuery, ProducedRecord } from './types.ts';
+import type { BrokerEnv, BrokerState, ConsumerTable, KafkaConfig, KafkaMessage, KafkaQuery, ProducedRecord } from './types.ts';
 
 const brokerOf = (machine: Machine): BrokerState | undefined => machine.process('broker').memory as BrokerState | undefined;
 const formatBrokers = (nodes: readonly MachineId[]): string => formatNodeList(nodes) || 'none';
@@ -97,6 +99,15 @@ export const leaderProbe: LeaderProbe = {
 
 const formatRecord = (query: KafkaQuery | ProducedRecord): string =>
   `${query.verb} ${query.key} ${'value' in query ? query.value : ''}`.trim();
+
+const findCopy = createCopyLookup<ProducedRecord>(({ verb, key }) => [{ key, accumulates: verb === 'append' }]);
+
+export function probeCopy(machine: Machine, key: string, version: OpId): CopyState | undefined {
+  const broker = brokerOf(machine);
+  const disk = machine.process('broker').disk as BrokerEnv['disk'];
+  const watermark = broker?.watermark ?? checkpointedWatermark(disk);
+  return findCopy(broker?.log.items ?? disk.records, key, version, ({ at }) => at <= watermark);
+}
 
 /** Returns a short message label for diagrams and logs. */
 export function describeMessage(message: KafkaMessage): string {

@@ -26,6 +26,7 @@ export function onClientRequest(env: BrokerEnv, broker: BrokerState, effects: Ka
     effects.reply(call, { kind: 'retryable-error', error: errors.notLeader });
   } else if (query.verb === 'read') handleFetch(broker, effects, leaderState, metadata, query.key);
   else if (query.acks !== 'all') {
+    effects.wrote?.(call, call);
     const at = logShipping.appendInMemory(broker, { ...query, id }, call);
     effects.because?.(rules.aboveHighWatermark, { leader });
     effects.because?.(rules.acknowledgedByLeader, { leader, acks: query.acks });
@@ -39,6 +40,7 @@ export function onClientRequest(env: BrokerEnv, broker: BrokerState, effects: Ka
   } else {
     const duplicateAt = id > leaderState.highestRecordId ? 0 : broker.log.items.findLastIndex(({ change }) => change.id === id) + 1;
     if (duplicateAt > 0) effects.because?.(rules.duplicateIgnored, { leader, offset: duplicateAt - 1 });
+    else effects.wrote?.(call, call);
     leaderState.highestRecordId = Math.max(leaderState.highestRecordId, id);
     effects.timer(brokerTimers.requestTimeout, call, REQUEST_TIMEOUT_US, REQUEST_TIMEOUT_US);
     logShipping.waitForReplicas(

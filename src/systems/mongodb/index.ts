@@ -3,7 +3,7 @@ import { logShippingRules } from '../../protocols/log-shipping/index.ts';
 import { SYSTEM_CATALOG } from '../catalog.ts';
 import type { System } from '../system.ts';
 import { driver, driverTimers } from './driver.ts';
-import { describeMessage, inspect, leaderProbe } from './inspect.ts';
+import { describeMessage, inspect, leaderProbe, probeCopy } from './inspect.ts';
 import { alternatives, operations } from './operations.ts';
 import { configure, options } from './options.ts';
 import { rules } from './rules.ts';
@@ -23,6 +23,7 @@ export const mongodb: System = {
     'Not modelled: sharding, transactions, priorities, tags, non-voting members, initial sync, the oplog’s size limit, flow control, the duration of a rollback and its limit of one day (`rollbackTimeLimitSecs`), the limit of one year on clock skew (`maxAcceptableLogicalClockDriftSecs`). An idle primary writes no periodic no-ops; instead, a member in contact with a primary votes no in a dry run. A `set` or `delete` that changes nothing is still logged. Only a power loss drops the last 100 ms of the journal; in real MongoDB, `kill -9` can too.',
   ],
   hasLeader: true,
+  leaderTitle: 'primary',
   isVoter: () => true,
   options,
   operations,
@@ -44,6 +45,7 @@ export const mongodb: System = {
   inspect,
   durabilityOptions: [{ w: 'majority' }],
   leaderProbe,
+  probeCopy,
   owners: (_key, config) => (config as MongoConfig).dataNodes,
   alternatives,
   notableDefaults: [

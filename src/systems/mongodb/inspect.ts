@@ -1,9 +1,11 @@
+import type { OpId } from '../../core/ids.ts';
 import { sortedByKey } from '../../core/order.ts';
 import { nodeReference } from '../../core/references.ts';
 import { formatCount } from '../../core/text.ts';
+import { createCopyLookup } from '../../protocols/log-shipping/copies.ts';
 import type { Machine } from '../../sim/entities.ts';
 import { formatLogEnd } from '../helpers.ts';
-import type { LeaderProbe, LogTable, NodeState } from '../system.ts';
+import type { CopyState, LeaderProbe, LogTable, NodeState } from '../system.ts';
 import { oplogShipping, readRollbackFile, recoverMember } from './oplog.ts';
 import type { MemberState, MongoEnv, MongoMessage, OplogOperation } from './types.ts';
 
@@ -65,6 +67,16 @@ export const leaderProbe: LeaderProbe = {
 function formatOplogOperation(change: OplogOperation): string {
   if ('noop' in change) return `no-op: ${change.noop}`;
   return change.value === null ? `delete ${change.key}` : `${change.key}=${change.value}`;
+}
+
+const findCopy = createCopyLookup<OplogOperation>((change) =>
+  'noop' in change ? [] : [{ key: change.key, accumulates: typeof change.value === 'number' }],
+);
+
+/** A member applies each entry as it arrives. */
+export function probeCopy(machine: Machine, key: string, version: OpId): CopyState | undefined {
+  const log = runningMember(machine)?.log.items ?? (machine.process('mongod').disk as MongoEnv['disk']).records;
+  return findCopy(log, key, version, () => true);
 }
 
 /** Returns a short message label for diagrams and logs. */

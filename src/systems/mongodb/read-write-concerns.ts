@@ -84,6 +84,7 @@ function executeUpdate(
     if (matches) return errors.notNumeric.outcome;
     return expected === null ? errors.duplicateKey(key).outcome : NO_MATCH;
   }
+  effects.wrote?.(effects.op, effects.op);
   appendToOplog(env, member, effects, { key, value: next, id });
   return OK;
 }

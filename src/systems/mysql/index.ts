@@ -4,7 +4,7 @@ import { sqlRules } from '../../protocols/mvcc/rules.ts';
 import { SYSTEM_CATALOG } from '../catalog.ts';
 import type { System } from '../system.ts';
 import { mysqlClient } from './client.ts';
-import { describeMysqlMessage, inspect, leaderProbe } from './inspect.ts';
+import { describeMysqlMessage, inspect, leaderProbe, probeCopy } from './inspect.ts';
 import { operations, suggestAlternatives } from './operations.ts';
 import { configure, options } from './options.ts';
 import { rules } from './rules.ts';
@@ -23,6 +23,7 @@ export const mysql: System = {
     'Not modelled: tables and range scans (so no gap locks), Group Replication, delayed and filtered replicas, purged binary logs (they expire after 30 days), `max_connections`, the closing of idle connections (`wait_timeout`).',
   ],
   hasLeader: true,
+  leaderTitle: 'source',
   options,
   operations,
   tools,
@@ -42,6 +43,7 @@ export const mysql: System = {
     { rpl_semi_sync_source_enabled: 'true', rpl_semi_sync_source_timeout: '1d' },
   ],
   leaderProbe,
+  probeCopy,
   alternatives: suggestAlternatives,
   manualRecovery: (up, down) => ({
     repairs: ['heal', ...down.map((node) => `restart ${node}`)],

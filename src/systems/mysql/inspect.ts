@@ -1,16 +1,18 @@
+import { NO_OP, type OpId } from '../../core/ids.ts';
 import type { Json } from '../../core/json-value-type.ts';
 import { formatCount } from '../../core/text.ts';
+import { createCopyLookup } from '../../protocols/log-shipping/copies.ts';
 import type { ReplicationLogEntry } from '../../protocols/log-shipping/index.ts';
 import { termNumberOf } from '../../protocols/log-shipping/log.ts';
-import { inspectRows } from '../../protocols/mvcc/row-versions.ts';
+import { inspectRows, latestRowVersion } from '../../protocols/mvcc/row-versions.ts';
 import { describeSqlMessage } from '../../protocols/mvcc/sql-server.ts';
 import type { Disk } from '../../sim/disk.ts';
 import type { Machine } from '../../sim/entities.ts';
 import { formatReplicaLag } from '../helpers.ts';
-import type { LeaderProbe, LogTable, NodeState, StoredEntry } from '../system.ts';
+import type { CopyState, LeaderProbe, LogTable, NodeState, StoredEntry } from '../system.ts';
 import { binlog, loadErrantTransactions, recoverState } from './binlog.ts';
 import { replicaStatus, type StatusFields, secondsBehindSource, sourceStatus } from './replication-status.ts';
-import type { BinlogTransaction, Gtid, MysqlConfig, MysqlMessage, MysqlState } from './types.ts';
+import type { BinlogTransaction, CommitVersion, Gtid, MysqlConfig, MysqlEnv, MysqlMessage, MysqlState } from './types.ts';
 
 /**
  * Returns a server's state. If the server is down, this is the state a restart would recover from
@@ -116,6 +118,26 @@ export const leaderProbe: LeaderProbe = {
     return state === undefined ? -1 : state.term * 512 + state.source;
   },
 };
+
+const findCopy = createCopyLookup<BinlogTransaction>(({ events }) =>
+  events.map(({ key, value }) => ({ key, accumulates: typeof value === 'number' })),
+);
+
+export function probeCopy(machine: Machine, key: string, { op, txn, increments }: CommitVersion): CopyState | undefined {
+  const { memory, disk } = machine.process('mysqld') as { readonly memory: unknown; readonly disk: MysqlEnv['disk'] };
+  if (memory === undefined && loadErrantTransactions(disk).length === 0) return findCopy(disk.records, key, op, () => true);
+  const { log, applied, source, errants, committing, txns, rows } = serverStateOf(machine).state;
+  const isPending = (call: OpId): boolean => txns.has(committing.get(call)?.txn ?? NO_OP);
+  const logged = findCopy(log.items, key, op, (write) => !isPending(write.op) && (source === machine.self || write.at <= applied));
+  const keyErrants = errants.filter(({ change }) => change.events.some((event) => event.key === key));
+  const errant = findCopy(keyErrants, key, op, (write) => !isPending(write.op));
+  const copy = errant ?? logged;
+  if (copy === undefined) return undefined;
+  // Errant transactions are not executed in log order, so only the row shows which write came last.
+  const { by, value } = latestRowVersion(rows, key);
+  if (by === op || by === txn) return 'visible';
+  return copy === 'visible' && !(typeof value === 'number' && increments.includes(key)) ? 'superseded' : copy;
+}
 
 /** Returns a short label for a message in diagrams and logs. */
 export function describeMysqlMessage(payload: unknown): string {

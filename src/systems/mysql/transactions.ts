@@ -7,6 +7,7 @@ import { binlog, saveErrantTransactions, WAIT_LOCAL_FLUSH, WAIT_SEMI_SYNC } from
 import { rules } from './rules.ts';
 import {
   type BinlogTransaction,
+  type CommitVersion,
   type MysqlEffects,
   type MysqlEnv,
   type MysqlState,
@@ -44,6 +45,11 @@ export function commit(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, 
   txn.committing = true;
   state.lastGtidNumber++;
   const change: BinlogTransaction = { gtid: { server: env.self, number: state.lastGtidNumber }, atUs: env.monotonicUs(), events };
+  effects.wrote?.(call, {
+    op: effects.op,
+    txn: txn.id,
+    increments: events.flatMap(({ key, value }) => (typeof value === 'number' ? [key] : [])),
+  } satisfies CommitVersion);
   if (state.source !== env.self) {
     // A write on a replica is an errant transaction: it is logged locally and never reaches the
     // source.

@@ -64,6 +64,14 @@ export interface ErrantTransaction {
   readonly change: BinlogTransaction;
 }
 
+/** Identifies a commit for `probeCopy`. A row names its writer by `txn` where it was written, and by `op` elsewhere. */
+export interface CommitVersion {
+  readonly op: OpId;
+  readonly txn: OpId;
+  /** The keys that the transaction incremented. */
+  readonly increments: readonly string[];
+}
+
 export type Query = SqlQuery<IsolationLevel>;
 
 export type ReplicationThread = 'io' | 'sql' | 'both';

@@ -6,7 +6,7 @@ import { diskLossRules } from '../../sim/faults.ts';
 import { SYSTEM_CATALOG } from '../catalog.ts';
 import type { System } from '../system.ts';
 import { pgClient } from './client.ts';
-import { describePgMessage, inspect, leaderProbe } from './inspect.ts';
+import { describePgMessage, inspect, leaderProbe, probeCopy } from './inspect.ts';
 import { operations, suggestAlternatives } from './operations.ts';
 import { configure, options } from './options.ts';
 import { rules } from './server/rules.ts';
@@ -27,6 +27,7 @@ export const postgresql: System = {
     'A row is a key and a value. Not modelled: tables, indexes and range scans (so serializable has fewer false positives than in PostgreSQL), replication slots and WAL removal, the cancellation of standby queries that delay replay (`max_standby_streaming_delay`), `max_connections`, logical replication, prepared transactions, Patroni.',
   ],
   hasLeader: true,
+  leaderTitle: 'primary',
   options,
   operations,
   tools,
@@ -61,6 +62,7 @@ export const postgresql: System = {
     },
   },
   leaderProbe,
+  probeCopy,
   alternatives: suggestAlternatives,
   notableDefaults: [
     {

@@ -1,6 +1,8 @@
+import type { OpId } from '../../core/ids.ts';
 import type { Json } from '../../core/json-value-type.ts';
 import { nodeReference } from '../../core/references.ts';
 import { formatCount } from '../../core/text.ts';
+import { createCopyLookup } from '../../protocols/log-shipping/copies.ts';
 import type { ConnectedReplica, ReplicationLogEntry } from '../../protocols/log-shipping/index.ts';
 import { termNumberOf } from '../../protocols/log-shipping/log.ts';
 import { inspectRows } from '../../protocols/mvcc/row-versions.ts';
@@ -8,9 +10,9 @@ import { describeSqlMessage } from '../../protocols/mvcc/sql-server.ts';
 import type { Disk } from '../../sim/disk.ts';
 import type { Machine } from '../../sim/entities.ts';
 import { formatReplicaLag } from '../helpers.ts';
-import type { LeaderProbe, LogTable, NodeState, StoredEntry } from '../system.ts';
+import type { CopyState, LeaderProbe, LogTable, NodeState, StoredEntry } from '../system.ts';
 import { recoverState } from './server/server.ts';
-import { type CommitRecord, currentTimeline, formatLsn, type PgConfig, type PgMessage, type PgState } from './server/types.ts';
+import { type CommitRecord, currentTimeline, formatLsn, type PgConfig, type PgEnv, type PgMessage, type PgState } from './server/types.ts';
 import { wal } from './server/wal.ts';
 
 /**
@@ -188,6 +190,19 @@ export const leaderProbe: LeaderProbe = {
     return state === undefined ? -1 : state.term * 512 + state.source;
   },
 };
+
+const findCopy = createCopyLookup<CommitRecord>(({ writes }) =>
+  writes.map(([key, value]) => ({ key, accumulates: typeof value === 'number' })),
+);
+
+export function probeCopy(machine: Machine, key: string, version: OpId): CopyState | undefined {
+  const { memory, disk } = machine.process('postgres');
+  const state = memory as PgState | undefined;
+  if (state === undefined) return findCopy((disk as PgEnv['disk']).records, key, version, () => true);
+  return findCopy(state.log.items, key, version, ({ op, at }) =>
+    state.source === machine.self ? !state.committing.has(op) : at <= state.applied,
+  );
+}
 
 /** Returns a short label for a message in diagrams and logs. */
 export function describePgMessage(payload: unknown): string {

@@ -2,7 +2,7 @@ import { Problem } from '../../core/problem.ts';
 import { SYSTEM_CATALOG } from '../catalog.ts';
 import type { System } from '../system.ts';
 import { postgresql } from './index.ts';
-import { inspectSingleNode } from './inspect.ts';
+import { inspectSingleNode, probeCopy } from './inspect.ts';
 import { sqlOperations } from './operations.ts';
 import { configure, isolationOption, timeoutOption } from './options.ts';
 
@@ -26,6 +26,7 @@ export const rdbms: System = {
       ? configure(options, names)
       : new Problem(`rdbms has exactly one node, not ${names.length}`, 'type use rdbms, or use postgresql a b for a server with a standby'),
   inspect: inspectSingleNode,
+  probeCopy,
   configurations: [
     {
       with: '',

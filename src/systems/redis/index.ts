@@ -6,7 +6,7 @@ import { SYSTEM_CATALOG } from '../catalog.ts';
 import type { System } from '../system.ts';
 import { redisClient } from './client.ts';
 import { shardForKey, shardOfNode } from './hash-slots.ts';
-import { describeMessage, inspect, leaderProbe } from './inspect.ts';
+import { describeMessage, inspect, leaderProbe, probeCopy } from './inspect.ts';
 import { alternatives, operations } from './operations.ts';
 import { configure, options } from './options.ts';
 import { redisTimers } from './replication.ts';
@@ -34,6 +34,7 @@ export const redis: System = {
     'Not modelled: slot migration, `CLUSTER FAILOVER` without `TAKEOVER`, Sentinel’s exclusion of long-disconnected replicas, transactions, scripts, expiry, eviction, `save` snapshots, replica priorities, Sentinels that monitor several masters, and the size limits of the replication backlog and output buffers (`repl-backlog-size`, `client-output-buffer-limit`), which force a full resynchronisation.',
   ],
   hasLeader: true,
+  leaderTitle: 'master',
   isVoter: (_node, config) => (config as RedisConfig).sentinel && !(config as RedisConfig).cluster,
   options,
   operations,
@@ -69,6 +70,7 @@ export const redis: System = {
         : undefined,
   },
   leaderProbe,
+  probeCopy,
   owners: (key, config, size) =>
     Array.from({ length: size }, (_, node) => node).filter(
       (node) => !(config as RedisConfig).cluster || shardOfNode(node) === shardForKey(key),

@@ -1,9 +1,10 @@
-import { NO_MACHINE, NO_OP } from '../../core/ids.ts';
+import { NO_MACHINE, NO_OP, type OpId } from '../../core/ids.ts';
 import { compareCodeUnits } from '../../core/order.ts';
 import { nodeReference } from '../../core/references.ts';
+import { createCopyLookup } from '../../protocols/log-shipping/copies.ts';
 import type { ReplicationLogEntry } from '../../protocols/log-shipping/index.ts';
 import type { Machine } from '../../sim/entities.ts';
-import type { LeaderProbe, LogTable, NodeState } from '../system.ts';
+import type { CopyState, LeaderProbe, LogTable, NodeState } from '../system.ts';
 import { logShipping } from './replication.ts';
 import type { SentinelMessage, SentinelReply, SentinelState } from './sentinel-state.ts';
 import { RDB_FILE, type RdbSnapshot, recoverState } from './server.ts';
@@ -99,6 +100,18 @@ export const leaderProbe: LeaderProbe = {
     return redis === undefined ? -1 : replicationIdEpoch(redis.term) * 512 + redis.source;
   },
 };
+
+const findCopy = createCopyLookup<ReplicatedWrite>(({ key, isCounter }) => [{ key, accumulates: isCounter }]);
+
+export function probeCopy(machine: Machine, key: string, version: OpId, { fsync }: RedisConfig): CopyState | undefined {
+  const { memory, disk } = machine.process('redis');
+  const redis = memory as RedisState | undefined;
+  if (redis !== undefined) return findCopy(redis.log.items, key, version, ({ at }) => at <= redis.applied);
+  // Without an append-only file, a restart finds only what is in the snapshot.
+  const kept = fsync === 'none' ? (disk.read<RdbSnapshot>(RDB_FILE)?.length ?? 0) : disk.length;
+  const copy = findCopy(disk.records as readonly ReplicationLogEntry<ReplicatedWrite>[], key, version, ({ at }) => at <= kept);
+  return copy === 'stored' ? undefined : copy;
+}
 
 /** Returns a short message label for diagrams and logs. */
 export function describeMessage(message: RedisMessage | SentinelMessage | SentinelReply | RedisCommand): string {

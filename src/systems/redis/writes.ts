@@ -31,6 +31,7 @@ export function executeWrite(
     return;
   }
   const isNoOp = change.value === null && (state.keys.get(change.key)?.value ?? null) === null;
+  effects.wrote?.(call, call);
   logShipping.append(env, state, effects, isNoOp ? { ...change, isNoOp } : change, call);
   logShipping.applyAll(state);
   const { wait } = query;

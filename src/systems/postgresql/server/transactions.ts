@@ -48,6 +48,7 @@ export function commit(
   txn.committing = true;
   state.committing.set(call, { txn: txn.id, result });
   const change = { writes: [...txn.writes.map] };
+  effects.wrote?.(call, call);
   if (level === 'off') {
     if (env.disk.length === state.log.length) effects.timer(pgTimers.walWriter, 0, ...WAL_WRITER_US);
     wal.appendInMemory(state, change, call);
