@@ -10,6 +10,7 @@ import type { MemberChange } from '../raft/membership.ts';
 import { stepRaft, tickRaft } from '../raft/message-dispatch.ts';
 import { isRaftBusy, pendingRaftWork } from '../raft/quiescence.ts';
 import { sendSnapshot } from '../raft/replication.ts';
+import { traceAppendedWrites } from '../raft/trace.ts';
 import type { RaftProposal, RaftRecord, RaftSnapshot, RaftState } from '../raft/types.ts';
 import { initialCluster, panicIfLogLost } from './disk-loss.ts';
 import { etcdErrors } from './errors.ts';
@@ -286,10 +287,13 @@ function processReady(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects): vo
   if (memory.changedKeys.length > 0 && !isStalled(env, memory)) notifyWatchers(memory, effects);
   if (raft.confirmed.id !== 0 || memory.reads.stage === 'applying') serveConfirmedReads(env, memory, effects);
   if (raft.snapshotsDue.length > 0) sendSnapshots(env, memory, effects);
+  if (effects.wrote !== undefined) traceAppendedWrites(raft, effects, isKeyWrite);
   persistAndSend(env, raft, effects);
   raft.incoming = null;
   if (raft.applied >= memory.compactedIndex + Math.min(COMPACT_EVERY, env.config.snapshotCount)) compactLogs(env, memory);
 }
+
+const isKeyWrite = (command: object): boolean => 'key' in command && !('preliminary' in command);
 
 function updateLeader(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects): void {
   const { raft } = memory;

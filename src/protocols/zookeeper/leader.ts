@@ -4,7 +4,7 @@ import { applyUpTo, onSynced } from './apply-transactions.ts';
 import { lookForLeader } from './election.ts';
 import { zkRules } from './rules.ts';
 import { expireSessions, trackSessions } from './session-tracker.ts';
-import { formatZxid, type ZkTxn, type ZnodeChange, ZXIDS_PER_EPOCH, type Zxid } from './transaction.ts';
+import { formatZxid, type LoggedWrite, type ZkTxn, type ZnodeChange, ZXIDS_PER_EPOCH, type Zxid } from './transaction.ts';
 import {
   EPOCHS_FILE,
   type LeaderState,
@@ -200,6 +200,7 @@ export function propose(env: ZkEnv, zk: ZkState, effects: ZkEffects, leading: Le
   const txn: ZkTxn = { kind: 'txn', zxid: Math.max(lastZxid(zk), leading.epoch * ZXIDS_PER_EPOCH) + 1, op, change };
   zk.log.push(txn);
   env.disk.write(txn);
+  if (change.kind !== 'leave' && env.config.embedded !== true) effects.wrote?.(op, { position: zk.log.length, op } satisfies LoggedWrite);
   const previousOp = effects.op;
   effects.serving(op);
   const to = [...leading.learners].filter(([, { stage }]) => stage === 'copies' || stage === 'follows');

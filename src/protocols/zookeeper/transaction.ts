@@ -23,6 +23,12 @@ export interface ZkTxn {
   readonly change: ZnodeChange;
 }
 
+/** A write's version: its 1-based position in the log, and the call that made it. */
+export interface LoggedWrite {
+  readonly position: number;
+  readonly op: OpId;
+}
+
 /** A transaction's change to the data tree. `session` is the requesting session. */
 export type ZnodeChange =
   /** Creates the znode if it does not exist, unless `mustExist` is set. */

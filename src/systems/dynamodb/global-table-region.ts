@@ -1,4 +1,4 @@
-import { SharedMap } from '../../core/copy.ts';
+import { SharedMap, SharedRef } from '../../core/copy.ts';
 import { NO_OP, type OpId } from '../../core/ids.ts';
 import type { RuleFacts } from '../../sim/explanation-rules.ts';
 import type { Process } from '../../sim/process.ts';
@@ -51,7 +51,10 @@ export const globalTableRegion: Process<RegionState, TimestampedItem, DdbMessage
       }
       // A local write always supersedes the stored item, even if this region's clock is behind.
       const ts = Math.max(env.clockUs(), (old?.ts ?? Number.NEGATIVE_INFINITY) + 1);
-      storeItem(env, state, { key, value, ts, region: env.self, by: effects.op });
+      const addedTo = message.change.kind === 'add' && old !== undefined && old.value !== null ? new SharedRef(old) : undefined;
+      const item: TimestampedItem = { key, value, ts, region: env.self, by: effects.op, addedTo };
+      storeItem(env, state, item);
+      effects.wrote?.(call, item);
       effects.flush();
       effects.because?.(rules.localRegionWrite, { node: env.self, key, ts });
       effects.because?.(rules.regionStored, { node: env.self, ts });
@@ -122,9 +125,13 @@ function scheduleReplication(
 }
 
 /** The last writer wins, and the higher region index breaks ties. */
+export function compareItems(first: TimestampedItem, second: TimestampedItem): number {
+  return first.ts - second.ts || first.region - second.region;
+}
+
 function mergeReplicatedItem(env: RegionEnv, state: RegionState, effects: DdbEffects, item: TimestampedItem): void {
   const old = state.items.get(item.key);
-  if (old !== undefined && (old.ts === item.ts ? old.region >= item.region : old.ts > item.ts)) {
+  if (old !== undefined && compareItems(old, item) >= 0) {
     if (old.ts !== item.ts) explainLostWrite(env, effects, item, old, { winningTimestamp: old.ts });
     return;
   }

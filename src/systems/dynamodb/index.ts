@@ -3,6 +3,7 @@ import { raftRules } from '../../protocols/raft/rules.ts';
 import { SYSTEM_CATALOG } from '../catalog.ts';
 import type { System } from '../system.ts';
 import { dynamodbClient, sdkTimers } from './client.ts';
+import { probeCopy } from './copies.ts';
 import { globalTableRegion } from './global-table-region.ts';
 import { describeMessage, inspect, leaderProbe } from './inspect.ts';
 import { alternatives, operations } from './operations.ts';
@@ -55,6 +56,7 @@ export const dynamodb: System = {
   configure,
   inspect,
   leaderProbe,
+  probeCopy,
   alternatives,
   configurations: [
     {

@@ -1,4 +1,3 @@
-import { SharedMap } from '../../core/copy.ts';
 import { compareCodeUnits, sortedByKey } from '../../core/order.ts';
 import { nodeReference } from '../../core/references.ts';
 import { replayWal } from '../../protocols/raft/durability.ts';
@@ -8,9 +7,9 @@ import type { RaftEntry, RaftRecord } from '../../protocols/raft/types.ts';
 import type { Machine } from '../../sim/entities.ts';
 import { formatLogEnd, formatNodeList } from '../helpers.ts';
 import type { LeaderProbe, LogTable, NodeState } from '../system.ts';
-import { evaluateMutation, isReply } from './mutations.ts';
+import { replayLog } from './copies.ts';
 import { PARTITION_PROCESSES } from './partitions.ts';
-import type { AttributeValue, DdbConfig, DdbMessage, ItemMutation, RegionState, ReplicaState, TimestampedItem } from './types.ts';
+import type { DdbConfig, DdbMessage, ItemMutation, RegionState, ReplicaState, TimestampedItem } from './types.ts';
 
 /** Describes the state of a zone or region, read from disk if it is down. */
 export function inspect(machine: Machine, config: object): NodeState {
@@ -32,8 +31,7 @@ function inspectReplica(machine: Machine, partition: string): NodeState {
   const replica = memory as ReplicaState | undefined;
   const records = disk.records as readonly RaftRecord[];
   const { entries, state } = replayWal(records);
-  const store = replica?.store ?? rebuildStore(entries.filter(({ index }) => index <= state.commit));
-  const items = sortedByKey(store.map);
+  const items = sortedByKey(replica?.store.map ?? replayLog(disk, entries, Math.min(state.commit, entries.length)).state);
   const isLeader = replica?.raft.role === 'leader';
   const role = replica === undefined ? 'down' : isLeader ? 'leader' : replica.raft.lead < 0 ? 'no leader' : 'replica';
   const term = replica?.raft.term ?? state.term;
@@ -57,18 +55,6 @@ function inspectReplica(machine: Machine, partition: string): NodeState {
     json: { role, term, last, commit, items: Object.fromEntries(items) },
     log: () => buildLogTable(entries, commit),
   };
-}
-
-function rebuildStore(entries: readonly RaftEntry[]): SharedMap<string, AttributeValue> {
-  const store = new SharedMap<string, AttributeValue>();
-  for (const { command } of entries) {
-    const change = command as ItemMutation | null;
-    if (change === null) continue;
-    const value = evaluateMutation(store.get(change.key) ?? null, change);
-    if (value === null) store.delete(change.key);
-    else if (!isReply(value)) store.set(change.key, value);
-  }
-  return store;
 }
 
 function buildLogTable(entries: readonly RaftEntry[], commit: number): LogTable {

@@ -6,6 +6,7 @@ import { majoritySize, setVoters } from '../../protocols/raft/follower-progress.
 import { entryAt, lastIndex, termAt } from '../../protocols/raft/log.ts';
 import { propose, stepRaft, tickRaft } from '../../protocols/raft/message-dispatch.ts';
 import { isRaftBusy, pendingRaftWork } from '../../protocols/raft/quiescence.ts';
+import { traceAppendedWrites } from '../../protocols/raft/trace.ts';
 import type { RaftEntry, RaftMessage, RaftRecord } from '../../protocols/raft/types.ts';
 import type { CloseReason, Process } from '../../sim/process.ts';
 import { errors } from './errors.ts';
@@ -225,6 +226,7 @@ function processReady(env: ReplicaEnv, state: ReplicaState, effects: DdbEffects)
     state.pendingReads = [];
   }
   effects.serving(currentOp);
+  if (effects.wrote !== undefined) traceAppendedWrites(raft, effects, () => true);
   persistAndSend(env, raft, effects);
 }
 

@@ -1,4 +1,4 @@
-import type { SharedMap } from '../../core/copy.ts';
+import type { SharedMap, SharedRef } from '../../core/copy.ts';
 import type { MachineId, OpId } from '../../core/ids.ts';
 import type { RaftConfig, RaftMessage, RaftRecord, RaftState } from '../../protocols/raft/types.ts';
 import type { Effects, Env } from '../../sim/process.ts';
@@ -51,6 +51,8 @@ export interface TimestampedItem {
   readonly ts: number;
   readonly region: MachineId;
   readonly by: OpId;
+  /** The item that an ADD incremented. Used only in explanations. */
+  readonly addedTo: SharedRef<TimestampedItem> | undefined;
 }
 
 export type DdbMessage =

@@ -3,17 +3,18 @@ import type { Json } from '../../core/json-value-type.ts';
 import { sortedByKey } from '../../core/order.ts';
 import { nodeReference } from '../../core/references.ts';
 import { formatDuration } from '../../core/units.ts';
-import { applyToStore, createEtcdStore, restoreStore } from '../../protocols/etcd/store.ts';
 import type { EtcdState, EtcdStore, EtcdWriteCommand } from '../../protocols/etcd/types.ts';
 import { replayWal } from '../../protocols/raft/durability.ts';
 import { majoritySize } from '../../protocols/raft/follower-progress.ts';
 import { lastIndex, lastTerm } from '../../protocols/raft/log.ts';
-import { isMemberChange, type MemberChange } from '../../protocols/raft/membership.ts';
+import type { MemberChange } from '../../protocols/raft/membership.ts';
+import { readLog } from '../../protocols/raft/trace.ts';
 import type { RaftEntry, RaftRecord, RaftState } from '../../protocols/raft/types.ts';
 import type { Disk } from '../../sim/disk.ts';
 import type { Machine } from '../../sim/entities.ts';
 import { formatLogEnd } from '../helpers.ts';
 import type { LeaderProbe, LogTable, NodeState, StoredEntry } from '../system.ts';
+import { recoverStore } from './copies.ts';
 
 /**
  * Returns a member's state for display. If the member is down, this is the state a restart would
@@ -130,10 +131,7 @@ function toJson(memory: EtcdState): Readonly<Record<string, Json>> {
 
 function inspectDisk(disk: Disk<RaftRecord>): NodeState {
   const { snapshot, entries, state } = replayWal(disk.records);
-  const store = snapshot === undefined ? createEtcdStore() : restoreStore(snapshot.state);
-  // A restarted member applies only committed entries until it hears from the leader.
-  for (const { index, command } of entries)
-    if (index <= state.commit && command !== null && !isMemberChange(command)) applyToStore(store, command as EtcdWriteCommand);
+  const store = recoverStore(readLog(disk));
   const last = entries[entries.length - 1]?.index ?? snapshot?.index ?? 0;
   return {
     role: 'down',

@@ -1,0 +1,35 @@
+import { NO_OP } from '../../core/ids.ts';
+import { createLogReplayer } from '../../protocols/applied-writes.ts';
+import { applyTxn, type DataTree, emptyDataTree } from '../../protocols/zookeeper/data-tree.ts';
+import type { LoggedWrite, ZkTxn } from '../../protocols/zookeeper/transaction.ts';
+import type { ZkState } from '../../protocols/zookeeper/types.ts';
+import type { Machine } from '../../sim/entities.ts';
+import type { CopyState } from '../system.ts';
+import type { EnsembleConfig } from './options.ts';
+
+/** A request for a lock is `stored` while it is queued, and `visible` while it holds the lock. */
+export function probeCopy(machine: Machine, key: string, version: unknown, config: object): CopyState | undefined {
+  if (machine.self >= (config as EnsembleConfig).servers) return undefined;
+  const { position, op } = version as LoggedWrite;
+  const { memory, disk } = machine.process('zookeeper');
+  const log = disk.records as readonly ZkTxn[];
+  if (log[position - 1]?.op !== op) return undefined;
+  const applied = (memory as ZkState | undefined)?.applied ?? log.length;
+  if (position > applied) return 'stored';
+  const { state, writes } = replayLog(disk, log, applied);
+  return state.lockQueues.get(key)?.some(({ call }) => call === op) === true ? 'stored' : writes.stateOf(op);
+}
+
+const replayLog = createLogReplayer<ZkTxn, DataTree>(emptyDataTree, (tree, writes, txn, position) => {
+  const { op, change } = txn;
+  const { error, queued, deletedEphemerals, grantedCalls } = applyTxn(tree, txn, position);
+  if (error !== undefined || queued === true) return;
+  const isClientWrite = change.kind !== 'close' && change.kind !== 'leave';
+  for (const key of isClientWrite ? [change.key] : deletedEphemerals) {
+    // A lock request that is not queued either creates the znode or is a retry that finds its own.
+    if (change.kind === 'lock' && tree.nodes.get(key)?.logPosition !== position) writes.extend(key, op);
+    else writes.replace(key, isClientWrite ? op : NO_OP);
+    const holder = tree.nodes.get(key)?.call;
+    if (holder !== undefined && grantedCalls.includes(holder)) writes.replace(key, holder);
+  }
+});
