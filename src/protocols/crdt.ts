@@ -165,7 +165,7 @@ export function splitItems(items: readonly CrdtItem[]): [scalars: readonly CrdtI
   ];
 }
 
-function hasSeen(seen: VersionVector, { server, count }: Dot): boolean {
+export function hasSeen(seen: VersionVector, { server, count }: Dot): boolean {
   return vectorCountOf(seen, server) >= count;
 }
 
@@ -194,7 +194,7 @@ export const fieldPrefix = (field: string): string => `${FIELD}${field}/`;
 
 export type CrdtKind = 'register' | 'counter' | 'set' | 'reset' | 'field';
 
-function kindOf(path: string): CrdtKind {
+export function kindOf(path: string): CrdtKind {
   const letter = path[0];
   if (letter === RESET) return 'reset';
   if (letter === FIELD) return 'field';
@@ -232,11 +232,21 @@ export function resetCounter(crdt: DottedCrdt): CrdtUpdate | undefined {
   return shares.length === 0 ? undefined : { removes: RESET, adds: { path: RESET, value: shares }, seen: crdt.clock };
 }
 
+/** The server, dot count and value of each share that a reset has observed, latest first. */
+function resetShares(crdt: DottedCrdt): readonly (readonly number[])[] {
+  const resets = itemsOfKind(crdt, 'reset').flatMap(({ value }) => (Array.isArray(value) ? value : []));
+  return resets.map((entry: string) => entry.split(' ').map(Number)).sort(([, a = 0], [, b = 0]) => b - a);
+}
+
+/** True if a reset has observed the increment with this dot. */
+export function isIncrementReset(crdt: DottedCrdt, dot: Dot): boolean {
+  return resetShares(crdt).some(([server, count = 0]) => server === dot.server && count >= dot.count);
+}
+
 /** The state as readers see it: each counter share minus the amount that resets have observed. */
 export function applyCounterResets(crdt: DottedCrdt): DottedCrdt {
-  const resets = itemsOfKind(crdt, 'reset').flatMap(({ value }) => (Array.isArray(value) ? value : []));
-  if (resets.length === 0) return crdt;
-  const seen = resets.map((entry: string) => entry.split(' ').map(Number)).sort(([, a = 0], [, b = 0]) => b - a);
+  const seen = resetShares(crdt);
+  if (seen.length === 0) return crdt;
   const items = crdt.scalars.flatMap((item): readonly CrdtItem[] => {
     if (isRegisterOrSet(item.path)) return [item];
     const [, changes = 0, share = 0] = seen.find(([server]) => server === item.dot.server) ?? [];

@@ -1,4 +1,5 @@
 import type { Copyable } from '../core/copy.ts';
+import { NO_OP, type OpId } from '../core/ids.ts';
 import type { ExplanationRule } from '../sim/explanation-rules.ts';
 import { SortedMap } from './sorted-map.ts';
 
@@ -14,11 +15,12 @@ export const NO_TIMESTAMP = Number.NEGATIVE_INFINITY;
  * One cell of a collection or a counter. A `null` value is a tombstone, written at `atUs` by the
  * writer's wall clock.
  */
-interface LwwCell {
+export interface LwwCell {
   readonly path: string;
   readonly value: string | null;
   readonly ts: number;
   readonly atUs: number;
+  readonly by: OpId;
 }
 
 /** The cells of a collection or counter, keyed by their path within the row. */
@@ -47,13 +49,26 @@ export class LwwRow implements Copyable {
    * The row's collection and counter cells. Invariant: every cell is newer than the row tombstone.
    */
   readonly cells: Cells;
+  /** The operations that wrote the register and the tombstone. Only explanations use them. */
+  readonly by: OpId;
+  readonly deletedBy: OpId;
 
-  constructor(value: string | null, ts: number, deletedTs = NO_TIMESTAMP, deletedAtUs = NO_TIMESTAMP, cells = NO_CELLS) {
+  constructor(
+    value: string | null,
+    ts: number,
+    by = NO_OP,
+    deletedTs = NO_TIMESTAMP,
+    deletedAtUs = NO_TIMESTAMP,
+    deletedBy = NO_OP,
+    cells = NO_CELLS,
+  ) {
     this.value = value;
     this.ts = ts;
     this.deletedTs = deletedTs;
     this.deletedAtUs = deletedAtUs;
     this.cells = cells;
+    this.by = by;
+    this.deletedBy = deletedBy;
   }
 
   copy(): this {
@@ -63,16 +78,16 @@ export class LwwRow implements Copyable {
 
 export const EMPTY_LWW_ROW = new LwwRow(null, NO_TIMESTAMP);
 
-export function createRegisterWrite(value: string, ts: number): LwwRow {
-  return new LwwRow(value, ts);
+export function createRegisterWrite(value: string, ts: number, by = NO_OP): LwwRow {
+  return new LwwRow(value, ts, by);
 }
 
-export function createRowTombstone(ts: number, atUs: number): LwwRow {
-  return new LwwRow(null, NO_TIMESTAMP, ts, atUs);
+export function createRowTombstone(ts: number, atUs: number, by = NO_OP): LwwRow {
+  return new LwwRow(null, NO_TIMESTAMP, NO_OP, ts, atUs, by);
 }
 
-export function createCellWrite(path: string, value: string | null, ts: number, atUs: number): LwwRow {
-  return new LwwRow(null, NO_TIMESTAMP, NO_TIMESTAMP, NO_TIMESTAMP, NO_CELLS.with(path, { path, value, ts, atUs }));
+export function createCellWrite(path: string, value: string | null, ts: number, atUs: number, by = NO_OP): LwwRow {
+  return new LwwRow(null, NO_TIMESTAMP, NO_OP, NO_TIMESTAMP, NO_TIMESTAMP, NO_OP, NO_CELLS.with(path, { path, value, ts, atUs, by }));
 }
 
 /**
@@ -89,8 +104,10 @@ export function mergeLwwRows(a: LwwRow, b: LwwRow): LwwRow {
   const merged = new LwwRow(
     covered ? null : register.value,
     covered ? NO_TIMESTAMP : register.ts,
+    covered ? NO_OP : register.by,
     deleted.deletedTs,
     deleted.deletedAtUs,
+    deleted.deletedBy,
     mergeCells(a, b, deleted.deletedTs),
   );
   return areLwwRowsEqual(merged, a) ? a : areLwwRowsEqual(merged, b) ? b : merged;
@@ -150,8 +167,10 @@ export function purgeTombstones(row: LwwRow, beforeUs: number): LwwRow {
   return new LwwRow(
     row.value,
     row.ts,
+    row.by,
     dropDeletion ? NO_TIMESTAMP : row.deletedTs,
     dropDeletion ? NO_TIMESTAMP : row.deletedAtUs,
+    dropDeletion ? NO_OP : row.deletedBy,
     remaining,
   );
 }

@@ -19,6 +19,10 @@ export class StringSet implements Copyable {
     return this;
   }
 
+  has(element: string): boolean {
+    return this.elements.get(element) !== undefined;
+  }
+
   with(element: string): StringSet {
     return new StringSet(this.elements.with(element, element));
   }

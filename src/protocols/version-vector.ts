@@ -216,7 +216,7 @@ function covers<T>(a: readonly VersionedValue<T>[], b: readonly VersionedValue<T
   return true;
 }
 
-function isSuperseded<T>(version: VersionedValue<T>, others: readonly VersionedValue<T>[]): boolean {
+export function isSuperseded<T>(version: VersionedValue<T>, others: readonly VersionedValue<T>[]): boolean {
   return others.some((other) => supersedes(other, version));
 }
 

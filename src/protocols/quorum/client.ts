@@ -122,11 +122,12 @@ function buildMessage<Q extends QuorumClientRequest, K, W, C>(
   }
   const copy = (pending.note === undefined ? undefined : session.get(key)?.copy) ?? seen;
   pending.note = WRITING;
-  const cart = dialect.cartAction(request);
+  const action = dialect.cartAction(request);
+  const cart = action === undefined ? undefined : { action, item: request.value ?? '' };
   const carts = cart === undefined || copy === undefined ? [] : dialect.siblingsOf(copy, env.config).map(({ value }) => value);
-  const value = cart === undefined ? request.value : updateCart(carts, cart, request.value ?? '');
+  const value = cart === undefined ? request.value : updateCart(carts, cart);
   const context = copy === undefined ? EMPTY_VECTOR : dialect.context(copy);
-  return { kind: 'put', key, need: write, change: dialect.change(request, value, context, env.config), by: pending.op };
+  return { kind: 'put', key, need: write, change: dialect.change(request, value, context, env.config), by: pending.op, cart };
 }
 
 function lastSeen<K>(sessions: ReadonlyMap<number, Session<K>>, key: string): LastRead<K> | undefined {

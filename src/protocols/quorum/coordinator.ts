@@ -52,7 +52,7 @@ export function coordinateRequest<K, W, C>(
   effects.because?.(rule.coordinates, { node: env.self, key, places: nodesOf(slots), need: need.all });
   const id = state.nextRequestId++;
   const existing = isReplica ? readWithHints(dialect.store, state, key) : dialect.store.empty;
-  const copy = kind === 'put' ? applyClientUpdate(env, dialect.store, state, message, existing) : existing;
+  const copy = kind === 'put' ? applyClientUpdate(env, dialect.store, state, effects, message, existing) : existing;
   if (kind === 'put' && effects.because !== undefined) explainMerge(dialect, env, state, effects, { key, copy }, rule.versioned);
   effects.because?.(kind === 'put' ? rule.writeSent : rule.readSent, { node: env.self, key, places: nodesOf(slots), need: need.all });
   const request: CoordinatedRequest<K> = { id, op, kind, key, need, slots, copy, sinceUs: env.activeUs(), replied: false };

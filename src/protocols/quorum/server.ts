@@ -56,7 +56,8 @@ class QuorumServer<K, W, C> implements Process<QuorumState<K>, QuorumLogRecord<K
       compactAt: MIN_COMPACTION_RECORDS,
     };
     if (start === undefined) {
-      restoreFromDisk(env, state, effects);
+      restoreFromDisk(state, env.disk.records);
+      effects.because?.(rule.restored, { node: env.self, records: env.disk.length });
       for (const peer of ringNeighbours(settings, env.self)) state.peersToSync.add(peer);
     }
     effects.timer(quorumTimers.tick, 0, 0, start === undefined ? 0 : settings.tickUs);

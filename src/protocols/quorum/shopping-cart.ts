@@ -11,6 +11,12 @@ export interface Sibling {
   readonly by: OpId;
 }
 
+/** Adds an item to a cart, or takes it out. */
+export interface CartEdit {
+  readonly action: 'add' | 'take';
+  readonly item: string;
+}
+
 export function isCart(value: StoredValue): value is StringSet {
   return value instanceof StringSet;
 }
@@ -21,7 +27,7 @@ function unionOf(carts: readonly StoredValue[]): StringSet {
 }
 
 /** Merges sibling carts, then adds or removes one item. */
-export function updateCart(carts: readonly StoredValue[], action: 'add' | 'take', item: string): StoredValue {
+export function updateCart(carts: readonly StoredValue[], { action, item }: CartEdit): StoredValue {
   return action === 'add' ? unionOf(carts).with(item) : unionOf(carts).without(item);
 }
 

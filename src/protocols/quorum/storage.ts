@@ -1,31 +1,43 @@
-import type { MachineId, OpId } from '../../core/ids.ts';
+import type { MachineId } from '../../core/ids.ts';
 import { actorId, nodeOfActor, type VersionVector, vectorCountOf } from '../version-vector.ts';
 import { quorumRules as rule } from './rules.ts';
-import type { HandoffHint, QuorumDataModel, QuorumEffects, QuorumEnv, QuorumLogRecord, QuorumState } from './types.ts';
+import type {
+  HandoffHint,
+  QuorumClientMessage,
+  QuorumDataModel,
+  QuorumEffects,
+  QuorumEnv,
+  QuorumLogRecord,
+  QuorumState,
+  TrackedWrite,
+} from './types.ts';
 
 /** The log length that triggers the first compaction. */
 export const MIN_COMPACTION_RECORDS = 1024;
+
+/** The part of a node's state that its disk restores. */
+export type StoredState<K> = Pick<QuorumState<K>, 'data' | 'hints' | 'hintHomes' | 'dotCounters'>;
 
 function hintKey(home: MachineId, key: string): string {
   return `${home} ${key}`;
 }
 
 /** This node's value for a key, merged with any hints that it holds for the key. */
-export function readWithHints<K, W>(store: QuorumDataModel<K, W>, state: QuorumState<K>, key: string): K {
+export function readWithHints<K, W>(store: QuorumDataModel<K, W>, state: StoredState<K>, key: string): K {
   let copy = state.data.get(key) ?? store.empty;
   if (state.hints.size === 0) return copy;
   for (const home of state.hintHomes.get(key) ?? []) copy = store.merge(copy, (state.hints.get(hintKey(home, key)) as HandoffHint<K>).copy);
   return copy;
 }
 
-function setHint<K>(state: QuorumState<K>, hint: HandoffHint<K>): void {
+function setHint<K>(state: StoredState<K>, hint: HandoffHint<K>): void {
   const { home, key } = hint;
   state.hints.set(hintKey(home, key), hint);
   const homes = state.hintHomes.get(key) ?? [];
   if (!homes.includes(home)) state.hintHomes.set(key, [...homes, home]);
 }
 
-function deleteHint<K>(state: QuorumState<K>, home: MachineId, key: string): void {
+function deleteHint<K>(state: StoredState<K>, home: MachineId, key: string): void {
   state.hints.delete(hintKey(home, key));
   const homes = state.hintHomes.get(key)?.filter((other) => other !== home) ?? [];
   if (homes.length === 0) state.hintHomes.delete(key);
@@ -40,14 +52,20 @@ export function applyClientUpdate<K, W, C>(
   env: QuorumEnv<K, C>,
   store: QuorumDataModel<K, W>,
   state: QuorumState<K>,
-  { key, change, by }: { readonly key: string; readonly change: W; readonly by: OpId },
+  effects: QuorumEffects<K, W>,
+  { key, change, by, cart }: Extract<QuorumClientMessage<W>, { kind: 'put' }>,
   existing: K,
 ): K {
   const vector = store.vectorOf(existing);
   const last = state.dotCounters.get(key) ?? 0;
   const server = store.usesActorEpochs === true ? currentActor(env.self, vector, last) : env.self;
   const count = Math.max(last, vectorCountOf(vector, server)) + 1;
-  const updated = store.write(existing, change, { server, count, atUs: env.clockUs() }, by);
+  const dot = { server, count, atUs: env.clockUs() };
+  const updated = store.write(existing, change, dot, by);
+  if (effects.wrote !== undefined) {
+    const write = store.track(existing, change, dot, by);
+    if (write !== undefined) effects.wrote(by, { write, cart } satisfies TrackedWrite);
+  }
   // A removal from a set uses no dot. Counting it would look like a forgotten update later.
   if (store.usesActorEpochs !== true || vectorCountOf(store.vectorOf(updated), server) >= count) state.dotCounters.set(key, count);
   return updated;
@@ -131,8 +149,8 @@ export function onHandoffAck<K, C>(env: QuorumEnv<K, C>, state: QuorumState<K>, 
 }
 
 /** Replays the on-disk log after a crash. */
-export function restoreFromDisk<K, W, C>(env: QuorumEnv<K, C>, state: QuorumState<K>, effects: QuorumEffects<K, W>): void {
-  for (const record of env.disk.records) {
+export function restoreFromDisk<K>(state: StoredState<K>, records: readonly QuorumLogRecord<K>[]): void {
+  for (const record of records) {
     if (record.kind === 'handed-off') {
       deleteHint(state, record.home, record.key);
       continue;
@@ -143,7 +161,6 @@ export function restoreFromDisk<K, W, C>(env: QuorumEnv<K, C>, state: QuorumStat
     else if (record.kind === 'reaped') state.data.delete(key);
     else if (record.kind === 'hint') setHint(state, { home: record.home, key, copy: record.copy });
   }
-  effects.because?.(rule.restored, { node: env.self, records: env.disk.length });
 }
 
 function compact<K, C>(env: QuorumEnv<K, C>, state: QuorumState<K>): void {

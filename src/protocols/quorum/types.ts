@@ -6,7 +6,9 @@ import { timerKinds } from '../../sim/program.ts';
 import type { MerkleTree } from '../merkle-tree.ts';
 import type { TokenRing } from '../token-ring.ts';
 import type { Dot, VersionVector } from '../version-vector.ts';
+import type { WriteStatus } from '../write-tracking.ts';
 import type { FailureDetector } from './failure-detector.ts';
+import type { CartEdit, Sibling } from './shopping-cart.ts';
 
 /**
  * The data model of a leaderless store with sloppy quorums, after Dynamo (DeCandia et al., 2007).
@@ -24,6 +26,8 @@ export interface QuorumDataModel<K, W> {
    * the key.
    */
   write(existing: K, change: W, dot: Dot, by: OpId): K;
+  /** Identifies the same update for `QuorumDialect.statusOf`. Undefined if it changes nothing. */
+  track(existing: K, change: W, dot: Dot, by: OpId): object | undefined;
   vectorOf(copy: K): VersionVector;
   /**
    * Set if a node that has forgotten a key must write it under a new actor id. That is needed when
@@ -71,7 +75,15 @@ export interface QuorumRequirement {
 
 export type QuorumClientMessage<W> =
   | { readonly kind: 'get'; readonly key: string; readonly need: QuorumRequirement }
-  | { readonly kind: 'put'; readonly key: string; readonly need: QuorumRequirement; readonly change: W; readonly by: OpId };
+  | {
+      readonly kind: 'put';
+      readonly key: string;
+      readonly need: QuorumRequirement;
+      readonly change: W;
+      /** The client operation, and its edit if it writes a cart. Only explanations use them. */
+      readonly by: OpId;
+      readonly cart: CartEdit | undefined;
+    };
 
 export type QuorumReply<K> =
   | { readonly kind: 'got'; readonly copy: K }
@@ -100,6 +112,12 @@ export type QuorumPeerMessage<K> =
   | { readonly kind: 'rows'; readonly leaves: readonly number[]; readonly rows: Rows<K>; readonly isReply: boolean };
 
 export type QuorumMessage<K, W> = QuorumClientMessage<W> | QuorumReply<K> | QuorumPeerMessage<K>;
+
+/** The version of a client's write, as recorded for `System.probeCopy`. */
+export interface TrackedWrite {
+  readonly write: object;
+  readonly cart: CartEdit | undefined;
+}
 
 /** A value that a fallback node stores until the primary replica, `home`, is back. */
 export interface HandoffHint<K> {
@@ -177,6 +195,9 @@ export interface QuorumDialect<K, W, C> {
   readonly store: QuorumDataModel<K, W>;
   /** How the concurrent values of a key are presented, or undefined if it has only one. */
   readonly resolutionOf: (copy: K, config: C) => 'siblings' | 'last write wins' | undefined;
+  /** The concurrent values that a read returns, excluding tombstones. Empty for a CRDT. */
+  siblingsOf(copy: K, config: C): readonly Sibling[];
+  statusOf(copy: K, write: object, config: C): WriteStatus | undefined;
   settings(config: C): QuorumSettings;
   /** True if a node outside the preference list coordinates a read instead of forwarding it. */
   readonly coordinatesAnyRead?: boolean;

@@ -1,4 +1,4 @@
-import type { MachineId } from '../../core/ids.ts';
+import type { MachineId, OpId } from '../../core/ids.ts';
 import { formatCount } from '../../core/text.ts';
 import { unreachable } from '../../core/unreachable.ts';
 import { createClientLibrary } from '../../protocols/client-library.ts';
@@ -48,7 +48,7 @@ export const cassandraClient = createClientLibrary<CassandraRequest, QueryResult
 
   message(operation, env, sessions) {
     if (operation.attempts === 1) operation.note = nextTimestamp(env, operation.session, sessions, operation.request);
-    return buildMessage(env, operation.request, operation.note);
+    return buildMessage(env, operation.request, operation.note, operation.op);
   },
 
   handleReply(result, operation) {
@@ -99,26 +99,27 @@ function nextTimestamp(
   return session.lastTs;
 }
 
-function buildMessage(env: ClientEnv, request: CassandraRequest, ts: number | undefined): ClientMessage {
+function buildMessage(env: ClientEnv, request: CassandraRequest, ts: number | undefined, by: OpId): ClientMessage {
   const timestamp = ts ?? 0;
   switch (request.kind) {
     case 'set':
-      return { kind: 'write', key: request.key, row: createRegisterWrite(request.value, timestamp), level: request.level };
+      return { kind: 'write', key: request.key, row: createRegisterWrite(request.value, timestamp, by), level: request.level };
     case 'delete':
-      return { kind: 'write', key: request.key, row: createRowTombstone(timestamp, env.clockUs()), level: request.level };
+      return { kind: 'write', key: request.key, row: createRowTombstone(timestamp, env.clockUs(), by), level: request.level };
     case 'element': {
       const row = createCellWrite(
         SET_ELEMENT_PREFIX + request.element,
         request.present ? '' : null,
         timestamp,
         request.present ? 0 : env.clockUs(),
+        by,
       );
       return { kind: 'write', key: request.key, row, level: request.level };
     }
     case 'read':
       return { kind: 'read', key: request.key, level: request.level };
     case 'add':
-      return { kind: 'add', key: request.key, delta: request.delta, level: request.level };
+      return { kind: 'add', key: request.key, delta: request.delta, level: request.level, by };
     case 'cas':
       return {
         kind: 'cas',
@@ -127,6 +128,7 @@ function buildMessage(env: ClientEnv, request: CassandraRequest, ts: number | un
         value: request.value,
         serial: request.serial,
         commit: request.commit,
+        by,
       };
     case 'repair':
       return { kind: 'repair', nodes: request.nodes, localRanges: request.localRanges };

@@ -3,7 +3,7 @@ import type { Json } from '../../core/json-value-type.ts';
 import { sortedByKey } from '../../core/order.ts';
 import { nodeReference } from '../../core/references.ts';
 import { formatCount } from '../../core/text.ts';
-import { EMPTY_LWW_ROW, isEmptyRow, type LwwRow, mergeLwwRows, NO_TIMESTAMP, newestTimestamp } from '../../protocols/last-write-wins.ts';
+import { isEmptyRow, type LwwRow, NO_TIMESTAMP, newestTimestamp } from '../../protocols/last-write-wins.ts';
 import type { Disk } from '../../sim/disk.ts';
 import type { Machine } from '../../sim/entities.ts';
 import { formatNodeList, formatPeerLines } from '../helpers.ts';
@@ -11,7 +11,7 @@ import type { LogTable, NodeState, StoredEntry } from '../system.ts';
 import type { Hint } from './messages.ts';
 import type { CassandraConfig } from './options.ts';
 import { rowValue } from './row-values.ts';
-import type { CassandraState, CommitLogRecord } from './state.ts';
+import { type CassandraState, type CommitLogRecord, recoverState } from './state.ts';
 import { dataCentreName } from './topology.ts';
 
 /** Describes a node's state or, if it is down, the data that a restart would recover. */
@@ -62,11 +62,7 @@ function inspectUp(state: CassandraState, disk: Disk<CommitLogRecord>, self: Mac
 }
 
 function inspectDown(disk: Disk<CommitLogRecord>): NodeState {
-  const table = new Map<string, LwwRow>();
-  for (const record of disk.records) {
-    if (record.kind === 'mutate' || record.kind === 'row' || record.kind === 'hint')
-      table.set(record.key, mergeLwwRows(table.get(record.key) ?? EMPTY_LWW_ROW, record.row));
-  }
+  const table = recoverState(disk.records).table.map;
   return {
     role: 'down',
     stats: [],

@@ -10,10 +10,18 @@ export type ClientMessage =
   | { readonly kind: 'write'; readonly key: string; readonly row: LwwRow; readonly level: ConsistencyLevel }
   | { readonly kind: 'read'; readonly key: string; readonly level: ConsistencyLevel }
   | CasRequest
-  | { readonly kind: 'add'; readonly key: string; readonly delta: number; readonly level: ConsistencyLevel }
+  | ({ readonly kind: 'add' } & CounterUpdate)
   | { readonly kind: 'compact' }
   | { readonly kind: 'flush' }
   | { readonly kind: 'repair'; readonly nodes: readonly MachineId[]; readonly localRanges: boolean };
+
+export interface CounterUpdate {
+  readonly key: string;
+  readonly delta: number;
+  readonly level: ConsistencyLevel;
+  /** The client operation, for explanations. */
+  readonly by: OpId;
+}
 
 /** `UPDATE … SET v = value IF v = expected`. A null `expected` means IF NOT EXISTS. */
 export interface CasRequest {
@@ -23,6 +31,8 @@ export interface CasRequest {
   readonly value: string;
   readonly serial: ConsistencyLevel;
   readonly commit: ConsistencyLevel;
+  /** The client operation, for explanations. */
+  readonly by: OpId;
 }
 
 export interface QueryResult {
@@ -103,14 +113,7 @@ export type PeerMessage =
   | { readonly kind: 'propose'; readonly id: number; readonly key: string; readonly proposal: Proposal }
   | { readonly kind: 'accept'; readonly id: number; readonly accepted: boolean; readonly ballot: Ballot }
   | PaxosCommit
-  | {
-      readonly kind: 'count';
-      readonly id: number;
-      readonly op: OpId;
-      readonly key: string;
-      readonly delta: number;
-      readonly level: ConsistencyLevel;
-    }
+  | ({ readonly kind: 'count'; readonly id: number; readonly op: OpId } & CounterUpdate)
   | { readonly kind: 'counted'; readonly id: number; readonly result: QueryResult }
   | { readonly kind: 'validate'; readonly id: number; readonly nodes: readonly MachineId[] }
   | { readonly kind: 'trees'; readonly id: number; readonly trees: ReadonlyMap<number, MerkleTree> }

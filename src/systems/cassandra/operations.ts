@@ -30,7 +30,7 @@ export type CassandraRequest = { readonly timeoutUs: number } & (
     }
   | { readonly kind: 'read'; readonly key: string; readonly level: ConsistencyLevel }
   | { readonly kind: 'add'; readonly key: string; readonly delta: number; readonly level: ConsistencyLevel }
-  | CasRequest
+  | Omit<CasRequest, 'by'>
   | { readonly kind: 'compact' | 'flush' | 'repair'; readonly nodes: readonly MachineId[]; readonly localRanges: boolean }
 );
 

@@ -1,6 +1,5 @@
 import type { MachineId } from '../../core/ids.ts';
 import { unreachable } from '../../core/unreachable.ts';
-import { EMPTY_LWW_ROW, mergeLwwRows } from '../../protocols/last-write-wins.ts';
 import type { Process } from '../../sim/process.ts';
 import {
   onMerkleTrees,
@@ -36,6 +35,7 @@ import {
   GOSSIP_INTERVAL_US,
   HINT_DISPATCH_INTERVAL_US,
   readLocalRow,
+  replayCommitLog,
 } from './state.ts';
 
 /**
@@ -45,7 +45,11 @@ import {
 export const server: Process<CassandraState, CommitLogRecord, CassandraMessage, CassandraConfig> = {
   boot(env, effects, start) {
     const state = createState(env);
-    if (start === undefined) replayCommitLog(env, state, effects);
+    if (start === undefined) {
+      replayCommitLog(state, env.disk.records);
+      state.lastFlushedHintId = state.nextHintId - 1;
+      effects.because?.(rules.replayed, { node: env.self, records: env.disk.length });
+    }
     // A new cluster starts in a steady state, with random gossip phases. A restarted node gossips
     // at once.
     effects.timer(cassandraTimers.gossip, 0, 0, start === undefined ? 0 : GOSSIP_INTERVAL_US);
@@ -64,7 +68,7 @@ export const server: Process<CassandraState, CommitLogRecord, CassandraMessage, 
       case 'cas':
         return startTransaction(env, state, effects, op, message.key, message.serial, message);
       case 'add':
-        return onCounterAdd(env, state, effects, op, message.key, message.delta, message.level);
+        return onCounterAdd(env, state, effects, op, message);
       case 'repair':
         return onRepair(env, state, effects, op, message);
       case 'compact':
@@ -248,30 +252,4 @@ function onRareMessage(
     default:
       unreachable(message);
   }
-}
-
-/** Recovers the SSTables, commit log, system.paxos and hint files after a crash, in write order. */
-function replayCommitLog(env: CassandraEnv, state: CassandraState, effects: CassandraEffects): void {
-  for (const record of env.disk.records) {
-    switch (record.kind) {
-      case 'mutate':
-      case 'row':
-      case 'hint':
-        state.table.set(record.key, mergeLwwRows(state.table.get(record.key) ?? EMPTY_LWW_ROW, record.row));
-        break;
-      case 'paxos':
-        state.paxos.set(record.key, record.state);
-        state.lastBallotTs = Math.max(state.lastBallotTs, record.state.promised.ts);
-        break;
-      case 'hint stored':
-        state.hints.set(record.hint.id, record.hint);
-        state.nextHintId = Math.max(state.nextHintId, record.hint.id + 1);
-        break;
-      case 'hint gone':
-        state.hints.delete(record.id);
-        break;
-    }
-  }
-  state.lastFlushedHintId = state.nextHintId - 1;
-  effects.because?.(rules.replayed, { node: env.self, records: env.disk.length });
 }

@@ -1,7 +1,7 @@
 import { SharedMap } from '../../core/copy.ts';
 import type { MachineId, OpId } from '../../core/ids.ts';
 import { PendingTable } from '../../core/pending-table.ts';
-import { EMPTY_LWW_ROW, type LwwRow, NO_TIMESTAMP, purgeTombstones } from '../../protocols/last-write-wins.ts';
+import { EMPTY_LWW_ROW, type LwwRow, mergeLwwRows, NO_TIMESTAMP, purgeTombstones } from '../../protocols/last-write-wins.ts';
 import { LatencyHistogram } from '../../protocols/latency-histogram.ts';
 import type { MerkleTree } from '../../protocols/merkle-tree.ts';
 import type { Acceptor, Ballot, PaxosPromise } from '../../protocols/paxos.ts';
@@ -233,4 +233,44 @@ export function flushMemtables(env: CassandraEnv, state: CassandraState): void {
   for (const hint of state.hints.map.values()) if (hint.id <= state.lastFlushedHintId) records.push({ kind: 'hint stored', hint });
   env.disk.rewrite(records);
   state.flushAt = LOG_LIMIT + 2 * records.length;
+}
+
+/** The part of a node's state that its commit log restores. */
+export type DurableState = Pick<CassandraState, 'table' | 'paxos' | 'hints' | 'nextHintId' | 'lastBallotTs'>;
+
+/** Recovers the SSTables, commit log, system.paxos and hint files after a crash, in write order. */
+export function replayCommitLog(state: DurableState, records: readonly CommitLogRecord[]): void {
+  for (const record of records) {
+    switch (record.kind) {
+      case 'mutate':
+      case 'row':
+      case 'hint':
+        state.table.set(record.key, mergeLwwRows(state.table.get(record.key) ?? EMPTY_LWW_ROW, record.row));
+        break;
+      case 'paxos':
+        state.paxos.set(record.key, record.state);
+        state.lastBallotTs = Math.max(state.lastBallotTs, record.state.promised.ts);
+        break;
+      case 'hint stored':
+        state.hints.set(record.hint.id, record.hint);
+        state.nextHintId = Math.max(state.nextHintId, record.hint.id + 1);
+        break;
+      case 'hint gone':
+        state.hints.delete(record.id);
+        break;
+    }
+  }
+}
+
+/** What a restart would find. */
+export function recoverState(records: readonly CommitLogRecord[]): DurableState {
+  const state: DurableState = {
+    table: new SharedMap(),
+    paxos: new SharedMap(),
+    hints: new SharedMap(),
+    nextHintId: 0,
+    lastBallotTs: NO_TIMESTAMP,
+  };
+  replayCommitLog(state, records);
+  return state;
 }

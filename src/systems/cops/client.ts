@@ -28,8 +28,10 @@ export const copsClient = createClientLibrary<CopsRequest, CopsReply, object, Cl
   timeoutUs: ({ timeoutUs }) => timeoutUs,
   isRetryable: () => false,
   errorText: (reason) => CONNECTION_ERRORS[reason],
-  message({ request, session }) {
-    return request.kind === 'get' ? request : { kind: 'put', key: request.key, value: request.value, dependencies: session.context };
+  message({ op, request, session }) {
+    return request.kind === 'get'
+      ? request
+      : { kind: 'put', key: request.key, value: request.value, dependencies: session.context, by: op };
   },
   handleReply(reply, { request: { key }, session }) {
     if (reply.kind === 'put done') {

@@ -6,6 +6,7 @@ import type { System } from '../system.ts';
 import { copsClient } from './client.ts';
 import { describeMessage, inspect } from './inspect.ts';
 import { operations, options } from './operations.ts';
+import { probeCopy } from './probe.ts';
 import { rules } from './rules.ts';
 import { server } from './server.ts';
 import { copsTimers } from './types.ts';
@@ -39,6 +40,7 @@ export const cops: System = {
   },
   configure: () => ({}),
   inspect: (machine) => inspect(machine),
+  probeCopy,
   alternatives: alternativesOnOtherNodes,
   configurations: [{ with: '', usually: 'PA/EL' }],
 };

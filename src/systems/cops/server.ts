@@ -40,8 +40,10 @@ export const server: Process<CopsState, CopsWrite, CopsMessage, object> = {
         return;
       }
       case 'put': {
-        const { key, value, dependencies } = message;
-        persistWrite(env, effects, { key, value, version: makeVersion(++state.time, env.self), dependencies, by: effects.op }, call);
+        const { key, value, dependencies, by } = message;
+        const write: CopsWrite = { key, value, version: makeVersion(++state.time, env.self), dependencies, by };
+        effects.wrote?.(by, write);
+        persistWrite(env, effects, write, call);
         return;
       }
       case 'follow':

@@ -40,9 +40,7 @@ export interface CopsWrite {
   readonly by: OpId;
 }
 
-type ClientMessage =
-  | { readonly kind: 'get'; readonly key: string }
-  | { readonly kind: 'put'; readonly key: string; readonly value: string | null; readonly dependencies: readonly Dependency[] };
+type ClientMessage = { readonly kind: 'get'; readonly key: string } | ({ readonly kind: 'put' } & Omit<CopsWrite, 'version'>);
 
 export type CopsReply =
   | { readonly kind: 'got'; readonly value: string | null; readonly version: LamportVersion | undefined }

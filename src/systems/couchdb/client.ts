@@ -45,7 +45,7 @@ export const couchdbClient = createClientLibrary<CouchRequest, CouchResponse, Co
 });
 
 function buildMessage(
-  { request, home }: PendingRequest<CouchRequest, ClientSession>,
+  { op, request, home }: PendingRequest<CouchRequest, ClientSession>,
   _env: unknown,
   sessions: ReadonlyMap<MachineId, ClientSession>,
 ): ClientMessage {
@@ -57,10 +57,10 @@ function buildMessage(
       return { kind: 'get', key: request.key, r: request.r };
     default: {
       const { kind, key, value, rev, w } = request;
-      if (kind === 'resolve') return { kind: 'write', edit: { kind, key, value: value ?? '', rev }, w };
+      if (kind === 'resolve') return { kind: 'write', edit: { kind, key, value: value ?? '', rev, by: op }, w };
       const [localRevs, remoteRevs]: [RevId[], RevId[]] = [[], []];
       for (const [node, { seen }] of sessions) (node === home ? localRevs : remoteRevs).push(...(seen.get(key) ?? []));
-      return { kind: 'write', edit: { kind, key, value, rev, seen: [...localRevs, ...remoteRevs] }, w };
+      return { kind: 'write', edit: { kind, key, value, rev, seen: [...localRevs, ...remoteRevs], by: op }, w };
     }
   }
 }

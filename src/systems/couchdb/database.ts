@@ -56,8 +56,9 @@ export function applyEdit(env: CouchEnv, state: CouchState, effects: CouchEffect
     return CONFLICT;
   }
   // Recreating a deleted document extends its tombstone (couch_db_updater:merge_rev_tree).
-  const revision = createChildRevision(base?.id ?? winner?.id ?? null, edit.value, effects.op);
-  const tombstones = edit.kind === 'resolve' ? otherLiveLeaves(tree, base).map(({ id }) => createChildRevision(id, null, effects.op)) : [];
+  const revision = createChildRevision(base?.id ?? winner?.id ?? null, edit.value, edit.by);
+  effects.wrote?.(edit.by, revision.id);
+  const tombstones = edit.kind === 'resolve' ? otherLiveLeaves(tree, base).map(({ id }) => createChildRevision(id, null, edit.by)) : [];
   persistDocs(env, state, effects, [[edit.key, mergeTrees(tree, buildRevisionTree([revision, ...tombstones]))]]);
   if (edit.kind === 'resolve')
     effects.because?.(rules.resolved, {

@@ -2,12 +2,16 @@ import { groupBy } from '../../core/arrays.ts';
 import type { Json } from '../../core/json-value-type.ts';
 import { sortedByKey } from '../../core/order.ts';
 import { nodeReference } from '../../core/references.ts';
+import { cachedPerDisk } from '../../protocols/write-tracking.ts';
+import type { Disk } from '../../sim/disk.ts';
 import type { Machine } from '../../sim/entities.ts';
-import type { LogTable, NodeState, StoredEntry } from '../system.ts';
+import type { CopyState, LogTable, NodeState, StoredEntry } from '../system.ts';
 import {
   abbreviateRevId,
   conflictingRevisions,
+  findRevision,
   isDeletion,
+  type RevId,
   type Revision,
   type RevisionTree,
   revisionsOf,
@@ -39,6 +43,16 @@ export function inspect(machine: Machine): NodeState {
     json: { role, docs: Object.fromEntries(docs.map(([key, tree]) => [key, treeToJson(tree)])) },
     log: () => buildLogTable(records),
   };
+}
+
+const recoveredDocs = cachedPerDisk((records: readonly DocumentEntry[]) => new Map(records));
+
+/** A write's version is its revision id. A losing conflict is superseded, as reads do not return it. */
+export function probeCopy(machine: Machine, key: string, version: unknown): CopyState | undefined {
+  const { memory, disk } = machine.process('couchdb');
+  const tree = ((memory as CouchState | undefined)?.docs ?? recoveredDocs(disk as Disk<DocumentEntry>)).get(key);
+  if (tree === undefined || findRevision(tree, version as RevId) === undefined) return undefined;
+  return winningRevision(tree)?.id === version ? 'visible' : 'superseded';
 }
 
 function toStoredEntry([key, tree]: DocumentEntry): StoredEntry {

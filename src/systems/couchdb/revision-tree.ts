@@ -58,9 +58,14 @@ export function revisionsOf(tree: RevisionTree): readonly Revision[] {
   return [...descend(tree)].reverse();
 }
 
+export function findRevision(tree: RevisionTree, id: RevId): Revision | undefined {
+  for (const revision of descend(tree)) if (byGeneration(revision.id, id) <= 0) return revision.id === id ? revision : undefined;
+  return undefined;
+}
+
 export function hasBody(tree: RevisionTree, id: RevId): boolean {
-  for (const revision of descend(tree)) if (byGeneration(revision.id, id) <= 0) return revision.id === id && revision.bodyMissing !== true;
-  return false;
+  const revision = findRevision(tree, id);
+  return revision !== undefined && revision.bodyMissing !== true;
 }
 
 /** Builds a revision tree from revisions with distinct ids. */

@@ -15,8 +15,8 @@ export interface CouchConfig {
   readonly names: readonly string[];
 }
 
-/** A client's change to a document. */
-export type DocumentEdit =
+/** A client's change to a document. `by` is its operation, for explanations. */
+export type DocumentEdit = { readonly by: OpId } & (
   | {
       readonly kind: 'put';
       readonly key: string;
@@ -34,7 +34,8 @@ export type DocumentEdit =
    * Resolves conflicts: GET with conflicts=true, then _bulk_docs to update the winner and delete
    * the other leaves.
    */
-  | { readonly kind: 'resolve'; readonly key: string; readonly value: string; readonly rev: RevId | undefined };
+  | { readonly kind: 'resolve'; readonly key: string; readonly value: string; readonly rev: RevId | undefined }
+);
 
 export type ClientMessage =
   | { readonly kind: 'get'; readonly key: string; readonly r: number | undefined }

@@ -12,7 +12,7 @@ import type { System } from '../system.ts';
 import { dynamoClient } from './client.ts';
 import { operations } from './operations.ts';
 import { configure, type DynamoConfig, options } from './options.ts';
-import { type DynamoPut, type DynamoSiblings, liveVersions, server } from './store.ts';
+import { type DynamoPut, type DynamoSiblings, liveVersions, probeCopy, server } from './store.ts';
 
 /** Amazon's Dynamo, as described in the 2007 paper. */
 export const dynamo: System = {
@@ -52,6 +52,7 @@ export const dynamo: System = {
   },
   configure,
   inspect: (machine) => inspectQuorumNode(machine, 'dynamo', toValueView),
+  probeCopy,
   owners: (key, config) => primaryReplicasOf(config as DynamoConfig, key),
   notableDefaults: [{ option: 'merge', rules: ['cartsMerged'], consequence: 'an item stays if any sibling has it, even after a removal' }],
   configurations: [

@@ -1,7 +1,17 @@
 import { formatCount } from '../../core/text.ts';
+import { createQuorumProbe } from '../../protocols/quorum/probe.ts';
 import { createQuorumServer } from '../../protocols/quorum/server.ts';
 import type { StoredValue } from '../../protocols/quorum/shopping-cart.ts';
-import { createVersion, Siblings, type VersionedValue, type VersionVector, versionIdOf } from '../../protocols/version-vector.ts';
+import type { QuorumDialect } from '../../protocols/quorum/types.ts';
+import {
+  createVersion,
+  isSuperseded,
+  Siblings,
+  type VersionedValue,
+  type VersionVector,
+  versionIdOf,
+} from '../../protocols/version-vector.ts';
+import type { WriteStatus } from '../../protocols/write-tracking.ts';
 import type { DynamoConfig } from './options.ts';
 
 /** A value to write, with the version vector from the client's last read. */
@@ -23,17 +33,25 @@ export function liveVersions({ versions }: DynamoSiblings): readonly VersionedVa
   return versions.every(({ value }) => value !== null) ? versions : versions.filter(({ value }) => value !== null);
 }
 
-export const server = createQuorumServer<DynamoSiblings, DynamoPut, DynamoConfig>({
+function statusOf(copy: DynamoSiblings, write: VersionedValue<StoredValue>): WriteStatus | undefined {
+  if (!copy.versions.some(({ dot }) => dot === write.dot)) return isSuperseded(write, copy.versions) ? 'superseded' : undefined;
+  return write.value === null && liveVersions(copy).length > 0 ? 'superseded' : 'visible';
+}
+
+const dialect: QuorumDialect<DynamoSiblings, DynamoPut, DynamoConfig> = {
   process: 'dynamo',
   store: {
     empty: new Siblings<StoredValue>(),
     merge: (a, b) => a.merge(b),
     write: (stored, { value, context }, dot, by) =>
       stored.merge(new Siblings([createVersion(value, context, dot, by, MAX_VECTOR_ENTRIES)])),
+    track: (_stored, { value, context }, dot, by) => createVersion(value, context, dot, by, MAX_VECTOR_ENTRIES),
     vectorOf: ({ context }) => context,
     serialize: ({ versions }) => versions.map(versionIdOf).join(' '),
   },
   resolutionOf: (copy) => (liveVersions(copy).length > 1 ? 'siblings' : undefined),
+  siblingsOf: liveVersions,
+  statusOf,
   settings: (config) => config,
   refusal(_config, kind, { all }, available) {
     if (available >= all) return undefined;
@@ -43,7 +61,10 @@ export const server = createQuorumServer<DynamoSiblings, DynamoPut, DynamoConfig
     };
   },
   quorumError: (kind, { all }, have) => ({ status: 'unknown', error: formatQuorumError(kind, all, have.all, 'answered') }),
-});
+};
+
+export const server = createQuorumServer(dialect);
+export const probeCopy = createQuorumProbe(dialect);
 
 /**
  * Formats the error for a missed quorum. The text is invented, since the Dynamo paper specifies

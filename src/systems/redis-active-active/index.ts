@@ -6,6 +6,7 @@ import type { System } from '../system.ts';
 import { activeActiveClient } from './client.ts';
 import { describeMessage, inspect } from './inspect.ts';
 import { operations } from './operations.ts';
+import { probeCopy } from './probe.ts';
 import { rules } from './rules.ts';
 import { server } from './server.ts';
 import { activeActiveTimers } from './types.ts';
@@ -53,5 +54,6 @@ export const redisActiveActive: System = {
   },
   configure: () => ({}),
   inspect,
+  probeCopy,
   configurations: [{ with: '', usually: 'PA/EL' }],
 };

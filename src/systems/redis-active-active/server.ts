@@ -11,6 +11,7 @@ import {
   resetCounter,
 } from '../../protocols/crdt.ts';
 import { explainLastWriteWins, explainMergedValue } from '../../protocols/crdt-merge-explanations.ts';
+import { type CrdtWrite, trackCrdtWrite } from '../../protocols/crdt-probe.ts';
 import { followPeer, hasPendingReconnect, onFollowRequest, onMeshDisconnect, publishWrite } from '../../protocols/mesh-replication.ts';
 import { descendsFrom, vectorCountOf } from '../../protocols/version-vector.ts';
 import type { Process } from '../../sim/process.ts';
@@ -24,6 +25,7 @@ import {
   type InstanceState,
   type RedisCommand,
   type ReplicatedUpdate,
+  type TrackedCommand,
 } from './types.ts';
 
 const RECONNECT_DELAY_US = 500_000;
@@ -100,11 +102,16 @@ function executeCommand(env: InstanceEnv, instance: InstanceState, effects: Inst
     effects.reply(call, { kind: 'reply', error: change });
     return;
   }
-  const applyUpdate = (target: DottedCrdt, update: CrdtUpdate): DottedCrdt =>
-    target.applyUpdate(update, { server: env.self, count: vectorCountOf(target.clock, env.self) + 1, atUs: env.clockUs() }, by);
+  let tracked: CrdtWrite | undefined;
+  const applyUpdate = (target: DottedCrdt, update: CrdtUpdate): DottedCrdt => {
+    const dot = { server: env.self, count: vectorCountOf(target.clock, env.self) + 1, atUs: env.clockUs() };
+    if (effects.wrote !== undefined) tracked = trackCrdtWrite(target, update, dot) ?? tracked;
+    return target.applyUpdate(update, dot, by);
+  };
   const counterReset = name === 'SET' || name === 'DEL' ? resetCounter(crdt) : undefined;
   const after = applyUpdate(counterReset === undefined ? crdt : applyUpdate(crdt, counterReset), change);
   instance.keys.set(key, after);
+  if (tracked !== undefined) effects.wrote?.(by, { name, write: tracked } satisfies TrackedCommand);
   const effect: ReplicatedUpdate = { from: env.self, key, crdt: after, by };
   env.disk.write(effect);
   effects.because?.(name === 'DEL' ? rules.deleted : rules.wrote, { node: env.self, key });

@@ -2,6 +2,7 @@ import type { Value } from '../../core/client-value-types.ts';
 import type { SharedMap } from '../../core/copy.ts';
 import type { OpId } from '../../core/ids.ts';
 import type { DottedCrdt } from '../../protocols/crdt.ts';
+import type { CrdtWrite } from '../../protocols/crdt-probe.ts';
 import type { MeshMessage, MeshState } from '../../protocols/mesh-replication.ts';
 import type { Effects as KernelEffects, Env as KernelEnv } from '../../sim/process.ts';
 import { timerKinds } from '../../sim/program.ts';
@@ -12,6 +13,12 @@ export interface RedisCommand {
   readonly value: string;
   /** The client operation that sent the command, for explanations. */
   readonly by: OpId;
+}
+
+/** The version of a client's write, as recorded for `System.probeCopy`. */
+export interface TrackedCommand {
+  readonly name: RedisCommand['name'];
+  readonly write: CrdtWrite;
 }
 
 export interface CommandReply {

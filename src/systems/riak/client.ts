@@ -8,7 +8,7 @@ import { formatVersionVector, type VersionVector } from '../../protocols/version
 import { defineRules } from '../../sim/explanation-rules.ts';
 import { needsCausalContext, resolveMapFields } from './map-crdt.ts';
 import type { RiakConfig } from './options.ts';
-import { crdtValueOf, isTombstone, latestSibling, type RiakPut, siblingsOf } from './riak-object.ts';
+import { crdtValueOf, isTombstone, latestSibling, type RiakPut, returnedSiblings } from './riak-object.ts';
 
 /**
  * A client request. `include` and `exclude` update a set, `add` and `take` a shopping cart, `count`
@@ -64,8 +64,7 @@ export const riakClient = createQuorumClient<RiakRequest, DottedCrdt, RiakPut, R
   },
   change: buildPut,
   context: ({ clock }) => clock,
-  siblingsOf: (object, { allowMult }) =>
-    allowMult ? siblingsOf(object) : siblingsOf(object).filter(({ by }) => by === latestSibling(object)?.by),
+  siblingsOf: returnedSiblings,
   describeOtherType: (object) => (typeof crdtValueOf(object) === 'number' ? 'a counter' : undefined),
 
   readResult({ merge }, object, { allowMult }, because) {

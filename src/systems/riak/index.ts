@@ -15,7 +15,7 @@ import { riakClient, riakClientRules } from './client.ts';
 import { operations } from './operations.ts';
 import { configure, options, type RiakConfig } from './options.ts';
 import { crdtValueOf, latestSibling, type RiakPut, siblingsOf } from './riak-object.ts';
-import { server } from './store.ts';
+import { probeCopy, server } from './store.ts';
 
 /** Riak KV 2.2, an open-source store based on Dynamo's design. */
 export const riak: System = {
@@ -72,6 +72,7 @@ export const riak: System = {
   },
   configure,
   inspect: (machine, config) => inspectQuorumNode(machine, 'riak', (object: DottedCrdt) => toValueView(object, config as RiakConfig)),
+  probeCopy,
   owners: (key, config) => [...new Set(primaryReplicasOf(config as RiakConfig, key))],
   notableDefaults: [
     {

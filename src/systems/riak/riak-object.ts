@@ -61,22 +61,28 @@ const REGISTER_PATH = 'r';
 
 /** Applies a put on the coordinating vnode (riak_object:update/5; riak_kv_crdt:update/3). */
 export function applyPut(stored: DottedCrdt, put: RiakPut, dot: Dot, by: OpId): DottedCrdt {
+  const dropsDots = put.kind === 'object' && !put.dvv && !(stored instanceof VectorClockObject);
+  const object = dropsDots ? new VectorClockObject(stored.clock, stored.scalars, stored.members) : stored;
+  return object.applyUpdate(toCrdtUpdate(stored, put, dot.server), dot, by);
+}
+
+export function toCrdtUpdate(stored: DottedCrdt, put: RiakPut, server: number): CrdtUpdate {
   switch (put.kind) {
-    case 'object': {
-      const object =
-        put.dvv || stored instanceof VectorClockObject ? stored : new VectorClockObject(stored.clock, stored.scalars, stored.members);
-      const seen = put.context === 'all' ? stored.clock : put.context;
+    case 'object':
       // A CRDT is also an object, so a tombstone replaces it.
-      return object.applyUpdate({ removes: () => true, adds: { path: REGISTER_PATH, value: put.value }, seen }, dot, by);
-    }
+      return {
+        removes: () => true,
+        adds: { path: REGISTER_PATH, value: put.value },
+        seen: put.context === 'all' ? stored.clock : put.context,
+      };
     case 'field':
-      return stored.applyUpdate(buildFieldUpdate(stored, dot.server, put.field, put.value, put.context), dot, by);
+      return buildFieldUpdate(stored, server, put.field, put.value, put.context);
     case 'counter':
-      return stored.applyUpdate(incrementCounter(stored, dot.server, put.delta), dot, by);
+      return incrementCounter(stored, server, put.delta);
     case 'include':
-      return stored.applyUpdate(addSetElement(put.element, stored.clock), dot, by);
+      return addSetElement(put.element, stored.clock);
     case 'exclude':
-      return stored.applyUpdate(removeSetElement(put.element, put.context), dot, by);
+      return removeSetElement(put.element, put.context);
   }
 }
 
@@ -91,6 +97,11 @@ export function siblingsOf(object: DottedCrdt): readonly Sibling[] {
   return counter === undefined || all.length === 0 ? all : [...all, { value: String(counterValue(object)), by: counter.by }];
 }
 
+/** The siblings that a read returns: without allow_mult, only the latest. */
+export function returnedSiblings(object: DottedCrdt, { allowMult }: RiakConfig): readonly Sibling[] {
+  return allowMult ? siblingsOf(object) : siblingsOf(object).filter(({ by }) => by === latestSibling(object)?.by);
+}
+
 /** The sibling with the latest timestamp, by its coordinator's clock. */
 export function latestSibling(object: DottedCrdt): CrdtItem | undefined {
   return latestItem(itemsOfKind(object, 'register'));
@@ -103,7 +114,7 @@ export function isTombstone(object: DottedCrdt, { allowMult }: RiakConfig): bool
   return object.someScalar(isDeletion) && (allowMult || latestSibling(object)?.value === null);
 }
 
-function isDeletion({ path, value }: CrdtItem): boolean {
+export function isDeletion({ path, value }: Pick<CrdtItem, 'path' | 'value'>): boolean {
   return value === null && path === REGISTER_PATH;
 }
 

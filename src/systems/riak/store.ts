@@ -1,18 +1,28 @@
 import { DottedCrdt } from '../../protocols/crdt.ts';
+import { type CrdtWrite, crdtWriteStatus, trackCrdtWrite } from '../../protocols/crdt-probe.ts';
+import { createQuorumProbe } from '../../protocols/quorum/probe.ts';
 import { createQuorumServer } from '../../protocols/quorum/server.ts';
-import type { QuorumRequirement } from '../../protocols/quorum/types.ts';
+import type { QuorumDialect, QuorumRequirement } from '../../protocols/quorum/types.ts';
 import { formatVersionVector } from '../../protocols/version-vector.ts';
+import type { WriteStatus } from '../../protocols/write-tracking.ts';
 import type { RiakConfig } from './options.ts';
-import { applyPut, isTombstone, type RiakPut, siblingsOf } from './riak-object.ts';
+import { applyPut, isDeletion, isTombstone, type RiakPut, returnedSiblings, siblingsOf, toCrdtUpdate } from './riak-object.ts';
 
 const EMPTY_OBJECT = new DottedCrdt();
 
-export const server = createQuorumServer<DottedCrdt, RiakPut, RiakConfig>({
+function statusOf(object: DottedCrdt, write: CrdtWrite, config: RiakConfig): WriteStatus | undefined {
+  const status = crdtWriteStatus(object, write, !config.allowMult);
+  const { adds } = write.update;
+  return status === 'visible' && adds !== undefined && isDeletion(adds) && !isTombstone(object, config) ? 'superseded' : status;
+}
+
+const dialect: QuorumDialect<DottedCrdt, RiakPut, RiakConfig> = {
   process: 'riak',
   store: {
     empty: EMPTY_OBJECT,
     merge: (a, b) => (a === EMPTY_OBJECT ? b : a.merge(b)),
     write: applyPut,
+    track: (stored, put, dot) => trackCrdtWrite(stored, toCrdtUpdate(stored, put, dot.server), dot),
     vectorOf: ({ clock }) => clock,
     usesActorEpochs: true,
     serialize: ({ clock, items }) =>
@@ -22,6 +32,8 @@ export const server = createQuorumServer<DottedCrdt, RiakPut, RiakConfig>({
     if (siblingsOf(object).length < 2) return undefined;
     return allowMult ? 'siblings' : 'last write wins';
   },
+  siblingsOf: returnedSiblings,
+  statusOf,
   settings: (config) => config,
   coordinatesAnyRead: true,
   repairsFallbacks: true,
@@ -54,7 +66,10 @@ export const server = createQuorumServer<DottedCrdt, RiakPut, RiakConfig>({
       have.primary < need.primary ? [primaryOption, need.primary, have.primary] : [quorumOption, need.all, have.all];
     return { status: 'unknown', error: `{error,{${name}_val_unsatisfied,${wanted},${got}}}` };
   },
-});
+};
+
+export const server = createQuorumServer(dialect);
+export const probeCopy = createQuorumProbe(dialect);
 
 function quorumOptionNames(kind: 'get' | 'put'): readonly [string, string] {
   return kind === 'get' ? ['r', 'pr'] : ['w', 'pw'];

@@ -1,8 +1,9 @@
 import type { MachineId, OpId } from '../../../core/ids.ts';
 import { createCellWrite } from '../../../protocols/last-write-wins.ts';
-import { blockFor, type ConsistencyLevel } from '../consistency-levels.ts';
+import { blockFor } from '../consistency-levels.ts';
 import { writeTimeoutError } from '../errors.ts';
-import type { MutationMessage, QueryResult } from '../messages.ts';
+import type { CounterUpdate, MutationMessage, QueryResult } from '../messages.ts';
+import { trackCounterUpdate } from '../probe.ts';
 import { applyMutation } from '../replica/storage.ts';
 import { COUNTER_SHARD_PREFIX } from '../row-values.ts';
 import { rules } from '../rules.ts';
@@ -23,22 +24,15 @@ import { startWrite } from './write.ts';
  * (itself, if it is a replica), which adds to its own shard, advances the clock and replicates the
  * result. Shards merge by last-write-wins on their clocks.
  */
-export function onCounterAdd(
-  env: CassandraEnv,
-  state: CassandraState,
-  effects: CassandraEffects,
-  op: OpId,
-  key: string,
-  delta: number,
-  level: ConsistencyLevel,
-): void {
+export function onCounterAdd(env: CassandraEnv, state: CassandraState, effects: CassandraEffects, op: OpId, update: CounterUpdate): void {
+  const { key, delta, level, by } = update;
   const live = liveReplicas(env, state, key);
   if (!meetsLevel(env, level, live)) {
     effects.reply(op, rejectAsUnavailable(env, state, effects, key, level));
     return;
   }
   if (live.includes(env.self)) {
-    applyAsLeader(env, state, effects, op, key, delta, level, live, { to: 'client' });
+    applyAsLeader(env, state, effects, op, update, live, { to: 'client' });
     return;
   }
   const { ring } = env.config;
@@ -47,7 +41,7 @@ export function onCounterAdd(
   state.tasks.set(task.id, task);
   effects.timer(cassandraTimers.counterTimer, task.id, env.config.counterTimeoutUs, env.config.counterTimeoutUs);
   effects.awaits?.(op, { need: 1, of: [leader], have: [], what: 'a response from the leader of the counter update' });
-  effects.send(leader, { kind: 'count', id: task.id, op, key, delta, level });
+  effects.send(leader, { kind: 'count', id: task.id, op, key, delta, level, by });
 }
 
 /** Leads a counter update that another coordinator forwarded. */
@@ -56,13 +50,13 @@ export function onCounterMutation(
   state: CassandraState,
   effects: CassandraEffects,
   from: MachineId,
-  message: { id: number; op: OpId; key: string; delta: number; level: ConsistencyLevel },
+  message: CounterUpdate & { readonly id: number; readonly op: OpId },
 ): void {
-  const { id, op, key, delta, level } = message;
+  const { id, op, key, level } = message;
   const live = liveReplicas(env, state, key);
   if (!meetsLevel(env, level, live))
     effects.send(from, { kind: 'counted', id, result: rejectAsUnavailable(env, state, effects, key, level) });
-  else applyAsLeader(env, state, effects, op, key, delta, level, live, { to: 'coordinator', peer: from, id });
+  else applyAsLeader(env, state, effects, op, message, live, { to: 'coordinator', peer: from, id });
 }
 
 function applyAsLeader(
@@ -70,16 +64,15 @@ function applyAsLeader(
   state: CassandraState,
   effects: CassandraEffects,
   op: OpId,
-  key: string,
-  delta: number,
-  level: ConsistencyLevel,
+  { key, delta, level, by }: CounterUpdate,
   live: readonly MachineId[],
   replyTo: WriteReplyTarget,
 ): void {
   const path = `${COUNTER_SHARD_PREFIX}${String(env.self).padStart(4, '0')}`;
   const localShard = state.table.get(key)?.cells.get(path);
   const share = String(Number(localShard?.value ?? 0) + delta);
-  const row = createCellWrite(path, share, (localShard?.ts ?? 0) + 1, 0);
+  const row = createCellWrite(path, share, (localShard?.ts ?? 0) + 1, 0, by);
+  effects.wrote?.(op, trackCounterUpdate(row, localShard));
   const message: MutationMessage = { kind: 'mutate', id: state.nextTaskId++, key, row, purpose: 'counter' };
   applyMutation(env, state, effects, key, row, message);
   effects.because?.(rules.counterLeader, { leader: env.self, key, share });

@@ -182,7 +182,7 @@ export function onPromise(
 
 /** An unfinished update is proposed again under this ballot, which becomes its timestamp. */
 function restamp(row: LwwRow, ts: number): LwwRow {
-  return row.value === null ? row : createRegisterWrite(row.value, ts);
+  return row.value === null ? row : createRegisterWrite(row.value, ts, row.by);
 }
 
 function resendCommit(
@@ -217,8 +217,8 @@ function onCasRead(env: CassandraEnv, state: CassandraState, effects: CassandraE
     return;
   }
   task.observedValue = found.value;
-  const { expected, value } = task.cas;
-  if (found.value === expected) propose(env, state, effects, task, 'propose', createRegisterWrite(value, task.ballot.ts));
+  const { expected, value, by } = task.cas;
+  if (found.value === expected) propose(env, state, effects, task, 'propose', createRegisterWrite(value, task.ballot.ts, by));
   else {
     effects.because?.(rules.conditionFailed, { key: task.key, seen: found.value ?? 'none', expected: expected ?? 'none' });
     propose(env, state, effects, task, 'nothing', EMPTY_LWW_ROW);
@@ -234,6 +234,7 @@ function propose(
   row: LwwRow,
 ): void {
   task.row = row;
+  effects.wrote?.(row.by, row);
   startRound(env, state, effects, task, round, true);
   const { id, key, ballot } = task;
   const proposal: Proposal = { ballot, row };

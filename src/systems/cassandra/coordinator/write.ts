@@ -43,6 +43,7 @@ export function onWrite(
     return;
   }
   const message: MutationMessage = { kind: 'mutate', id: state.nextTaskId++, key, row, purpose: 'write' };
+  effects.wrote?.(op, row);
   if (live.length > 1)
     effects.because?.(rules.coordinatorStored, {
       node: env.self,
