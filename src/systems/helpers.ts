@@ -46,34 +46,13 @@ export function parseDurationOption(name: string, text: string, unit: 'ms' | 's'
 }
 
 /** Quotes a value if the command parser would otherwise misread it. */
-export function quoteValue(value: string): string {
+function quoteValue(value: string): string {
   return /^[A-Za-z0-9_./-]+$/.test(value) && value !== 'none' ? value : JSON.stringify(value);
 }
 
-/**
- * Formats an operation as a command, optionally directed at node `at` and with the given options.
- */
-export function formatCommand(call: OperationCall, at?: string, ...options: readonly string[]): string {
-  // A key such as `1` is a path whose leading slash the system dropped; it can only be typed with
-  // the slash.
-  const key = call.key === undefined ? [] : [call.key.replace(/^(?=[\d_.])/, '/')];
-  const expected = call.verb !== 'cas' ? [] : [call.expected === undefined ? 'none' : quoteValue(call.expected)];
-  const value = call.value === undefined ? [] : [quoteValue(call.value)];
-  const tokens = [call.verb, ...key, ...expected, ...value];
-  // The node follows the key (`read x@b`), or is a separate token if there is no key.
-  if (at !== undefined) tokens[Math.min(1, tokens.length - 1)] += key.length === 0 ? ` @${at}` : `@${at}`;
-  return [...tokens, ...options].join(' ');
-}
-
 /** Suggests the same operation on each of the other nodes. */
-export function alternativesOnOtherNodes(
-  call: OperationCall,
-  outcome: Outcome,
-  nodes: readonly string[],
-  ...options: readonly string[]
-): readonly AlternativeCommand[] {
-  const contacted = outcome.node === undefined ? undefined : nodes[outcome.node];
-  return nodes.filter((node) => node !== contacted).map((node) => ({ command: formatCommand(call, node, ...options) }));
+export function alternativesOnOtherNodes(_call: OperationCall, outcome: Outcome, nodes: readonly string[]): readonly AlternativeCommand[] {
+  return nodes.flatMap((node, id) => (id === outcome.node ? [] : [{ node }]));
 }
 
 /** Without `timeout=`, the client waits indefinitely. */

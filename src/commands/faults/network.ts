@@ -202,6 +202,7 @@ export const healCommand: Command<LinkSelection | null> = {
   help: 'remove partitions, cuts, delays and message loss everywhere, on one link or at one node; data queued on a connection arrives shortly afterwards',
   example: 'heal',
   group: 'faults',
+  repairs: true,
   changes: 'world',
   parse: (statement) => {
     const reader = new ArgumentReader(statement, 'heal a b');

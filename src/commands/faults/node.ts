@@ -73,7 +73,7 @@ interface FaultTargets {
 }
 
 /** Describes a command that applies one action to each named node. */
-interface NodeFaultSpec {
+interface NodeFaultSpec extends Pick<Command, 'repairs'> {
   readonly wording: CommandWording;
   readonly verb: 'crash' | 'powerloss' | 'restart' | 'resume';
   readonly aliases?: readonly string[];
@@ -150,6 +150,7 @@ function defineNodeFault(spec: NodeFaultSpec): Command<FaultTargets> {
     example: usage[0],
     wording: spec.wording,
     group: 'faults',
+    ...(spec.repairs && { repairs: true }),
     changes: 'world',
     parse: argumentParser(spec),
     *run(context, { words, process, options }) {
@@ -257,6 +258,7 @@ export const wipeCommand: Command<WipeArgs> = {
 
 export const restartCommand = defineNodeFault({
   verb: 'restart',
+  repairs: true,
   wording: { text: ({ args }) => `${joinWithAnd(args)} restarted`.trim() },
   usage: ['restart a', 'restart', 'restart etcd@a'],
   help: 'restart nodes from their data on disk, killing them first if they are running; by default, all nodes that are down',
@@ -277,6 +279,7 @@ export const restartCommand = defineNodeFault({
 
 export const resumeCommand = defineNodeFault({
   verb: 'resume',
+  repairs: true,
   wording: { text: ({ args }) => `${joinWithAnd(args)} resumed`.trim() },
   usage: ['resume a', 'resume'],
   help: 'resume paused processes; by default, all of them',

@@ -1,12 +1,18 @@
 import { unreachable } from '../../core/unreachable.ts';
 import { formatValue } from '../../lang/format.ts';
+import type { Statement } from '../../lang/statement.ts';
 import type { SessionInternals, TimelineEntry } from '../../session/command.ts';
 import type { SessionState } from '../../session/state.ts';
-import type { Outcome } from '../../sim/process.ts';
 import type { AlternativeCommand, OperationCall } from '../../systems/index.ts';
 import type { ResultRecord } from '../../view/view-model.ts';
 import type { BlamedFault, Explanation, OperationToExplain, ReplayFindings } from '../../why/index.ts';
+import { parseCommands, repeatCommand } from './edit-statement.ts';
 import { replicaValuesAt } from './replica-values.ts';
+import { settingsOf } from './variant-runs.ts';
+
+/** Each candidate is verified by running it on a copy of the session, so their number is limited. */
+const MAX_REMEDY_CANDIDATES = 12;
+const MAX_PREVENTION_CANDIDATES = 6;
 
 /** An operation and what `why` has found out about it. */
 export interface ExplainedOperation extends Pick<OperationToExplain, 'outcome' | 'missedWrite' | 'writeLost'> {
@@ -18,100 +24,83 @@ export interface ExplainedOperation extends Pick<OperationToExplain, 'outcome' |
   readonly findings: ReplayFindings | undefined;
 }
 
-/**
- * Commands to run now: the preparatory `steps`, then `command`, which retries or replaces the
- * operation.
- */
+/** Commands to run now: the preparatory `steps`, then the operation again or its replacement. */
 export interface Remedy {
-  readonly steps: readonly string[];
-  readonly command: string;
-  readonly caveat?: string;
-  /** Suggest this remedy only if no other works. */
-  readonly lastResort?: true;
+  readonly kind: 'retry' | 'alternative' | 'repair' | 'wait' | 'rewrite' | 'recovery';
+  readonly steps: readonly Statement[];
+  readonly retry: readonly Statement[];
+  readonly caveat?: string | undefined;
 }
 
 /** Commands that would have prevented the outcome if run just before or after command `op`. */
 export interface Prevention {
-  readonly steps: readonly string[];
+  readonly steps: readonly Statement[];
   readonly when: 'before' | 'after';
   readonly op: number;
 }
 
 /**
- * Limits the suggested fixes, because the caller verifies each one by running it on a copy of the
- * session.
- */
-const MAX_REMEDY_CANDIDATES = 12;
-
-/**
  * Lists candidate remedies, most informative first: retrying, repairing the blamed faults, the
  * system's alternatives (such as another node), and waiting. The caller must verify each one.
  */
-export function suggestRemedies(session: SessionInternals, input: ExplainedOperation): readonly Remedy[] {
-  const { state } = session;
-  const { entry, call, outcome } = input;
-  const transaction = failedTransactionOf(session, state, entry, outcome);
-  const text = session.commandTexts.get(entry.n) ?? '';
-  const retry = transaction !== undefined && transaction.rollback === undefined ? transaction.text : text.replace(/\s*&\s*$/, '');
-  const alternatives =
-    outcome === undefined || transaction !== undefined
-      ? []
-      : alternativesAt(
-          session,
-          call,
-          state.system.alternatives?.(call, outcome, state.servers) ?? retriesAtOtherNodes(session, entry.n, outcome.node),
-          entry,
-        );
-  const stale = input.missedWrite !== undefined;
-  const repairs = repairCommandsFor(session.state, input.explanation.blamed);
-  const withoutTimeout = retry.replace(/\s+timeout=\S+/, '');
+export function listRemedies(session: SessionInternals, operation: ExplainedOperation): readonly Remedy[] {
+  const { entry, missedWrite } = operation;
+  const transaction = findFailedTransaction(session, operation);
+  const retry = transaction?.rollback.length === 0 ? transaction.commands : repeatCommand(session, entry.n);
+  const settle = parseCommands(session, 'settle');
+  const repairs = listRepairs(session, operation);
+  const after = (steps: readonly Statement[]): Remedy => ({ kind: 'repair', steps, retry });
   const result: Remedy[] = [];
-  if (withoutTimeout !== retry) result.push({ steps: [], command: withoutTimeout });
-  result.push({ steps: [], command: retry, caveat: 'it works now' });
-  if (transaction?.rollback !== undefined) result.push({ steps: [transaction.rollback], command: transaction.text });
+  if (transaction === undefined && settingsOf(session, entry).some(([name]) => name === 'timeout'))
+    result.push({ kind: 'alternative', steps: [], retry: repeatCommand(session, entry.n, { options: { timeout: undefined } }) });
+  result.push({ kind: 'retry', steps: [], retry });
+  if (transaction !== undefined && transaction.rollback.length > 0)
+    result.push({ kind: 'repair', steps: transaction.rollback, retry: transaction.commands });
   // A repair can take time to have an effect (reconnection, catch-up, hint delivery), and a
   // single-replica read does not wait for it.
   for (const repair of repairs.slice(0, 2))
-    result.push(...(stale ? [] : [{ steps: [repair], command: retry }]), { steps: [repair, 'settle'], command: retry });
-  if (repairs.length > 1) result.push({ steps: [...repairs.slice(0, 4), 'settle'], command: retry });
+    result.push(...(missedWrite === undefined ? [after([repair])] : []), after([repair, ...settle]));
+  if (repairs.length > 1) result.push(after([...repairs.slice(0, 4), ...settle]));
   // Some stale replicas catch up only after an explicit repair.
-  if (stale) for (const repair of session.state.system.repairCommands ?? []) result.push({ steps: [repair], command: retry });
-  for (const { command, caveat } of alternatives) result.push({ steps: [], command, ...(caveat === undefined ? {} : { caveat }) });
-  result.push({ steps: ['settle'], command: retry });
+  if (missedWrite !== undefined) result.push(...listAntiEntropyCommands(session).map((repair) => after([repair])));
+  if (transaction === undefined) result.push(...listAlternatives(session, operation));
+  result.push({ kind: 'wait', steps: settle, retry });
   // A write that was lost or overruled can only be restored by repeating it.
-  const lost = input.missedWrite?.op;
-  if (lost !== undefined) result.push({ steps: [session.commandTexts.get(lost) ?? ''], command: retry, lastResort: true });
-  const retryCaveat = call.kind === 'add' && outcome?.status === 'unknown' ? `counts twice if command ${entry.n} took effect` : undefined;
-  const withCaveats = retryCaveat === undefined ? result : result.map((remedy) => ({ ...remedy, caveat: retryCaveat }));
-  return withCaveats.slice(0, MAX_REMEDY_CANDIDATES);
+  if (missedWrite !== undefined) result.push({ kind: 'rewrite', steps: repeatCommand(session, missedWrite.op), retry });
+  return result.filter((remedy) => remedy.retry.length > 0).slice(0, MAX_REMEDY_CANDIDATES);
 }
 
 /**
  * Lists repairs that might have prevented the outcome if made before the operation, before the
  * write it missed, or before that write was purged.
  */
-export function suggestPreventions(session: SessionInternals, input: ExplainedOperation): readonly Prevention[] {
-  const repairs = repairCommandsFor(session.state, input.explanation.blamed);
+export function listPreventions(session: SessionInternals, operation: ExplainedOperation): readonly Prevention[] {
+  const { entry, missedWrite, explanation } = operation;
+  const repairs = listRepairs(session, operation);
   const repairSets = [...repairs.slice(0, 2).map((repair) => [repair]), ...(repairs.length > 1 ? [repairs.slice(0, 4)] : [])];
   const result: Prevention[] = [];
-  // If the missed write was a delete whose tombstone was purged, suggest repairing before the
-  // purge, so that the tombstone reaches every replica.
-  if (input.missedWrite !== undefined && input.explanation.purgedBy !== undefined)
-    for (const repair of session.state.system.repairCommands ?? [])
-      result.push({ steps: [...repairs, 'settle', repair], when: 'after', op: input.missedWrite.op });
-  if (repairs.length > 0 && input.missedWrite !== undefined) {
-    const { op, observedOp = op } = input.missedWrite;
+  if (missedWrite !== undefined) {
+    const { op, observedOp = op } = missedWrite;
+    // A tombstone must reach every replica before it is purged.
+    if (explanation.purgedBy !== undefined)
+      for (const repair of listAntiEntropyCommands(session))
+        result.push({ steps: [...repairs, ...parseCommands(session, 'settle'), repair], when: 'after', op });
     // A fault cannot be repaired before it was injected.
     for (const write of new Set([Math.min(op, observedOp), op]))
-      if (input.explanation.blamed.some(({ command }) => command < write))
+      if (explanation.blamed.some(({ command }) => command < write))
         for (const steps of repairSets) result.push({ steps, when: 'before', op: write });
   }
-  for (const steps of repairSets) result.push({ steps, when: 'before', op: input.entry.n });
-  return result.slice(0, 6);
+  for (const steps of repairSets) result.push({ steps, when: 'before', op: entry.n });
+  return result.slice(0, MAX_PREVENTION_CANDIDATES);
 }
 
-function repairCommandsFor(state: SessionState, blamed: readonly BlamedFault[]): readonly string[] {
-  return [...new Set(blamed.flatMap((fault) => repairCommandFor(state, fault) ?? []))];
+function listAntiEntropyCommands(session: SessionInternals): readonly Statement[] {
+  return (session.state.system.repairCommands ?? []).flatMap((line) => parseCommands(session, line));
+}
+
+function listRepairs(session: SessionInternals, { explanation }: ExplainedOperation): readonly Statement[] {
+  const lines = new Set(explanation.blamed.flatMap((fault) => repairCommandFor(session.state, fault) ?? []));
+  return [...lines].flatMap((line) => parseCommands(session, line));
 }
 
 /** The command that removes a blamed fault. */
@@ -144,82 +133,65 @@ function repairCommandFor(state: SessionState, { why, nodes }: BlamedFault): str
 }
 
 /**
- * Rewrites a command to address another node, for example `read x@c` to `read x@a`. Quoted text is
- * unchanged.
- */
-export function redirectToNode(text: string, node: string): string {
-  const prefix = /^[^\s"]+:\s+/.exec(text)?.[0] ?? '';
-  const pieces =
-    text
-      .slice(prefix.length)
-      .replace(/\s*&\s*$/, '')
-      .match(/"(?:[^"\\]|\\.)*"|[^"]+/g) ?? [];
-  const at = pieces.findIndex((piece) => !piece.startsWith('"') && /@[A-Za-z]/.test(piece));
-  if (at >= 0) {
-    return prefix + pieces.map((piece, i) => (i === at ? piece.replace(/@[A-Za-z][A-Za-z0-9_./-]*/, `@${node}`) : piece)).join('');
-  }
-  const command = pieces.join('');
-  const key = /^(\S+\s+[A-Za-z][A-Za-z0-9_./-]*)(\s|$)/.exec(command)?.[1];
-  return prefix + (key === undefined ? `${command} @${node}` : `${key}@${node}${command.slice(key.length)}`);
-}
-
-/**
  * For an operation that failed inside a transaction, returns the transaction's commands from
- * `begin` as one line. A retry must repeat all of them.
+ * `begin`, which a retry must all repeat, and the rollback that it needs first if it is still open.
  */
-function failedTransactionOf(
+function findFailedTransaction(
   session: SessionInternals,
-  state: SessionState,
-  { n }: TimelineEntry,
-  outcome: Outcome | undefined,
-): { readonly text: string; readonly rollback?: string } | undefined {
-  const role = (entry: TimelineEntry | undefined) =>
-    state.system.operations.find(({ verb }) => verb === entry?.statement.verb)?.transaction;
-  if (outcome?.status !== 'fail') return undefined;
-  const client = state.results.get(n)?.client ?? state.currentClient;
-  const clientEntries = session.path().filter((other) => other.n <= n && state.results.get(other.n)?.client === client);
-  const since = clientEntries.slice(clientEntries.findLastIndex((entry) => role(entry)?.startsWith('begins')));
+  { entry: { n }, row }: ExplainedOperation,
+): { readonly commands: readonly Statement[]; readonly rollback: readonly Statement[] } | undefined {
+  const { state } = session;
+  if (row?.outcome !== 'fail' || row.client === undefined) return undefined;
+  const role = (entry: TimelineEntry): string =>
+    state.system.operations.find(({ verb }) => verb === entry.statement.verb)?.transaction ?? '';
+  const begins = (entry: TimelineEntry): boolean => role(entry) !== '' && role(entry) !== 'ends';
+  const clientEntries = session.path().filter((other) => other.n <= n && state.results.get(other.n)?.client === row.client);
+  const since = clientEntries.slice(clientEntries.findLastIndex(begins));
   const [begin] = since;
-  if (begin === undefined || role(begin)?.startsWith('begins') !== true || since.slice(0, -1).some((entry) => role(entry) === 'ends'))
-    return undefined;
-  const text = since.map((entry) => session.commandTexts.get(entry.n) ?? '').join('; ');
-  return session.state.client(client).txn === begin.n ? { text, rollback: `${client}: rollback` } : { text };
+  if (begin === undefined || !begins(begin) || since.slice(0, -1).some((entry) => role(entry) === 'ends')) return undefined;
+  const options = Object.fromEntries(settingsOf(session, begin).map(([name]) => [name, undefined]));
+  return {
+    commands: since.flatMap((entry) => repeatCommand(session, entry.n)),
+    rollback: state.client(row.client).txn === begin.n ? repeatCommand(session, begin.n, { verb: 'rollback', words: [], options }) : [],
+  };
 }
 
-/**
- * Sends the alternatives to the same `@node` as the original operation. For a compare-and-set, also
- * suggests retrying with the current value.
- */
-function alternativesAt(
-  session: SessionInternals,
-  call: OperationCall,
-  alternatives: readonly AlternativeCommand[],
-  { n, statement }: TimelineEntry,
-): readonly AlternativeCommand[] {
-  const { at } = statement;
-  const targeted =
-    at === undefined
-      ? alternatives
-      : alternatives.map((alternative) => ({ ...alternative, command: withDefaultNode(alternative.command, at.text) }));
-  if (call.verb !== 'cas' || call.key === undefined) return targeted;
-  const node = session.state.nodeId(session.state.results.get(n)?.node ?? '');
-  const currentValue = replicaValuesAt(session, call.key, undefined).find((replica) => replica.node === node)?.value;
-  if (typeof currentValue !== 'string') return targeted;
-  const command = `cas ${call.key} ${formatValue(currentValue)} ${formatValue(call.value ?? '')}`;
-  return [{ command: at === undefined ? command : withDefaultNode(command, at.text) }, ...targeted];
+function listAlternatives(session: SessionInternals, operation: ExplainedOperation): readonly Remedy[] {
+  const { state } = session;
+  const { entry, call, outcome, row } = operation;
+  if (outcome === undefined) return [];
+  const options = { ...state.options, ...state.clients.get(row?.client ?? '')?.options, ...call.options };
+  const alternatives: readonly AlternativeCommand[] =
+    state.system.alternatives?.({ ...call, options }, outcome, state.servers) ??
+    state.servers.filter((_, id) => id !== outcome.node).map((node) => ({ node }));
+  return [
+    { kind: 'alternative', steps: [], retry: expectCurrentValue(session, operation) },
+    ...alternatives.map(
+      (alternative): Remedy => ({
+        kind: 'alternative',
+        steps: [],
+        retry: [...prepareAlternative(session, entry, alternative), ...repeatCommand(session, entry.n, alternative)],
+        caveat: alternative.caveat,
+      }),
+    ),
+  ];
 }
 
-/** The same command, including its options, sent to each of the other nodes. */
-function retriesAtOtherNodes(
-  { state, commandTexts }: SessionInternals,
-  n: number,
-  queriedNode: number | undefined,
-): readonly AlternativeCommand[] {
-  return state.servers
-    .filter((_, node) => node !== queriedNode)
-    .map((name) => ({ command: redirectToNode(commandTexts.get(n) ?? '', name) }));
+function prepareAlternative(session: SessionInternals, entry: TimelineEntry, { first, node }: AlternativeCommand): readonly Statement[] {
+  if (first === undefined) return [];
+  if (first.nodes !== undefined) return parseCommands(session, [first.verb, ...first.nodes].join(' '));
+  const options = Object.fromEntries(settingsOf(session, entry).map(([name]) => [name, undefined]));
+  return repeatCommand(session, entry.n, { verb: first.verb, node, words: entry.statement.words.slice(0, 1), options });
 }
 
-function withDefaultNode(command: string, node: string): string {
-  return command.includes('@') ? command : redirectToNode(command, node);
+/** Repeats a failed compare-and-set with the value that its node has now as the expected one. */
+function expectCurrentValue(session: SessionInternals, { entry, call, row }: ExplainedOperation): readonly Statement[] {
+  const { words } = entry.statement;
+  if (call.verb !== 'cas' || call.key === undefined || row?.outcome !== 'fail' || words[1] === undefined) return [];
+  const node = session.state.nodeId(row.node ?? '');
+  const text = replicaValuesAt(session, call.key, undefined).find((replica) => replica.node === node)?.value;
+  if (typeof text !== 'string' || text === call.expected || text === call.value) return [];
+  // An unquoted `none` means that the key is absent.
+  const quoted = formatValue(text) !== text || text.toLowerCase() === 'none';
+  return repeatCommand(session, entry.n, { words: words.with(1, { ...words[1], text, quoted }) });
 }

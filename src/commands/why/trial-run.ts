@@ -1,10 +1,10 @@
-import { isProblem } from '../../core/problem.ts';
 import type { Statement } from '../../lang/statement.ts';
 import type { SessionInternals, TimelineEntry } from '../../session/command.ts';
 import { renumberCommandReference } from '../../session/renumber.ts';
 import { EVENTS_PER_SLICE } from '../../session/time-slice.ts';
 import type { CommandReply } from '../../session/types.ts';
 import type { ResultRecord } from '../../view/view-model.ts';
+import { parseCommands } from './edit-statement.ts';
 import { withStaleness } from './missed-writes.ts';
 
 /** Executing a command costs about as much as this many events. */
@@ -64,13 +64,19 @@ function* runWithin(
   return undefined;
 }
 
+export function tryCommandLine(branch: SessionInternals, line: string, budget: ReplayBudget): Generator<void, ResultRecord | undefined> {
+  return tryStatements(branch, parseCommands(branch, line), budget);
+}
+
 /**
- * Runs a line on a forked session. Returns the last result, or undefined if a statement was
+ * Runs statements on a forked session. Returns the last result, or undefined if a statement was
  * rejected or the budget ran out.
  */
-export function* tryCommandLine(branch: SessionInternals, line: string, budget: ReplayBudget): Generator<void, ResultRecord | undefined> {
-  const statements = branch.parse(line);
-  if (isProblem(statements)) return undefined;
+export function* tryStatements(
+  branch: SessionInternals,
+  statements: readonly Statement[],
+  budget: ReplayBudget,
+): Generator<void, ResultRecord | undefined> {
   let last: ResultRecord | undefined;
   for (const statement of statements) {
     const reply = yield* runWithin(branch, statement, budget);
@@ -111,4 +117,9 @@ export function entriesUntilResult(session: SessionInternals, n: number): readon
   const result = session.state.results.get(n);
   const last = path.findIndex((entry) => result !== undefined && entry.n >= n && entry.endUs >= result.atUs + result.tookUs);
   return last < 0 ? path : path.slice(0, last + 1);
+}
+
+/** True if one operation was so much faster than another that the difference is worth reporting. */
+export function isFaster(result: ResultRecord, other: ResultRecord): boolean {
+  return result.tookUs * 1.5 <= other.tookUs;
 }

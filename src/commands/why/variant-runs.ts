@@ -1,10 +1,9 @@
-import { isProblem } from '../../core/problem.ts';
-import { formatStatement } from '../../lang/format.ts';
 import type { SessionInternals, TimelineEntry } from '../../session/command.ts';
 import { findOptionSpec } from '../../session/options.ts';
 import { formatUseCommand } from '../../session/script.ts';
 import type { Options } from '../../systems/index.ts';
 import type { Factor } from '../../why/index.ts';
+import { editStatement, type StatementEdit } from './edit-statement.ts';
 import { EVENTS_PER_COMMAND, ReplayBudget, replayEntries, tryCommandLine } from './trial-run.ts';
 
 /** The replays that find causes may take this many events, or as many as the run itself. */
@@ -56,16 +55,11 @@ export class VariantRunner {
     return yield* this.replay(0, edit, formatUseCommand({ ...setup, options: { ...kept, ...added } }));
   }
 
-  /** Replays the run from command `n`, to which it adds an option such as `timeout=1h`. */
-  *runWithOption(n: number, option: string): Generator<void, VariantRun | undefined> {
-    const extend = (entry: TimelineEntry): readonly TimelineEntry[] =>
-      this.rewrite(
-        entry,
-        `${formatStatement({ ...entry.statement, background: false })} ${option}${entry.statement.background ? ' &' : ''}`,
-      );
+  /** Replays the run from command `n`, on which it sets options. */
+  *runWithOptions(n: number, options: Options): Generator<void, VariantRun | undefined> {
     return yield* this.replay(
       this.path.findIndex((entry) => entry.n === n),
-      (entry) => (entry.n === n ? extend(entry) : [entry]),
+      (entry) => (entry.n === n ? this.edit(entry, options) : [entry]),
     );
   }
 
@@ -96,13 +90,11 @@ export class VariantRunner {
     const own = removed.filter(({ commands }) => commands.includes(entry.n));
     if (own.length === 0) return [entry];
     if (own.some(({ setting }) => setting === undefined)) return [];
-    const settings = settingsOf(this.session, entry);
-    const options = entry.statement.options.filter((_, i) => !own.some(({ setting }) => setting?.name === settings[i]?.[0]));
-    return this.rewrite(entry, formatStatement({ ...entry.statement, options }));
+    return this.edit(entry, Object.fromEntries(own.map(({ setting }) => [setting?.name, undefined])));
   }
 
-  private rewrite(entry: TimelineEntry, text: string): readonly TimelineEntry[] {
-    const parsed = this.session.parse(text);
-    return isProblem(parsed) ? [entry] : parsed.map((statement) => ({ ...entry, statement }));
+  private edit(entry: TimelineEntry, options: StatementEdit['options']): readonly TimelineEntry[] {
+    const [statement = entry.statement] = editStatement(this.session, entry.statement, { options });
+    return [{ ...entry, statement }];
   }
 }

@@ -14,12 +14,12 @@ import {
   type SaferSetting,
   SLOW_OPERATION_US,
 } from '../../why/index.ts';
+import { parseCommands, repeatCommand } from './edit-statement.ts';
 import { withStaleness } from './missed-writes.ts';
 import { isLostCommand } from './replica-values.ts';
-import { entriesUntilResult, ReplayBudget, tryCommandLine } from './trial-run.ts';
+import { entriesUntilResult, isFaster, ReplayBudget, tryCommandLine, tryStatements } from './trial-run.ts';
 import { settingsOf, type VariantRun, VariantRunner } from './variant-runs.ts';
 
-const REPAIR_VERBS: readonly string[] = ['heal', 'restart', 'resume'];
 const MAX_SETTLE_EVENTS = 60_000;
 
 /** A result to explain, with what the trace and the history say about it. */
@@ -107,7 +107,7 @@ class CauseSearch {
     const ofUse = timeouts.filter(({ commands }) => commands.length === 0);
     if (ofUse.length === 0) return;
     if (outcome !== 'ok' && !timeouts.some(({ commands }) => commands.includes(n))) {
-      const { kind } = yield* this.judge(yield* this.runner.runWithOption(n, 'timeout=1h'));
+      const { kind } = yield* this.judge(yield* this.runner.runWithOptions(n, { timeout: '1h' }));
       if (kind === 'better' || kind === 'inconclusive') return;
     }
     this.factors = without(this.factors, ofUse);
@@ -167,11 +167,9 @@ class CauseSearch {
     const { result } = this.observed;
     if (result.stale !== true || !this.factors.some((factor) => this.isTraced(factor))) return false;
     const run = yield* this.runner.run(this.factors.filter(({ setting }) => setting === undefined));
-    const retry = `settle; ${this.session.commandTexts.get(result.n)}`;
-    return (
-      run === undefined ||
-      (yield* tryCommandLine(run.branch, retry, new ReplayBudget(MAX_SETTLE_EVENTS, this.runner.budget)))?.stale !== true
-    );
+    if (run === undefined) return true;
+    const retry = [...parseCommands(this.session, 'settle'), ...repeatCommand(this.session, result.n)];
+    return (yield* tryStatements(run.branch, retry, new ReplayBudget(MAX_SETTLE_EVENTS, this.runner.budget)))?.stale !== true;
   }
 
   /** Finds the first of the system's stricter settings under which the result is better. */
@@ -249,7 +247,7 @@ class CauseSearch {
       return better(succeeded ? 'the read is not stale' : 'the read fails instead');
     }
     if (!succeeded) return { kind: 'as bad' };
-    return replayed.tookUs * 1.5 > result.tookUs ? { kind: 'same' } : better(`the operation takes ${formatDuration(replayed.tookUs)}`);
+    return !isFaster(replayed, result) ? { kind: 'same' } : better(`the operation takes ${formatDuration(replayed.tookUs)}`);
   }
 
   private isTraced(factor: Factor): boolean {
@@ -278,7 +276,7 @@ function commandsOf(factors: readonly Factor[]): readonly number[] {
 /** True for a fault or an administrative command. */
 function isIntervention({ state }: SessionInternals, { command, statement: { verb } }: TimelineEntry): boolean {
   if (command.verb === 'cancel' || command.verb === 'member') return true;
-  if (command.group === 'faults') return !REPAIR_VERBS.includes(command.verb);
+  if (command.group === 'faults') return command.repairs !== true;
   return state.system.operations.some(
     (spec) => spec.verb === verb && spec.kind === 'admin' && spec.transaction === undefined && spec.readOnly !== true,
   );

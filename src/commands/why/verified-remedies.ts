@@ -1,11 +1,13 @@
-import { isProblem } from '../../core/problem.ts';
-import type { SessionInternals, TimelineEntry } from '../../session/command.ts';
+import type { Statement } from '../../lang/statement.ts';
+import type { SessionInternals } from '../../session/command.ts';
 import { type Block, type Line, styled } from '../../view/block.ts';
 import type { ResultRecord, SuggestionRecord, VerifiedSuggestions } from '../../view/view-model.ts';
 import { type SaferSetting, SLOW_OPERATION_US } from '../../why/index.ts';
+import { parseCommands, repeatCommand } from './edit-statement.ts';
 import { withStaleness } from './missed-writes.ts';
-import { type ExplainedOperation, type Prevention, type Remedy, suggestPreventions, suggestRemedies } from './remedy-candidates.ts';
-import { entriesUntilResult, ReplayBudget, replayEntries, tryCommandLine } from './trial-run.ts';
+import { type ExplainedOperation, listPreventions, listRemedies, type Prevention, type Remedy } from './remedy-candidates.ts';
+import { describeCaveats, findWriteRisk, type RemedyTrial } from './remedy-caveats.ts';
+import { entriesUntilResult, isFaster, ReplayBudget, replayEntries, tryStatements } from './trial-run.ts';
 
 const MAX_REMEDIES = 3;
 /** Event limit for all the trials of one explanation. */
@@ -29,7 +31,7 @@ class Trials {
   readonly session: SessionInternals;
   private readonly budget = new ReplayBudget(MAX_TOTAL_EVENTS);
   private readonly shares: ReplayBudget[] = [];
-  private readonly results = new Map<string, ResultRecord | undefined>();
+  private readonly results = new Map<string, RemedyTrial | undefined>();
 
   constructor(session: SessionInternals) {
     this.session = session;
@@ -46,14 +48,17 @@ class Trials {
     return share;
   }
 
-  /** Returns a remedy's last result. One that needs more than `quickEvents` is of no interest. */
-  *run(remedy: Remedy, quickEvents?: number): Generator<void, ResultRecord | undefined> {
-    const line = formatRemedy(remedy);
+  /** Runs a remedy. One that needs more than `quickEvents` is of no interest. */
+  *run(remedy: Remedy, quickEvents?: number): Generator<void, RemedyTrial | undefined> {
+    const statements = [...remedy.steps, ...remedy.retry];
+    const line = formatCommands(statements);
     if (this.results.has(line)) return this.results.get(line);
     const budget = quickEvents === undefined ? this.share() : new ReplayBudget(quickEvents, this.budget);
-    const result = yield* tryCommandLine(this.session.fork(), line, budget);
-    if (quickEvents !== QUICK_RETRY_EVENTS || !budget.reachedLimit) this.results.set(line, result);
-    return result;
+    const branch = this.session.fork();
+    const result = yield* tryStatements(branch, statements, budget);
+    const trial = result?.outcome === 'ok' ? { result, writeRisk: findWriteRisk(branch, this.session.commands) } : undefined;
+    if (quickEvents !== QUICK_RETRY_EVENTS || !budget.reachedLimit) this.results.set(line, trial);
+    return trial;
   }
 }
 
@@ -69,26 +74,23 @@ export function* suggestVerifiedRemedies(session: SessionInternals, operation: E
 }
 
 function* tryCandidates(session: SessionInternals, operation: ExplainedOperation): Generator<void, TrialFindings> {
-  const { entry, row, explanation, missedWrite, writeLost } = operation;
+  const { row, explanation, missedWrite, writeLost } = operation;
   if (row?.outcome === 'ok' && row.stale !== true && row.tookUs < SLOW_OPERATION_US) return NO_SUGGESTIONS;
   if (row?.outcome === 'ok' && missedWrite === undefined && writeLost !== true && explanation.blamed.length === 0) return NO_SUGGESTIONS;
-  const remedies = suggestRemedies(session, operation);
-  const client = row?.client ?? session.state.open.get(entry.n)?.client ?? session.state.currentClient;
   const trials = new Trials(session);
-  const candidates = remedies.map((remedy) => ({ ...remedy, command: issuedBy(session, client, remedy.command) }));
+  const candidates = listRemedies(session, operation);
   // Waiting for a retry to time out is the expensive part, so do it only if remedies are lacking.
-  let verified = yield* selectRemedies(trials, row, candidates, QUICK_RETRY_EVENTS);
-  if (verified !== undefined && verified.length < MAX_REMEDIES) verified = yield* selectRemedies(trials, row, candidates, undefined);
+  let verified = yield* selectRemedies(trials, operation, candidates, QUICK_RETRY_EVENTS);
+  if (verified !== undefined && verified.length < MAX_REMEDIES) verified = yield* selectRemedies(trials, operation, candidates, undefined);
   if (verified === undefined) return NO_SUGGESTIONS;
-  const prevention = verified.some(({ steps, lastResort }) => steps.length > 0 && lastResort !== true)
+  const prevention = verified.some(({ kind }) => kind === 'repair' || kind === 'wait')
     ? undefined
-    : yield* findPrevention(trials, entry, row, suggestPreventions(session, operation));
-  const retry = remedies.find(({ steps }) => steps.length > 0)?.command;
-  const recovery = retry === undefined ? undefined : yield* findManualRecovery(trials, row, issuedBy(session, client, retry));
+    : yield* findPrevention(trials, operation);
+  const recovery = yield* findManualRecovery(trials, operation);
   if (recovery !== undefined) verified = [...verified.slice(0, MAX_REMEDIES - 1), recovery];
   return {
-    remedies: verified.map((candidate) => [formatRemedy(candidate), candidate.caveat]),
-    preventions: prevention === undefined ? [] : [[prevention.steps.join('; '), `${prevention.when} command ${prevention.op}`]],
+    remedies: verified.map(({ steps, retry, caveat }) => [formatCommands([...steps, ...retry]), caveat]),
+    preventions: prevention === undefined ? [] : [[formatCommands(prevention.steps), `${prevention.when} command ${prevention.op}`]],
     reachedLimit: trials.reachedLimit && verified.length < MAX_REMEDIES,
   };
 }
@@ -99,22 +101,28 @@ function* tryCandidates(session: SessionInternals, operation: ExplainedOperation
  */
 function* selectRemedies(
   trials: Trials,
-  row: ResultRecord | undefined,
+  operation: ExplainedOperation,
   candidates: readonly Remedy[],
   retryEvents: number | undefined,
 ): Generator<void, readonly Remedy[] | undefined> {
+  const { row } = operation;
   let verified: readonly Remedy[] = [];
   const worksRightAway = (): boolean => verified.some(({ steps }) => steps.length === 0);
   for (const candidate of candidates) {
-    if (verified.length === MAX_REMEDIES || (candidate.lastResort === true && verified.length > 0)) break;
+    if (verified.length === MAX_REMEDIES || (candidate.kind === 'rewrite' && verified.length > 0)) break;
     if (verified.some((known) => subsumes(known, candidate))) continue;
-    const settleEvents = candidate.steps.join() === 'settle' && worksRightAway() ? QUICK_SETTLE_EVENTS : undefined;
-    // `wait` is much cheaper to simulate than `settle`, and shows whether time helps at all.
-    if (settleEvents !== undefined && !improves(row, yield* trials.run({ ...candidate, steps: ['wait 10s'] }, settleEvents), true))
-      continue;
-    const after = yield* trials.run(candidate, candidate.steps.length === 0 ? retryEvents : settleEvents);
-    if (improves(row, after, candidate.caveat !== undefined))
-      verified = [...verified.filter((known) => !subsumes(candidate, known)), candidate];
+    const settleEvents = candidate.kind === 'wait' && worksRightAway() ? QUICK_SETTLE_EVENTS : undefined;
+    if (settleEvents !== undefined) {
+      // `wait` is much cheaper to simulate than `settle`, and shows whether time helps at all.
+      const waited = yield* trials.run({ ...candidate, steps: parseCommands(trials.session, 'wait 10s') }, settleEvents);
+      if (!improves(row, waited?.result, true)) continue;
+    }
+    const trial = yield* trials.run(candidate, candidate.steps.length === 0 ? retryEvents : settleEvents);
+    if (trial !== undefined && improves(row, trial.result, candidate.kind === 'retry' || candidate.caveat !== undefined))
+      verified = [
+        ...verified.filter((known) => !subsumes(candidate, known)),
+        { ...candidate, caveat: describeCaveats(operation, candidate, trial) },
+      ];
     // A slow operation needs no remedy if it is now fast without any repair.
     if (row?.outcome === 'ok' && row.stale !== true && worksRightAway()) return undefined;
   }
@@ -127,17 +135,22 @@ function suggestSetting({ options, replaced, effect }: SaferSetting): Suggestion
 }
 
 /** Finds the operator commands that make a retry succeed where waiting would not. */
-function* findManualRecovery(trials: Trials, row: ResultRecord | undefined, command: string): Generator<void, Remedy | undefined> {
-  const { state } = trials.session;
+function* findManualRecovery(trials: Trials, { entry, row }: ExplainedOperation): Generator<void, Remedy | undefined> {
+  const { session } = trials;
+  const { state } = session;
   const up = state.servers.filter((name) => state.world.machines[state.nodeId(name)]?.up === true);
   const down = state.servers.filter((name) => !up.includes(name));
   const recovery = state.system.manualRecovery?.(up, down, row?.error ?? '');
   if (recovery === undefined) return undefined;
   const { repairs = [], commands, risk } = recovery;
-  // `settle` can return before the other nodes have learned of the change.
-  const remedyWith = (steps: readonly string[]): Remedy => ({ steps: [...steps, 'wait 10s'], command, caveat: risk });
+  const retry = repeatCommand(session, entry.n);
+  const remedyWith = (lines: readonly string[]): Remedy => {
+    // `settle` can return before the other nodes have learned of the change.
+    const steps = [...lines, 'wait 10s'].flatMap((line) => parseCommands(session, line));
+    return { kind: 'recovery', steps, retry, caveat: risk };
+  };
   function* worksWith(steps: readonly string[]): Generator<void, boolean> {
-    return improves(row, yield* trials.run(remedyWith(steps)), true);
+    return improves(row, (yield* trials.run(remedyWith(steps)))?.result, true);
   }
   let needed = [...repairs, ...commands];
   if (!(yield* worksWith(needed)) || (yield* worksWith(repairs))) return undefined;
@@ -148,46 +161,29 @@ function* findManualRecovery(trials: Trials, row: ResultRecord | undefined, comm
   return remedyWith(needed);
 }
 
-/** Names the client in a line's operations, which would otherwise run as the current client. */
-function issuedBy(session: SessionInternals, client: string, line: string): string {
-  const { currentClient, system } = session.state;
-  if (client === currentClient) return line;
-  const statements = session.parse(line);
-  if (isProblem(statements)) return line;
-  return statements
-    .map(({ client: named, verb, text }) =>
-      named === undefined && system.operations.some((spec) => spec.verb === verb) ? `${client}: ${text}` : text,
-    )
-    .join('; ');
-}
-
-/**
- * True if `known` ends in the same command as `candidate` and needs only a subset of its
- * preparatory steps.
- */
+/** True if `known` has the same retry as `candidate` and needs only a subset of its steps. */
 function subsumes(known: Remedy, candidate: Remedy): boolean {
-  return known.command === candidate.command && known.steps.every((line) => candidate.steps.includes(line));
+  return (
+    formatCommands(known.retry) === formatCommands(candidate.retry) &&
+    known.steps.every((step) => candidate.steps.some(({ text }) => text === step.text))
+  );
 }
 
-function formatRemedy({ steps, command }: Remedy): string {
-  return [...steps, command].join('; ');
+function formatCommands(statements: readonly Statement[]): string {
+  return statements.map(({ text }) => text).join('; ');
 }
 
-function* findPrevention(
-  trials: Trials,
-  entry: TimelineEntry,
-  row: ResultRecord | undefined,
-  candidates: readonly Prevention[],
-): Generator<void, Prevention | undefined> {
+function* findPrevention(trials: Trials, operation: ExplainedOperation): Generator<void, Prevention | undefined> {
   const { session } = trials;
+  const { entry, row } = operation;
   const path = entriesUntilResult(session, entry.n);
-  for (const candidate of candidates) {
+  for (const candidate of listPreventions(session, operation)) {
     const from = path.findIndex(({ n }) => n === candidate.op) + (candidate.when === 'after' ? 1 : 0);
     const since = from < 0 ? [] : path.slice(from);
     if (since.length === 0) continue;
     const budget = trials.share();
     const branch = session.forkAt(since[0]?.prev);
-    if ((yield* tryCommandLine(branch, candidate.steps.join('; '), budget)) === undefined) continue;
+    if ((yield* tryStatements(branch, candidate.steps, budget)) === undefined) continue;
     const n = (yield* replayEntries(branch, since, budget, entry.n))?.get(entry.n);
     const after = n === undefined ? undefined : withStaleness(branch.state, branch.state.results.get(n));
     if (improves(row, after, false)) return candidate;
@@ -196,15 +192,12 @@ function* findPrevention(
   return undefined;
 }
 
-/**
- * True if the retry had a better outcome. A stale read counts as better than no answer only if the
- * remedy has a caveat.
- */
-function improves(row: ResultRecord | undefined, after: ResultRecord | undefined, hasCaveat: boolean): boolean {
+/** True if the retry had a better outcome. With `acceptsStale`, a stale read is better than none. */
+function improves(row: ResultRecord | undefined, after: ResultRecord | undefined, acceptsStale: boolean): boolean {
   if (after === undefined || after.outcome !== 'ok') return false;
   const unanswered = row === undefined || row.outcome !== 'ok';
-  if (after.stale === true) return unanswered && hasCaveat;
-  return unanswered || row.stale === true || after.tookUs * 2 <= row.tookUs;
+  if (after.stale === true) return unanswered && acceptsStale;
+  return unanswered || row.stale === true || isFaster(after, row);
 }
 
 export function renderSuggestions({ remedies, preventions }: VerifiedSuggestions): readonly Block[] {

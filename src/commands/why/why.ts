@@ -1,5 +1,6 @@
 import { isProblem, Problem } from '../../core/problem.ts';
 import { ArgumentReader } from '../../lang/argument-reader.ts';
+import { parseLine } from '../../lang/parse.ts';
 import type { Statement } from '../../lang/statement.ts';
 import type { Command, CommandContext, CommandResult, TimelineEntry } from '../../session/command.ts';
 import { rejectExtraArguments } from '../arguments.ts';
@@ -27,8 +28,10 @@ function parseArgs(statement: Statement): WhyArgs | Problem {
  */
 function resolveCommandNumber(context: CommandContext, { n, more }: WhyArgs): number | undefined {
   if (n !== undefined || !more) return n;
-  const previous = /^why\s+(\d+)$/i.exec(context.session.commandTexts.get(context.n - 1) ?? '')?.[1];
-  return previous === undefined ? undefined : Number(previous);
+  const statements = parseLine(context.session.commandTexts.get(context.n - 1) ?? '');
+  const previous = isProblem(statements) ? undefined : statements[0];
+  const args = previous?.verb === whyCommand.verb ? parseArgs(previous) : undefined;
+  return isProblem(args) ? undefined : args?.n;
 }
 
 /**

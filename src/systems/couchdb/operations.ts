@@ -2,7 +2,7 @@ import type { MachineId } from '../../core/ids.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
 import { replicasRequired } from '../../protocols/quorum/consistency-levels.ts';
 import type { Outcome } from '../../sim/process.ts';
-import { alternativesOnOtherNodes, formatCommand, parseTimeoutOption, standardOperations } from '../helpers.ts';
+import { alternativesOnOtherNodes, parseTimeoutOption, standardOperations } from '../helpers.ts';
 import type { AlternativeCommand, OperationCall, OperationSpec } from '../system.ts';
 import type { CouchConfig } from './types.ts';
 
@@ -101,11 +101,9 @@ export const operations: readonly OperationSpec[] = [
 export function alternatives(call: OperationCall, outcome: Outcome, nodes: readonly string[]): readonly AlternativeCommand[] {
   const contacted = outcome.node === undefined ? undefined : nodes[outcome.node];
   if (call.verb === 'replicate' || contacted === undefined) return [];
-  const others = nodes.filter((node) => node !== contacted);
-  const replicateFirst = others.map((node) => ({ command: `replicate ${node} ${contacted}; ${formatCommand(call, contacted)}` }));
-  const readFirst =
-    call.kind === 'write' && outcome.status === 'fail'
-      ? [{ command: `read ${call.key}@${contacted}; ${formatCommand(call, contacted)}` }]
-      : [];
+  const replicateFirst = nodes
+    .filter((node) => node !== contacted)
+    .map((node) => ({ first: { verb: 'replicate', nodes: [node, contacted] } }));
+  const readFirst = call.kind === 'write' && outcome.status === 'fail' ? [{ first: { verb: 'read' } }] : [];
   return [...readFirst, ...(call.kind === 'read' ? replicateFirst : []), ...alternativesOnOtherNodes(call, outcome, nodes)];
 }

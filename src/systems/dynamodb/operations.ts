@@ -1,6 +1,6 @@
 import { isProblem, Problem } from '../../core/problem.ts';
 import type { Outcome } from '../../sim/process.ts';
-import { alternativesOnOtherNodes, formatCommand, parseTimeoutOption, standardOperations } from '../helpers.ts';
+import { alternativesOnOtherNodes, parseTimeoutOption, standardOperations } from '../helpers.ts';
 import type { AlternativeCommand, OperationCall, OperationSpec } from '../system.ts';
 import type { ClientMessage, ItemMutation } from './types.ts';
 
@@ -54,13 +54,9 @@ export const operations: readonly OperationSpec[] = [
 
 /** Suggests other nodes and, for a read, the other consistency mode. */
 export function alternatives(call: OperationCall, outcome: Outcome, nodes: readonly string[]): readonly AlternativeCommand[] {
-  const contacted = outcome.node === undefined ? undefined : nodes[outcome.node];
   const others = alternativesOnOtherNodes(call, outcome, nodes);
-  if (call.kind !== 'read' || contacted === undefined) return others;
+  if (call.kind !== 'read') return others;
   return call.options['ConsistentRead'] === 'true'
-    ? [
-        { command: formatCommand(call, contacted, 'ConsistentRead=false'), caveat: 'may be stale' },
-        ...alternativesOnOtherNodes(call, outcome, nodes, 'ConsistentRead=true'),
-      ]
-    : [{ command: formatCommand(call, contacted, 'ConsistentRead=true') }, ...others];
+    ? [{ options: { ConsistentRead: 'false' }, caveat: 'may be stale' }, ...others]
+    : [{ options: { ConsistentRead: 'true' } }, ...others];
 }

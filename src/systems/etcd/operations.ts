@@ -2,7 +2,7 @@ import type { MachineId } from '../../core/ids.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
 import type { EtcdRequest } from '../../protocols/etcd/types.ts';
 import type { Outcome } from '../../sim/process.ts';
-import { alternativesOnOtherNodes, formatCommand, standardOperations } from '../helpers.ts';
+import { alternativesOnOtherNodes, standardOperations } from '../helpers.ts';
 import type { AlternativeCommand, OperationCall, OperationSpec, Options } from '../system.ts';
 import { clientTimeoutOf, parseTtl } from './options.ts';
 
@@ -64,14 +64,8 @@ export function buildMemberRequest(change: 'add' | 'remove', node: MachineId, op
  * member.
  */
 export function suggestAlternatives(call: OperationCall, outcome: Outcome, nodes: readonly string[]): readonly AlternativeCommand[] {
-  const contacted = outcome.node === undefined ? undefined : nodes[outcome.node];
-  if (call.kind !== 'read' || contacted === undefined) return alternativesOnOtherNodes(call, outcome, nodes);
-  if (call.options['level'] !== 'serializable')
-    return [
-      { command: formatCommand(call, contacted, 'level=serializable'), caveat: 'may be stale' },
-      ...alternativesOnOtherNodes(call, outcome, nodes),
-    ];
-  return [contacted, ...nodes.filter((node) => node !== contacted)].map((node) => ({
-    command: formatCommand(call, node, 'level=linearizable'),
-  }));
+  const others = alternativesOnOtherNodes(call, outcome, nodes);
+  if (call.kind !== 'read') return others;
+  if (call.options['level'] !== 'serializable') return [{ options: { level: 'serializable' }, caveat: 'may be stale' }, ...others];
+  return [{}, ...others].map((other) => ({ ...other, options: { level: 'linearizable' } }));
 }

@@ -1,7 +1,7 @@
 import { isProblem, Problem } from '../../core/problem.ts';
 import { type OwnerClientRequest, OwnerRoutingClient } from '../../protocols/owner-routing-client.ts';
 import type { CloseReason, Outcome } from '../../sim/process.ts';
-import { formatCommand, parseTimeoutOption, standardOperations } from '../helpers.ts';
+import { parseTimeoutOption, standardOperations } from '../helpers.ts';
 import type { AlternativeCommand, OperationCall, OperationSpec } from '../system.ts';
 import { type HBaseQuery, NOT_SERVING_ERROR, RPC_TIMEOUTS } from './types.ts';
 
@@ -73,7 +73,8 @@ export const operations: readonly OperationSpec[] = [
 
 /** Suggests sending the request from another node and, for a failed read, timeline consistency. */
 export function alternatives(call: OperationCall, { status }: Outcome, nodes: readonly string[]): readonly AlternativeCommand[] {
-  const others = nodes.map((node) => ({ command: formatCommand(call, node) }));
-  if (call.kind !== 'read' || status === 'ok') return others;
-  return [{ command: formatCommand(call, undefined, 'consistency=timeline'), caveat: 'may be stale' }, ...others];
+  const others = nodes.map((node) => ({ node }));
+  if (call.kind !== 'read') return others;
+  if (status === 'ok' && call.options['level'] === 'timeline') return [{ options: { consistency: 'strong' } }, ...others];
+  return [{ options: { consistency: 'timeline' }, caveat: 'may be stale' }, ...others];
 }

@@ -1,7 +1,7 @@
 import { isProblem, type Problem } from '../../core/problem.ts';
 import { type OwnerClientRequest, OwnerRoutingClient } from '../../protocols/owner-routing-client.ts';
 import type { Outcome } from '../../sim/process.ts';
-import { formatCommand, parseTimeoutOption } from '../helpers.ts';
+import { parseTimeoutOption } from '../helpers.ts';
 import type { AlternativeCommand, OperationCall, OperationSpec } from '../system.ts';
 import { errors, type KafkaQuery, REQUEST_TIMEOUT_US } from './types.ts';
 
@@ -55,6 +55,6 @@ export const operations: readonly OperationSpec[] = [
 
 /** Suggests sending the request from another node and, for a producer, acks=1. */
 export function alternatives(call: OperationCall, _outcome: Outcome, nodes: readonly string[]): readonly AlternativeCommand[] {
-  const others = nodes.map((node) => ({ command: formatCommand(call, node) }));
-  return call.kind === 'read' ? others : [...others, { command: formatCommand(call, undefined, 'acks=1'), caveat: 'may be lost' }];
+  const others = nodes.map((node) => ({ node }));
+  return call.kind === 'read' ? others : [...others, { options: { acks: '1' }, caveat: 'may be lost' }];
 }

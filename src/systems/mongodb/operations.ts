@@ -1,6 +1,6 @@
 import { isProblem, Problem } from '../../core/problem.ts';
 import type { Outcome } from '../../sim/process.ts';
-import { alternativesOnOtherNodes, formatCommand, parseTimeoutOption, standardOperations } from '../helpers.ts';
+import { alternativesOnOtherNodes, parseTimeoutOption, standardOperations } from '../helpers.ts';
 import type { AlternativeCommand, OperationCall, OperationSpec } from '../system.ts';
 import { parseTimeOption, parseWriteConcern, type READ_PREFERENCES } from './options.ts';
 import type { FindCommand, MongoCommand, MongoConfig } from './types.ts';
@@ -89,12 +89,9 @@ export const operations: readonly OperationSpec[] = [
 /** Suggests another read or write concern, or another member. */
 export function alternatives(call: OperationCall, outcome: Outcome, nodes: readonly string[]): readonly AlternativeCommand[] {
   if (call.kind === 'admin') return [];
-  const contacted = nodes[outcome.node ?? 0];
   const others = alternativesOnOtherNodes(call, outcome, nodes);
-  if (call.kind !== 'read') return [...others, { command: formatCommand(call, contacted, 'w=1'), caveat: 'may be rolled back' }];
-  if (outcome.status === 'ok') return [{ command: formatCommand(call, undefined, 'readConcern=linearizable') }, ...others];
-  const weaker = (call.options['readConcern'] ?? 'local') === 'local' ? [] : ['readConcern=local'];
-  const sameConcern =
-    weaker.length === 0 ? others : alternativesOnOtherNodes(call, outcome, nodes, `readConcern=${call.options['readConcern']}`);
-  return [...sameConcern, { command: formatCommand(call, contacted, 'readPreference=nearest', ...weaker), caveat: 'may be stale' }];
+  if (call.kind !== 'read') return [...others, { options: { w: '1' }, caveat: 'may be rolled back' }];
+  if (outcome.status === 'ok') return [{ options: { readConcern: 'linearizable', readPreference: undefined } }, ...others];
+  const weaker = (call.options['readConcern'] ?? 'local') === 'local' ? {} : { readConcern: 'local' };
+  return [...others, { options: { readPreference: 'nearest', ...weaker }, caveat: 'may be stale' }];
 }

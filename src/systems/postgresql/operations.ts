@@ -4,7 +4,6 @@ import type { Outcome } from '../../sim/process.ts';
 import {
   alternativesOnOtherNodes,
   followResultWording,
-  formatCommand,
   parseTimeoutOption,
   promoteResultWording,
   sqlRowOperations,
@@ -103,10 +102,7 @@ export const operations: readonly OperationSpec[] = [
  */
 export function suggestAlternatives(call: OperationCall, outcome: Outcome, nodes: readonly string[]): readonly AlternativeCommand[] {
   if (call.kind === 'admin') return [];
-  const contacted = outcome.node === undefined ? undefined : nodes[outcome.node];
-  const waited = call.kind !== 'read' && outcome.status === 'unknown' && contacted !== undefined;
-  const local = waited
-    ? [{ command: formatCommand(call, contacted, 'synchronous_commit=local'), caveat: 'may be lost in a failover' }]
-    : [];
+  const waited = call.kind !== 'read' && outcome.status === 'unknown';
+  const local = waited ? [{ options: { synchronous_commit: 'local' }, caveat: 'may be lost in a failover' }] : [];
   return [...local, ...alternativesOnOtherNodes(call, outcome, nodes)];
 }

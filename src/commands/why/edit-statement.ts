@@ -1,0 +1,71 @@
+import { isProblem } from '../../core/problem.ts';
+import { formatValue } from '../../lang/format.ts';
+import { quote } from '../../lang/quoted-strings.ts';
+import type { Statement, WordToken } from '../../lang/statement.ts';
+import type { SessionInternals } from '../../session/command.ts';
+import { findOptionSpec } from '../../session/options.ts';
+
+export interface StatementEdit {
+  readonly verb?: string | undefined;
+  readonly client?: string | undefined;
+  readonly node?: string | undefined;
+  readonly words?: readonly WordToken[] | undefined;
+  /** The options to set, under any of their names. Undefined removes one. */
+  readonly options?: Readonly<Record<string, string | undefined>> | undefined;
+  readonly background?: boolean;
+}
+
+/** Returns no statements if the line is invalid on the session's system. */
+export function parseCommands(session: SessionInternals, line: string): readonly Statement[] {
+  const statements = session.parse(line);
+  return isProblem(statements) ? [] : statements;
+}
+
+/**
+ * Changes a statement and keeps the order and spelling of its other parts. The result is parsed
+ * from its text, so it runs exactly as it is printed. It is empty if the change is invalid.
+ */
+export function editStatement(session: SessionInternals, original: Statement, edit: StatementEdit): readonly Statement[] {
+  const { system } = session.state;
+  const { verb = original.verb, words = original.words, node = original.at?.text, background = original.background } = edit;
+  const { client = original.client?.name.text } = edit;
+  const canonical = (name: string): string => findOptionSpec(system, name, original.verb)?.name ?? name;
+  const changes = new Map(Object.entries(edit.options ?? {}).map(([name, value]) => [canonical(name), { name, value }]));
+  const parts = words.map((word) => ({ from: word.from, text: formatWord(word) }));
+  if (node !== undefined) {
+    const { at } = original;
+    const hasKey = system.operations.some((spec) => spec.verb === verb && spec.params[0] === 'key');
+    const host = parts[at === undefined ? (hasKey ? 0 : -1) : words.findIndex(({ to }) => to + 1 === at.from)];
+    if (host === undefined) parts.push({ from: at?.from ?? words.at(-1)?.from ?? 0, text: `@${node}` });
+    else host.text += `@${node}`;
+  }
+  for (const { name, written = name.text, value } of original.options) {
+    const change = changes.get(canonical(name.text));
+    changes.delete(canonical(name.text));
+    const text = change === undefined ? formatWord(value) : change.value && formatValue(change.value);
+    if (text !== undefined) parts.push({ from: name.from, text: `${written}=${text}` });
+  }
+  // A client's own node has no effect on a command that is sent to another.
+  const home = edit.node === undefined ? original.client?.home : undefined;
+  const line = [
+    ...(client === undefined ? [] : [home === undefined ? `${client}:` : `${client}@${home.text}:`]),
+    verb,
+    ...parts.sort((x, y) => x.from - y.from).map(({ text }) => text),
+    ...[...changes.values()].flatMap(({ name, value }) => (value === undefined ? [] : [`${name}=${formatValue(value)}`])),
+    ...(background ? ['&'] : []),
+  ];
+  return parseCommands(session, line.join(' '));
+}
+
+/** Operation `n` again, in the foreground and by the same client, optionally with changes. */
+export function repeatCommand(session: SessionInternals, n: number, edit: StatementEdit = {}): readonly Statement[] {
+  const { results, open, currentClient } = session.state;
+  const statement = session.path().find((entry) => entry.n === n)?.statement;
+  const client = (results.get(n) ?? open.get(n))?.client;
+  if (statement === undefined) return [];
+  return editStatement(session, statement, { ...edit, client: client === currentClient ? undefined : client, background: false });
+}
+
+function formatWord({ text, quoted }: WordToken): string {
+  return quoted ? quote(text) : text;
+}
