@@ -37,6 +37,7 @@ const PROJECT_BY_PREFIX: readonly (readonly [string, ProjectName])[] = [
   ['seeds/', 'random'],
   ['why/explanation-properties.', 'random'],
   ['why/remedies.', 'random'],
+  ['why/remedy-spelling.', 'random'],
   ['why/systems.', 'random'],
 ];
 

@@ -101,9 +101,10 @@ export const operations: readonly OperationSpec[] = [
 export function alternatives(call: OperationCall, outcome: Outcome, nodes: readonly string[]): readonly AlternativeCommand[] {
   const contacted = outcome.node === undefined ? undefined : nodes[outcome.node];
   if (call.verb === 'replicate' || contacted === undefined) return [];
-  const replicateFirst = nodes
-    .filter((node) => node !== contacted)
-    .map((node) => ({ first: { verb: 'replicate', nodes: [node, contacted] } }));
-  const readFirst = call.kind === 'write' && outcome.status === 'fail' ? [{ first: { verb: 'read' } }] : [];
-  return [...readFirst, ...(call.kind === 'read' ? replicateFirst : []), ...alternativesOnOtherNodes(call, outcome, nodes)];
+  const others = alternativesOnOtherNodes(call, outcome, nodes);
+  if (call.kind === 'read')
+    return [...others.map(({ node = '' }) => ({ first: { verb: 'replicate', nodes: [node, contacted] } })), ...others];
+  if (outcome.error?.startsWith('409') !== true) return others;
+  const options = { rev: undefined };
+  return [{ first: { verb: 'read' }, options }, ...others.map((other) => ({ ...other, options, caveat: 'may create a conflict' }))];
 }
