@@ -1,5 +1,5 @@
 import { isClient, type MachineId, NO_OP, type OpId } from '../core/ids.ts';
-import type { ExplanationRule, RuleFact } from '../sim/explanation-rules.ts';
+import type { ExplanationRule } from '../sim/explanation-rules.ts';
 import {
   TRACE_AWAITS,
   TRACE_CAPTION,
@@ -8,25 +8,29 @@ import {
   TRACE_INVOKED,
   TRACE_LOST,
   TRACE_REASON,
+  TRACE_SENT,
   type Trace,
   type TracedFault,
   type TracedReason,
 } from '../sim/trace.ts';
-import { formatExplanationRule } from '../why/index.ts';
+import { clause } from '../why/index.ts';
 import { type Moment, RANKS } from './moment.ts';
-import { condense, markItems, type Sentence, sentenceFrom } from './sentence.ts';
+import { condense, type Sentence } from './sentence.ts';
 
 /** What the trace says about one event. */
 export interface EventDescription extends Pick<Moment, 'rank' | 'sentences' | 'request' | 'result'> {
   /** True if a sentence names the data that the node stored. */
   readonly namesChange?: boolean;
+  /** The operation of the first decision. A handler may serve another operation than its message did. */
+  readonly op?: OpId | undefined;
+  /** Says that the node began to wait for its slow disk. */
+  readonly diskWait?: Sentence;
   /** The effect of the first decision. */
   readonly effect?: ExplanationRule['effect'] | undefined;
 }
 
 /** What is known about an event, apart from its rows in the trace. */
 export interface EventContext {
-  readonly commandText: (n: number) => string;
   /** The name of the process, if it belongs to a lower layer. */
   readonly lowerLayer: string | undefined;
   /** True if the event is a message that a fault held up for long. */
@@ -41,6 +45,7 @@ export interface EventContext {
 
 interface Decision {
   readonly rule: ExplanationRule;
+  readonly op: OpId;
   readonly rank: number;
   readonly sentence: Sentence;
   readonly namesChange: boolean;
@@ -113,21 +118,42 @@ export function describeEvent(trace: Trace, first: number, context: EventContext
     sentences: [...(found?.sentences ?? []), ...condense(main.map(({ sentence }) => sentence)).slice(0, MAX_RULES)],
     namesChange: main.some(({ namesChange }) => namesChange),
     effect: main[0]?.rule.effect,
+    op: main[0]?.op,
   };
 }
 
 function isWorthTelling(trace: Trace, row: number, op: OpId, { lowerLayer, isOverdue, describedWaits }: EventContext): boolean {
-  const { id, caption, effect, prominence, isCaptionOnly } = trace.because(row).rule;
+  const { caption, effect, prominence, isCaptionOnly } = trace.because(row).rule;
   if (caption === null) return false;
   // Components also serve each other's requests, and turn down those that have become obsolete.
   const isChore = op === NO_OP && (effect === 'answered' || effect === 'waited' || (effect === 'refused' && isOverdue));
   if (isChore && !isCaptionOnly) return false;
   if (lowerLayer !== undefined) return prominence === 'major' || isDisruption(effect, op);
   if (effect !== 'waited' || isCaptionOnly) return true;
-  const wait = `${op} ${trace.machine[row]} ${id}`;
+  const wait = waitKeyOf(trace, row);
   const isNew = !describedWaits.has(wait);
   describedWaits.add(wait);
   return isNew;
+}
+
+const waitKeyOf = (trace: Trace, row: number): string => `${trace.op[row]} ${trace.machine[row]} ${trace.because(row).rule.id}`;
+
+/** The waits that have begun in a trace. */
+export function listWaits(trace: Trace): readonly string[] {
+  const waits: string[] = [];
+  for (let row = 1; row <= trace.length; row++)
+    if (trace.kind[row] === TRACE_REASON && trace.because(row).rule.effect === 'waited') waits.push(waitKeyOf(trace, row));
+  return waits;
+}
+
+/** The node whose trial, such as a pre-vote, the handler in `row` answers. */
+export function findTrialAnswered(trace: Trace, row: number): MachineId | undefined {
+  const message = trace.cause[row] as number;
+  if (trace.kind[message] !== TRACE_SENT) return undefined;
+  const sender = trace.cause[message] as number;
+  for (let at = sender + 1; at <= trace.length && (trace.cause[at] as number) >= sender && (trace.kind[at] as number) >= TRACE_SENT; at++)
+    if (trace.kind[at] === TRACE_REASON && trace.because(at).rule.isTrial) return trace.machine[at] as MachineId;
+  return undefined;
 }
 
 /** A lower layer is shown when it changes its leader or turns down a client's request. */
@@ -138,17 +164,14 @@ function describeDecision({ rule, facts }: TracedReason, op: OpId, context: Even
   const caption = rule.caption ?? rule.template;
   const change = caption.includes('{change}') ? context.findChange() : undefined;
   if (change?.length === 0 && rule.isCaptionOnly) return undefined;
-  const allFacts: Record<string, RuleFact> = { ...facts, change: markItems(change ?? []) };
-  const template = (change?.length === 0 ? rule.template : caption).replace(/\{(\w+):item\}/g, (_, name: string) => {
-    allFacts[name] = markItems([String(facts[name])]);
-    return `{${name}}`;
-  });
-  const sentence = sentenceFrom((names) => formatExplanationRule({ ...rule, template }, allFacts, names, context.commandText));
+  const template = change?.length === 0 ? rule.template : caption.replace('{change}', '{change:item}');
+  const layer = context.lowerLayer === undefined ? {} : { opening: clause('in {layer}', { layer: context.lowerLayer }) };
   const usualRank = Math.max(RANK_BY_EFFECT[rule.effect], op === NO_OP ? RANKS.detail : RANKS.setback);
   return {
     rule,
+    op,
     rank: rule.prominence === undefined ? usualRank : RANK_BY_PROMINENCE[rule.prominence],
-    sentence: context.lowerLayer === undefined || typeof sentence[0] === 'string' ? sentence : [`in ${context.lowerLayer}, `, ...sentence],
+    sentence: { template, facts: change === undefined ? facts : { ...facts, change }, rule, ...layer },
     namesChange: change !== undefined && change.length > 0,
   };
 }
@@ -166,11 +189,9 @@ function describeQuorum(trace: Trace, row: number): EventDescription | undefined
   if (need < 2 || have.length !== need) return undefined;
   const self = trace.machine[row] as MachineId;
   const own = have.includes(self) ? ', counting its own' : '';
-  const others = have.filter((node) => node !== self);
-  return {
-    rank: RANKS.progress,
-    sentences: [[[self], ' received replies from ', others, `, which made the ${need} that it needed${own}`]],
-  };
+  const facts = { self, others: have.filter((node) => node !== self), need };
+  const sentence = clause(`{self:node} received replies from {others:nodes}, which made the {need} that it needed${own}`, facts);
+  return { rank: RANKS.progress, sentences: [sentence] };
 }
 
 const FAULT_PREDICATES: Readonly<Partial<Record<TracedFault['what'], string>>> = {
@@ -183,8 +204,9 @@ const FAULT_PREDICATES: Readonly<Partial<Record<TracedFault['what'], string>>> =
   resume: 'resumed',
 };
 
-function describeFault({ command, what, nodes, process }: TracedFault, { commandText, lastNode }: EventContext): Sentence {
+function describeFault({ command, what, nodes, process }: TracedFault, { lastNode }: EventContext): Sentence {
   const predicate = nodes.some((node) => node > lastNode && !isClient(node)) ? 'started' : FAULT_PREDICATES[what];
-  if (predicate === undefined || nodes.length === 0) return [`\`${commandText(command)}\` took effect`];
-  return [...(process === undefined ? [] : [`the ${process} process on `]), nodes, ` ${predicate}`];
+  if (predicate === undefined || nodes.length === 0) return clause('{command:quote} took effect', { command });
+  if (process === undefined) return clause(`{nodes:each} ${predicate}`, { nodes });
+  return clause(`the {process} {nodes?process|processes} on {nodes:each} ${predicate}`, { process, nodes });
 }

@@ -1,28 +1,31 @@
-import { type MachineId, NO_OP } from '../core/ids.ts';
+import { type MachineId, NO_OP, type OpId } from '../core/ids.ts';
 import { formatCount } from '../core/text.ts';
-import { formatDuration } from '../core/units.ts';
 import { assertDefined } from '../core/unreachable.ts';
 import { buildClusterOverview } from '../session/cluster-overview.ts';
 import type { TimelineEntry } from '../session/command.ts';
 import type { SessionState } from '../session/state.ts';
-import type { MessageLoss } from '../sim/trace.ts';
+import type { Milestone } from '../sim/process.ts';
 import type { ClusterOverview, Play, PlayStep } from '../view/view-model.ts';
-import { type TraceContext, TraceIndex } from '../why/index.ts';
-import { describeRequest, describeResult, describeUndelivered, describeUnmetWait } from './client-captions.ts';
-import { type Moment, RANKS } from './moment.ts';
+import { type Clause, clause, isSameClause, type TraceContext, TraceIndex } from '../why/index.ts';
+import { clipWords, describeRequest, describeResult, describeUndelivered } from './client-captions.ts';
+import { focusMoments } from './focus.ts';
+import { describeRetry, MessageCaptions } from './message-captions.ts';
+import type { Moment } from './moment.ts';
 import { describeChanges } from './picture-changes.ts';
 import type { Recorder } from './recorder.ts';
 import { selectMoments } from './select-moments.ts';
-import { formatCaption, MAX_CAPTION_LENGTH, packCaptions, type Sentence } from './sentence.ts';
+import { fitsCaption, formatCaption, packCaptions, type Sentence } from './sentence.ts';
 import { StepMessages } from './step-messages.ts';
+import { findTitle } from './title.ts';
 
 export { Recorder } from './recorder.ts';
 
 /** A longer run shows its beginning and its end, and one step in place of the rest. */
 const MAX_STEPS = 30;
 const KEPT_AT_END = 8;
-/** A quiet end of a command gets a step if it is at least this long. */
-const NOTICEABLE_US = 100_000;
+/** The sentences of a moment that do not fit in this many captions are left out. */
+const MAX_CAPTIONS_PER_MOMENT = 2;
+const QUICK_OPERATION_US = 100_000;
 
 /** A finished replay of one command. */
 export interface Replay {
@@ -31,123 +34,124 @@ export interface Replay {
   readonly recorder: Recorder;
   readonly state: SessionState;
   readonly texts: ReadonlyMap<number, string>;
+  /** An operation's command without its client. */
+  readonly operationText: (op: OpId) => string;
+  /** Set if the command only let time pass, and so needs a title. */
+  readonly milestones?: readonly Milestone[] | undefined;
+  /** The replay ends with these sentences. */
+  readonly conclusion: readonly Clause[];
 }
+
+interface DraftStep extends Omit<PlayStep, 'caption'> {
+  readonly sentences: readonly Sentence[];
+}
+
+const clausesByStep = new WeakMap<PlayStep, readonly Clause[]>();
+
+/** The clauses of a step's caption, so that a test can check their claims. */
+export const clausesOfStep = (step: PlayStep): readonly Clause[] => clausesByStep.get(step) ?? [];
 
 /** Returns undefined if nothing happened but routine background work. */
 export function buildPlay(replay: Replay): Play | undefined {
-  const { entry, context, recorder, state, texts } = replay;
+  const { entry, context, recorder, state, texts, milestones } = replay;
+  const { before } = recorder;
   const index = new TraceIndex(context.trace);
   const messages = new StepMessages(context, index, recorder);
-  const fits = (sentences: readonly Sentence[]): boolean => formatCaption(sentences, context.names).length <= MAX_CAPTION_LENGTH;
-  const moments = selectMoments(context.trace, demoteBackground(replay), { fits, losesRequest: messages.losesRequest });
-  const rows = messages.assign(moments);
-  const mentionedLosses = new Set<string>();
-  const steps = moments.flatMap((moment, i): readonly PlayStep[] => {
-    const shown = rows[i] ?? [];
-    const told = describeMoment(replay, index, moment);
-    // Skipped idle time hides some repetitions, so their number is not known.
-    const repeats: readonly Sentence[] = moment.times > 1 ? [[`this happened ${moment.times > 2 ? 'repeatedly' : 'again later'}`]] : [];
-    const hasRoom = (loss: Sentence): boolean => fits([...told, loss]);
-    const sentences = [...told, ...describeLosses(context, index, shown.filter(messages.isLost), mentionedLosses, hasRoom)];
-    if (sentences.length === 0) return [];
-    const captions = packCaptions(fits([...sentences, ...repeats]) ? [...sentences, ...repeats] : sentences, context.names);
-    const { atUs, cluster } = moment;
-    const arrows = shown.map((row) => messages.describe(row));
-    const withArrows = moment.result === undefined ? 0 : captions.length - 1;
-    return captions.map((caption, k) => ({ atUs, caption, messages: k === withArrows ? arrows : [], cluster }));
+  const fits = (sentences: readonly Sentence[]): boolean => fitsCaption(sentences, context);
+  const result = state.results.get(entry.n);
+  const withRetries = recorder.moments.map((moment, i, all) => ({
+    ...moment,
+    sentences: [...describeRetry(context, index, moment, all[i - 1]), ...moment.sentences],
+  }));
+  const focused = focusMoments(withRetries, {
+    op: recorder.moments.some(({ request }) => request === entry.n) ? entry.n : NO_OP,
+    isQuick: result !== undefined && result.tookUs < QUICK_OPERATION_US,
+    isRead: result?.kind === 'read',
+    operationText: (op) => clipWords(replay.operationText(op)),
+    fits,
   });
-  const all = close(replay, index, steps, buildClusterOverview(state, texts));
-  return all.length === 0
-    ? undefined
-    : { n: entry.n, command: context.commandText(entry.n), before: recorder.before, steps: summarise(all) };
+  const wordingOf = (sentences: readonly Sentence[]): string => formatCaption(sentences, context);
+  const moments = selectMoments(context.trace, focused, { fits, wordingOf, losesRequest: messages.losesRequest });
+  const after = buildClusterOverview(state, texts);
+  const drafts = summarise(close(replay, index, describeMoments(replay, index, moments, messages), after));
+  if (drafts.length === 0) return undefined;
+  const steps = drafts.map(({ sentences, ...draft }) => {
+    const step = { ...draft, caption: formatCaption(sentences, context) };
+    clausesByStep.set(step, sentences);
+    return step;
+  });
+  const title = milestones && findTitle({ milestones, moments, before, after }, context);
+  return { n: entry.n, command: context.commandText(entry.n), ...(title === undefined ? {} : { title }), before, steps };
 }
 
-/** Background work that coincides with a quick operation is shown only if it led to a change. */
-function demoteBackground({ entry, context, recorder, state }: Replay): readonly Moment[] {
-  if ((state.results.get(entry.n)?.tookUs ?? NOTICEABLE_US) >= NOTICEABLE_US) return recorder.moments;
-  const isBackground = ({ rank, rows }: Moment): boolean => rank === RANKS.decision && rows.every((row) => context.trace.op[row] === NO_OP);
-  return recorder.moments.map((moment) => (isBackground(moment) ? { ...moment, rank: RANKS.detail } : moment));
+function describeMoments(replay: Replay, index: TraceIndex, moments: readonly Moment[], messages: StepMessages): readonly DraftStep[] {
+  const { context } = replay;
+  const rows = messages.assign(moments);
+  const notes = new MessageCaptions(context, index);
+  return moments.flatMap((moment, i) => {
+    const { atUs, cluster, times } = moment;
+    const shown = rows[i] ?? [];
+    const told = [...describeMoment(replay, index, moment, moments[i - 1])];
+    told.push(...notes.describePaused(moment, shown));
+    told.push(...notes.describeLosses(shown, (loss) => fitsCaption([...told, loss], context)));
+    // Skipped idle time hides some repetitions, so their number is not known.
+    const repeats = clause(times > 2 ? 'this happened repeatedly' : 'this happened again later');
+    if (told.length > 0 && times > 1 && fitsCaption([...told, repeats], context)) told.push(repeats);
+    const all = packCaptions(told, context);
+    const isResult = moment.result !== undefined;
+    const captions = isResult ? all : all.slice(0, MAX_CAPTIONS_PER_MOMENT);
+    const arrows = shown.map((row) => messages.describe(row));
+    return captions.map((sentences, k) => ({ atUs, sentences, messages: k === (isResult ? all.length - 1 : 0) ? arrows : [], cluster }));
+  });
 }
 
-function describeMoment({ entry, context, state }: Replay, index: TraceIndex, moment: Moment): readonly Sentence[] {
+function describeMoment(
+  { entry, state, operationText }: Replay,
+  index: TraceIndex,
+  moment: Moment,
+  previous: Moment | undefined,
+): readonly Sentence[] {
   const { request, result, sentences, machines } = moment;
-  const opening = request === undefined ? sentences : [describeRequest(context, index, request), ...sentences];
+  const opening = request === undefined ? sentences : [describeRequest(index, request, clipWords(operationText(request))), ...sentences];
   const row = result === undefined ? undefined : state.results.get(result);
   if (row === undefined) return opening;
-  const unmet =
-    row.outcome === 'ok' || row.tookUs < NOTICEABLE_US ? [] : describeUnmetWait(context, index, row.n, 'had waited without success');
   const client = state.clients.get(row.client ?? '')?.machineId ?? (machines[0] as MachineId);
-  return [...unmet, ...opening, describeResult(client, row, row.n !== entry.n)];
+  // The last attempt often fails as the ones before it did.
+  const news = opening.filter((sentence) => !previous?.sentences.some((earlier) => isSameClause(earlier, sentence)));
+  return [...news, describeResult(client, row, row.n === entry.n ? undefined : clipWords(operationText(row.n)))];
 }
 
-/**
- * One sentence, about the first lost message and the others like it. `mentioned` holds the losses
- * that earlier steps have explained. Background messages to a node that is down go without saying.
- */
-function describeLosses(
-  { trace, commandText }: TraceContext,
-  index: TraceIndex,
-  lost: readonly number[],
-  mentioned: Set<string>,
-  hasRoom: (loss: Sentence) => boolean,
-): readonly Sentence[] {
-  const lossOf = (row: number): MessageLoss => trace.loss(-index.deliveryOf(row));
-  const keyOf = (row: number): string => `${trace.peer[row]} ${lossOf(row).command}`;
-  const isNews = (row: number): boolean =>
-    lossOf(row).why === 'cut' || lossOf(row).why === 'loss' || (trace.op[row] !== NO_OP && lossOf(row).command !== 0);
-  const first = lost.find((row) => isNews(row) && !mentioned.has(keyOf(row)));
-  if (first === undefined) return [];
-  const { command } = lossOf(first);
-  const alike = lost.filter((row) => trace.machine[row] === trace.machine[first] && lossOf(row).command === command);
-  const receivers = [...new Set(alike.map((row) => trace.peer[row] as MachineId))];
-  const [subject, verb] = receivers.length === 1 ? ['the message', 'was'] : ['the messages', 'were'];
-  const cause = command === 0 ? '' : ` because of \`${commandText(command)}\``;
-  const sentence = [`${subject} from `, [trace.machine[first] as MachineId], ' to ', receivers, ` ${verb} lost${cause}`];
-  if (!hasRoom(sentence)) return [];
-  for (const row of alike) mentioned.add(keyOf(row));
-  return [sentence];
-}
-
-/** Ends the list with the cluster as the command left it, in a step of its own if there is more to say. */
-function close(replay: Replay, index: TraceIndex, steps: readonly PlayStep[], cluster: ClusterOverview): readonly PlayStep[] {
-  const { context, recorder } = replay;
+/** Adds what is left to say. The last step has the cluster as the replay left it. */
+function close(replay: Replay, index: TraceIndex, steps: readonly DraftStep[], cluster: ClusterOverview): readonly DraftStep[] {
+  const { context, recorder, conclusion } = replay;
   const last = steps.at(-1);
   const { roles, data } = describeChanges(recorder.moments.at(-1)?.cluster ?? recorder.before, cluster);
-  const remainingUs = cluster.nowUs - (last?.atUs ?? recorder.before.nowUs);
-  const sentences = [...describeEnding(replay, index, cluster, remainingUs), ...roles, ...data];
-  if (sentences.length === 0) {
-    if (last === undefined) return [];
-    if (remainingUs < NOTICEABLE_US) return steps.with(-1, { ...last, atUs: cluster.nowUs, cluster });
-    sentences.push([`nothing else changed in the remaining ${formatDuration(remainingUs)}`]);
-  }
-  return [...steps, ...packCaptions(sentences, context.names).map((caption) => ({ atUs: cluster.nowUs, caption, messages: [], cluster }))];
+  const changes = packCaptions([...roles, ...data], context).slice(0, MAX_CAPTIONS_PER_MOMENT);
+  const ending = describeEnding(replay, index, cluster, cluster.nowUs - (last?.atUs ?? recorder.before.nowUs));
+  const captions = packCaptions([...changes.flat(), ...ending, ...conclusion], context);
+  if (captions.length === 0) return last === undefined ? [] : steps.with(-1, { ...last, cluster });
+  return [...steps, ...captions.map((sentences) => ({ atUs: cluster.nowUs, sentences, messages: [], cluster }))];
 }
 
-/** What was left unfinished or untold when the command ended. */
-function describeEnding(
-  { entry, context, recorder, state }: Replay,
-  index: TraceIndex,
-  cluster: ClusterOverview,
-  remainingUs: number,
-): readonly Sentence[] {
+/** What was left unfinished or untold when the replay ended. */
+function describeEnding(replay: Replay, index: TraceIndex, cluster: ClusterOverview, remainingUs: number): readonly Clause[] {
+  const { entry, recorder, state, conclusion } = replay;
   if (recorder.omitted > 0) {
-    const events = formatCount(recorder.omitted, 'more event');
-    return [[`${events} followed in the remaining ${formatDuration(remainingUs)}, too many to show`], ['play a shorter wait to see them']];
+    const facts = { events: formatCount(recorder.omitted, 'more event'), remainingUs };
+    return [clause('{events} followed in the remaining {remainingUs:time}, too many to show. Play a shorter wait to see them', facts)];
   }
   const open = state.open.get(entry.n);
-  const undelivered = describeUndelivered(context, index, entry.n, cluster);
-  if (open === undefined) return undelivered;
   return [
-    [[state.client(open.client).machineId], ' kept waiting for a result'],
-    ...describeUnmetWait(context, index, entry.n, 'was still waiting'),
-    ...undelivered,
+    ...(open === undefined ? [] : [clause('{client:node} kept waiting for a result', { client: state.client(open.client).machineId })]),
+    ...(conclusion.length > 0 ? [] : describeUndelivered(index, entry.n, cluster)),
   ];
 }
 
-function summarise(steps: readonly PlayStep[]): readonly PlayStep[] {
+function summarise(steps: readonly DraftStep[]): readonly DraftStep[] {
   if (steps.length <= MAX_STEPS) return steps;
   const [head, tail] = [steps.slice(0, MAX_STEPS - KEPT_AT_END - 1), steps.slice(-KEPT_AT_END)];
   const { atUs, cluster } = assertDefined(steps.at(-KEPT_AT_END - 1), 'the middle is not empty');
-  const skipped = `${steps.length - head.length - tail.length} steps in the next ${formatDuration(atUs - (head.at(-1)?.atUs ?? 0))}`;
-  return [...head, { atUs, caption: `The ${skipped} are left out. Play a shorter wait to see them.`, messages: [], cluster }, ...tail];
+  const facts = { count: steps.length - head.length - tail.length, us: atUs - (head.at(-1)?.atUs ?? 0) };
+  const gap = clause('the {count} steps in the next {us:time} are left out. Play a shorter wait to see them', facts);
+  return [...head, { atUs, sentences: [gap], messages: [], cluster }, ...tail];
 }

@@ -1,4 +1,5 @@
 import type { MachineId, OpId } from '../core/ids.ts';
+import type { ExplanationRule } from '../sim/explanation-rules.ts';
 import type { ClusterOverview } from '../view/view-model.ts';
 import type { Sentence } from './sentence.ts';
 
@@ -20,10 +21,32 @@ export interface Moment {
   readonly rank: number;
   /** Empty if the moment is a result, or only lost a message. Those are worded later. */
   readonly sentences: readonly Sentence[];
+  /** The client operation that the event served, or `NO_OP`. */
+  readonly op: OpId;
+  readonly isFault: boolean;
   /** Set if a client sent a request, or received a result. */
   readonly request?: OpId;
   readonly result?: OpId;
+  /** Set if the event answered a trial, such as a pre-vote, of this node. */
+  readonly answersTrialOf?: MachineId | undefined;
+  /** The number of values that the node gained or lost. */
+  readonly changes: number;
   readonly cluster: ClusterOverview;
   /** How often it happened, counting retries. */
   times: number;
 }
+
+export const isAboutClient = ({ request, result }: Moment): boolean => request !== undefined || result !== undefined;
+
+export const hasEffect = ({ sentences }: Moment, ...effects: readonly ExplanationRule['effect'][]): boolean =>
+  sentences.some(({ rule }) => rule !== undefined && effects.includes(rule.effect));
+
+/** One moment in place of two, at the time of the second. */
+export const combine = (first: Moment, second: Moment, sentences: readonly Sentence[]): Moment => ({
+  ...second,
+  sentences,
+  rows: [...first.rows, ...second.rows],
+  machines: [...first.machines, ...second.machines],
+  rank: Math.max(first.rank, second.rank),
+  times: Math.min(first.times, second.times),
+});

@@ -2,6 +2,7 @@ import type { MachineId } from '../core/ids.ts';
 import { formatStoredValue } from '../view/cluster/node-state.ts';
 import { displayValue } from '../view/operation-result.ts';
 import type { ClusterOverview, NodeOverview, Pod } from '../view/view-model.ts';
+import { clause } from '../why/index.ts';
 import type { Sentence } from './sentence.ts';
 
 const MAX_VALUE_WIDTH = 40;
@@ -34,15 +35,14 @@ export function describeChanges(before: ClusterOverview, after: ClusterOverview,
     const old = before.nodes[machine];
     if (old === undefined || old === node) continue;
     if (old.condition !== node.condition) {
-      roles.push([
-        [machine],
-        node.condition === 'up'
-          ? ` ${old.condition === 'paused' ? 'resumed' : 'restarted'}`
-          : ` was ${node.condition === 'crashed' ? 'down' : node.condition}`,
-      ]);
+      const predicate = node.condition !== 'up' ? '{node?was|were} {condition}' : old.condition === 'paused' ? 'resumed' : 'restarted';
+      roles.push(clause(`{node:each} ${predicate}`, { node: machine, condition: node.condition === 'crashed' ? 'down' : node.condition }));
       continue;
     }
-    if (old.role !== node.role) roles.push([[machine], ` changed its role from "${old.role}" to "${node.role}"`]);
+    if (old.role !== node.role)
+      roles.push(
+        clause('{node:each} changed {node?its|their} role from "{old}" to "{role}"', { node: machine, old: old.role, role: node.role }),
+      );
     if (node.pods !== undefined) data.push(...describePods(machine, old.pods, node.pods));
     else if (cause !== 'fault') data.push(...describeData(machine, old, node, cause === 'rollback'));
   }
@@ -54,14 +54,16 @@ function describePods(machine: MachineId, before: readonly Pod[] = [], after: re
   const names = new Set(after.map(({ name }) => name));
   const changedTo = (wanted: Pod['status']): readonly string[] =>
     after.flatMap(({ name, status }) => (status === wanted && oldStatuses.get(name) !== status ? [name] : []));
-  const sentences: readonly Sentence[] = [
-    [[machine], ' started pod(s) ', changedTo('starting')],
-    ['pod(s) ', changedTo('running'), ' became ready'],
-    [[machine], ' began to shut down pod(s) ', changedTo('terminating')],
-    ['pod(s) ', [...oldStatuses.keys()].filter((name) => !names.has(name)), ' stopped'],
-  ];
-  return sentences.filter((sentence) => sentence.every(({ length }) => length > 0));
+  return describeItems(machine, [
+    ['{node:each} started {items?pod|pods} {items:item}', changedTo('starting')],
+    ['{items?pod|pods} {items:item} became ready', changedTo('running')],
+    ['{node:each} began to shut down {items?pod|pods} {items:item}', changedTo('terminating')],
+    ['{items?pod|pods} {items:item} stopped', [...oldStatuses.keys()].filter((name) => !names.has(name))],
+  ]);
 }
+
+const describeItems = (node: MachineId, templates: readonly (readonly [string, readonly string[]])[]): readonly Sentence[] =>
+  templates.flatMap(([template, items]) => (items.length === 0 ? [] : [clause(template, { node, items })]));
 
 type Entries = NodeOverview['values'];
 
@@ -91,14 +93,14 @@ function describeData(machine: MachineId, old: NodeOverview, node: NodeOverview,
   const removed = old.values.flatMap(({ key }) => (keys.has(key) ? [] : [displayValue(key)]));
   const discarded = added.length > 0 ? [] : addedEntries([...(node.unread ?? []), ...node.values], old.unread);
   const [held, released] = [addedEntries(old.hints, node.hints), addedEntries(node.hints, old.hints)];
-  const predicates: readonly (readonly [string, readonly string[], string?])[] = [
-    [isRollback ? ' was left with ' : node.part === 'desired' ? ' stored the desired state ' : ' stored ', stored.map(textOf)],
-    [' made ', addedEntries(stored, added).map(textOf), ' visible to reads'],
-    [isRollback ? ' no longer had ' : ' removed ', removed],
-    [' wrote ', addedEntries(old.unread, node.unread).map(textOf), ' to disk, not yet visible to reads'],
-    [' no longer had ', discarded.map(textOf)],
-    [' stored a hint with ', held.map(textOf)],
-    [' deleted the hint with ', held.length > 0 ? [] : released.map(textOf)],
-  ];
-  return predicates.flatMap(([verb, items, rest = '']) => (items.length === 0 ? [] : [[[machine], verb, items, rest]]));
+  const storedVerb = isRollback ? '{node?was|were} left with' : node.part === 'desired' ? 'stored the desired state' : 'stored';
+  return describeItems(machine, [
+    [`{node:each} ${storedVerb} {items:item}`, stored.map(textOf)],
+    ['{node:each} made {items:item} visible to reads', addedEntries(stored, added).map(textOf)],
+    [isRollback ? '{node:each} no longer had {items:item}' : '{node:each} removed {items:item}', removed],
+    ['{node:each} wrote {items:item} to disk, not yet visible to reads', addedEntries(old.unread, node.unread).map(textOf)],
+    ['{node:each} no longer had {items:item}', discarded.map(textOf)],
+    ['{node:each} stored a hint with {items:item}', held.map(textOf)],
+    ['{node:each} deleted the hint with {items:item}', held.length > 0 ? [] : released.map(textOf)],
+  ]);
 }

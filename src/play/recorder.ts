@@ -1,11 +1,12 @@
-import type { MachineId } from '../core/ids.ts';
+import { type MachineId, NO_OP, type OpId } from '../core/ids.ts';
 import { buildClusterOverview, nodeOverview } from '../session/cluster-overview.ts';
 import { findStaleValues } from '../session/stale-values.ts';
 import type { SessionState } from '../session/state.ts';
 import type { ProcessSpec } from '../sim/program.ts';
 import { TRACE_FAULT, TRACE_HEARTBEAT, TRACE_LOST, TRACE_TIMER, type Trace } from '../sim/trace.ts';
 import { type ClusterOverview, isDown, type NodeOverview } from '../view/view-model.ts';
-import { describeEvent, type EventDescription, isRoutine } from './describe-event.ts';
+import { clause } from '../why/index.ts';
+import { describeEvent, type EventDescription, findTrialAnswered, isRoutine, listWaits } from './describe-event.ts';
 import { type Moment, RANKS, SIMULTANEOUS_US } from './moment.ts';
 import { describeChanges, listStoredData, pictureOf } from './picture-changes.ts';
 import { retryKeyOf } from './sentence.ts';
@@ -45,8 +46,7 @@ export class Recorder {
   private readonly retried = new Map<string, Moment>();
   /** How often each kind of event has occurred since the picture last changed. */
   private readonly routine = new Map<string, number>();
-  private readonly describedWaits = new Set<string>();
-  private readonly commandText = (n: number): string => this.texts.get(n) ?? '';
+  private readonly describedWaits: Set<string>;
 
   constructor(state: SessionState, trace: Trace, texts: ReadonlyMap<number, string>) {
     this.state = state;
@@ -56,6 +56,7 @@ export class Recorder {
     this.before = buildClusterOverview(state, texts);
     this.cluster = this.before;
     this.pictures = this.before.nodes.map(pictureOf);
+    this.describedWaits = new Set(listWaits(trace));
     this.lastRow = trace.length;
     this.firstRow = trace.length + 1;
   }
@@ -64,24 +65,30 @@ export class Recorder {
   observe(process?: string): void {
     const { trace } = this;
     const row = this.lastRow + 1;
-    if (row > trace.length) return;
+    if (row > trace.length) {
+      if (process !== undefined) this.observeResumption();
+      return;
+    }
     this.lastRow = trace.length;
     this.inspected = undefined;
     const spec = this.specs.get(process);
     const lowerLayer = spec?.isLowerLayer ? process : undefined;
     if (lowerLayer !== undefined) this.lowerLayerRows.add(row);
     const machine = trace.machine[row] as MachineId;
-    const event = isRoutine(trace, row)
+    const described = isRoutine(trace, row)
       ? undefined
       : describeEvent(trace, row, {
-          commandText: this.commandText,
           lowerLayer,
           isOverdue: this.isOverdue(row),
           findChange: () => this.findChange(machine),
           describedWaits: this.describedWaits,
           lastNode: this.before.nodes.length - 1,
         });
-    const key = event === undefined || event.rank === RANKS.essential ? undefined : `${machine} ${retryKeyOf(event.sentences)}`;
+    const event = this.withDiskWait(described, row, process);
+    const isUnique = event === undefined || event.rank === RANKS.essential;
+    const key = isUnique
+      ? undefined
+      : `${machine} ${event.op ?? trace.op[row]} ${findTrialAnswered(trace, row)} ${retryKeyOf(event.sentences)}`;
     const isNews = event !== undefined && (key === undefined || !this.retried.has(key));
     const isChanged = !spec?.leavesPictureUnchanged && (isNews || this.isWorthInspecting(row, process)) && this.hasChanged(machine);
     if (event === undefined && !isChanged) return;
@@ -92,6 +99,47 @@ export class Recorder {
     const original = key === undefined ? undefined : this.retried.get(key);
     if (original === undefined) this.add(row, machine, event, key);
     else if ((trace.atUs[row] as number) - original.atUs >= SIMULTANEOUS_US) original.times++;
+  }
+
+  /** A pause that ends by itself leaves no row in the trace. */
+  private observeResumption(): void {
+    const { machines, nowUs } = this.state.world;
+    const node = this.cluster.nodes.findIndex(({ condition }, i) => condition === 'paused' && machines[i]?.paused === false);
+    if (node < 0) return;
+    const previous = this.cluster;
+    this.inspected = undefined;
+    this.refresh(node, true, nowUs);
+    const { cluster } = this;
+    const sentences = describeChanges(previous, cluster).roles;
+    this.retried.clear();
+    this.moments.push({
+      rows: [],
+      machines: [node],
+      atUs: nowUs,
+      rank: RANKS.essential,
+      sentences,
+      op: NO_OP,
+      isFault: true,
+      changes: 0,
+      cluster,
+      times: 1,
+    });
+  }
+
+  /** Adds a sentence the first time that a node has to wait for its slow disk. */
+  private withDiskWait(event: EventDescription | undefined, row: number, process: string | undefined): EventDescription | undefined {
+    const { world } = this.state;
+    const node = world.machines[this.trace.machine[row] as number];
+    if (node === undefined || node.slowDiskUs < SIMULTANEOUS_US) return event;
+    const flushDoneUs = node.processes.find(({ kind }) => kind.spec.name === process)?.flushDoneUs ?? 0;
+    const wait = `disk ${node.self} ${node.slowDiskBy}`;
+    if (flushDoneUs - world.nowUs < node.slowDiskUs || this.describedWaits.has(wait)) return event;
+    this.describedWaits.add(wait);
+    const sentence = clause('{node:each} had to wait for {node?its disk|their disks} because of {fault:quote}', {
+      node: node.self,
+      fault: node.slowDiskBy,
+    });
+    return { ...event, rank: Math.max(event?.rank ?? 0, RANKS.decision), diskWait: sentence, sentences: event?.sentences ?? [] };
   }
 
   /**
@@ -135,7 +183,7 @@ export class Recorder {
   private add(row: number, machine: MachineId, event: EventDescription | undefined, key: string | undefined): void {
     const previous = this.cluster;
     const isFault = this.trace.kind[row] === TRACE_FAULT;
-    this.refresh(machine, isFault);
+    this.refresh(machine, isFault, this.trace.atUs[this.lastRow] as number);
     const cause = isFault ? 'fault' : event?.effect === 'dropped' ? 'rollback' : undefined;
     const { roles, data } = describeChanges(previous, this.cluster, cause);
     const stated = event?.sentences ?? [];
@@ -143,7 +191,8 @@ export class Recorder {
     const explained = stated.length === 0 ? roles : stated;
     const unnamed = event?.namesChange ? [] : data;
     // A node stores a write before it waits or replies.
-    const sentences = event?.effect === 'waited' || event?.effect === 'answered' ? [...unnamed, ...explained] : [...explained, ...unnamed];
+    const told = event?.effect === 'waited' || event?.effect === 'answered' ? [...unnamed, ...explained] : [...explained, ...unnamed];
+    const sentences = [...told, ...(event?.diskWait === undefined ? [] : [event.diskWait])];
     const rank = roles.length + data.length > 0 ? RANKS.essential : event?.rank;
     if (rank === undefined) return;
     const moment: Moment = {
@@ -153,6 +202,10 @@ export class Recorder {
       atUs: this.cluster.nowUs,
       rank,
       sentences,
+      op: event?.result ?? event?.op ?? (isFault ? NO_OP : (this.trace.op[row] as OpId)),
+      isFault,
+      answersTrialOf: rank < RANKS.essential ? findTrialAnswered(this.trace, row) : undefined,
+      changes: new Set(data.flatMap(({ facts }) => facts['items'] as readonly string[])).size,
       cluster: this.cluster,
       times: 1,
     };
@@ -162,7 +215,7 @@ export class Recorder {
     else this.omitted++;
   }
 
-  private refresh(machine: MachineId, isFault: boolean): void {
+  private refresh(machine: MachineId, isFault: boolean, nowUs: number): void {
     const { state, cluster, pictures } = this;
     const isComplete = isFault || state.nodes.length !== pictures.length;
     const isSmall = state.nodes.length <= MAX_NODES_TO_REFRESH;
@@ -173,7 +226,6 @@ export class Recorder {
       const mayDiffer = old === undefined || isComplete || (isSmall && !(isDown(old) && state.world.machines[i]?.up === false));
       return mayDiffer ? nodeOverview(state, name, i) : old;
     });
-    const nowUs = this.trace.atUs[this.lastRow] as number;
     this.cluster =
       isComplete || isSmall
         ? { ...buildClusterOverview(state, this.texts, nodes), nowUs }

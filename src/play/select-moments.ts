@@ -1,6 +1,6 @@
 import type { Trace } from '../sim/trace.ts';
-import { type Moment, RANKS, SIMULTANEOUS_US } from './moment.ts';
-import { mergeSentences, type Sentence } from './sentence.ts';
+import { combine, isAboutClient, type Moment, RANKS, SIMULTANEOUS_US } from './moment.ts';
+import { asRepetition, isRepetition, mergeableNodesIn, mergeCaptions, type Sentence } from './sentence.ts';
 
 /** With the closing step, this makes twelve. Essential moments may exceed it. */
 const TARGET_MOMENTS = 11;
@@ -14,6 +14,7 @@ const CAUSE_BONUS = 1.5;
 interface MomentTests {
   /** Whether one caption has room for the sentences. */
   readonly fits: (sentences: readonly Sentence[]) => boolean;
+  readonly wordingOf: (sentences: readonly Sentence[]) => string;
   /** Whether the moment sent a message for a client that was lost. The first to do so stays a step. */
   readonly losesRequest: (moment: Moment) => boolean;
 }
@@ -22,11 +23,12 @@ interface MomentTests {
  * Chooses the moments that tell the story: what changed, and the decisions that led to it. While
  * there are too many, it shortens the list in ways that lose more and more.
  */
-export function selectMoments(trace: Trace, moments: readonly Moment[], { fits, losesRequest }: MomentTests): readonly Moment[] {
+export function selectMoments(trace: Trace, moments: readonly Moment[], { fits, wordingOf, losesRequest }: MomentTests): readonly Moment[] {
   const firstLoss = moments.find(losesRequest)?.rows[0];
   const isFirstLoss = ({ rows }: Moment): boolean => rows.some((row) => row === firstLoss);
   const canJoin = (first: Moment, second: Moment): boolean =>
     first.times === second.times &&
+    first.isFault === second.isFault &&
     ![first, second].some((moment) => isAboutClient(moment) || isFirstLoss(moment)) &&
     fits([...first.sentences, ...second.sentences]);
   const causes = findCauses(
@@ -50,7 +52,7 @@ export function selectMoments(trace: Trace, moments: readonly Moment[], { fits, 
     (list) => dropLightest(list, () => true),
   ];
   // A vote that came too late to count is still told along with the votes that did.
-  const relevant = mergeSimilar(trace, foldRepeats(moments), SIMULTANEOUS_US).filter(
+  const relevant = mergeSimilar(trace, foldRepeats(moments, wordingOf), SIMULTANEOUS_US).filter(
     (moment) => moment.rank > RANKS.detail || isCause(moment),
   );
   let selected: readonly Moment[] = mergeSimilar(trace, relevant, SIMULTANEOUS_US);
@@ -59,7 +61,7 @@ export function selectMoments(trace: Trace, moments: readonly Moment[], { fits, 
     if (shorter.length < selected.length) i = -1;
     selected = shorter;
   }
-  return selected;
+  return mergeSimilar(trace, selected, SIMULTANEOUS_US);
 }
 
 /** Makes one step of the neighbours that are closest in time, if one caption has room for both. */
@@ -78,15 +80,6 @@ function joinClosest(moments: readonly Moment[], withinUs: number, canJoin: (fir
   return moments.flatMap((moment) => replacements.get(moment) ?? [moment]);
 }
 
-const combine = (first: Moment, second: Moment, sentences: readonly Sentence[]): Moment => ({
-  ...second,
-  sentences,
-  rows: [...first.rows, ...second.rows],
-  machines: [...first.machines, ...second.machines],
-  rank: Math.max(first.rank, second.rank),
-  times: Math.min(first.times, second.times),
-});
-
 /** The given rows, and all that led to them from row `first` on. */
 function findCauses(trace: Trace, rows: readonly number[], first: number = 1): ReadonlySet<number> {
   const causes = new Set<number>();
@@ -95,11 +88,11 @@ function findCauses(trace: Trace, rows: readonly number[], first: number = 1): R
 }
 
 /** Keeps only the first of several decisions with the same wording. */
-function foldRepeats(moments: readonly Moment[]): readonly Moment[] {
+function foldRepeats(moments: readonly Moment[], wordingOf: MomentTests['wordingOf']): readonly Moment[] {
   const firsts = new Map<string, Moment>();
   return moments.flatMap((moment) => {
-    if (moment.rank === RANKS.essential) return [moment];
-    const key = JSON.stringify(moment.sentences.length === 0 ? moment.machines : moment.sentences);
+    if (moment.rank === RANKS.essential || isAboutClient(moment)) return [moment];
+    const key = moment.sentences.length === 0 ? String(moment.machines) : wordingOf(moment.sentences);
     const first = firsts.get(key);
     if (first !== undefined) {
       first.times += moment.times - (moment.atUs - first.atUs < SIMULTANEOUS_US ? 1 : 0);
@@ -121,7 +114,9 @@ function mergeSimilar(trace: Trace, moments: readonly Moment[], windowUs: number
       if (isAboutClient(earlier) || isAboutClient(moment)) break;
       const isNear = moment.atUs - earlier.atUs <= windowUs;
       if (!isNear && i < result.length - 1) break;
-      const sentences = mergeSentences(earlier.sentences, moment.sentences, isNear);
+      const isNext = i === result.length - 1;
+      const mergesItems = isNear || (isNext && moment.atUs - earlier.atUs <= SOON_AFTER_US);
+      const sentences = mergeCaptions(earlier.sentences, moment.sentences, mergesItems) ?? (isNext ? repeat(earlier, moment) : undefined);
       if (sentences === undefined || !canPostpone(trace, earlier, result.slice(i + 1))) continue;
       result.splice(i, 1);
       merged = combine(earlier, moment, sentences);
@@ -132,7 +127,14 @@ function mergeSimilar(trace: Trace, moments: readonly Moment[], windowUs: number
   return result;
 }
 
-const isAboutClient = ({ request, result }: Moment): boolean => request !== undefined || result !== undefined;
+/** Joins neighbours of the same wording. If only the subject differs, the second becomes "c did the same". */
+function repeat(first: Moment, second: Moment): readonly Sentence[] | undefined {
+  const [[original, ...rest], [next, ...more]] = [first.sentences, second.sentences];
+  if (original === undefined || next?.template !== original.template || more.length > 0 || !rest.every(isRepetition)) return undefined;
+  const repetition = asRepetition(original, next);
+  if (repetition !== undefined) return [...first.sentences, repetition];
+  return rest.length === 0 && second.atUs - first.atUs <= SIMULTANEOUS_US ? [original, next] : undefined;
+}
 
 function canPostpone(trace: Trace, moment: Moment, past: readonly Moment[]): boolean {
   if (past.length === 0) return true;
@@ -141,7 +143,6 @@ function canPostpone(trace: Trace, moment: Moment, past: readonly Moment[]): boo
     past.flatMap(({ rows }) => rows),
     Math.min(...moment.rows),
   );
-  return (
-    !moment.rows.some((row) => causes.has(row)) && !past.some(({ machines }) => machines.some((node) => moment.machines.includes(node)))
-  );
+  const subjects = [...moment.machines, ...moment.sentences.flatMap(mergeableNodesIn)];
+  return !moment.rows.some((row) => causes.has(row)) && !past.some(({ machines }) => machines.some((node) => subjects.includes(node)));
 }

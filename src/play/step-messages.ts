@@ -1,7 +1,7 @@
 import { type MachineId, NO_OP } from '../core/ids.ts';
 import { TRACE_HEARTBEAT, TRACE_LOST, TRACE_TIMER } from '../sim/trace.ts';
 import type { PlayMessage } from '../view/view-model.ts';
-import type { TraceContext, TraceIndex } from '../why/index.ts';
+import { individualNodesIn, nodesIn, type TraceContext, type TraceIndex } from '../why/index.ts';
 import type { Moment } from './moment.ts';
 import type { Recorder } from './recorder.ts';
 
@@ -12,6 +12,19 @@ const MAX_MESSAGES = 12;
 const MAX_SCANNED_ROWS = 400;
 /** Messages of one broadcast that arrive this soon after the step are drawn with it. */
 const BROADCAST_SPREAD_US = 2000;
+
+/** Decisions with these effects are about sending something, even if they name no receiver. */
+const SENDING_EFFECTS: readonly unknown[] = ['waited', 'stored', 'detected', 'noted', 'repaired', 'refused'];
+
+function tellsOfSending({ sentences }: Moment, to: MachineId): boolean {
+  return sentences.some((sentence) => {
+    const { rule, facts } = sentence;
+    // A winner's voters, and the source of stored data, are named for what they had sent.
+    if (rule?.effect === 'elected') return individualNodesIn(sentence).includes(to);
+    if (rule?.effect === 'stored' && (facts['source'] ?? facts['from']) === to) return false;
+    return nodesIn(sentence).includes(to) || SENDING_EFFECTS.includes(rule?.effect);
+  });
+}
 
 /** Chooses the messages of each step. A message is a row of the trace, and is shown only once. */
 export class StepMessages {
@@ -28,11 +41,20 @@ export class StepMessages {
     this.firstRow = firstRow;
   }
 
+  /** A message goes with the caption that tells of sending it, or else with the first that it led to. */
   assign(moments: readonly Moment[]): readonly (readonly number[])[] {
-    const incoming = moments.map((moment) => this.claim(this.leadingTo(moment)));
+    const results = new Set(
+      moments.flatMap(({ result, rows }) => (result === undefined ? [] : rows.map((row) => this.context.trace.cause[row]))),
+    );
+    const told = moments.map((moment) => [
+      ...this.claim(this.leadingTo(moment)),
+      ...this.claim(
+        this.sentBy(moment).filter((row) => !results.has(row) && tellsOfSending(moment, this.context.trace.peer[row] as MachineId)),
+      ),
+    ]);
     // No later step shows a message that had no effect, so it stays with its sender.
     return moments.map((moment, i) =>
-      [...(incoming[i] ?? []), ...this.claim(this.sentBy(moment).filter((message) => this.isLost(message)))]
+      [...(told[i] ?? []), ...this.claim(this.sentBy(moment).filter((message) => this.isLost(message)))]
         .slice(0, MAX_MESSAGES)
         .sort((a, b) => a - b),
     );

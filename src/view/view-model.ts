@@ -83,9 +83,11 @@ export interface Play {
   /** The command's number and text. */
   readonly n: number;
   readonly command: string;
+  /** Names the main event of a command that only let time pass. */
+  readonly title?: string;
   /** The cluster before the first step. */
   readonly before: ClusterOverview;
-  /** At least one step. The last one has the cluster as the command left it. */
+  /** At least one step. The last one has the cluster as the command, or its operation, left it. */
   readonly steps: readonly PlayStep[];
 }
 
@@ -93,7 +95,7 @@ export interface PlayStep {
   readonly atUs: number;
   /** Full sentences in plain text. Backticks enclose commands. */
   readonly caption: string;
-  /** The messages that led to the step, in the order in which they were sent. */
+  /** The messages that the caption tells of, or that led to the step, in the order in which they were sent. */
   readonly messages: readonly PlayMessage[];
   readonly cluster: ClusterOverview;
 }

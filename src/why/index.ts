@@ -5,11 +5,21 @@ export { explainCommand } from './explain-command.ts';
 export { explainOperation } from './explain-operation.ts';
 export type { BlamedFault } from './explanation-builder.ts';
 export type { Claim } from './text/claim.ts';
-export { type Clause, type ClauseFacts, clause, condenseClauses, isSameClause, mergeClauses, nodesIn } from './text/clause.ts';
+export {
+  type Clause,
+  type ClauseFacts,
+  clause,
+  condenseClauses,
+  individualNodesIn,
+  isSameClause,
+  mergeClauses,
+  nodesIn,
+} from './text/clause.ts';
 export { describeSimulationStep } from './text/event-descriptions.ts';
 export { fillTemplate, formatExplanationRule } from './text/explanation-templates.ts';
 export { formatNameList } from './text/format.ts';
 export { formatClauseAsText, formatParagraph, type Naming } from './text/format-clause.ts';
+export { placeholdersOf } from './text/template.ts';
 export { TraceIndex } from './trace/trace-index.ts';
 export type {
   ActiveFault,

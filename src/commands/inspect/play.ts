@@ -1,13 +1,17 @@
 import { isProblem, Problem } from '../../core/problem.ts';
 import { assertDefined } from '../../core/unreachable.ts';
 import { ArgumentReader } from '../../lang/argument-reader.ts';
+import { formatStatement } from '../../lang/format.ts';
 import { buildPlay, Recorder } from '../../play/index.ts';
 import type { Command, CommandContext, CommandResult, TimelineEntry, TraceOptions } from '../../session/command.ts';
+import type { SessionState } from '../../session/state.ts';
+import { replayCommand } from '../../session/timeline.ts';
 import { playBlock } from '../../view/play/captions.ts';
 import type { Play } from '../../view/view-model.ts';
 import { rejectExtraArguments } from '../arguments.ts';
+import { lastMilestones } from '../time/milestones.ts';
 import { countEvents, MAX_TRACED_EVENTS } from './diagram.ts';
-import { traceSession } from './trace-context.ts';
+import { buildTraceContext, traceSession } from './trace-context.ts';
 
 /** Earlier commands are traced only for the messages that they left in flight. */
 const MAX_EARLIER_EVENTS = 50_000;
@@ -57,15 +61,48 @@ function* playEntry(context: CommandContext, entry: TimelineEntry): Generator<vo
   const beforeLast: TraceOptions['beforeLast'] = (state, trace) => {
     const recorder = new Recorder(state, trace, texts);
     trace.observer = (process) => recorder.observe(process);
+    lastMilestones.delete(trace);
     started = recorder;
   };
-  const { traceContext, state } = yield* traceSession(context, {
+  const { traceContext: traced, state } = yield* traceSession(context, {
     traceInFull: [entry],
     last: entry,
     maxEvents: MAX_EARLIER_EVENTS,
     beforeLast,
   });
   const recorder = assertDefined(started, 'the last command is always replayed');
+  const milestones = lastMilestones.get(traced.trace);
   recorder.observe();
-  return buildPlay({ entry, context: traceContext, recorder, state, texts });
+  const path = context.session.path();
+  yield* followOperation(context, state, entry, path.slice(path.indexOf(entry) + 1));
+  recorder.observe();
+  // Later commands may have added clients and nodes.
+  const traceContext = { ...traced, ...buildTraceContext(context.session, state, traced.trace, traced.initialFaults) };
+  const operationText = (op: number): string => {
+    const statement = path.find(({ n }) => n === op)?.statement;
+    if (statement?.client === undefined) return texts.get(op) ?? '';
+    const { client: _, ...rest } = statement;
+    return formatStatement({ ...rest, background: false });
+  };
+  return buildPlay({ entry, context: traceContext, recorder, state, texts, operationText, milestones, conclusion: [] });
+}
+
+/** Replays the later commands for as long as the entry's operation is open, within the limit on events. */
+function* followOperation(
+  context: CommandContext,
+  state: SessionState,
+  { n }: TimelineEntry,
+  later: readonly TimelineEntry[],
+): Generator<void, void> {
+  const result = context.state.results.get(n);
+  const endUs = result === undefined ? Number.POSITIVE_INFINITY : result.atUs + result.tookUs;
+  const maxEvents = state.world.events + MAX_TRACED_EVENTS;
+  for (const next of later) {
+    if (!state.open.has(n) || (next.endUs < endUs && next.events > maxEvents)) return;
+    const untilUs = Math.min(endUs, next.untilUs ?? Number.POSITIVE_INFINITY);
+    for (const _ of replayCommand(context.session, state, next.endUs > untilUs ? { ...next, untilUs } : next, context)) {
+      if (state.world.events > maxEvents) return;
+      yield;
+    }
+  }
 }

@@ -3,11 +3,15 @@ import { formatDuration } from '../../core/units.ts';
 import { substituteNodeNames } from '../../session/cluster-overview.ts';
 import type { CommandContext, CommandResult } from '../../session/command.ts';
 import type { Milestone } from '../../sim/process.ts';
+import type { Trace } from '../../sim/trace.ts';
 import { textBlock } from '../../view/block.ts';
 import { milestoneBlocks } from '../../view/operation-result.ts';
 
 /** With more milestones than this, only the first few and the last are listed. */
 const MAX_LINES = 6;
+
+/** The milestones of the last wait in each traced replay, which `play` takes its title from. */
+export const lastMilestones = new WeakMap<Trace, readonly Milestone[]>();
 
 /**
  * Runs a command that lets time pass, and reports the elections, failovers and evictions that
@@ -25,6 +29,7 @@ export function* reportMilestones(context: CommandContext, waiting: Generator<vo
   } finally {
     world.listen(undefined);
   }
+  if (world.trace !== undefined) lastMilestones.set(world.trace, all);
   if (all.length === 0) return { blocks: [textBlock([lastLine])] };
   const describe = ({ atUs, text }: Milestone): string => `after ${formatDuration(atUs - startUs)}: ${substituteNodeNames(state, text)}`;
   const listed = MAX_LINES - 2;

@@ -14,12 +14,15 @@ export const findPlay = (blocks: readonly Block[]): Play | undefined =>
 /** Times count from the start of the command, because its steps may be microseconds apart. */
 export const formatStepTime = ({ before }: Play, atUs: number): string => `+${formatDuration(Math.max(0, atUs - before.nowUs))}`;
 
+/** The text that follows a play's command in a heading. */
+export const formatTitle = ({ title }: Play): string => (title === undefined ? '' : `: ${title}`);
+
 export function drawCaptions(play: Play, width: number): readonly Line[] {
   const { steps } = play;
   const times = steps.map(({ atUs }) => formatStepTime(play, atUs));
   const [numberWidth, timeWidth] = [String(steps.length).length, Math.max(...times.map(({ length }) => length))];
   return [
-    ...wrapLine([styled(play.command, 'command'), styled(` (command ${play.n})`, 'dim')], width, 0),
+    ...wrapLine([styled(play.command, 'command'), styled(` (command ${play.n})`, 'dim'), formatTitle(play)], width, 0),
     ...steps.flatMap(({ caption }, i) => {
       const label = `${String(i + 1).padStart(numberWidth)}. ${times[i]?.padStart(timeWidth)}  `;
       return wrapLine([styled(label, 'dim'), caption], width, label.length);

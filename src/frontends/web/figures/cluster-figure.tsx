@@ -19,6 +19,7 @@ import { formatClock } from '../../../view/cluster/stage-actions.ts';
 import { describeNetwork } from '../../../view/cluster/stage-caption.ts';
 import { useBook } from '../book-context.ts';
 import { Icon } from '../layout/icon.tsx';
+import { PlayTitle } from '../output/play-output.tsx';
 import { StyledLine } from '../output/styled-line.tsx';
 import { useReducedMotion } from '../state/use-animation.ts';
 import { ClusterGraph } from './cluster-graph.tsx';
@@ -67,7 +68,7 @@ export function ClusterView({ state, snapshot, onCommand }: ClusterViewProps): R
   return (
     <>
       <div className="cluster-title">
-        <span>{player ? <code>{player.play.command}</code> : snapshot && <StyledLine line={clusterLabel(state, snapshot)} />}</span>
+        <span>{player ? <PlayTitle play={player.play} /> : snapshot && <StyledLine line={clusterLabel(state, snapshot)} />}</span>
         {target !== undefined && (target.sides.length > 1 || target.cutLinks.length > 0) && (
           <button type="button" className="button" onClick={() => run('heal')}>
             Heal network

@@ -1,7 +1,7 @@
 // biome-ignore-all lint/suspicious/noArrayIndexKey: output is immutable and never reordered
 import type { ReactElement, ReactNode } from 'react';
 import { formatCount } from '../../../core/text.ts';
-import { formatStepTime } from '../../../view/play/captions.ts';
+import { formatStepTime, formatTitle } from '../../../view/play/captions.ts';
 import type { Play } from '../../../view/view-model.ts';
 import { ActionButton } from '../parts/action-button.tsx';
 
@@ -9,13 +9,20 @@ import { ActionButton } from '../parts/action-button.tsx';
 export const Caption = ({ text }: { readonly text: string }): ReactNode =>
   text.split(/`([^`]+)`/).map((piece, i) => (i % 2 === 0 ? piece : <code key={i}>{piece}</code>));
 
+export const PlayTitle = ({ play }: { readonly play: Play }): ReactElement => (
+  <>
+    <code>{play.command}</code>
+    <Caption text={formatTitle(play)} />
+  </>
+);
+
 /** The output of `play`. The captions are folded away, because the player shows them one by one. */
 export function PlayOutput({ play }: { readonly play: Play }): ReactElement {
   return (
     <div className="play-output">
       <details>
         <summary>
-          {formatCount(play.steps.length, 'step')} of <code>{play.command}</code>
+          {formatCount(play.steps.length, 'step')} of <PlayTitle play={play} />
         </summary>
         <ol>
           {play.steps.map(({ atUs, caption }, i) => (

@@ -1,0 +1,73 @@
+import { isClient, type MachineId, NO_OP, type OpId } from '../core/ids.ts';
+import type { MessageLoss } from '../sim/trace.ts';
+import { type Clause, clause, type TraceContext, type TraceIndex } from '../why/index.ts';
+import { hasEffect, type Moment, SIMULTANEOUS_US } from './moment.ts';
+
+/** Says that the request which a node served was a retry, unless `previous` has just done so. */
+export function describeRetry(
+  { trace, describe }: TraceContext,
+  index: TraceIndex,
+  moment: Moment,
+  previous: Moment | undefined,
+): readonly Clause[] {
+  const message = trace.cause[moment.rows[0] ?? 0] as number;
+  const [client, sentUs] = [trace.machine[message] as MachineId, trace.atUs[message] as number];
+  // Drivers also poll for the leader, which gets nothing done.
+  const isServed = moment.changes > 0 || hasEffect(moment, 'answered', 'waited');
+  if (!isServed || !index.isMessage(message) || !isClient(client)) return [];
+  if (previous?.machines.includes(client) && sentUs - previous.atUs < SIMULTANEOUS_US && hasEffect(previous, 'noted')) return [];
+  const label = describe(trace.data[message]);
+  const isEarlierAttempt = (row: number): boolean =>
+    (trace.atUs[row] as number) < sentUs && trace.machine[row] === client && index.isMessage(row) && describe(trace.data[row]) === label;
+  if (!index.rowsOfOperation(trace.op[message] as OpId).some(isEarlierAttempt)) return [];
+  return [clause('{client:node} sent the request again, to {to:node}', { client, to: trace.peer[message] as MachineId })];
+}
+
+/** Says what became of the messages of each step in turn. Each obstacle is mentioned once. */
+export class MessageCaptions {
+  private readonly context: TraceContext;
+  private readonly index: TraceIndex;
+  private readonly mentioned = new Set<string>();
+
+  constructor(context: TraceContext, index: TraceIndex) {
+    this.context = context;
+    this.index = index;
+  }
+
+  /** Names the paused nodes to which a step sent messages for a client. */
+  describePaused({ cluster }: Moment, messages: readonly number[]): readonly Clause[] {
+    const { op, peer } = this.context.trace;
+    return messages.flatMap((row) => {
+      const node = peer[row] as MachineId;
+      const isHeld = op[row] !== NO_OP && this.index.deliveryOf(row) >= 0 && cluster.nodes[node]?.condition === 'paused';
+      if (!isHeld || this.mentioned.has(`paused ${node}`)) return [];
+      this.mentioned.add(`paused ${node}`);
+      return [clause('{node:each} {node?was|were} paused, so the {node?message|messages} had to wait', { node })];
+    });
+  }
+
+  /** One sentence, about the first lost message and the others like it. Background messages to a node that is down go without saying. */
+  describeLosses(messages: readonly number[], hasRoom: (loss: Clause) => boolean): readonly Clause[] {
+    const { trace } = this.context;
+    const lost = messages.filter((row) => this.index.deliveryOf(row) < 0);
+    const lossOf = (row: number): MessageLoss => trace.loss(-this.index.deliveryOf(row));
+    const keyOf = (row: number): string => `${trace.peer[row]} ${lossOf(row).command}`;
+    const isNews = (row: number): boolean =>
+      lossOf(row).why === 'cut' || lossOf(row).why === 'loss' || (trace.op[row] !== NO_OP && lossOf(row).command !== 0);
+    const first = lost.find((row) => isNews(row) && !this.mentioned.has(keyOf(row)));
+    if (first === undefined) return [];
+    const { command, why } = lossOf(first);
+    const from = trace.machine[first] as MachineId;
+    const alike = lost.filter((row) => trace.machine[row] === from && lossOf(row).command === command);
+    const to = [...new Set(alike.map((row) => trace.peer[row] as MachineId))];
+    // The host of a crashed process still answers, with a refusal.
+    const fate =
+      why === 'down'
+        ? '{from:node} could not connect to {to:nodes}'
+        : 'the {to?message|messages} from {from:node} to {to:nodes} {to?was|were} lost';
+    const sentence = clause(command === 0 ? fate : `${fate} because of {command:quote}`, { from, to, command });
+    if (!hasRoom(sentence)) return [];
+    for (const row of alike) this.mentioned.add(keyOf(row));
+    return [sentence];
+  }
+}
