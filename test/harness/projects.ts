@@ -35,6 +35,7 @@ const PROJECT_BY_PREFIX: readonly (readonly [string, ProjectName])[] = [
   ['practice/skills.', 'random'],
   ['properties/', 'random'],
   ['seeds/', 'random'],
+  ['why/claims/', 'random'],
   ['why/explanation-properties.', 'random'],
   ['why/remedies.', 'random'],
   ['why/remedy-spelling.', 'random'],

@@ -1,0 +1,25 @@
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { propertyRuns } from '../../harness/run-counts.ts';
+import { anySeed } from '../../harness/session-scripts.ts';
+import { systems } from '../../harness/systems.ts';
+import { isContradiction } from './check-claim.ts';
+import { compareProbes } from './probe-disagreements.ts';
+import { runRandomIncident } from './random-sessions.ts';
+
+describe('probeCopy', () => {
+  it.each(systems.filter(({ probeCopy }) => probeCopy !== undefined).map(({ name }) => name))('agrees with inspect on %s', (system) => {
+    let confirmed = 0;
+    fc.assert(
+      fc.property(fc.noShrink(fc.noBias(anySeed)), (seed) => {
+        for (const { session, script, isLast } of runRandomIncident(system, seed)) {
+          const verdicts = isLast ? compareProbes(session, 'x') : [];
+          expect(verdicts.filter(isContradiction), script).toEqual([]);
+          confirmed += verdicts.filter((verdict) => verdict === undefined).length;
+        }
+      }),
+      propertyRuns(20),
+    );
+    expect(confirmed).toBeGreaterThan(20);
+  });
+});
