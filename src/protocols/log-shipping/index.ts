@@ -3,6 +3,8 @@ import { compareNumbers } from '../../core/order.ts';
 import type { CloseReason, Env } from '../../sim/process.ts';
 import { commonPrefixLength, type ReplicationLogEntry, termStartsOf } from './log.ts';
 import {
+  type CommitQuorum,
+  type CommitWaiter,
   type ConnectedReplica,
   type FollowRequest,
   type LogShippingEffects,
@@ -18,6 +20,7 @@ import {
 export type { ReplicationLogEntry } from './log.ts';
 export * from './types.ts';
 
+const NO_QUORUM: CommitQuorum = { need: 0, of: [], stage: 'received' };
 const SOURCE_KEY = 'place';
 const IMMEDIATE_RETRY_US = [1000, 1000] as const;
 /**
@@ -216,29 +219,13 @@ export class LogShipping<C, S extends LogShippingState<C>, G, M> {
     const replicas = [...(this.hooks.knownProgress?.(memory) ?? memory.replicas.values())];
     const remaining = memory.waiting.filter((wait) => {
       if (!this.isEager(env) && wait.at > memory.flushed) return true;
-      const { need, of, stage, lacking } = this.hooks.quorum(env, memory, wait) ?? { need: 0, of: [], stage: 'received' };
+      const quorum = this.hooks.quorum(env, memory, wait) ?? NO_QUORUM;
+      const { need, of, stage, lacking } = quorum;
       const have = of.filter((node) => replicas.some((replica) => replica.at === node && replica[stage] >= wait.at));
+      const isWaiting = lacking !== undefined || have.length < need || (by !== undefined && need > 0 && !of.includes(by));
       effects.serving(wait.op);
-      if (lacking !== undefined) {
-        effects.because?.(logShippingRules.lacking, { node: env.self, lacking });
-        effects.awaits?.(wait.op, { need: 1, of: [env.self], have: [], what: '{lacking}', facts: { lacking } });
-        return true;
-      }
-      if (have.length < need || (by !== undefined && need > 0 && !of.includes(by))) {
-        effects.because?.(logShippingRules.waits, {
-          node: env.self,
-          need,
-          of,
-          count: need === of.length ? '' : `${need} of `,
-          level: wait.level,
-          setting: this.hooks.levelOption === undefined ? wait.level : `${this.hooks.levelOption}=${wait.level}`,
-          silent: have.length < need ? of.filter((node) => !have.includes(node)) : of,
-        });
-        effects.awaits?.(wait.op, { need, of, have, what: `acknowledgement that the write was ${STAGE_DESCRIPTIONS[stage]}` });
-        return true;
-      }
-      if (need > 0) effects.because?.(logShippingRules.confirmed, { node: env.self, have });
-      return false;
+      if (effects.because !== undefined && need > 0) this.explainWait(env, effects, wait, quorum, have, isWaiting);
+      return isWaiting;
     });
     const done = memory.waiting.filter((wait) => !remaining.includes(wait));
     memory.waiting = remaining;
@@ -247,6 +234,30 @@ export class LogShipping<C, S extends LogShippingState<C>, G, M> {
       this.hooks.onReplicated(env, memory, effects, wait);
     }
     effects.serving(previousOp);
+  }
+
+  private explainWait(
+    { self: node }: Env<ReplicationLogEntry<C>, G>,
+    effects: LogShippingEffects<C, M>,
+    { op, level }: CommitWaiter,
+    { need, of, stage, lacking, subject = 'the write', requirement }: CommitQuorum,
+    have: readonly MachineId[],
+    isWaiting: boolean,
+  ): void {
+    if (lacking !== undefined) {
+      effects.because?.(logShippingRules.lacking, { node, lacking });
+      effects.awaits?.(op, { need: 1, of: [node], have: [], what: '{lacking}', facts: { lacking } });
+      return;
+    }
+    const silent = of.filter((replica) => !have.includes(replica));
+    const setting = this.hooks.levelOption === undefined ? level : `${this.hooks.levelOption}=${level}`;
+    const facts = { node, need, of, have, silent, subject, level, setting, count: need === of.length ? '' : `${need - have.length} of ` };
+    if (have.length < need) effects.because?.(have.length === 0 ? logShippingRules.waits : logShippingRules.waitsForMore, facts);
+    else if (isWaiting) effects.because?.(logShippingRules.awaitsReport, facts);
+    else if (requirement === undefined || silent.length === 0) effects.because?.(logShippingRules.confirmed, facts);
+    else effects.because?.(logShippingRules.confirmedBySome, { ...facts, requirement });
+    const what = stage === 'applied' ? 'confirmation that {subject} was applied' : 'an acknowledgement of {subject}';
+    effects.awaits?.(op, { need, of, have, what, facts: { subject } });
   }
 
   private ship(memory: S, effects: LogShippingEffects<C, M>, upTo: number): void {
@@ -436,15 +447,9 @@ export class LogShipping<C, S extends LogShippingState<C>, G, M> {
   /** Handles a closed call. Returns true if it was a replication connection. */
   onClose(env: Env<ReplicationLogEntry<C>, G>, memory: S, effects: LogShippingEffects<C, M>, call: OpId, reason: CloseReason): boolean {
     if (call === memory.stream) {
-      effects.because?.(logShippingRules.connectionLost, { node: env.self, source: memory.source, why: CLOSE_DESCRIPTIONS[reason] });
       memory.stream = NO_OP;
-      if (!memory.retryingAfterReset && (reason === 'reset' || reason === 'silent'))
-        effects.because?.(logShippingRules.sourceLost, {
-          node: env.self,
-          source: memory.source,
-          state: reason === 'reset' ? 'had crashed' : 'had stopped responding',
-        });
       const wasEstablished = !memory.retryingAfterReset && reason !== 'refused' && reason !== 'unreachable';
+      if (wasEstablished && effects.because !== undefined) this.explainLostSource(env, effects, memory.source, reason);
       const retriesNow = wasEstablished && this.hooks.reconnectsImmediately === true;
       memory.retryingAfterReset = retriesNow && reason === 'reset';
       effects.timer(logShippingTimers.replicaReconnect, 0, ...(retriesNow ? IMMEDIATE_RETRY_US : this.hooks.reconnectDelayUs));
@@ -453,11 +458,31 @@ export class LogShipping<C, S extends LogShippingState<C>, G, M> {
     const replica = memory.replicas.get(call);
     if (replica === undefined) return false;
     effects.because?.(logShippingRules.connectionLost, { node: replica.at, source: env.self, why: CLOSE_DESCRIPTIONS[reason] });
-    if (reason === 'silent')
-      traceForEachOp(effects, memory.waiting, logShippingRules.replicaDisconnected, { node: env.self, copy: replica.at });
+    if (reason === 'silent' && effects.because !== undefined) {
+      // The timeout matters only to a commit that can then turn to another replica.
+      const heldUp = memory.waiting.filter((wait) => this.hooks.quorum(env, memory, wait)?.replaceable?.includes(replica.at));
+      traceForEachOp(effects, heldUp, logShippingRules.replicaDisconnected, { node: env.self, copy: replica.at });
+    }
     memory.replicas.delete(call);
     this.onQuorumChanged(env, memory, effects);
     return true;
+  }
+
+  private explainLostSource(
+    { self: node, config }: Env<ReplicationLogEntry<C>, G>,
+    effects: LogShippingEffects<C, M>,
+    source: MachineId,
+    reason: CloseReason,
+  ): void {
+    const condition = reason === 'closed' ? undefined : this.hooks.describeFailoverCondition(config, reason === 'reset');
+    if (condition === undefined) effects.because?.(logShippingRules.connectionLost, { node, source, why: CLOSE_DESCRIPTIONS[reason] });
+    else effects.because?.(logShippingRules.noFailoverYet, { node, unreachable: source, condition });
+    if (reason !== 'closed')
+      effects.because?.(logShippingRules.sourceLost, {
+        node,
+        source,
+        state: reason === 'reset' ? 'had crashed' : 'had stopped responding',
+      });
   }
 
   /** A replica has pending work while it is disconnected from a reachable source. */
@@ -475,9 +500,3 @@ export class LogShipping<C, S extends LogShippingState<C>, G, M> {
     return true;
   }
 }
-
-const STAGE_DESCRIPTIONS: Readonly<Record<keyof ReplicaProgress, string>> = {
-  received: 'received',
-  flushed: 'flushed to disk',
-  applied: 'applied',
-};

@@ -9,9 +9,22 @@ import type { ReplicationLogEntry, TermStart } from './log.ts';
 export const logShippingRules = defineRules({
   waits: {
     effect: 'waited',
-    template: '{node:node} logged the write and waited for {need} of {of:nodes} ({level})',
-    summary: '{node:node} stored the write locally but received no acknowledgement from {silent:nodes}',
-    caption: '{node:node} held back its reply until {count}{of:nodes} had acknowledged the write ({setting})',
+    template: '{node:node} logged {subject} and waited for {need} of {of:nodes} ({level})',
+    summary: '{node:node} stored {subject} locally but received no acknowledgement from {silent:any}',
+    caption: '{node:node} held back its reply, and waited for {count}{of:nodes} to acknowledge {subject} ({setting})',
+  },
+  waitsForMore: {
+    effect: 'waited',
+    template: '{have:nodes} acknowledged {subject}, but {node:node} needs {need} of {of:nodes} ({level})',
+    summary: '{node:node} received an acknowledgement of {subject} from {have:nodes}, but also needed one from {count}{silent:nodes}',
+    caption: '{node:node} had an acknowledgement from {have:nodes}, but still needed one from {count}{silent:nodes}',
+    prominence: 'minor',
+  },
+  awaitsReport: {
+    effect: 'waited',
+    template: '{node:node} has enough acknowledgements, but counts them again only at the next status report from {of:any}',
+    summary: '{node:node} had enough acknowledgements, but counts them again only when a synchronous standby next reports its progress',
+    caption: '{node:node} had enough acknowledgements, but would not count them again until the next status report from {of:any}',
   },
   lacking: {
     effect: 'waited',
@@ -29,17 +42,30 @@ export const logShippingRules = defineRules({
     effect: 'waited',
     template: '{node:each} logged the write, but replay is stopped',
     summary: '{node:each} received the write but did not apply it, because replay is stopped',
-    caption: '{node:each} wrote {change} to {node?its log|their logs}, but did not apply it, because replay was stopped',
+    caption: '{node:each} wrote {change} to {node?its log|their logs}, but did not apply the write, because replay was stopped',
     replaces: ['entriesReplayed'],
   },
   confirmed: {
     effect: 'answered',
-    template: '{have:nodes} acknowledged the write, so {node:node} can reply',
-    summary: '{node:node} replied after {have:nodes} had acknowledged the write',
-    replaces: ['waits'],
+    template: '{have:nodes} acknowledged {subject}, so {node:node} can reply',
+    summary: '{node:node} replied after {have:nodes} had acknowledged {subject}',
+    holders: 'have',
+    replaces: ['waits', 'waitsForMore'],
     caption: '{node:node} received the acknowledgement from {have:nodes}, and so could reply to the client',
   },
-  streamingStarted: { effect: 'repaired', template: '{node:each} started replicating from {source:node} at {at}' },
+  confirmedBySome: {
+    effect: 'answered',
+    template: '{have:nodes} acknowledged the write, which satisfies {requirement}, so {node:node} can reply',
+    summary: '{node:node} replied after {have:nodes} had acknowledged the write, which satisfied {requirement:code} without {silent:any}',
+    holders: 'have',
+    replaces: ['waits', 'waitsForMore'],
+    caption: '{node:node} received the acknowledgement from {have:nodes}, which satisfied {requirement} without {silent:any}',
+  },
+  streamingStarted: {
+    effect: 'repaired',
+    template: '{node:each} started replicating from {source:node} at {at}',
+    caption: '{node:each} started replicating from {source:node}',
+  },
   connectionLost: {
     effect: 'detected',
     template: 'the replication connection between {source:node} and its replica {node:node} ended: {why}',
@@ -47,14 +73,23 @@ export const logShippingRules = defineRules({
     caption: null,
   },
   sourceLost: captionOnly('{node:each} lost the replication connection to {source:node}, which {state}', 'detected'),
-  catchUpRequested: captionOnly('{node:each} connected to {source:node}, and asked for everything after {at}', 'repaired'),
-  divergenceFound: captionOnly('{node:each} connected to {source:node}, and their logs turned out to differ after {at}', 'detected'),
+  noFailoverYet: {
+    effect: 'detected',
+    template: '{node:each} lost the replication connection to {unreachable:node}, but {condition}',
+    summary: '{node:each} lost the replication connection to {unreachable:node}, but {condition}',
+    caption: null,
+  },
+  catchUpRequested: captionOnly(
+    '{node:each} connected to {source:node}, and asked for the log entries that {node?it|they} lacked',
+    'repaired',
+  ),
+  divergenceFound: captionOnly('{node:each} connected to {source:node}, and found that their logs had diverged', 'detected'),
   entriesApplied: captionOnly('{node:each} received {change} from {source:node}'),
   forked: {
     effect: 'refused',
     template: '{node:each} cannot replicate from {source:node}: {text}',
     summary: '{node:each} cannot replicate from {source:node}, because their logs have diverged',
-    caption: '{node:each} could not replicate from {source:node}: {text}',
+    caption: '{node:each} could not replicate from {source:node}, because their logs had diverged',
     decides: { topic: 'timeline', explains: ['stale'], sharedFact: 'node' },
   },
   errant: {
@@ -76,8 +111,8 @@ export const logShippingRules = defineRules({
     caption: '{node:each} discarded the writes that {node?its|their} source, {source:node}, did not have',
     replaces: ['streamingStarted'],
   },
-  entriesReplayed: captionOnly('{node:each} received the log from {source:node}, wrote it to disk and replayed {change}'),
-  entriesShipped: captionOnly('{node:node} flushed the log to disk and sent it to {replicas:nodes}'),
+  entriesReplayed: captionOnly('{node:each} received the new log entries from {source:node}, flushed them and replayed {change}'),
+  entriesShipped: captionOnly('{node:node} flushed its log to disk and sent the new entries to {replicas:nodes}'),
 });
 
 /** Records the same reason in the trace of each operation. */
@@ -135,6 +170,12 @@ export interface CommitQuorum {
   readonly stage: keyof ReplicaProgress;
   /** If the quorum cannot be formed at all, a description of what is missing. */
   readonly lacking?: string;
+  /** The members of `of` that another replica replaces if they disconnect. */
+  readonly replaceable?: readonly MachineId[];
+  /** What explanations call the awaited entry. Default: `the write`. */
+  readonly subject?: string;
+  /** The setting that lets some replicas suffice, such as `ANY 1`, if explanations should name it. */
+  readonly requirement?: string;
 }
 
 /** The replication part of a server's state. Each system extends it. */
@@ -236,6 +277,11 @@ export interface ReplicationHooks<C, S extends LogShippingState<C>, G, M> {
     follow: FollowRequest,
   ): readonly [number, number] | undefined;
   needsFullResync?(memory: S): boolean;
+  /**
+   * Why losing the source does not yet cause a failover, as a clause. `hasCrashed` is false if the
+   * connection timed out instead.
+   */
+  describeFailoverCondition(config: G, hasCrashed: boolean): string | undefined;
   /** Formats a log position in the system's notation, such as `0/3000148` or `binlog.000001:4`. */
   formatPosition(at: number): string;
   /** The replicas that a commit waits for, or undefined for none. Re-evaluated on every change. */

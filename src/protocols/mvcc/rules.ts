@@ -17,7 +17,14 @@ export const sqlRules = defineRules({
     effect: 'answered',
     template: 'the transaction wrote {key} and holds the row lock until it ends',
     summary: 'the write is not committed yet, and {key} stays locked until the transaction ends',
-    caption: 'the transaction locked {key} and wrote it, but the write was not committed yet',
+    caption: 'the transaction locked and wrote {key}, but the write was not committed yet',
+  },
+  commitPending: {
+    effect: 'answered',
+    template: '{node:node} has logged a later write to {key}, which is invisible until its commit completes',
+    summary: '{node:node} had logged a later write to {key}, but reads do not see it while its commit is still waiting',
+    caption: '{node:node} answered without the logged write to {key}, whose commit was still waiting',
+    replaces: ['localRead', 'latestRead'],
   },
   rowLocked: {
     effect: 'waited',

@@ -94,6 +94,11 @@ export function publishWrites(state: SqlState<SqlTxn>, txn: SqlTxn): void {
     addRowVersion(state.rows, key, { value, since: state.clock, by: txn.id }, oldestSnapshot(state));
 }
 
+/** True if a transaction has logged a write to the key that is not visible yet. */
+export function hasPendingCommit({ txns }: SqlState<SqlTxn>, key: string): boolean {
+  return [...txns.values()].some(({ committing, writes }) => committing && writes.has(key));
+}
+
 /** Wakes the transactions that were just granted a lock. */
 export function wakeLockWaiters({ self }: { readonly self: MachineId }, effects: SqlEffects, txns: readonly OpId[]): void {
   for (const txn of txns) effects.send(self, { kind: 'free', txn });

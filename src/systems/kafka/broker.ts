@@ -153,7 +153,7 @@ function replyWithLeader(env: BrokerEnv, { metadata }: BrokerState, effects: Kaf
   if (leader === NO_MACHINE) {
     const eligible = elr.length > 0 ? elr : [lastLeader];
     effects.because?.(rules.leaderless, { eligible, unreachable: eligible });
-    effects.awaits?.(call, { need: 1, of: eligible, have: [], what: 'an eligible leader replica' });
+    effects.awaits?.(call, { need: 1, of: eligible, have: [], what: 'a replica that is eligible to lead' });
   }
   if (leader !== NO_MACHINE && metadata.live.length < env.peers.length)
     effects.because?.(rules.brokersFenced, { node: env.self, unreachable: env.peers.filter((peer) => !metadata.live.includes(peer)) });

@@ -192,14 +192,20 @@ function explainMetadataChange(
   { live, isr, leader, epoch, unclean }: ClusterMetadata,
 ): void {
   for (const broker of old.live) {
-    if (!live.includes(broker)) effects.because?.(rules.fenced, { broker, limit: config.sessionUs });
+    if (!live.includes(broker)) effects.because?.(rules.fenced, { broker, unreachable: broker, limit: config.sessionUs });
     else if (old.isr.includes(broker) && !isr.includes(broker)) effects.because?.(rules.lagged, { broker, limit: config.maxLagUs });
     else if (!old.isr.includes(broker) && isr.includes(broker) && broker !== leader) effects.because?.(rules.caughtUp, { broker });
   }
+  if (leader === NO_MACHINE && live.length > 0) effects.because?.(rules.noEligibleLeader, { live });
   if (epoch !== old.epoch && leader !== NO_MACHINE)
     effects.because?.(unclean ? rules.unclean : rules.leaderElected, {
       leader,
       epoch,
+      standing: old.isr.includes(leader)
+        ? 'an in-sync replica'
+        : old.elr.includes(leader)
+          ? 'an eligible leader replica'
+          : 'which had led last',
       unreachable: old.leader === NO_MACHINE ? old.lastLeader : old.leader,
     });
 }

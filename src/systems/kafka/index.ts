@@ -62,10 +62,14 @@ export const kafka: System = {
   probeCopy,
   alternatives,
   notableDefaults: [
+    { option: 'broker.session.timeout.ms', whenSet: true, rules: ['fenced'] },
+    { option: 'replica.lag.time.max.ms', whenSet: true, rules: ['lagged'] },
     { option: 'min.insync.replicas', rules: ['onlyLeaderInSync'], consequence: 'one replica is enough' },
-    { option: 'unclean.leader.election.enable', rules: ['leaderless'], consequence: 'a replica that may lack records cannot lead' },
-    { option: 'broker.session.timeout.ms', rules: ['fenced'] },
-    { option: 'replica.lag.time.max.ms', rules: ['lagged'] },
+    {
+      option: 'unclean.leader.election.enable',
+      rules: ['leaderless', 'noEligibleLeader'],
+      consequence: 'a replica that may lack records cannot lead',
+    },
   ],
   configurations: [
     { with: '', note: 'An isolated leader cannot acknowledge writes, but keeps serving the records it has.' },

@@ -1,5 +1,6 @@
 import { deepEqual } from '../../core/copy.ts';
 import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
+import { traceForEachOp } from '../../protocols/log-shipping/index.ts';
 import type { CloseReason } from '../../sim/process.ts';
 import { consumedValue } from './consumer.ts';
 import type { ClusterMetadata } from './metadata.ts';
@@ -28,14 +29,15 @@ export function onClientRequest(env: BrokerEnv, broker: BrokerState, effects: Ka
   else if (query.acks !== 'all') {
     effects.wrote?.(call, call);
     const at = logShipping.appendInMemory(broker, { ...query, id }, call);
-    effects.because?.(rules.aboveHighWatermark, { leader });
+    const isHeld = metadata.isr.length < env.config.minInSync;
+    effects.because?.(isHeld ? rules.watermarkHeld : rules.aboveHighWatermark, { leader, need: env.config.minInSync });
     effects.because?.(rules.acknowledgedByLeader, { leader, acks: query.acks });
     updateWatermarkAndIsr(env, broker, effects);
     logShipping.write(env, broker, effects);
     effects.reply(call, { kind: 'outcome', outcome: { status: 'ok', note: `offset ${at - 1}` } });
   } else if (metadata.isr.length < env.config.minInSync) {
-    effects.because?.(rules.notEnoughReplicas, { isr: metadata.isr, need: env.config.minInSync });
-    effects.awaits?.(call, { need: env.config.minInSync, of: env.peers, have: metadata.isr, what: 'in-sync replicas' });
+    effects.because?.(rules.notEnoughReplicas, { leader, isr: metadata.isr, need: env.config.minInSync });
+    effects.awaits?.(call, { need: env.config.minInSync, of: env.peers, have: metadata.isr, what: 'enough in-sync replicas' });
     effects.reply(call, { kind: 'retryable-error', error: errors.notEnoughReplicas });
   } else {
     const duplicateAt = id > leaderState.highestRecordId ? 0 : broker.log.items.findLastIndex(({ change }) => change.id === id) + 1;
@@ -60,7 +62,7 @@ export function onClientRequest(env: BrokerEnv, broker: BrokerState, effects: Ka
  * start of its epoch, which bounds the old leader's watermark (KIP-207).
  */
 function handleFetch(
-  { watermark, visible }: BrokerState,
+  { watermark, visible, log }: BrokerState,
   effects: KafkaEffects,
   { epochStartOffset }: LeaderState,
   { leader, epoch, unclean }: ClusterMetadata,
@@ -72,7 +74,11 @@ function handleFetch(
     return;
   }
   if (unclean) effects.because?.(rules.unclean, { leader, epoch });
-  effects.because?.(rules.fetched, { leader, watermark });
+  effects.because?.(log.slice(watermark).some(({ change }) => change.key === key) ? rules.fetchedInPart : rules.fetched, {
+    leader,
+    watermark,
+    key,
+  });
   effects.reply(effects.op, { kind: 'outcome', outcome: { status: 'ok', value: consumedValue(visible, key) } });
 }
 
@@ -174,6 +180,8 @@ export function onIsrChange(env: BrokerEnv, broker: BrokerState, effects: KafkaE
   if (leaderState === undefined || metadata === undefined) return;
   const all = [...leaderState.stalled, ...broker.waiting];
   [leaderState.stalled, broker.waiting] = metadata.isr.length < env.config.minInSync ? [all, []] : [[], all];
+  if (effects.because !== undefined && metadata.isr.length < env.config.minInSync)
+    traceForEachOp(effects, broker.log.slice(broker.watermark), rules.watermarkHeld, { leader: env.self, need: env.config.minInSync });
   logShipping.releaseWaiters(env, broker, effects);
   updateWatermarkAndIsr(env, broker, effects);
 }

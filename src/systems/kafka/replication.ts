@@ -1,4 +1,5 @@
 import type { MachineId } from '../../core/ids.ts';
+import { formatDuration } from '../../core/units.ts';
 import { LogShipping } from '../../protocols/log-shipping/index.ts';
 import { consumeRecord } from './consumer.ts';
 import { rules } from './rules.ts';
@@ -31,9 +32,13 @@ export const logShipping = new LogShipping<ProducedRecord, BrokerState, KafkaCon
   eager: ({ flushEachRecord }) => !flushEachRecord,
   flushes: ({ flushEachRecord }) => flushEachRecord,
   formatPosition: (at) => `record ${at}`,
+  describeFailoverCondition: ({ sessionUs }, hasCrashed) =>
+    hasCrashed
+      ? `the controllers replace a leader only after ${formatDuration(sessionUs)} without a heartbeat (broker.session.timeout.ms)`
+      : undefined,
   quorum({ self, config }, broker, { at }) {
     const of = at <= broker.watermark ? [] : maximalIsr(broker).filter((other) => other !== self);
-    return { need: of.length, of, stage: config.flushEachRecord ? 'flushed' : 'received' };
+    return { need: of.length, of, stage: config.flushEachRecord ? 'flushed' : 'received', subject: 'the record' };
   },
   onReplicated({ self }, broker, effects, { op, at }) {
     const isr = maximalIsr(broker);

@@ -14,7 +14,8 @@ export const rules = defineRules({
     template: '{leader:node} acknowledged the record: all in-sync replicas ({isr:nodes}) have it',
     summary: '{leader:node} acknowledged the record once all in-sync replicas ({isr:nodes}) had it',
     caption: 'all in-sync replicas ({isr:nodes}) had the record, so {leader:node} advanced the high watermark and replied',
-    replaces: ['confirmed', 'waits'],
+    holders: 'isr',
+    replaces: ['confirmed', 'waits', 'waitsForMore'],
   },
   onlyLeaderInSync: {
     effect: 'answered',
@@ -35,6 +36,13 @@ export const rules = defineRules({
     summary: '{leader:node} hides a record from consumers until all in-sync replicas have it',
     caption: null,
   },
+  watermarkHeld: {
+    effect: 'waited',
+    template: 'the high watermark of {leader:node} cannot advance: fewer than {need} replicas are in sync (min.insync.replicas)',
+    summary:
+      '{leader:node} had the record, but its high watermark does not advance while fewer than {need} replicas are in sync (min.insync.replicas)',
+    caption: '{leader:node} could not advance its high watermark, because fewer than {need} replicas were in sync (min.insync.replicas)',
+  },
   noLongerAwaited: {
     effect: 'noted',
     template: '{leader:node} no longer counts {unreachable:nodes} as in sync',
@@ -48,14 +56,14 @@ export const rules = defineRules({
   duplicateIgnored: {
     effect: 'noted',
     template: '{leader:node} already has this record at offset {offset} and ignored the duplicate (idempotent producer)',
-    caption: '{leader:node} already had this record at offset {offset}, and ignored the duplicate',
+    caption: '{leader:node} already had the record from an earlier attempt, and ignored the duplicate',
   },
   notEnoughReplicas: {
     effect: 'refused',
     template: 'the in-sync set contains only {isr:nodes}, and min.insync.replicas is {need}',
     summary: TOO_FEW,
     unansweredSummary: TOO_FEW,
-    caption: 'the leader rejected the record, because min.insync.replicas was {need} and the in-sync set held only {isr:nodes}',
+    caption: '{leader:node} rejected the record, because min.insync.replicas was {need} and the in-sync set held only {isr:nodes}',
   },
   notLeader: {
     effect: 'refused',
@@ -76,7 +84,13 @@ export const rules = defineRules({
     effect: 'answered',
     template: '{leader:node} served its log up to the high watermark, {watermark}',
     summary: '{leader:node} served its log up to the high watermark, without checking that it was still the leader',
-    caption: '{leader:node} served the records below its high watermark, offset {watermark}, which every in-sync replica had',
+    caption: '{leader:node} served the records below its high watermark, which are the committed ones',
+  },
+  fetchedInPart: {
+    effect: 'answered',
+    template: '{leader:node} served its log up to the high watermark, {watermark}, and has a record for {key} above it',
+    summary: '{leader:node} serves consumers only the records below its high watermark',
+    caption: '{leader:node} served only the records below its high watermark, which left out the latest for {key}',
   },
   offsetNotAvailable: {
     effect: 'refused',
@@ -87,7 +101,7 @@ export const rules = defineRules({
   },
   // Explanations of the controllers' decisions.
   noController: {
-    effect: 'noted',
+    effect: 'detected',
     template: '{node:each} tried every controller and found no active one',
     summary: 'a broker learns of a new leader or in-sync set only from a controller backed by a majority, and none was reachable',
     decides: { topic: 'controller', explains: ['unavailable'], local: true },
@@ -102,7 +116,7 @@ export const rules = defineRules({
   fenced: {
     effect: 'stepped-down',
     template: 'the controllers fenced {broker:each}: no heartbeat for {limit:time}',
-    summary: 'the controllers removed {broker:each} from the in-sync replicas after {limit:time} without a heartbeat',
+    summary: 'the controllers excluded {broker:each} from the in-sync replicas after {limit:time} without a heartbeat',
     caption:
       'the controller had no heartbeat from {broker:each} for {limit:time}, and fenced {broker:each}: a fenced broker cannot lead or be in sync',
   },
@@ -128,9 +142,15 @@ export const rules = defineRules({
   leaderElected: {
     effect: 'elected',
     template: 'the controllers made {leader:node} the leader of epoch {epoch}',
-    summary: 'the controllers made {leader:node} the leader',
+    summary: 'the controllers made {leader:node}, {standing}, the leader',
     decides: LEADER_CHANGE,
-    caption: '{leader:node}, which had been in sync, was made the leader for epoch {epoch}',
+    caption: '{leader:node}, {standing}, was made the leader for epoch {epoch}',
+  },
+  noEligibleLeader: {
+    effect: 'stepped-down',
+    template: 'the controllers left the partition without a leader: {live:nodes} may lack committed records',
+    summary: 'the partition was left without a leader, because no available broker was known to have every committed record',
+    caption: 'the controller left the partition without a leader, because {live:nodes} might lack committed records',
   },
   unclean: {
     effect: 'elected',

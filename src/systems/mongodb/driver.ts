@@ -74,6 +74,8 @@ export const driver: Process<DriverSession, never, ClientInvocation<MongoRequest
       operation.hellos.delete(call);
       const server = selectServer(reply as Topology, operation, from);
       if (server !== undefined) sendCommand(session, effects, operation, server);
+      else if (operation.request.preference === 'primaryPreferred' && operation.rounds > 1 && (reply as Topology).primary !== NO_MACHINE)
+        effects.because?.(rules.primaryStillListed, { unreachable: (reply as Topology).primary });
     } else if (call === operation.call) {
       const { outcome, operationTime, retryable } = reply as CommandResult;
       const seen = session.operationTime;
@@ -124,7 +126,7 @@ export const driver: Process<DriverSession, never, ClientInvocation<MongoRequest
 const serverSelectionError = (us: number): string => `MongoServerSelectionError: Server selection timed out after ${us / 1000} ms`;
 
 function wantedRole({ request: { preference } }: PendingOperation): string {
-  return preference === 'primary' || preference === 'secondary' ? preference : 'member';
+  return preference === 'primary' || preference === 'secondary' ? preference : 'suitable member';
 }
 
 function startServerSelection(effects: DriverEffects, operation: PendingOperation): void {

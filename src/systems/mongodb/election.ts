@@ -1,5 +1,6 @@
 import { type MachineId, NO_MACHINE, NO_OP } from '../../core/ids.ts';
 import { nodeReference } from '../../core/references.ts';
+import { formatDuration } from '../../core/units.ts';
 import { errors } from './errors.ts';
 import { advanceCommitPoint, appendToOplog, oplogShipping, opTime, replyToClient } from './oplog.ts';
 import { rules } from './rules.ts';
@@ -58,14 +59,21 @@ export function resetElectionTimer(env: MongoEnv, member: MemberState, effects: 
 }
 
 export function onElectionTimeout(env: MongoEnv, member: MemberState, effects: MongoEffects): void {
-  if (!isPrimaryOrElected(member) && !seesMajority(env, member)) member.electionOverdue = true;
-  else if (isPrimaryOrElected(member) && timeUntilStepDownUs(env, member) === 0) {
+  if (!isPrimaryOrElected(member) && !seesMajority(env, member)) {
+    member.electionOverdue = true;
+    explainMissingPrimary(env, member, effects);
+  } else if (isPrimaryOrElected(member) && timeUntilStepDownUs(env, member) === 0) {
     effects.because?.(rules.noMajority, {
       node: env.self,
       waited: env.config.electionTimeoutUs,
       unreachable: unreachablePeers(env, member),
     });
-    stepDown(env, member, effects);
+    stepDown(
+      env,
+      member,
+      effects,
+      `it had not heard from a majority for ${formatDuration(env.config.electionTimeoutUs)} (electionTimeoutMillis)`,
+    );
   } else {
     resetElectionTimer(env, member, effects);
     if (!isElectable(env, member)) return;
@@ -74,11 +82,12 @@ export function onElectionTimeout(env: MongoEnv, member: MemberState, effects: M
   }
 }
 
-/** Records, for a client's request, why this member has no primary. */
-export function explainMissingPrimary(env: MongoEnv, member: MemberState, effects: MongoEffects): void {
+/** Records why this member has no primary. */
+export function explainMissingPrimary(env: MongoEnv, member: MemberState, effects: MongoEffects, isHello = false): void {
   if (effects.because === undefined || knownPrimary(env, member) !== NO_MACHINE) return;
   const unreachable = unreachablePeers(env, member);
-  effects.because(seesMajority(env, member) ? rules.noPrimaryKnown : rules.tooFewVoters, {
+  const noPrimary = isHello ? rules.noPrimaryKnown : rules.servedWithoutPrimary;
+  effects.because(seesMajority(env, member) ? noPrimary : rules.tooFewVoters, {
     node: env.self,
     have: env.size - unreachable.length,
     need: env.config.majority,
@@ -113,16 +122,17 @@ export function updateTerm(env: MongoEnv, member: MemberState, effects: MongoEff
   member.election = undefined;
   if (isPrimaryOrElected(member)) {
     effects.because?.(rules.laterTerm, { node: env.self, term });
-    stepDown(env, member, effects);
+    stepDown(env, member, effects, 'a later term had begun');
   } else oplogShipping.follow(env, member, effects, NO_MACHINE);
 }
 
-export function stepDown(env: MongoEnv, member: MemberState, effects: MongoEffects): void {
+/** `why` completes "stepped down because" in explanations. */
+export function stepDown(env: MongoEnv, member: MemberState, effects: MongoEffects, why: string): void {
   const currentOp = effects.op;
   member.role = 'secondary';
   for (const call of [...member.pendingReplies.keys(), ...(member.pendingStepDown === undefined ? [] : [member.pendingStepDown.call])]) {
     effects.serving(call);
-    effects.because?.(rules.interrupted, { node: env.self });
+    effects.because?.(rules.interrupted, { node: env.self, why });
     replyToClient(member, effects, call, errors.interrupted);
   }
   effects.serving(currentOp);
@@ -166,9 +176,9 @@ export function onElectionMessage(
   if (message.term < member.term) return;
   if (message.kind === 'vote') countVote(env, member, effects, from, message.dryRun);
   else if (message.kind === 'vote?') {
-    const why = reasonToDenyVote(env, member, message);
-    if (why !== undefined) {
-      effects.because?.(rules.voteDenied, { node: env.self, candidate: from, why });
+    const denial = reasonToDenyVote(env, member, message);
+    if (denial !== undefined) {
+      effects.because?.(rules.voteDenied, { node: env.self, candidate: from, ...denial });
       return;
     }
     effects.because?.(rules.voteGranted, {
@@ -181,16 +191,26 @@ export function onElectionMessage(
   } else if (isElectable(env, member)) startElection(env, member, effects, false);
 }
 
+/** Each reason in MongoDB's words (`why`) and in plain ones. */
+const VOTE_DENIALS = {
+  stale: {
+    why: "candidate's data is staler than mine",
+    reason: 'a member votes only for a candidate whose oplog is at least as recent as its own',
+  },
+  hasPrimary: { why: 'can see a healthy primary', reason: 'a member that still hears from a primary refuses its vote' },
+  hasVoted: { why: 'already voted for another candidate this term', reason: 'a member votes only once in each term' },
+} as const;
+
 function reasonToDenyVote(
   env: MongoEnv,
   member: MemberState,
   { term, dryRun, last }: Extract<ElectionMessage, { kind: 'vote?' }>,
-): string | undefined {
-  if (isOpTimeBefore(last, opTime(member))) return "candidate's data is staler than mine";
+): (typeof VOTE_DENIALS)[keyof typeof VOTE_DENIALS] | undefined {
+  if (isOpTimeBefore(last, opTime(member))) return VOTE_DENIALS.stale;
   // A real primary writes a no-op every 10 s, which makes any candidate that misses it stale. This
   // check replaces those no-ops.
-  if (dryRun) return hasPrimaryContact(env, member) ? 'can see a healthy primary' : undefined;
-  return env.disk.read<{ term: number }>(LAST_VOTE)?.term === term ? 'already voted for another candidate this term' : undefined;
+  if (dryRun) return hasPrimaryContact(env, member) ? VOTE_DENIALS.hasPrimary : undefined;
+  return env.disk.read<{ term: number }>(LAST_VOTE)?.term === term ? VOTE_DENIALS.hasVoted : undefined;
 }
 
 function countVote(env: MongoEnv, member: MemberState, effects: MongoEffects, from: MachineId, dryRun: boolean): void {

@@ -1,5 +1,6 @@
 import { SharedMap } from '../../core/copy.ts';
 import { NO_OP, type OpId } from '../../core/ids.ts';
+import { formatDuration } from '../../core/units.ts';
 import { assertDefined } from '../../core/unreachable.ts';
 import { createLogShippingState, LogShipping, type ReplicationLogEntry } from '../../protocols/log-shipping/index.ts';
 import { rules } from './rules.ts';
@@ -32,13 +33,16 @@ export const oplogShipping = new LogShipping<OplogOperation, MemberState, MongoC
   eager: true,
   flushes: () => false,
   formatPosition: (at) => `entry ${at}`,
+  describeFailoverCondition: ({ electionTimeoutUs }, hasCrashed) =>
+    hasCrashed ? `an election starts only after ${formatDuration(electionTimeoutUs)} without a primary (electionTimeoutMillis)` : undefined,
   knownProgress: ({ positions }) => positions.map.values(),
   quorum({ config, self }, { pendingReplies }, { op }) {
-    const { concern } = assertDefined(pendingReplies.get(op), 'a waiting operation has a pending reply');
+    const { concern, outcome } = assertDefined(pendingReplies.get(op), 'a waiting operation has a pending reply');
     return {
       need: requiredAcks(concern, config) - 1,
       of: config.dataNodes.filter((node) => node !== self),
       stage: concern.j ? 'flushed' : 'applied',
+      subject: outcome.value !== undefined ? "the read's no-op" : outcome.status === 'ok' ? 'the write' : 'its last oplog entry',
     };
   },
   onReplicated({ config, self }, member, effects, { op }) {
@@ -62,7 +66,11 @@ export const oplogShipping = new LogShipping<OplogOperation, MemberState, MongoC
     const removed = entries.flatMap(({ op, change }) => {
       if ('noop' in change) return [];
       effects.serving(op);
-      effects.because?.(rules.rolledBack, { node: self, key: change.key });
+      effects.because?.(rules.rolledBack, {
+        node: self,
+        key: change.key,
+        write: change.value === null ? `the deletion of ${change.key}` : `${change.key} = ${change.value}`,
+      });
       return [change];
     });
     effects.serving(currentOp);

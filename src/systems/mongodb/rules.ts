@@ -7,7 +7,7 @@ export const rules = defineRules({
     effect: 'answered',
     template: '{node:node} applied the write and replied: w={w} does not wait for a secondary',
     summary: '{node:node} acknowledged the write without waiting for a secondary (w={w})',
-    caption: '{node:node} replied at once, because w={w} does not wait for a secondary',
+    caption: '{node:node} replied without waiting for a secondary (w={w})',
   },
   notPrimary: {
     effect: 'refused',
@@ -36,14 +36,14 @@ export const rules = defineRules({
   interrupted: {
     effect: 'refused',
     template: '{node:node} stepped down and interrupted the operations that were waiting for replication',
+    unansweredSummary: '{node:node} stepped down while it was waiting for acknowledgements, because {why}',
     caption: '{node:node} interrupted the operations that were waiting for replication',
   },
   rolledBack: {
     effect: 'dropped',
     template: '{node:each} rolled back {key} and saved the document in rollback/…/removed.….bson',
     summary: "{node:each} rolled back the write because it was not in the new primary's oplog",
-    caption:
-      '{node:each} rolled back {node?its|their} changes to {key:item}, which the new primary did not have, and saved the documents in a rollback file',
+    caption: '{node:each} rolled back {write:item}, which the new primary did not have, and kept a copy in a rollback file',
     replaces: ['dropped', 'streamingStarted', 'entriesApplied'],
   },
   // Explanations of reads and read concerns.
@@ -72,7 +72,7 @@ export const rules = defineRules({
     template: 'the no-op reached a majority, so the value that {node:node} read was up to date',
     summary: '{node:node} confirmed with a majority that it was still the primary before replying',
     caption: 'the no-op reached a majority, so {node:node} was still the primary and its value was up to date',
-    replaces: ['confirmed', 'waits'],
+    replaces: ['confirmed', 'waits', 'waitsForMore'],
   },
   behind: {
     effect: 'waited',
@@ -103,11 +103,13 @@ export const rules = defineRules({
     '{node:each} voted in {election} for {candidate:node}, whose oplog was at least as recent as {node?its|their} own',
     'noted',
   ),
-  writable: captionOnly('{node:node} was as up to date as any member that it could reach, and began to accept writes', 'elected'),
+  writable: captionOnly('{node:node} began to accept writes, since no reachable member had a more recent oplog', 'elected'),
   voteDenied: {
-    effect: 'refused',
+    prominence: 'major',
+    effect: 'detected',
     template: '{node:each} voted against {candidate:node}: {why}',
-    caption: '{node:each} voted against {candidate:node}, with the reason "{why}"',
+    summary: '{node:each} voted against {candidate:node}, because {reason}',
+    caption: '{node:each} voted against {candidate:node}, because {reason}',
   },
   elected: {
     effect: 'elected',
@@ -121,7 +123,7 @@ export const rules = defineRules({
     template: '{node:each} cannot reach {unreachable:nodes}, so {node?it sees|they see} no majority',
     summary: 'electing a primary takes {need} voting members, and {node:node} could count on only {have}',
     decides: { topic: 'majority', explains: ['unavailable'], local: true },
-    caption: '{node:each} could not reach {unreachable:nodes}, so {node?it|they} had no majority with which to elect a primary',
+    caption: '{node:each} had no recent contact with {unreachable:any}, so {node?it|they} had no majority with which to elect a primary',
   },
   majorityReachable: {
     effect: 'noted',
@@ -134,6 +136,7 @@ export const rules = defineRules({
     template: '{node:node} knows of no primary',
     caption: '{node:each} told the driver that no primary was known',
   },
+  servedWithoutPrimary: { effect: 'noted', template: '{node:node} knows of no primary', caption: null },
   noMajority: {
     effect: 'stepped-down',
     template: "{node:node} stepped down after {waited:time}: can't see a majority of the set, relinquishing primary",
@@ -161,9 +164,17 @@ export const rules = defineRules({
   // Explanations of the client driver's decisions.
   selecting: {
     effect: 'waited',
-    template: 'the driver is looking for a {wanted}, but no reachable member reports one',
+    template: 'the driver has reached no {wanted} and keeps looking',
     summary: 'the client could not find a {wanted}',
-    caption: 'the driver kept looking for a {wanted}, because no member that it could reach reported one',
+    caption: 'the driver had reached no {wanted}, and kept looking',
+  },
+  primaryStillListed: {
+    effect: 'noted',
+    template: 'the driver waits for {unreachable:node}, which other members still list as the primary (primaryPreferred)',
+    summary:
+      'the driver waited for {unreachable:node}, which other members still listed as the primary: primaryPreferred uses a secondary only when no primary is known',
+    caption:
+      'other members still listed {unreachable:node} as the primary, so the driver did not fall back to a secondary (primaryPreferred)',
   },
   noServer: {
     effect: 'refused',

@@ -36,7 +36,7 @@ export function tryCompleteStepDown(env: MongoEnv, member: MemberState, effects:
   effects.reply(pendingStepDown.call, { kind: 'result', outcome: { status: 'ok' } });
   effects.serving(NO_OP);
   if (!pendingStepDown.force) effects.send(successor, { kind: 'stepUp', term });
-  stepDown(env, member, effects);
+  stepDown(env, member, effects, 'it was asked to');
 }
 
 export function abortStepDown(env: MongoEnv, member: MemberState, effects: MongoEffects): void {

@@ -38,6 +38,7 @@ export const binlog = new LogShipping<BinlogTransaction, MysqlState, MysqlConfig
   // (MYSQL_BIN_LOG::ordered_commit).
   eager: false,
   formatPosition: (at) => `transaction ${at}`,
+  describeFailoverCondition: () => 'MySQL replication has no automatic failover',
   quorum({ peers, self, config: { requiredAcks } }, state, { level }) {
     if (level === WAIT_LOCAL_FLUSH || !state.semiSyncActive || requiredAcks === 0 || state.source !== self) return undefined;
     // A replica acknowledges a transaction once it is in the relay log, flushed or not

@@ -51,10 +51,16 @@ export const mysql: System = {
     risk: 'applies every write that the replica missed, including unwanted ones',
   }),
   notableDefaults: [
-    { option: 'rpl_semi_sync_source_timeout', rules: ['semiSyncDisabled'] },
+    { option: 'rpl_semi_sync_source_timeout', whenSet: true, rules: ['semiSyncDisabled'] },
+    {
+      option: 'rpl_semi_sync_source_wait_point',
+      value: 'AFTER_COMMIT',
+      rules: ['committedEarly', 'unacknowledgedRead'],
+      consequence: 'the source shows a write to readers before any replica has acknowledged it',
+    },
     { option: 'super_read_only', rules: ['writable'], consequence: 'a replica accepts writes' },
-    { option: 'innodb_lock_wait_timeout', rules: ['lockTimeout'] },
-    { option: 'source_retry_count', rules: ['retriesExhausted'] },
+    { option: 'innodb_lock_wait_timeout', whenSet: true, rules: ['lockTimeout'] },
+    { option: 'source_retry_count', whenSet: true, rules: ['retriesExhausted'] },
     { option: 'isolation', rules: ['snapshot'], consequence: 'the transaction does not see later commits' },
   ],
   configurations: [

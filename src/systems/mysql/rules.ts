@@ -28,12 +28,19 @@ export const rules = defineRules({
     summary: '{node:node} is a read-only replica (super_read_only=ON)',
     caption: '{node:node} rejected the write, because it was a read-only replica (super_read_only=ON)',
   },
+  noFailover: {
+    effect: 'refused',
+    template: '{node:node} is a replica with super_read_only=ON and no connection to {source:node}; it stays one until it is promoted',
+    summary:
+      '{node:node} is a read-only replica (super_read_only=ON) with no connection to {source:node}, and MySQL replication has no automatic failover',
+    caption: '{node:node} had no connection to {source:node}, but remained a read-only replica, because there is no automatic failover',
+  },
   writable: {
     effect: 'stored',
     template:
       '{node:node} is a replica with super_read_only=OFF: it accepted the write, which is not replicated to its source, {source:node}',
     summary: '{node:node} is a replica but is not read-only: it accepted the write, which is not replicated to {source:node}',
-    caption: '{node:node} was a replica but was not read-only, so it accepted a write that {source:node} would never receive',
+    caption: '{node:node} was a replica but was not read-only, so it accepted a write that is not replicated to {source:node}',
   },
   asynchronous: {
     effect: 'answered',
@@ -41,13 +48,36 @@ export const rules = defineRules({
     summary: '{node:node} committed the write without waiting for a replica',
     caption: '{node:node} did not wait for a replica (asynchronous replication)',
   },
-  replicated: {
+  stillAsynchronous: {
     effect: 'answered',
-    template: 'enough replicas acknowledged the write, so {node:node} can reply',
-    summary: '{node:node} logged the write and waited for a replica to acknowledge it',
-    caption: null,
+    weakensAcknowledgement: true,
+    template: '{node:node} commits without an acknowledgement: an earlier timeout suspended semi-synchronous replication',
+    summary:
+      '{node:node} needed no acknowledgement, because it had fallen back to asynchronous replication when an earlier commit timed out',
+    caption: '{node:node} needed no acknowledgement, because it had fallen back to asynchronous replication',
+  },
+  waitAbandoned: {
+    effect: 'answered',
+    weakensAcknowledgement: true,
+    template: '{node:node} is no longer a semi-synchronous source, so the commit stopped waiting',
+    summary: '{node:node} stopped waiting for a replica, because it was no longer a semi-synchronous source',
+    caption: '{node:node} stopped waiting for a replica, because it was no longer a semi-synchronous source',
+  },
+  committedEarly: {
+    effect: 'noted',
+    template: '{node:node} made the write visible before any replica had acknowledged it (AFTER_COMMIT)',
+    caption: '{node:node} made {change} visible to reads before any replica had acknowledged the write (AFTER_COMMIT)',
+    replaces: ['committed'],
+  },
+  unacknowledgedRead: {
+    effect: 'answered',
+    template: '{node:node} returned a write whose commit is still waiting for a replica',
+    summary: '{node:node} returned a write whose commit was still waiting for a replica',
+    caption: '{node:node} returned a write whose commit was still waiting for a replica (AFTER_COMMIT)',
+    replaces: ['localRead'],
   },
   semiSyncDisabled: {
+    weakensAcknowledgement: true,
     effect: 'answered',
     template: 'too few replicas acknowledged the write within {limit:time}, so {node:node} fell back to asynchronous replication',
     summary: '{node:node} waited {limit:time} for a replica, then fell back to asynchronous replication and acknowledged the write anyway',
@@ -69,7 +99,7 @@ export const rules = defineRules({
     template: '{node:each} could not connect to {unreachable:node} (attempt {attempts})',
     summary: '{node:each} failed to connect to {unreachable:node}, and {node?waits|wait} 60 s between attempts',
     decides: NOT_RECEIVING,
-    caption: '{node:each} could not connect to {unreachable:node}, and waited 60 s before the next attempt',
+    caption: '{node:each} could not connect to {unreachable:node}, and scheduled the next attempt for 60 s later',
     prominence: 'major',
   },
   retriesExhausted: {
@@ -86,7 +116,7 @@ export const rules = defineRules({
     template: '{node:node} stopped its I/O thread',
     summary: 'the I/O thread of {node:node} was stopped, so it receives nothing from its source',
     decides: NOT_RECEIVING,
-    caption: '{node:node} stopped its I/O thread, and so received nothing more from the source',
+    caption: '{node:node} stopped its I/O thread, which fetches transactions from the source',
   },
   ioThreadConnected: {
     effect: 'noted',
@@ -99,7 +129,7 @@ export const rules = defineRules({
     template: '{node:node} was promoted to source; promotion does not fence the old source',
     summary: '{node:node} stopped replicating when it was promoted',
     decides: NOT_RECEIVING,
-    caption: '{node:node} stopped replicating and became a source itself. Nothing stopped the old source from accepting writes',
+    caption: '{node:node} stopped replicating and became a source itself. Promotion does not fence the old source',
   },
   secondSource: {
     effect: 'noted',
@@ -126,7 +156,7 @@ export const rules = defineRules({
     template: '{node:node} stopped its SQL thread',
     summary: 'the SQL thread of {node:node} was stopped',
     decides: NOT_APPLYING,
-    caption: '{node:node} stopped its SQL thread: it went on receiving transactions, but no longer applied them',
+    caption: '{node:node} stopped its SQL thread, which applies the transactions that it receives',
   },
   sqlThreadStarted: {
     effect: 'noted',
@@ -137,9 +167,10 @@ export const rules = defineRules({
   deadlock: {
     effect: 'refused',
     template: '{node:node} detected a deadlock and rolled back the transaction that had done the least work',
-    summary: "transactions were waiting for each other's locks (a deadlock), so {node:node} rolled one back",
+    summary:
+      "transactions were waiting for each other's locks (a deadlock), so {node:node} rolled back the one that had done the least work",
     caption:
-      '{node:node} found that the transactions were waiting for each other, and rolled back the one that had done the least work, which {owner:node} had started',
+      '{node:node} found that the transactions were waiting for each other, and rolled back the transaction of {owner:node}, which had done the least work',
   },
   lockTimeout: {
     effect: 'refused',
@@ -166,7 +197,7 @@ export const rules = defineRules({
       '{node:each} replayed {node?its binary log|their binary logs}, which restored every transaction in {node?it|them}, acknowledged or not',
   },
   sourceChanged: {
-    ...captionOnly('{node:each} {node?was|were} pointed at {source:node}, and began to replicate from it', 'stepped-down'),
+    ...captionOnly('{node:each} became {node?a replica|replicas} of {source:node}', 'stepped-down'),
     replaces: ['sqlThreadStarted'],
   },
   cloned: {

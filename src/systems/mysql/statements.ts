@@ -1,8 +1,8 @@
-import type { OpId } from '../../core/ids.ts';
+import { NO_OP, type OpId } from '../../core/ids.ts';
 import { acquireLock, blockersOf, countRowLocks, findDeadlockCycle } from '../../protocols/mvcc/locks.ts';
 import { latestRowVersion, type RowValue, versionAtSnapshot } from '../../protocols/mvcc/row-versions.ts';
 import { sqlRules } from '../../protocols/mvcc/rules.ts';
-import { type StatementResult, sendResult } from '../../protocols/mvcc/sql-server.ts';
+import { hasPendingCommit, type StatementResult, sendResult } from '../../protocols/mvcc/sql-server.ts';
 import type { RowStatement, WriteStatement } from '../../protocols/mvcc/sql-statement.ts';
 import { rules } from './rules.ts';
 import { abandonLockWait, abort, commit, failStatement, releaseRowLocks } from './transactions.ts';
@@ -14,7 +14,7 @@ const LOCK_TIMEOUT = 'ERROR 1205 (HY000): Lock wait timeout exceeded; try restar
 export function executeStatement(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, txn: Txn, call: OpId, query: Query): void {
   const statement = query.statement as RowStatement;
   if (statement.kind !== 'select' && state.source !== env.self && env.config.readOnly) {
-    effects.because?.(rules.readOnly, { node: env.self });
+    effects.because?.(state.stream === NO_OP ? rules.noFailover : rules.readOnly, { node: env.self, source: state.source });
     failStatement(env, state, effects, txn, call, { error: READ_ONLY_ERROR });
     return;
   }
@@ -36,6 +36,11 @@ function select(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, txn: Tx
     node: env.self,
     ...(state.source === env.self && { source: env.self }),
   });
+  if (effects.because !== undefined && other === undefined && !txn.writes.has(key)) {
+    const { by } = versionAtSnapshot(state.rows, key, txn.snapshot);
+    if ([...state.committing.values()].some((commit) => commit.txn === by)) effects.because(rules.unacknowledgedRead, { node: env.self });
+    else if (txn.snapshot === state.clock && hasPendingCommit(state, key)) effects.because(sqlRules.commitPending, { node: env.self, key });
+  }
   const ownWrite = (other ?? txn).writes.get(key);
   completeStatement(env, state, effects, txn, call, {
     status: 'ok',

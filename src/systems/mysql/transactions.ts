@@ -1,4 +1,5 @@
 import type { OpId } from '../../core/ids.ts';
+import { traceForEachOp } from '../../protocols/log-shipping/index.ts';
 import { cancelLockWaits, releaseLocks } from '../../protocols/mvcc/locks.ts';
 import { latestRowVersion } from '../../protocols/mvcc/row-versions.ts';
 import { sqlRules } from '../../protocols/mvcc/rules.ts';
@@ -76,11 +77,14 @@ export function onBinlogFlushed(env: MysqlEnv, state: MysqlState, effects: Mysql
   effects.serving(call);
   if (requiredAcks === 0 || !state.semiSyncActive) {
     if (requiredAcks > 0) state.unackedCommits++;
-    effects.because?.(rules.asynchronous, { node: env.self });
+    effects.because?.(requiredAcks > 0 ? rules.stillAsynchronous : rules.asynchronous, { node: env.self });
     finishCommit(env, state, effects, call);
     return;
   }
-  if (waitAfterCommit) commitInEngine(env, state, effects, committing.txn);
+  if (waitAfterCommit) {
+    commitInEngine(env, state, effects, committing.txn);
+    effects.because?.(rules.committedEarly, { node: env.self });
+  }
   if (Number.isFinite(semiSyncTimeoutUs)) effects.timer(mysqlTimers.semiSync, call, semiSyncTimeoutUs, semiSyncTimeoutUs);
   binlog.waitForReplicas(env, state, effects, committing.at, WAIT_SEMI_SYNC, call);
 }
@@ -90,11 +94,12 @@ export function onBinlogFlushed(env: MysqlEnv, state: MysqlState, effects: Mysql
  * required.
  */
 export function onCommitWaitOver(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, call: OpId): void {
-  if (state.semiSyncActive && env.config.requiredAcks > 0 && (state.committing.get(call)?.at ?? 0) > 0) {
+  const isLogged = (state.committing.get(call)?.at ?? 0) > 0;
+  if (isLogged && state.semiSyncActive && env.config.requiredAcks > 0) {
     state.ackedCommits++;
     effects.serving(call);
-    effects.because?.(rules.replicated, { node: env.self });
   }
+  if (isLogged && (env.config.requiredAcks === 0 || state.source !== env.self)) effects.because?.(rules.waitAbandoned, { node: env.self });
   finishCommit(env, state, effects, call);
 }
 
@@ -106,6 +111,8 @@ export function onSemiSyncTimeout(env: MysqlEnv, state: MysqlState, effects: Mys
   if (!state.committing.has(call)) return;
   effects.serving(call);
   effects.because?.(rules.semiSyncDisabled, { node: env.self, limit: env.config.semiSyncTimeoutUs });
+  const others = state.waiting.filter(({ op, level }) => op !== call && level === WAIT_SEMI_SYNC);
+  traceForEachOp(effects, others, rules.stillAsynchronous, { node: env.self });
   state.semiSyncActive = false;
   state.unackedCommits += state.waiting.filter(({ level }) => level === WAIT_SEMI_SYNC).length;
   binlog.releaseWaiters(env, state, effects);

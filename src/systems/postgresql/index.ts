@@ -67,14 +67,15 @@ export const postgresql: System = {
   notableDefaults: [
     {
       option: 'timeout',
-      rules: ['waits', 'lacking'],
+      rules: ['waits', 'waitsForMore', 'lacking'],
       when: 'pending',
       consequence: 'the commit waits indefinitely: PostgreSQL never falls back to asynchronous replication',
     },
+    { option: 'wal_sender_timeout', whenSet: true, rules: ['replicaDisconnected'] },
     { option: 'timeout', rules: ['rowLocked'], when: 'pending', consequence: 'the statement waits for the lock indefinitely' },
     {
       option: 'isolation',
-      rules: ['localRead'],
+      rules: ['localRead', 'latestRead'],
       when: 'transaction',
       consequence: 'each statement sees the latest committed data, even if an earlier one saw something else',
     },

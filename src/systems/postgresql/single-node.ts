@@ -27,6 +27,7 @@ export const rdbms: System = {
       : new Problem(`rdbms has exactly one node, not ${names.length}`, 'type use rdbms, or use postgresql a b for a server with a standby'),
   inspect: inspectSingleNode,
   probeCopy,
+  notableDefaults: postgresql.notableDefaults ?? [],
   configurations: [
     {
       with: '',

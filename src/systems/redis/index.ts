@@ -86,23 +86,32 @@ export const redis: System = {
   notableDefaults: [
     {
       option: 'sentinel',
-      rules: ['noServerAvailable'],
+      rules: ['noServerAvailable', 'readOnlyWithoutMaster'],
       when: 'unavailable',
       unless: ['cluster-enabled'],
       verbs: ['set', 'delete', 'add'],
       consequence: 'no replica is promoted automatically',
     },
     {
+      option: 'cluster-enabled',
+      value: 'true',
+      rules: ['noServerAvailable'],
+      when: 'unavailable',
+      consequence: 'a replica takes over only after its master has been silent for cluster-node-timeout',
+    },
+    {
       option: 'min-replicas-max-lag',
+      whenSet: true,
       rules: ['tooFewReplicas'],
-      consequence: 'a replica counts only if it has responded in the last 10 s',
+      consequence: 'a replica counts only if it has responded within that many seconds',
     },
     {
       option: 'cluster-node-timeout',
+      whenSet: true,
       rules: ['minority', 'replicaElected'],
-      consequence: 'a node counts as failed after 15 s without contact',
+      consequence: 'a node counts as failed after that many milliseconds without contact',
     },
-    { option: 'cluster-replica-validity-factor', rules: ['replicaOutdated'] },
+    { option: 'cluster-replica-validity-factor', whenSet: true, rules: ['replicaOutdated'] },
   ],
   configurations: [
     { with: '', usually: 'PA/EL' },

@@ -1,6 +1,6 @@
 import type { MachineId } from '../../core/ids.ts';
 import { formatCount } from '../../core/text.ts';
-import { US_PER_S } from '../../core/units.ts';
+import { formatDuration, US_PER_S } from '../../core/units.ts';
 import { type ConnectedReplica, LogShipping } from '../../protocols/log-shipping/index.ts';
 import { timerKinds } from '../../sim/program.ts';
 import { shardOfNode } from './hash-slots.ts';
@@ -40,6 +40,12 @@ export const logShipping = new LogShipping<ReplicatedWrite, RedisState, RedisCon
   eager: ({ fsync }) => fsync !== 'always',
   flushes: ({ fsync }) => fsync === 'always',
   formatPosition: (at) => `offset ${at}`,
+  describeFailoverCondition({ sentinel, cluster, downAfterUs, nodeTimeoutUs }, hasCrashed) {
+    if (!sentinel && !cluster) return 'without Sentinel or Redis Cluster there is no automatic failover';
+    if (!hasCrashed) return undefined;
+    const [limitUs, option] = cluster ? [nodeTimeoutUs, 'cluster-node-timeout'] : [downAfterUs, 'down-after-milliseconds'];
+    return `a failover starts only after ${formatDuration(limitUs)} without a reply from the master (${option})`;
+  },
   quorum({ peers, self, config }, _state, { level }) {
     if (level === '') return undefined;
     const need = Number(level.slice('wait='.length));
@@ -48,6 +54,7 @@ export const logShipping = new LogShipping<ReplicatedWrite, RedisState, RedisCon
       need,
       of,
       stage: 'received',
+      requirement: level,
       ...(need > of.length ? { lacking: `${formatCount(need, 'replica')}, but the cluster has ${of.length}` } : {}),
     };
   },

@@ -1,4 +1,4 @@
-import { captionOnly, defineRules } from '../../sim/explanation-rules.ts';
+import { defineRules } from '../../sim/explanation-rules.ts';
 
 const NO_FAILOVER = { topic: 'sentinel failover', explains: ['unavailable'], local: true } as const;
 const FAILOVER_UNBLOCKED = { topic: NO_FAILOVER.topic, local: true } as const;
@@ -25,6 +25,12 @@ export const rules = defineRules({
     summary: '{node:node} is a read-only replica of {master:node}',
     caption: '{node:node} rejected the command, because it was a read-only replica of {master:node}',
   },
+  readOnlyWithoutMaster: {
+    effect: 'refused',
+    template: '{node:node} is a read-only replica with no connection to its master, {master:node}',
+    summary: '{node:node} is a read-only replica, although it has no connection to its master, {master:node}',
+    caption: '{node:node} rejected the write, because it was still a read-only replica of {master:node}',
+  },
   tooFewReplicas: {
     effect: 'refused',
     template: '{node:node} had too few good replicas: {have} responded in the last {lag:time}, and min-replicas-to-write is {need}',
@@ -39,6 +45,7 @@ export const rules = defineRules({
     caption: 'the value of {key} was {value}, which is not an integer',
   },
   waitEnded: {
+    weakensAcknowledgement: true,
     effect: 'answered',
     template: 'WAIT ended on {node:node} (replica acknowledgements: {have}); the write is not undone',
     summary: '{node:node} applied the write, and {have} of its replicas had acknowledged it when WAIT ended',
@@ -68,7 +75,18 @@ export const rules = defineRules({
     summary: '{node:node} already has a failover in progress',
     caption: '{node:node} already had a failover in progress',
   },
-  handedOver: { effect: 'stepped-down', template: '{node:node} handed over to {to:node}, which had caught up' },
+  handedOver: {
+    effect: 'stepped-down',
+    template: '{node:node} paused writes, and hands over to {to:node} once that replica has caught up',
+    caption: '{node:node} paused writes, in order to hand over to {to:node} once that replica had caught up',
+  },
+  writePaused: {
+    effect: 'noted',
+    template: '{node:node} holds the write back during its failover to {unreachable:node}',
+    summary: 'FAILOVER pauses writes on {node:node} until {unreachable:node} has caught up and taken over',
+    unansweredSummary: 'FAILOVER pauses writes on {node:node} until {unreachable:node} has caught up and taken over',
+    caption: '{node:node} held the write back, because its failover to {unreachable:node} had not finished',
+  },
   promoted: {
     effect: 'elected',
     template: '{node:node} became a master with a new replication ID',
@@ -85,7 +103,7 @@ export const rules = defineRules({
   moved: {
     effect: 'refused',
     template: 'the hash slot of {key} belongs to {master:node}',
-    caption: 'the hash slot of {key} belonged to {master:node}, so the client was redirected',
+    caption: 'the hash slot of {key} belonged to {master:node}, so the server answered with a redirection (MOVED)',
   },
   minority: {
     effect: 'refused',
@@ -137,10 +155,27 @@ export const rules = defineRules({
     caption:
       'the {node?Sentinel|Sentinels} on {node:each} had no reply from {server:each} for {limit:time}, and suspected a failure (+sdown)',
   },
-  quorumMissing: captionOnly(
-    'the {node?Sentinel|Sentinels} on {node:each} could not start a failover, because fewer than {need} Sentinels agreed that {master:node} was down',
-    'detected',
-  ),
+  quorumMissing: {
+    effect: 'detected',
+    template:
+      'the {node?Sentinel|Sentinels} on {node:each} could not start a failover, because fewer than {need} Sentinels agreed that {master:node} was down',
+    summary:
+      'the {node?Sentinel|Sentinels} on {node:each} could not start a failover, because fewer than {need} Sentinels agreed that {master:node} was down (quorum)',
+  },
+  retryDelayed: {
+    effect: 'detected',
+    template: 'Sentinel {node:node}: next failover delay: {limit:time} from its last attempt or vote',
+    summary: 'after an attempt at a failover, a Sentinel waits {limit:time} before it starts another (twice failover-timeout)',
+    caption: 'the {node?Sentinel|Sentinels} on {node:each} could not start another failover within {limit:time} of the last attempt',
+    decides: NO_FAILOVER,
+  },
+  inTilt: {
+    effect: 'detected',
+    template: 'Sentinel {node:node}: +tilt',
+    summary: 'the {node?Sentinel|Sentinels} on {node:each} had stalled, and could start no failover for 30 s (TILT mode)',
+    caption: 'the {node?Sentinel|Sentinels} on {node:each} had stalled, and so could start no failover for 30 s (TILT mode)',
+    decides: NO_FAILOVER,
+  },
   odown: {
     effect: 'detected',
     template: 'Sentinel {node:node}: +odown {server:node} #quorum {have}/{need}',
@@ -150,7 +185,7 @@ export const rules = defineRules({
   voted: {
     effect: 'noted',
     template: 'Sentinel {node:node}: +vote-for-leader {leader:node} {epoch}',
-    caption: 'the {node?Sentinel|Sentinels} on {node:each} voted for the one on {leader:node}, the first to ask in epoch {epoch}',
+    caption: 'the {node?Sentinel|Sentinels} on {node:each} voted for the Sentinel on {leader:node}, the first to ask in epoch {epoch}',
   },
   elected: {
     effect: 'elected',
@@ -158,7 +193,8 @@ export const rules = defineRules({
     caption: 'the Sentinel on {node:node} won a majority of the Sentinels ({votes:nodes}), and took charge of the failover',
   },
   notElected: {
-    effect: 'noted',
+    effect: 'detected',
+    summary: 'the Sentinel on {node:node} gave up a failover, which needs the votes of a majority of all Sentinels',
     template: 'Sentinel {node:node}: -failover-abort-not-elected, with the votes of {votes:nodes}',
     caption: 'the Sentinel on {node:node} gave up the failover, because the votes of {votes:nodes} were too few',
     prominence: 'major',
@@ -173,7 +209,7 @@ export const rules = defineRules({
   selected: {
     effect: 'elected',
     template: 'Sentinel {node:node}: +selected-slave {server:node}, which has the highest offset',
-    summary: 'the Sentinels chose {server:node} as the new master',
+    summary: 'the Sentinels chose {server:node} as the new master, because no reachable replica had more data',
     decides: { topic: 'master', explains: ['lost'] },
     caption: 'the Sentinel on {node:node} chose {server:node} for promotion, because no reachable replica had more of the data',
   },
@@ -194,7 +230,8 @@ export const rules = defineRules({
     effect: 'repaired',
     template: 'Sentinel {node:node}: +convert-to-slave {server:node}: the master is {master:node}',
     summary: '{server:node} was not following the current master, so a Sentinel made it a replica of {master:node}',
-    caption: 'the Sentinel on {node:node} saw that {server:node} was not following the current master, {master:node}, and told it to',
+    caption:
+      'the Sentinel on {node:node} saw that {server:node} was not following the current master, {master:node}, and made {server:node} its replica',
   },
   located: {
     effect: 'noted',
@@ -208,7 +245,7 @@ export const rules = defineRules({
     summary:
       'no failover has started: the Sentinels wait {limit:time} before they consider {unreachable:node} down (down-after-milliseconds)',
     decides: NO_FAILOVER,
-    caption: 'the Sentinel on {node:node} had not yet waited the {limit:time} after which it considers {unreachable:node} down',
+    caption: 'the Sentinel on {node:node} did not consider {unreachable:node} down yet, which takes {limit:time} without a reply',
   },
   belowQuorum: {
     effect: 'noted',
@@ -228,10 +265,11 @@ export const rules = defineRules({
     caption: 'the Sentinel on {node:node} had won only {have} of {total} votes, too few to lead a failover',
   },
   noCandidate: {
-    effect: 'noted',
+    effect: 'detected',
     template: 'Sentinel {node:node} has no replica to promote',
     summary: 'there was no failover: the Sentinel on {node:node} can reach no replica to promote',
     decides: NO_FAILOVER,
     caption: 'the Sentinel on {node:node} could reach no replica to promote',
+    prominence: 'major',
   },
 });

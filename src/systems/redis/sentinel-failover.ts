@@ -1,5 +1,6 @@
 import { type MachineId, NO_MACHINE, NO_OP } from '../../core/ids.ts';
 import { nodeReference } from '../../core/references.ts';
+import type { ExplanationRule } from '../../sim/explanation-rules.ts';
 import { rules } from './rules.ts';
 import {
   type MonitoredServer,
@@ -60,11 +61,24 @@ function agreeingSentinels(env: SentinelEnv, { downReports }: SentinelState): re
   return env.peers.filter((peer) => peer === env.self || (downReports.get(peer) ?? Number.NEGATIVE_INFINITY) >= oldestUs);
 }
 
-/** Records that asking the other Sentinels has not brought a quorum. */
-export function explainMissingQuorum(env: SentinelEnv, state: SentinelState, effects: SentinelEffects): void {
-  if (effects.because === undefined || !mayStartFailover(env, state) || state.servers.get(state.master)?.down !== true) return;
-  if (agreeingSentinels(env, state).length < env.config.quorum)
-    effects.because(rules.quorumMissing, { node: env.self, master: state.master, need: env.config.quorum });
+/** Records why a Sentinel that considers the master down starts no failover. */
+export function explainBlockedFailover(env: SentinelEnv, state: SentinelState, effects: SentinelEffects): void {
+  const { master, servers } = state;
+  if (effects.because === undefined || servers.get(master)?.down !== true) return;
+  const delay = findDelayRule(env, state);
+  if (delay !== undefined) effects.because(delay, { node: env.self, limit: 2 * env.config.failoverTimeoutUs, unreachable: master });
+  else if (mayStartFailover(env, state) && agreeingSentinels(env, state).length < env.config.quorum)
+    effects.because(rules.quorumMissing, { node: env.self, master, need: env.config.quorum });
+}
+
+/** The rule for the timer that keeps this Sentinel from starting a failover, if one does. */
+function findDelayRule(env: SentinelEnv, state: SentinelState): ExplanationRule | undefined {
+  if (state.stage !== 'none' || mayStartFailover(env, state)) return undefined;
+  if (env.monotonicUs() < state.tiltUntilUs) return rules.inTilt;
+  const agreeing = agreeingSentinels(env, state).length;
+  const couldSucceed = agreeing >= env.config.quorum && 2 * agreeing > env.size && selectBestReplica(state) !== NO_MACHINE;
+  // Until the election times out, the Sentinel that this one voted for may still be at work.
+  return couldSucceed && env.monotonicUs() - state.failoverStartUs > ELECTION_TIMEOUT_US ? rules.retryDelayed : undefined;
 }
 
 /** Records why this Sentinel still directs clients to a master that it cannot reach. */
@@ -75,7 +89,9 @@ export function explainMissingFailover(env: SentinelEnv, state: SentinelState, e
   const { self: node, peers, config } = env;
   const agreeing = agreeingSentinels(env, state);
   const unreachable = peers.filter((peer) => !agreeing.includes(peer) || servers.get(peer)?.disconnected === true);
+  const delay = findDelayRule(env, state);
   if (!instance.down) effects.because(rules.notYetDown, { node, limit: config.downAfterUs, unreachable: master });
+  else if (delay !== undefined) effects.because(delay, { node, limit: 2 * config.failoverTimeoutUs, unreachable: master });
   else if (agreeing.length < config.quorum)
     effects.because(rules.belowQuorum, { node, master, have: agreeing.length, need: config.quorum, unreachable });
   else if (2 * (votes.length || agreeing.length) <= peers.length)
@@ -196,7 +212,7 @@ function advancePromotion(env: SentinelEnv, state: SentinelState, effects: Senti
   if (chosen === NO_MACHINE) {
     const next = selectBestReplica(state);
     if (next === NO_MACHINE) {
-      effects.because?.(rules.noReplica, { node: env.self });
+      effects.because?.(rules.noCandidate, { node: env.self });
       state.stage = 'none';
       return;
     }

@@ -4,8 +4,8 @@ import type { CloseReason, Process } from '../../sim/process.ts';
 import { rules } from './rules.ts';
 import {
   advanceFailover,
+  explainBlockedFailover,
   explainMissingFailover,
-  explainMissingQuorum,
   onIsMasterDownReply,
   onIsMasterDownRequest,
   startFailover,
@@ -145,7 +145,7 @@ export const sentinel: Process<SentinelState, never, SentinelMessage | SentinelR
         reconfigureServer(env, state, effects, tag);
         return;
       default:
-        explainMissingQuorum(env, state, effects);
+        explainBlockedFailover(env, state, effects);
         advanceFailover(env, state, effects, kind === sentinelTimers.electionTimeout);
     }
   },

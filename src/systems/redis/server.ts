@@ -251,6 +251,7 @@ function onReplicaAck(env: RedisEnv, { replicas }: RedisState, from: MachineId):
 function onCommand(env: RedisEnv, state: RedisState, effects: RedisEffects, call: OpId, query: RedisCommand): void {
   const fsyncPending = env.config.fsync === 'always' && state.source === env.self && state.flushed < state.log.length;
   if (fsyncPending || (state.successor !== NO_MACHINE && (query.kind === 'set' || query.kind === 'incrby'))) {
+    if (!fsyncPending) effects.because?.(rules.writePaused, { node: env.self, unreachable: state.successor });
     state.deferredCommands = [...state.deferredCommands, [call, query]];
     return;
   }

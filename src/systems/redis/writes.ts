@@ -1,4 +1,4 @@
-import { NO_MACHINE, type OpId } from '../../core/ids.ts';
+import { NO_MACHINE, NO_OP, type OpId } from '../../core/ids.ts';
 import { connectedReplicas, logShipping, redisTimers } from './replication.ts';
 import { rules } from './rules.ts';
 import type { RedisCommand, RedisEffects, RedisEnv, RedisState, ReplicatedWrite } from './types.ts';
@@ -51,7 +51,10 @@ function writeRejection(env: RedisEnv, state: RedisState, effects: RedisEffects)
   const { source } = state;
   const { minReplicas, maxLagUs } = env.config;
   if (source !== env.self) {
-    effects.because?.(source === NO_MACHINE ? rules.replicaOfItself : rules.readOnly, { node: env.self, master: source });
+    effects.because?.(
+      source === NO_MACHINE ? rules.replicaOfItself : state.stream === NO_OP ? rules.readOnlyWithoutMaster : rules.readOnly,
+      { node: env.self, master: source },
+    );
     return READ_ONLY;
   }
   if (minReplicas === 0 || maxLagUs === 0) return undefined;

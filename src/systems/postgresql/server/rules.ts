@@ -7,6 +7,12 @@ export const rules = defineRules({
     summary: '{node:node} served the read from its local data, without contacting another node',
     caption: '{node:node} answered from its own data, without contacting another node',
   },
+  latestRead: {
+    effect: 'answered',
+    template: '{node:node} served the read from its committed data',
+    summary: '{node:node} is the only server, so the read saw every completed commit',
+    caption: '{node:node} answered from its committed data',
+  },
   noFailover: {
     effect: 'refused',
     template: '{node:node} is a read-only standby with no replication connection to {source:node}; it stays one until it is promoted',
@@ -17,7 +23,7 @@ export const rules = defineRules({
   snapshot: {
     effect: 'answered',
     template: "{node:node} served the read from the transaction's snapshot, which excludes later commits",
-    summary: 'the transaction reads from the snapshot that {node:node} took at its first statement',
+    summary: 'the transaction reads from the snapshot that {node:node} took at its first statement (isolation={isolation})',
     caption: "{node:node} answered from the transaction's snapshot, which excluded everything that was committed after its first statement",
   },
   readOnly: {
@@ -28,16 +34,21 @@ export const rules = defineRules({
   },
   localFlush: {
     effect: 'answered',
-    template: '{node:node} flushes its WAL and does not wait for a standby',
+    template: '{node:node} flushed its WAL and did not wait for a standby',
     summary: '{node:node} committed the write to its own disk without waiting for a standby',
+    caption: null,
+  },
+  flushed: {
+    effect: 'answered',
+    template: '{node:node} flushed its WAL',
+    summary: '{node:node} acknowledged the write once its write-ahead log was on disk',
     caption: null,
   },
   asynchronousCommit: {
     effect: 'answered',
     template: '{node:node} acknowledged the commit before flushing its WAL (synchronous_commit=off)',
     summary: '{node:node} acknowledged the write before flushing it to disk (synchronous_commit=off)',
-    caption:
-      '{node:node} replied before it had flushed the write-ahead log, so a crash could still lose the write (synchronous_commit=off)',
+    caption: '{node:node} did not wait to flush its write-ahead log, so a crash could still lose the write (synchronous_commit=off)',
   },
   notSerializable: {
     effect: 'refused',
@@ -48,7 +59,7 @@ export const rules = defineRules({
     effect: 'refused',
     template: '{node:node} is not in recovery',
     summary: '{node:node} is a primary, and this command works only on a standby',
-    caption: '{node:node} rejected the command, because it was a primary and not a standby',
+    caption: '{node:node} rejected the command, which works only on a standby',
   },
   cancelled: {
     weakensAcknowledgement: true,
@@ -62,7 +73,7 @@ export const rules = defineRules({
     template: '{node:node} was promoted and started timeline {timeline}; promotion does not fence the old primary',
     summary: '{node:node} was promoted to primary, which does not stop the old primary from accepting writes',
     caption:
-      '{node:node} stopped following the primary and became a primary itself, on timeline {timeline}. Nothing stopped the old primary from accepting writes',
+      '{node:node} stopped following the primary and became a primary itself, on a new timeline. Promotion does not fence the old primary',
   },
   sameTimeline: {
     effect: 'refused',
@@ -83,18 +94,19 @@ export const rules = defineRules({
     template: 'after 1 s (deadlock_timeout) {node:node} found a cycle of lock waits and aborted this transaction',
     summary: "transactions were waiting for each other's locks (a deadlock), so after 1 s {node:node} aborted this one",
     caption:
-      'after 1 s (deadlock_timeout), {node:node} found that the transactions were waiting for each other, and aborted the one that {owner:node} had started',
+      'after 1 s (deadlock_timeout), {node:node} found that the transactions were waiting for each other, and aborted the transaction of {owner:node}',
   },
   aborted: {
     effect: 'refused',
     template: 'an earlier statement failed and aborted the transaction: {node:node} rejects further statements until it is rolled back',
-    caption: 'an earlier error had aborted the transaction, so {node:node} could only roll it back',
+    caption: 'an earlier error had aborted the transaction, so {node:node} could only roll the transaction back',
   },
   concurrent: {
     effect: 'refused',
     template: 'another transaction changed {key} after this one took its snapshot: the first updater wins',
-    summary: 'another transaction changed {key} while this one was running, and the first updater wins',
-    caption: "another transaction had changed {key} after this one's snapshot was taken, so this one was aborted (the first updater wins)",
+    summary: 'another transaction changed {key} while this one was running, and the first updater wins (isolation={isolation})',
+    caption:
+      'another transaction had changed {key} after this transaction took its snapshot, so this transaction was aborted (the first updater wins)',
   },
   pivot: {
     effect: 'refused',
@@ -118,6 +130,6 @@ export const rules = defineRules({
     '{node:each} {node?was|were} restarted as {node?a read-only standby|read-only standbys} of {source:node}',
     'stepped-down',
   ),
-  replayPaused: captionOnly('{node:each} paused replay: {node?it|they} went on receiving the write-ahead log, but no longer applied it'),
+  replayPaused: captionOnly('{node:each} paused replay, which stops the write-ahead log from being applied but not from being received'),
   replayResumed: captionOnly('{node:each} resumed replaying the write-ahead log that {node?it|they} had received'),
 });

@@ -2,7 +2,7 @@ import { NO_OP, type OpId } from '../../../core/ids.ts';
 import { acquireLock, blockersOf, findDeadlockCycle, releaseLocks } from '../../../protocols/mvcc/locks.ts';
 import { latestRowVersion, type RowValue, versionAtSnapshot, writersSince } from '../../../protocols/mvcc/row-versions.ts';
 import { sqlRules } from '../../../protocols/mvcc/rules.ts';
-import { type StatementResult, sendResult, wakeLockWaiters } from '../../../protocols/mvcc/sql-server.ts';
+import { hasPendingCommit, type StatementResult, sendResult, wakeLockWaiters } from '../../../protocols/mvcc/sql-server.ts';
 import type { RowStatement, WriteStatement } from '../../../protocols/mvcc/sql-statement.ts';
 import { rules } from './rules.ts';
 import { beginSerializable, checkReadConflicts, checkWriteConflicts } from './serializable-snapshot.ts';
@@ -45,8 +45,11 @@ function select(env: PgEnv, state: PgState, effects: PgEffects, txn: Txn, call: 
     failSerialization(env, state, effects, txn, call);
     return;
   }
-  if ((txn.snapshot ?? state.clock) < state.clock) effects.because?.(rules.snapshot, { node: env.self });
+  if ((txn.snapshot ?? state.clock) < state.clock) effects.because?.(rules.snapshot, { node: env.self, isolation: txn.isolation });
+  else if (env.size === 1) effects.because?.(rules.latestRead, { node: env.self });
   else effects.because?.(rules.localRead, { node: env.self, lsn: formatLsn(state.source === env.self ? state.log.length : state.applied) });
+  if (effects.because !== undefined && (txn.snapshot ?? state.clock) === state.clock && hasPendingCommit(state, key))
+    effects.because(sqlRules.commitPending, { node: env.self, key });
   completeStatement(env, state, effects, txn, call, query, { status: 'ok', value: visibleValue(state, txn, key) });
 }
 
@@ -117,7 +120,7 @@ function hasConcurrentUpdate(state: PgState, txn: Txn, key: string): boolean {
 }
 
 function failConcurrentUpdate(env: PgEnv, state: PgState, effects: PgEffects, txn: Txn, call: OpId, key: string): void {
-  effects.because?.(rules.concurrent, { key });
+  effects.because?.(rules.concurrent, { key, isolation: txn.isolation });
   const action = latestRowVersion(state.rows, key).value === null ? 'delete' : 'update';
   failTransaction(env, state, effects, txn, call, `ERROR:  could not serialize access due to concurrent ${action}`);
 }

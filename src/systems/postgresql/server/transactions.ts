@@ -57,10 +57,8 @@ export function commit(
     return;
   }
   effects.because?.(sqlRules.logged, { node: env.self, log: 'write-ahead log' });
-  if (level === 'local' || env.config.standbys.required === 0) {
-    effects.because?.(rules.localFlush, { node: env.self });
-    if (env.size > 1) effects.because?.(rules.noStandbyAwaited, { node: env.self });
-  }
+  if (env.size > 1 && (level === 'local' || env.config.standbys.required === 0))
+    effects.because?.(rules.noStandbyAwaited, { node: env.self });
   wal.waitForReplicas(env, state, effects, wal.append(env, state, effects, change, call), level);
 }
 

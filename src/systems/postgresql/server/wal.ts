@@ -42,7 +42,12 @@ export const wal = new LogShipping<CommitRecord, PgState, PgConfig, PgMessage>({
   formatPosition: formatLsn,
   levelOption: 'synchronous_commit',
   quorum: (env, state, wait) => quorumOf(env, state, wait),
-  onReplicated: (env, _pg, effects, { op }) => effects.send(env.self, { kind: 'safe', call: op }),
+  describeFailoverCondition: () => 'PostgreSQL has no automatic failover',
+  onReplicated(env, state, effects, wait) {
+    if (effects.because !== undefined && quorumOf(env, state, wait) === undefined)
+      effects.because(env.size === 1 ? rules.flushed : rules.localFlush, { node: env.self });
+    effects.send(env.self, { kind: 'safe', call: wait.op });
+  },
   apply(state, { op, change: { writes } }) {
     state.clock++;
     for (const [key, value] of writes) addRowVersion(state.rows, key, { value, since: state.clock, by: op }, oldestSnapshot(state));
@@ -81,6 +86,7 @@ function quorumOf({ self, config: { standbys } }: PgEnv, state: PgState, { level
   return {
     need: standbys.required,
     of: members,
+    ...(standbys.any ? { requirement: `ANY ${standbys.required}` } : { replaceable: others.length > standbys.required ? preferred : [] }),
     stage: level === 'remote_write' ? 'received' : level === 'remote_apply' ? 'applied' : 'flushed',
   };
 }
