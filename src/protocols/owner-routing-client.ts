@@ -14,8 +14,8 @@ export const ownerClientRules = defineRules({
   ownerUnreachable: {
     effect: 'refused',
     template: 'the client was directed to {server:node}, which {why}',
-    summary: 'only {server:node} could serve the request, and it {why}',
-    unansweredSummary: 'only {server:node} could serve the request, and it {why}',
+    summary: 'the client was directed to {server:node}, which {why}',
+    unansweredSummary: 'the client was directed to {server:node}, which {why}',
   },
   sentWithoutAck: {
     effect: 'answered',

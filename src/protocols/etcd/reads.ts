@@ -1,6 +1,6 @@
 import { NO_MACHINE, NO_OP, type OpId } from '../../core/ids.ts';
-import { majoritySize } from '../raft/follower-progress.ts';
-import { requestReadIndex } from '../raft/read-index.ts';
+import { majoritySize, otherVoters } from '../raft/follower-progress.ts';
+import { requestReadIndex, traceConfirmationWait } from '../raft/read-index.ts';
 import { needsReadIndex } from '../raft/safety-rules.ts';
 import { etcdErrors } from './errors.ts';
 import { traceRecovery } from './forced-recovery.ts';
@@ -41,7 +41,7 @@ export function onRange(
 ): void {
   if (request.serializable || !needsReadIndex(env.config)) {
     effects.because?.(rules.serializable, { node: env.self, rev: memory.store.rev });
-    replyRead(memory, effects, { op, key: request.key, prefix: request.prefix === true });
+    replyRead(env, memory, effects, { op, key: request.key, prefix: request.prefix === true });
     return;
   }
   const { reads } = memory;
@@ -49,13 +49,7 @@ export function onRange(
   if (reads.stage === 'idle') startRound(env, memory, effects);
   else if (effects.because !== undefined) {
     effects.because?.(rules.readQueued, { node: env.self });
-    effects.awaits?.(op, {
-      need: 1,
-      of: [env.self],
-      have: [],
-      what: 'the end of the current ReadIndex round on {node:node}',
-      facts: { node: env.self },
-    });
+    traceWaitForQuorum(env, memory, effects, op);
   }
 }
 
@@ -66,12 +60,12 @@ export function cancelRead(memory: EtcdState, op: OpId): void {
   if (reads.batch.some((read) => read.op === op)) reads.batch = reads.batch.filter((read) => read.op !== op);
 }
 
-function replyRead(memory: EtcdState, effects: EtcdEffects, { op, key, prefix }: WaitingRead): void {
+function replyRead(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, { op, key, prefix }: WaitingRead): void {
   const { store } = memory;
   const { rev } = store;
   if (effects.because !== undefined) {
     if (store.recovery !== undefined) traceRecovery(effects, store.recovery);
-    traceLease(memory, effects, key);
+    traceLease(env.self, memory, effects, key);
   }
   if (prefix) effects.reply(op, { kind: 'listed', items: entriesWithPrefix(store, key), rev });
   else effects.reply(op, { kind: 'found', value: store.keys.get(key)?.value ?? null, rev });
@@ -105,41 +99,23 @@ function sendReadIndex(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, no
 function traceReadIndexRequest(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects): void {
   const { raft, reads } = memory;
   if (raft.role === 'leader') return;
-  const leader = raft.role === 'follower' ? raft.lead : NO_MACHINE;
   forEachRead(effects, reads.batch, (op) => {
-    if (leader === NO_MACHINE) {
-      effects.because?.(rules.readNoLeader, { node: env.self });
-      traceWaitForLeader(env, memory, effects, op);
-    } else {
-      effects.because?.(rules.readIndexSent, { node: env.self, leader });
-      effects.awaits?.(op, {
-        need: 1,
-        of: [leader],
-        have: [],
-        what: 'confirmation that {leader:node} is still the leader',
-        facts: { leader },
-      });
-    }
+    if (raft.lead === NO_MACHINE) effects.because?.(rules.readNoLeader, { node: env.self });
+    else effects.because?.(rules.readIndexSent, { node: env.self, leader: raft.lead });
+    traceWaitForQuorum(env, memory, effects, op);
   });
 }
 
-/** Records that an operation is waiting for a leader, or for votes if this node is campaigning. */
-export function traceWaitForLeader(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, op: OpId): void {
-  const { raft } = memory;
-  const voters = memory.raft.voters;
-  const have = raft.votes.flatMap((vote, machineId) => (vote === 1 ? [machineId] : []));
-  if (raft.role === 'follower') {
-    effects.awaits?.(op, { need: 1, of: voters.filter((i) => i !== env.self), have: [], what: 'a leader' });
-    return;
+/** Records whom this member needs to hear from, in its current role, before it can reach a quorum. */
+export function traceWaitForQuorum(env: EtcdEnv, { raft }: EtcdState, effects: EtcdEffects, op: OpId): void {
+  const { role, lead, voters } = raft;
+  if (role === 'leader') traceConfirmationWait(env, raft, effects, raft.reads.at(-1)?.acks ?? [env.self], op);
+  else if (lead !== NO_MACHINE) effects.awaits?.(op, { need: 1, of: [lead], have: [], what: 'confirmation from the leader' });
+  else if (role === 'follower') effects.awaits?.(op, { need: 1, of: otherVoters(raft, env.self), have: [], what: 'a leader' });
+  else {
+    const have = raft.votes.flatMap((vote, machineId) => (vote === 1 ? [machineId] : []));
+    effects.awaits?.(op, { need: majoritySize(voters.length), of: voters, have, what: role === 'candidate' ? 'votes' : 'pre-votes' });
   }
-  const kind = raft.role === 'candidate' ? 'vote' : 'pre-vote';
-  effects.awaits?.(op, {
-    need: majoritySize(voters.length),
-    of: voters,
-    have,
-    what: '{kind}s for {candidate:node}',
-    facts: { kind, candidate: env.self },
-  });
 }
 
 function forEachRead(effects: EtcdEffects, batch: readonly WaitingRead[], callback: (op: OpId) => void): void {
@@ -250,7 +226,7 @@ function traceWaitForApply(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects
   const { index } = memory.reads;
   forEachRead(effects, memory.reads.batch, (op) => {
     effects.because?.(rules.readWaitsApply, { node: env.self, index, applied: memory.raft.applied });
-    effects.awaits?.(op, { need: 1, of: [memory.raft.lead], have: [], what: 'the log up to entry {index}', facts: { index } });
+    effects.awaits?.(op, { need: 1, of: [memory.raft.lead], have: [], what: 'the log entries that it lacked' });
   });
 }
 
@@ -259,8 +235,9 @@ function answerRound(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects): voi
   const previousOp = effects.op;
   for (const read of reads.batch) {
     effects.serving(read.op);
-    effects.because?.(rules.readAnswered, { node: env.self, rev: memory.store.rev, applied: memory.raft.applied, index: reads.index });
-    replyRead(memory, effects, read);
+    const rule = env.config.leaseReads && memory.raft.voters.length > 1 ? rules.leaseReadAnswered : rules.readAnswered;
+    effects.because?.(rule, { node: env.self, rev: memory.store.rev, applied: memory.raft.applied, index: reads.index });
+    replyRead(env, memory, effects, read);
   }
   effects.serving(previousOp);
   endRound(env, memory, effects);

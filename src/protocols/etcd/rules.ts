@@ -40,13 +40,14 @@ export const etcdRules = defineRules({
   stillStarting: {
     effect: 'waited',
     template: '{node:node} has just started, and serves no client until it has announced itself to a quorum',
-    unansweredSummary: 'a member that has just started serves no request until it has reached a quorum, and {node:node} had not',
+    unansweredSummary:
+      'a member that has just started serves no request until it has reached a quorum and caught up, and {node:node} had not',
     caption: '{node:node} had just started, so it held the request back until it had reached a quorum and caught up',
   },
   neverReady: {
     effect: 'refused',
     template: '{node:node} was still not serving clients after {limit:time}',
-    caption: 'after {limit:time}, {node:node} had still not reached a quorum, and the client gave up',
+    caption: 'after {limit:time}, {node:node} was still not ready to serve clients',
   },
   leaseGranted: {
     effect: 'noted',
@@ -65,6 +66,12 @@ export const etcdRules = defineRules({
     summary: 'the lease on {key} expired, so {node:node} proposed deleting the key',
     caption: 'the lease on {key} expired, so the leader, {node:node}, proposed an entry that deletes the key',
   },
+  leasedKeyDeleted: {
+    effect: 'dropped',
+    template: '{node:node} deleted {key}, whose {ttl:time} lease had expired',
+    summary: 'the {ttl:time} lease on {key} expired, which deleted the key',
+    caption: null,
+  },
   leaseDetached: { effect: 'noted', template: 'the earlier lease on {key} no longer applies', decides: { topic: 'lease' }, caption: null },
   leaseExpired: {
     decides: { topic: 'lease' },
@@ -77,8 +84,8 @@ export const etcdRules = defineRules({
     decides: { topic: 'lease', explains: ['ok'] },
     effect: 'answered',
     template: 'the lease on {key} cannot be revoked here without a leader',
-    summary: 'the key {key} has a {ttl:time} lease, but only a leader can revoke it, and this node has no leader',
-    caption: 'the key {key} had a {ttl:time} lease, but only a leader can revoke a lease, and there was none',
+    summary: 'the key {key} has a {ttl:time} lease, but only a leader can revoke it, and {node:node} knew of no leader',
+    caption: 'the key {key} had a {ttl:time} lease, but only a leader can revoke a lease, and {node:node} knew of none',
   },
   leaseRestarted: {
     decides: { topic: 'lease', explains: ['ok'] },
@@ -126,9 +133,8 @@ export const etcdRules = defineRules({
   },
   writeTimedOut: {
     effect: 'refused',
-    template:
-      '{node:node} reached its {limit:time} request timeout (5 s + 2 × election timeout): {why}; the write could still have been committed later',
-    caption: '{node:node} gave up after its {limit:time} request timeout, but the write could still be committed later',
+    template: '{node:node} reached its {limit:time} request timeout (5 s + 2 × election timeout) without confirming the write: {why}',
+    caption: '{node:node} gave up after its {limit:time} request timeout, without confirming the write',
   },
   writeNeverProposed: {
     effect: 'refused',
@@ -139,14 +145,15 @@ export const etcdRules = defineRules({
   },
   serializable: {
     effect: 'answered',
-    template: '{node:node} served a serializable read from its local state at revision {rev}, without checking that it is up to date',
+    template: '{node:node} served the read from its local state at revision {rev}, without checking that it is up to date',
     summary: '{node:node} served the read locally, without checking that its data was up to date',
     caption: '{node:node} answered from its own data, without checking that the data was up to date',
   },
   readQueued: {
     effect: 'waited',
     template: '{node:node} confirms reads in batches, so this read waits for the current ReadIndex round to end',
-    caption: '{node:node} was already confirming an earlier read, so this one waited for the next round',
+    caption: '{node:node} was already confirming an earlier read, so the new read waited for the next round',
+    unansweredSummary: '{node:node} confirms linearizable reads with a quorum in rounds, and was still waiting for an earlier round',
   },
   readIndexSent: {
     effect: 'waited',
@@ -164,7 +171,7 @@ export const etcdRules = defineRules({
   readRetried: {
     effect: 'waited',
     template: '{node:node} received no ReadIndex response within {every:time} and retried (requests so far: {times})',
-    caption: '{node:node} had no confirmation after {every:time}, and kept trying',
+    caption: '{node:node} had no confirmation of the read after {every:time}, and kept trying',
   },
   readResent: {
     effect: 'noted',
@@ -174,25 +181,31 @@ export const etcdRules = defineRules({
   readWaitsApply: {
     effect: 'waited',
     template: '{node:node} must apply entry {index} before serving the read, and has applied up to entry {applied}',
-    caption: '{node:node} had applied only entry {applied}, so the read waited for entry {index}',
+    caption: '{node:node} had not applied every committed entry, so the read waited',
+    unansweredSummary: '{node:node} must catch up with the leader to serve a linearizable read, and had not',
   },
   readAnswered: {
     effect: 'answered',
     template: '{node:node} served the read at revision {rev} (read index {index}, applied index {applied})',
     summary: '{node:node} confirmed that its data was up to date before serving the read',
     staleSummary: '{node:node} checked the read only against the current leader, whose log lacks that write',
-    caption: '{node:node} had applied the log up to entry {index}, so it answered from its own data',
+    caption: '{node:node} had applied every entry that was committed before the read, so it answered from its own data',
+  },
+  leaseReadAnswered: {
+    effect: 'answered',
+    template: '{node:node} served the read at revision {rev} (read index {index}, applied index {applied})',
+    caption: '{node:node} had applied every entry that the leader knew to be committed, so it answered from its own data',
   },
   readTimedOut: {
     effect: 'refused',
     template:
       '{node:node} reached its {limit:time} request timeout (5 s + 2 × election timeout); ReadIndex attempts: {times}, one every {every:time}',
-    caption: '{node:node} gave up after its {limit:time} request timeout, because no majority had confirmed the read',
+    caption: '{node:node} gave up after its {limit:time} request timeout, because it had received no confirmation of the read',
   },
   readLeaderChanged: {
     effect: 'refused',
     template: '{node:node} abandoned its ReadIndex request because the leader changed to {leader:node}',
     summary: 'the read at {node:node} had to be retried because the leader changed',
-    caption: '{node:node} gave up that attempt to read, because the leader had changed',
+    caption: '{node:node} abandoned the read, because the leader had changed',
   },
 });

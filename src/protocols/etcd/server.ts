@@ -25,7 +25,7 @@ import {
   onRange,
   onReadTimer,
   serveConfirmedReads,
-  traceWaitForLeader,
+  traceWaitForQuorum,
 } from './reads.ts';
 import { etcdRules } from './rules.ts';
 import { announceMember, holdRequest, isAnnounced, onHeldRequestTimeout } from './startup.ts';
@@ -380,8 +380,9 @@ function compactLogs(env: EtcdEnv, memory: EtcdState): void {
 /** Records the election's progress for every operation that is waiting for a leader. */
 function traceElection(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects): void {
   if (memory.raft.lead !== NO_MACHINE) return;
-  for (const op of memory.startup?.held.keys() ?? []) traceWaitForLeader(env, memory, effects, op);
+  for (const op of memory.startup?.held.keys() ?? []) traceWaitForQuorum(env, memory, effects, op);
   for (const proposal of memory.blocked.items)
-    if (memory.pendingWrites.has(proposal.op)) traceWaitForLeader(env, memory, effects, proposal.op);
-  if (memory.reads.stage === 'confirming') for (const read of memory.reads.batch) traceWaitForLeader(env, memory, effects, read.op);
+    if (memory.pendingWrites.has(proposal.op)) traceWaitForQuorum(env, memory, effects, proposal.op);
+  const { stage, batch, next } = memory.reads;
+  if (stage === 'confirming') for (const read of [...batch, ...next]) traceWaitForQuorum(env, memory, effects, read.op);
 }

@@ -1,7 +1,7 @@
 import { NO_MACHINE, NO_OP, type OpId } from '../../core/ids.ts';
 import { requestReadIndex } from '../raft/read-index.ts';
 import { etcdErrors } from './errors.ts';
-import { NO_CONFIRMATION, traceWaitForLeader } from './reads.ts';
+import { NO_CONFIRMATION, traceWaitForQuorum } from './reads.ts';
 import { etcdRules as rules } from './rules.ts';
 import { type EtcdEffects, type EtcdEnv, type EtcdRequest, type EtcdState, etcdTimers, type Startup } from './types.ts';
 
@@ -29,7 +29,7 @@ export function holdRequest(env: EtcdEnv, memory: EtcdState, startup: Startup, e
   startup.held.set(op, request);
   effects.timer(etcdTimers.heldRequest, op, env.config.requestTimeoutUs, env.config.requestTimeoutUs);
   effects.because?.(rules.stillStarting, { node: env.self });
-  if (effects.because !== undefined) traceWaitForLeader(env, memory, effects, op);
+  if (effects.because !== undefined) traceWaitForQuorum(env, memory, effects, op);
 }
 
 /**

@@ -5,8 +5,8 @@ import { applyMemberChange, isMemberChange, type MemberChange } from '../raft/me
 import { propose } from '../raft/message-dispatch.ts';
 import type { RaftEntry, RaftProposal } from '../raft/types.ts';
 import { etcdErrors } from './errors.ts';
-import { grantLease } from './leases.ts';
-import { traceWaitForLeader } from './reads.ts';
+import { grantLease, traceRevocation } from './leases.ts';
+import { traceWaitForQuorum } from './reads.ts';
 import { etcdRules as rules } from './rules.ts';
 import { applyToStore } from './store.ts';
 import {
@@ -47,19 +47,13 @@ export function submitProposal(env: EtcdEnv, memory: EtcdState, effects: EtcdEff
     memory.blocked.push(proposal);
     if (effects.because !== undefined) {
       effects.because?.(rules.noLeaderWrite, { node: env.self });
-      traceWaitForLeader(env, memory, effects, proposal.op);
+      traceWaitForQuorum(env, memory, effects, proposal.op);
     }
     return;
   }
   if (effects.because !== undefined && raft.lead !== env.self) {
     effects.because?.(rules.forwarded, { node: env.self, leader: raft.lead });
-    effects.awaits?.(proposal.op, {
-      need: 1,
-      of: [raft.lead],
-      have: [],
-      what: 'the commit of the write forwarded to {leader:node}',
-      facts: { leader: raft.lead },
-    });
+    effects.awaits?.(proposal.op, { need: 1, of: [raft.lead], have: [], what: 'confirmation that the write was committed' });
   }
   propose(env, raft, effects, proposal);
 }
@@ -90,8 +84,10 @@ export function applyCommand(env: EtcdEnv, memory: EtcdState, effects: EtcdEffec
   const count = isMemberChange(command) ? applyMembership(env, memory, effects, command) : applyToStore(store, command);
   if (hadLease && raft.role === 'leader' && !store.leases.has(command.key)) effects.because?.(rules.leaseDetached, { key: command.key });
   if (command.kind === 'put' && command.ttlUs !== undefined) grantLease(env, memory, effects, entry, command.key, command.ttlUs);
-  else if (command.kind === 'revoke' && count > 0)
+  else if (command.kind === 'revoke' && count > 0) {
     effects.recordSystemWrite(command.key, null, `${entry.term} ${entry.index} ${command.key}`);
+    if (effects.because !== undefined && raft.role === 'leader') traceRevocation(env, memory, effects, command.key);
+  }
   if (memory.watches.size > 0 && count > 0 && !isMemberChange(command)) memory.changedKeys.push(command.key);
   if (entry.from !== env.self || !memory.pendingWrites.delete(entry.op)) return;
   const previousOp = effects.op;
@@ -171,7 +167,7 @@ function timeoutText(env: EtcdEnv, memory: EtcdState, startUs: number, nowUs: nu
   let connected = 0;
   for (const peer of memory.raft.voters) if (isConnected(peer)) connected++;
   return connected >= majoritySize(memory.raft.voters.length)
-    ? [etcdErrors.timeout, 'it is the leader, but a majority has not acknowledged the entry']
+    ? [etcdErrors.timeout, 'it is the leader, but has not committed the entry']
     : [etcdErrors.timeoutConnectionLost, 'it is the leader, but was not continuously connected to a majority'];
 }
 

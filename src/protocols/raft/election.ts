@@ -65,6 +65,7 @@ export function initLeaderProgress(env: RaftEnv, raft: RaftState): void {
 /** Advances a follower's or candidate's election timer, and campaigns when it expires. */
 export function tickElection(env: RaftEnv, raft: RaftState, effects: RaftEffects): void {
   raft.elapsed++;
+  if (effects.because !== undefined) traceElectionTimer(env, raft, effects);
   // A node campaigns only if its own configuration lists it as a voter.
   if (raft.elapsed < raft.timeoutTicks || !raft.voters.includes(env.self)) return;
   const waited = raft.elapsed * env.config.tickUs;
@@ -77,6 +78,25 @@ export function tickElection(env: RaftEnv, raft: RaftState, effects: RaftEffects
     effects.because?.(rules.preVoteRequested, { node: env.self, waited, term: raft.term + 1 });
     campaign(env, raft, raft.term + 1, true);
   } else becomeCandidate(env, raft, effects);
+}
+
+/** A follower that may not campaign after this much silence is worth explaining. */
+const OVERDUE_US = 1_000_000;
+
+/** Records why no election has started yet, or why the last one has not been won. */
+function traceElectionTimer({ self: node, config }: RaftEnv, raft: RaftState, effects: RaftEffects): void {
+  if (raft.role !== 'follower' && raft.elapsed >= raft.timeoutTicks) {
+    const facts = { node, term: raft.term, count: nodesThatVoted(raft, GRANTED).length, need: majoritySize(raft.voters.length) };
+    effects.because?.(raft.role === 'candidate' ? rules.electionTimedOut : rules.preVoteFailed, facts);
+  } else if (
+    raft.lead !== NO_MACHINE &&
+    raft.elapsed < config.electionTicks &&
+    raft.elapsed === Math.max(2, Math.ceil(OVERDUE_US / config.tickUs))
+  ) {
+    const shortest = config.electionTicks * config.tickUs;
+    const facts = { node, leader: raft.lead, waited: raft.elapsed * config.tickUs, shortest, longest: 2 * shortest };
+    effects.because?.(rules.heartbeatsOverdue, facts);
+  }
 }
 
 function becomeCandidate(env: RaftEnv, raft: RaftState, effects: RaftEffects): void {
@@ -128,8 +148,10 @@ function traceVote(
   upToDate: boolean,
 ): void {
   const facts = { voter: env.self, candidate: from, kind: m.pre ? 'pre-vote' : 'vote', term: raft.term };
-  if (canVote && upToDate) effects.because?.(rules.voteGranted, { ...facts, term: m.term });
-  else if (canVote) {
+  if (canVote && upToDate) {
+    const isBehind = !isLogUpToDate({ bug: 'none' }, raft, m.lastIndex, m.lastTerm);
+    effects.because?.(isBehind ? rules.voteWithoutLogCheck : rules.voteGranted, { ...facts, term: m.term });
+  } else if (canVote) {
     effects.because?.(rules.voteLogBehind, {
       ...facts,
       term: lastTerm(raft.log),

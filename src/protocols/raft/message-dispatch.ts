@@ -77,7 +77,9 @@ function checkTerm(env: RaftEnv, raft: RaftState, effects: RaftEffects, from: Ma
 function onHigherTerm(env: RaftEnv, raft: RaftState, effects: RaftEffects, from: MachineId, m: MessageWithTerm): boolean {
   if (m.kind === 'ask-vote') {
     if (isInLeaderLease(env, raft)) {
-      effects.because?.(rules.voteInLease, { voter: env.self, candidate: from, kind: m.pre ? 'pre-vote' : 'vote', leader: raft.lead });
+      const asFollower = raft.elapsed <= 1 ? rules.voteWithLiveLeader : rules.voteInLease;
+      const rule = raft.role === 'leader' ? rules.voteAtLeader : asFollower;
+      effects.because?.(rule, { voter: env.self, candidate: from, kind: m.pre ? 'pre-vote' : 'vote', leader: raft.lead });
       return false;
     }
     // Neither a pre-vote request nor a granted pre-vote changes the term.

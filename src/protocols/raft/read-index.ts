@@ -1,8 +1,8 @@
 import { type MachineId, NO_MACHINE, type OpId } from '../../core/ids.ts';
 import { majoritySize, otherVoters, votersSelfFirst } from './follower-progress.ts';
-import { termAt } from './log.ts';
+import { findConflictByTerm, lastIndex, termAt } from './log.ts';
 import { raftRules as rules } from './rules.ts';
-import { traceForOp } from './trace.ts';
+import { traceCommitWait, traceForOp } from './trace.ts';
 import type { PendingRead, RaftEffects, RaftEnv, RaftState } from './types.ts';
 
 /**
@@ -35,20 +35,21 @@ function leaderReadIndex(env: RaftEnv, raft: RaftState, effects: RaftEffects, re
     // A new leader's commit index may be stale until it commits an entry of its own term.
     raft.postponed.push(read);
     if (effects.because !== undefined) {
-      for (const op of read.ops) {
-        traceForOp(effects, op, rules.readPostponed, { leader: env.self, term: raft.term });
-        effects.awaits?.(op, {
-          need: 1,
-          of: [env.self],
-          have: [],
-          what: "{leader:node}'s first commit in term {term}",
-          facts: { leader: env.self, term: raft.term },
-        });
-      }
+      for (const op of read.ops) traceForOp(effects, op, rules.readPostponed, { leader: env.self, term: raft.term });
+      tracePostponedReads(env, raft, effects);
     }
     return;
   }
   startRead(env, raft, effects, { ...read, index: raft.commit });
+}
+
+export function tracePostponedReads(env: RaftEnv, raft: RaftState, effects: RaftEffects): void {
+  for (const { ops } of raft.postponed) for (const op of ops) traceFirstCommitWait(env, raft, effects, op);
+}
+
+export function traceFirstCommitWait(env: RaftEnv, raft: RaftState, effects: RaftEffects, op: OpId): void {
+  const firstOfTerm = findConflictByTerm(raft.log, lastIndex(raft.log), raft.term - 1) + 1;
+  traceCommitWait(env, raft, effects, op, firstOfTerm, 'acknowledgement of its first entry as leader');
 }
 
 function startRead(env: RaftEnv, raft: RaftState, effects: RaftEffects, request: PendingRead): void {
@@ -73,19 +74,18 @@ function startRead(env: RaftEnv, raft: RaftState, effects: RaftEffects, request:
     const peers = otherVoters(raft, env.self);
     for (const op of read.ops) {
       traceForOp(effects, op, rules.readConfirmationRequested, { leader: env.self, others: peers, index: read.index });
-      traceConfirmationWait(env, raft, effects, read, op);
+      traceConfirmationWait(env, raft, effects, read.acks, op);
     }
   }
   broadcastHeartbeat(env, raft, effects, read.seq, true);
 }
 
-function traceConfirmationWait(env: RaftEnv, raft: RaftState, effects: RaftEffects, read: PendingRead, op: OpId): void {
+export function traceConfirmationWait(env: RaftEnv, raft: RaftState, effects: RaftEffects, have: readonly MachineId[], op: OpId): void {
   effects.awaits?.(op, {
     need: majoritySize(raft.voters.length),
     of: votersSelfFirst(raft, env.self),
-    have: read.acks.slice(),
-    what: 'confirmation that {leader:node} is still the leader',
-    facts: { leader: env.self },
+    have,
+    what: 'confirmation of its leadership',
   });
 }
 
@@ -124,7 +124,9 @@ export function confirmRead(env: RaftEnv, raft: RaftState, effects: RaftEffects,
   const read = raft.reads[at] as PendingRead;
   if (!read.acks.includes(from)) read.acks = [...read.acks, from];
   const hasQuorum = read.acks.length >= majoritySize(raft.voters.length);
-  if (effects.because !== undefined && !hasQuorum) for (const op of read.ops) traceConfirmationWait(env, raft, effects, read, op);
+  if (effects.because !== undefined)
+    for (const { ops } of hasQuorum ? raft.reads.slice(0, at + 1) : [read])
+      for (const op of ops) traceConfirmationWait(env, raft, effects, read.acks, op);
   if (!hasQuorum) return;
   const done = at === raft.reads.length - 1 ? raft.reads : raft.reads.slice(0, at + 1);
   raft.reads = raft.reads.length === done.length ? [] : raft.reads.slice(at + 1);

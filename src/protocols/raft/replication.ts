@@ -12,14 +12,15 @@ import {
   nodesWithEntry,
   otherVoters,
   updateMatchIndex,
-  votersSelfFirst,
 } from './follower-progress.ts';
 import { entriesFrom, entryAt, findConflict, findConflictByTerm, lastIndex, termAt, truncateLog } from './log.ts';
-import { startPostponedReads } from './read-index.ts';
+import { startPostponedReads, tracePostponedReads } from './read-index.ts';
 import { raftRules as rules } from './rules.ts';
 import { mayCommitByCounting } from './safety-rules.ts';
-import { traceForOp } from './trace.ts';
+import { traceCommitWait, traceForOp } from './trace.ts';
 import type { FollowerProgress, RaftEffects, RaftEntry, RaftEnv, RaftMessage, RaftProposal, RaftSnapshot, RaftState } from './types.ts';
+
+const AWAITED_WRITE = 'acknowledgement of the write';
 
 type Append = Extract<RaftMessage, { kind: 'append' }>;
 
@@ -39,20 +40,11 @@ export function appendEntry(env: RaftEnv, raft: RaftState, effects: RaftEffects,
     command: proposal === null ? null : proposal.command,
   });
   if (effects.because !== undefined && op !== NO_OP) {
-    effects.because?.(rules.appended, { leader: env.self, index, term: raft.term, others: otherVoters(raft, env.self) });
-    traceReplicationWait(env, raft, effects, index, op);
+    const others = otherVoters(raft, env.self);
+    effects.because?.(others.length > 0 ? rules.appended : rules.appendedAlone, { leader: env.self, index, term: raft.term, others });
+    traceCommitWait(env, raft, effects, op, index, AWAITED_WRITE);
   }
   broadcastAppend(env, raft, effects);
-}
-
-function traceReplicationWait(env: RaftEnv, raft: RaftState, effects: RaftEffects, index: number, op: OpId): void {
-  effects.awaits?.(op, {
-    need: majoritySize(raft.voters.length),
-    of: votersSelfFirst(raft, env.self),
-    have: nodesWithEntry(raft, index),
-    what: 'entry {index} on disk',
-    facts: { index },
-  });
 }
 
 /**
@@ -143,15 +135,12 @@ function traceCommitted(env: RaftEnv, raft: RaftState, effects: RaftEffects, bef
     if (entry === undefined || entry.op === NO_OP) continue;
     // A command marked `preliminary` only prepares for its operation's write.
     const rule = entry.command !== null && 'preliminary' in entry.command ? rules.preliminaryCommitted : rules.committed;
-    traceForOp(effects, entry.op, rule, { index: i, have: nodesWithEntry(raft, i), need: majoritySize(raft.voters.length) });
-    if (entry.from !== env.self)
-      effects.awaits?.(entry.op, {
-        need: 1,
-        of: [entry.from],
-        have: [],
-        what: 'notification that entry {index} is committed',
-        facts: { index: i },
-      });
+    traceForOp(effects, entry.op, rule, {
+      leader: env.self,
+      index: i,
+      have: nodesWithEntry(raft, i),
+      need: majoritySize(raft.voters.length),
+    });
   }
 }
 
@@ -173,8 +162,9 @@ function traceUncommitted(env: RaftEnv, raft: RaftState, effects: RaftEffects): 
   const last = lastIndex(raft.log);
   for (let i = raft.commit + 1; i <= last; i++) {
     const entry = entryAt(raft.log, i);
-    if (entry !== undefined && entry.op !== NO_OP) traceReplicationWait(env, raft, effects, i, entry.op);
+    if (entry !== undefined && entry.op !== NO_OP) traceCommitWait(env, raft, effects, entry.op, i, AWAITED_WRITE);
   }
+  tracePostponedReads(env, raft, effects);
 }
 
 export function onAppendRejected(

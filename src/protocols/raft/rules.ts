@@ -10,6 +10,13 @@ export const raftRules = defineRules({
     caption:
       '{voter:each} granted a {kind} for term {term} to {candidate:node}, whose log was at least as up to date as {voter?its|their} own',
   },
+  voteWithoutLogCheck: {
+    effect: 'elected',
+    template: '{voter:each} granted {candidate:node} a {kind} for term {term} without comparing logs',
+    summary: '{voter:each} voted for {candidate:node} although the log of {candidate:node} was less up to date (bug=skip-log-check)',
+    caption: '{voter:each} granted a {kind} for term {term} to {candidate:node}, although the log of {candidate:node} was less up to date',
+    decides: { topic: 'log check', explains: ['lost', 'stale'] },
+  },
   alreadyVoted: {
     effect: 'refused',
     template: "{voter:each} rejected {candidate:node}'s {kind} request, having already voted for {votedFor:node} in term {term}",
@@ -22,10 +29,11 @@ export const raftRules = defineRules({
     caption: '{voter:each} rejected the {kind} request from {candidate:node}, because {leader:node} was already the leader of term {term}',
   },
   voteLogBehind: {
-    effect: 'refused',
+    effect: 'elected',
     template:
       "{voter:node} rejected {candidate:node}'s {kind} request: the candidate's log (last entry {theirIndex}, term {theirTerm}) is less up to date than the voter's (last entry {index}, term {term})",
     caption: '{voter:each} rejected the {kind} request from {candidate:node}, whose log was less up to date than {voter?its|their} own',
+    summary: '{voter:each} refused to vote for {candidate:node}, whose log was less up to date',
   },
   voteOldTerm: {
     effect: 'refused',
@@ -40,13 +48,44 @@ export const raftRules = defineRules({
     caption:
       '{voter:each} ignored the {kind} request from {candidate:node}, because {voter?it|they} had heard from the leader, {leader:node}, within the election timeout',
   },
+  voteWithLiveLeader: {
+    effect: 'detected',
+    template:
+      "{voter:each} ignored {candidate:node}'s {kind} request: the leader, {leader:node}, was sending heartbeats (lease is not expired)",
+    summary:
+      '{voter:each} ignored the {kind} request from {candidate:node}, because {leader:node} was still sending heartbeats (leader lease)',
+    caption:
+      '{voter:each} ignored the {kind} request from {candidate:node}, because the leader, {leader:node}, was still sending heartbeats',
+  },
+  voteAtLeader: {
+    effect: 'refused',
+    template: "{voter:node} ignored {candidate:node}'s {kind} request: it is the leader (lease is not expired)",
+    caption: '{voter:node} ignored the {kind} request from {candidate:node}, because {voter:node} was still the leader',
+  },
+  heartbeatsOverdue: {
+    effect: 'detected',
+    template: '{node:node} missed heartbeats from the leader, {leader:node}, for {waited:time}',
+    summary: '{node:each} missed heartbeats from {leader:node}; the election timeout is {shortest:time} to {longest:time}',
+    caption: null,
+  },
+  preVoteFailed: {
+    effect: 'detected',
+    template: '{node:node} got {count} of the {need} pre-votes that it needed, and stayed in term {term}',
+    summary: '{node:each} did not get the {need} pre-votes needed to start an election',
+    caption: null,
+  },
+  electionTimedOut: {
+    effect: 'detected',
+    template: '{node:node} got {count} of the {need} votes that it needed in term {term}',
+    summary: '{node:each} did not get the {need} votes needed to win, and tried again',
+    caption: null,
+  },
   preVoteRequested: {
     isTrial: true,
     effect: 'detected',
     template: '{node:each} received no heartbeat for {waited:time} (the election timeout) and requested pre-votes for term {term}',
-    summary: '{node:each} received no heartbeat from a leader and tried to start an election',
-    caption:
-      '{node:each} heard from no leader within {node?its election timeout|their election timeouts}, and asked for pre-votes to see whether {node?it|they} could win term {term}',
+    caption: '{node:each} heard from no leader within the election timeout, and asked for pre-votes for term {term}',
+    summary: '{node:each} received no heartbeat from a leader within the election timeout',
   },
   voteRequested: {
     effect: 'detected',
@@ -62,7 +101,7 @@ export const raftRules = defineRules({
   electionLost: {
     effect: 'refused',
     template: '{node:node} lost the election for term {term}: {against:nodes} voted against',
-    caption: '{node:node} lost the election for term {term}, because {against:nodes} had voted against it',
+    caption: '{node:node} could not win term {term}, because {against:nodes} had voted no',
   },
   follows: {
     effect: 'elected',
@@ -98,20 +137,29 @@ export const raftRules = defineRules({
   appended: {
     effect: 'stored',
     template: '{leader:node} appended the request as entry {index} of term {term} and sent it to {others:nodes}',
-    unansweredSummary: '{leader:node} could not replicate the write to a majority',
+    unansweredSummary: '{leader:node} appended the write to its log, but had too few acknowledgements to commit it',
     caption: 'the leader, {leader:node}, appended the request to its log as entry {index}, and sent the entry to {others:nodes}',
+  },
+  appendedAlone: {
+    effect: 'stored',
+    template: '{leader:node}, the only member, appended the request as entry {index} of term {term}',
+    unansweredSummary: '{leader:node} appended the write to its log, but had not flushed it to disk',
+    caption: 'the only member, {leader:node}, appended the request to its log as entry {index}',
   },
   stored: { effect: 'stored', template: '{node:each} flushed the log to disk up to entry {index}', caption: null },
   committed: {
     effect: 'stored',
     template: 'entry {index} is committed: it is on disk on {have:nodes} (quorum: {need})',
     summary: 'the write was committed once a majority ({have:nodes}) had stored it',
-    caption: 'a majority ({have:nodes}) had entry {index} on disk, so the leader committed it',
+    caption: 'a majority ({have:nodes}) had entry {index} on disk, so the leader, {leader:node}, committed it',
+    holders: 'have',
+    unansweredSummary: '{leader:node} committed the write, but the client got no confirmation',
   },
   preliminaryCommitted: {
     effect: 'noted',
     template: 'entry {index}, which prepares for the write, is committed: it is on disk on {have:nodes} (quorum: {need})',
-    caption: 'a majority ({have:nodes}) had entry {index} on disk, so the leader committed it',
+    caption: 'a majority ({have:nodes}) had entry {index} on disk, so the leader, {leader:node}, committed it',
+    unansweredSummary: '{leader:node} committed the request for a lease, which comes before the write',
   },
   oldTermWaits: {
     effect: 'waited',
@@ -124,7 +172,7 @@ export const raftRules = defineRules({
     template:
       '{node:each} discarded entry {index} of term {term}, not known to be committed: it conflicts with the log of the leader, {leader:node}',
     summary: "{node:each} discarded the write because it was not in the new leader's log",
-    caption: '{node:each} discarded {node?its|their} uncommitted entries that conflicted with the log of the leader, {leader:node}',
+    caption: '{node:each} discarded the entries that conflicted with the log of the leader, {leader:node}',
   },
   mismatch: {
     effect: 'refused',
@@ -135,7 +183,7 @@ export const raftRules = defineRules({
   backedUp: {
     effect: 'repaired',
     template: '{leader:node} retried replication to {follower:each} from entry {next}',
-    caption: '{leader:node} went back in its log, and sent {follower:each} the entries from {next} on',
+    caption: '{leader:node} went back in its log, and resent the entries that {follower:node} lacked',
   },
   snapshotSent: {
     effect: 'repaired',
@@ -146,7 +194,7 @@ export const raftRules = defineRules({
   snapshotInstalled: {
     effect: 'repaired',
     template: '{node:each} installed the snapshot at entry {index} of term {term}',
-    caption: '{node:each} replaced {node?its|their} state with the snapshot at entry {index}',
+    caption: "{node:each} replaced its data with the leader's snapshot",
   },
   proposalDropped: {
     effect: 'dropped',
@@ -162,17 +210,19 @@ export const raftRules = defineRules({
   readConfirmationRequested: {
     effect: 'waited',
     template: '{leader:node} asked {others:nodes} to confirm its leadership; its commit index is {index}',
-    caption: '{leader:node} noted its commit index, {index}, and asked {others:nodes} to confirm that it was still the leader',
+    caption: '{leader:node} asked {others:nodes} to confirm that it was still the leader',
+    unansweredSummary: '{leader:node} needs confirmation from a quorum to serve a linearizable read, and did not get it',
   },
   readConfirmed: {
     effect: 'noted',
     template: '{have:nodes} confirmed that {leader:node} was still the leader: the read can be served once entry {index} is applied',
-    caption:
-      'a majority ({have:nodes}) confirmed that {leader:node} was still the leader, so no write after entry {index} had been acknowledged before the read',
+    caption: 'a majority ({have:nodes}) confirmed that {leader:node} was still the leader, so its log had every acknowledged write',
+    unansweredSummary: 'a quorum confirmed {leader:node} as the leader, but the client got no result',
   },
   readByLease: {
     effect: 'answered',
-    template: '{leader:node} skipped the quorum check because, by its own clock, its leader lease was still valid',
-    summary: '{leader:node} relied on its leader lease, timed by its own clock, instead of checking with a quorum',
+    template: '{leader:node} skipped the quorum check and relied on its leader lease',
+    summary: '{leader:node} relied on its leader lease instead of checking with a quorum (read=lease)',
+    staleSummary: '{leader:node} relied on its leader lease, which lasts until a periodic check, timed by its own clock, finds no quorum',
   },
 });

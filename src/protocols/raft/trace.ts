@@ -3,8 +3,9 @@ import type { OpId } from '../../core/ids.ts';
 import type { Disk } from '../../sim/disk.ts';
 import type { ExplanationRule, RuleFacts } from '../../sim/explanation-rules.ts';
 import { replayWal } from './durability.ts';
+import { majoritySize, nodesWithEntry, votersSelfFirst } from './follower-progress.ts';
 import { emptyLog, entryAt, lastIndex } from './log.ts';
-import type { RaftEffects, RaftEntry, RaftLog, RaftRecord, RaftSnapshot, RaftState } from './types.ts';
+import type { RaftEffects, RaftEntry, RaftEnv, RaftLog, RaftRecord, RaftSnapshot, RaftState } from './types.ts';
 
 /** Records a reason in the trace of `op` without changing the current operation. */
 export function traceForOp(effects: RaftEffects, op: OpId, rule: ExplanationRule, facts: RuleFacts): void {
@@ -12,6 +13,14 @@ export function traceForOp(effects: RaftEffects, op: OpId, rule: ExplanationRule
   effects.serving(op);
   effects.because?.(rule, facts);
   effects.serving(previousOp);
+}
+
+/** Records a leader's wait for an entry to commit, which takes a majority that includes itself. */
+export function traceCommitWait({ self }: RaftEnv, raft: RaftState, effects: RaftEffects, op: OpId, index: number, what: string): void {
+  const need = majoritySize(raft.voters.length);
+  const have = nodesWithEntry(raft, index);
+  if (have.length >= need && !have.includes(self)) effects.awaits?.(op, { need: 1, of: [self], have: [], what: 'its own disk flush' });
+  else effects.awaits?.(op, { need, of: votersSelfFirst(raft, self), have, what });
 }
 
 /**

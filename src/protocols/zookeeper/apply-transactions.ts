@@ -1,6 +1,6 @@
 import { FIRST_CLIENT_ID, NO_OP, type OpId } from '../../core/ids.ts';
 import type { ExplanationRule, RuleFacts } from '../../sim/explanation-rules.ts';
-import { applyTxn, clientOfSession, emptyDataTree, type TxnResult } from './data-tree.ts';
+import { applyTxn, clientOfSession, emptyDataTree, ephemeralsOf, type TxnResult } from './data-tree.ts';
 import { zkErrors } from './errors.ts';
 import { zkRules } from './rules.ts';
 import { formatZxid, type ZkTxn, type Zxid } from './transaction.ts';
@@ -11,6 +11,7 @@ export function applyUpTo(env: ZkEnv, zk: ZkState, effects: ZkEffects, zxid: Zxi
   zk.committed = Math.max(zk.committed, zxid);
   const previousOp = effects.op;
   for (let txn = zk.log.at(zk.applied); txn !== undefined && txn.zxid <= zxid; txn = zk.log.at(zk.applied)) {
+    if (effects.because !== undefined && txn.change.kind === 'close') traceExpiredZnodes(env, zk, effects, txn.change.session);
     const applied = applyTxn(zk.tree, txn, ++zk.applied);
     // Only the leader records the deletion of ephemeral nodes, so that each appears in the history
     // once.
@@ -22,6 +23,16 @@ export function applyUpTo(env: ZkEnv, zk: ZkState, effects: ZkEffects, zxid: Zxi
     if (zk.watching.size > 0) notifyWatchers(zk, effects, txn);
   }
   effects.serving(previousOp);
+}
+
+/** Records, for the operations that created them, that the leader is deleting a session's znodes. */
+function traceExpiredZnodes({ self, config }: ZkEnv, { state, tree, log }: ZkState, effects: ZkEffects, session: number): void {
+  if (state !== 'leading' || config.embedded === true) return;
+  for (const key of ephemeralsOf(tree, session)) {
+    const { call = NO_OP, logPosition = 0 } = tree.nodes.get(key) ?? {};
+    const [op, result] = call === NO_OP ? [log.at(logPosition - 1)?.op ?? NO_OP, 'deleted the znode'] : [call, 'released the lock'];
+    effects.because?.(zkRules.ephemeralDeleted, { node: self, key, limit: config.sessionUs, op, result });
+  }
 }
 
 /** Applies the log without sending replies, for use while no clients are connected. */

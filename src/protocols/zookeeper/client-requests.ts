@@ -10,6 +10,7 @@ import {
   clientReadTimeoutUs,
   lastAppliedZxid,
   quorumSize,
+  syncLimitUs,
   type ZkClientMessage,
   type ZkEffects,
   type ZkEnv,
@@ -51,6 +52,7 @@ export function onClientRequest(env: ZkEnv, zk: ZkState, effects: ZkEffects, cal
   switch (message.kind) {
     case 'get':
       if (effects.because !== undefined) traceIsolatedLeader(env, zk, effects);
+      if (!zk.serving) effects.because?.(zkRules.readOnlyRead, { node: env.self });
       effects.because?.(zkRules.localRead, {
         node: env.self,
         zxid: formatZxid(lastAppliedZxid(zk)),
@@ -118,13 +120,7 @@ function submit(env: ZkEnv, zk: ZkState, effects: ZkEffects, call: OpId, change:
   if (zk.following === undefined) return;
   const { leader } = zk.following;
   effects.because?.(zkRules.forwarded, { node: env.self, leader });
-  effects.awaits?.(call, {
-    need: 1,
-    of: [leader],
-    have: [],
-    what: 'the commit of the write forwarded to {leader:node}',
-    facts: { leader },
-  });
+  effects.awaits?.(call, { need: 1, of: [leader], have: [], what: 'confirmation that the write was committed' });
   effects.sendOnCall(zk.following.call, { kind: 'request', op: call, change });
 }
 
@@ -167,7 +163,8 @@ export function onClientDisconnect(env: ZkEnv, zk: ZkState, effects: ZkEffects, 
 function traceIsolatedLeader(env: ZkEnv, { leading }: ZkState, effects: ZkEffects): void {
   if (leading === undefined || env.activeUs() - leading.sinceUs <= env.config.tickUs) return;
   const responsive = [...leading.learners.values()].filter(({ lastContactUs }) => env.activeUs() - lastContactUs <= env.config.tickUs);
-  if (responsive.length + 1 < quorumSize(env.size)) effects.because?.(zkRules.isolatedLeaderRead, { node: env.self });
+  if (responsive.length + 1 < quorumSize(env.size))
+    effects.because?.(zkRules.isolatedLeaderRead, { node: env.self, limit: syncLimitUs(env.config) });
 }
 
 function peersWithoutVote({ peers }: ZkEnv, { election }: ZkState): readonly MachineId[] {

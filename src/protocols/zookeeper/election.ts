@@ -35,8 +35,11 @@ function ownVote(env: ZkEnv, zk: ZkState): Vote {
  * applied until a leader truncates it.
  */
 export function lookForLeader(env: ZkEnv, zk: ZkState, effects: ZkEffects, rule?: ExplanationRule, facts?: RuleFacts): void {
-  // `why` needs the reason only for the requests that it interrupts.
-  if (env.disk.wipedBy === 0) effects.because?.({ ...(rule ?? zkRules.electionJoined), isCaptionOnly: true }, facts ?? { node: env.self });
+  // Except for a timeout, which delays the failover, `why` needs the reason only for the requests
+  // that it interrupts.
+  if (rule === zkRules.leaderTimedOut) effects.because?.(rule, facts ?? {});
+  else if (env.disk.wipedBy === 0)
+    effects.because?.({ ...(rule ?? zkRules.electionJoined), isCaptionOnly: true }, facts ?? { node: env.self });
   closeClientConnections(zk, effects, rule, facts);
   effects.serving(NO_OP);
   if (zk.following !== undefined && zk.following.call !== NO_OP) effects.close(zk.following.call);

@@ -10,6 +10,7 @@ import {
   type FollowerState,
   lastZxid,
   type MessageToFollower,
+  syncLimitUs,
   type ZkEffects,
   type ZkEnv,
   type ZkState,
@@ -42,12 +43,11 @@ export function onReconnectTimer(env: ZkEnv, zk: ZkState, effects: ZkEffects): v
   if (zk.following !== undefined) connect(env, zk, effects, zk.following);
 }
 
-const CLOSE_DESCRIPTIONS: Readonly<Record<CloseReason, string>> = {
+const CLOSE_DESCRIPTIONS: Readonly<Record<Exclude<CloseReason, 'silent'>, string>> = {
   refused: 'is down',
   reset: 'died',
   unreachable: 'is unreachable',
-  closed: 'has stepped down',
-  silent: 'did not respond within syncLimit ticks',
+  closed: 'closed the connection',
 };
 
 export function onLeaderDisconnect(env: ZkEnv, zk: ZkState, effects: ZkEffects, following: FollowerState, reason: CloseReason): void {
@@ -56,12 +56,9 @@ export function onLeaderDisconnect(env: ZkEnv, zk: ZkState, effects: ZkEffects, 
     effects.timer(zkTimers.reconnect, 0, RECONNECT_DELAY_US, RECONNECT_DELAY_US);
     return;
   }
-  lookForLeader(env, zk, effects, zkRules.leaderLost, {
-    node: env.self,
-    leader: following.leader,
-    why: CLOSE_DESCRIPTIONS[reason],
-    unreachable: [following.leader],
-  });
+  const facts = { node: env.self, leader: following.leader, unreachable: [following.leader] };
+  if (reason === 'silent') lookForLeader(env, zk, effects, zkRules.leaderTimedOut, { ...facts, limit: syncLimitUs(env.config) });
+  else lookForLeader(env, zk, effects, zkRules.leaderLost, { ...facts, why: CLOSE_DESCRIPTIONS[reason] });
 }
 
 /**
@@ -70,12 +67,14 @@ export function onLeaderDisconnect(env: ZkEnv, zk: ZkState, effects: ZkEffects, 
  * usually still serves reads when its successor starts accepting writes.
  */
 function leaderTimeoutLeftUs(env: ZkEnv, { lastContactUs }: FollowerState): number {
-  return Math.max(0, lastContactUs + env.config.syncLimit * env.config.tickUs - env.activeUs());
+  return Math.max(0, lastContactUs + syncLimitUs(env.config) - env.activeUs());
 }
 
 /** Sets the timer only when the timeout is near, which is cheaper than resetting it on each ping. */
 export function onFollowerTick(env: ZkEnv, effects: ZkEffects, following: FollowerState): void {
   const leftUs = leaderTimeoutLeftUs(env, following);
+  if (env.activeUs() - following.lastContactUs > env.config.tickUs)
+    effects.because?.(zkRules.leaderSilent, { node: env.self, leader: following.leader, limit: syncLimitUs(env.config) });
   if (leftUs < env.config.tickUs / 2) effects.timer(zkTimers.leaderTimeout, 0, leftUs, leftUs);
 }
 

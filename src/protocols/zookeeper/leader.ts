@@ -1,4 +1,5 @@
 import { type MachineId, NO_MACHINE, NO_OP, type OpId } from '../../core/ids.ts';
+import { compareNumbers } from '../../core/order.ts';
 import { nodeReference } from '../../core/references.ts';
 import { applyUpTo, onSynced } from './apply-transactions.ts';
 import { lookForLeader } from './election.ts';
@@ -169,7 +170,7 @@ function sendHistory(zk: ZkState, effects: ZkEffects, leading: LeaderState, call
 /** The servers, including this one, that have the transaction on disk. */
 function nodesWithTxn(env: ZkEnv, { loggedZxid, learners }: LeaderState, zxid: Zxid): readonly MachineId[] {
   const others = [...learners.values()].flatMap(({ at, stage, ackedZxid }) => (stage === 'follows' && ackedZxid >= zxid ? [at] : []));
-  return loggedZxid >= zxid ? [env.self, ...others] : others;
+  return (loggedZxid >= zxid ? [env.self, ...others] : others).sort(compareNumbers);
 }
 
 function establishLeadership(env: ZkEnv, zk: ZkState, effects: ZkEffects, leading: LeaderState): void {
@@ -205,7 +206,7 @@ export function propose(env: ZkEnv, zk: ZkState, effects: ZkEffects, leading: Le
   effects.serving(op);
   const to = [...leading.learners].filter(([, { stage }]) => stage === 'copies' || stage === 'follows');
   const others = to.map(([, { at }]) => at);
-  effects.because?.(zkRules.proposed, { leader: env.self, zxid: formatZxid(txn.zxid), others });
+  effects.because?.(others.length > 0 ? zkRules.proposed : zkRules.proposedAlone, { leader: env.self, zxid: formatZxid(txn.zxid), others });
   traceAckWait(env, effects, leading, txn);
   for (const [call, learner] of to) {
     effects.sendOnCall(call, { kind: 'propose', txn });
@@ -220,13 +221,11 @@ export function propose(env: ZkEnv, zk: ZkState, effects: ZkEffects, leading: Le
 
 function traceAckWait(env: ZkEnv, effects: ZkEffects, leading: LeaderState, { op, zxid }: ZkTxn): void {
   if (op === NO_OP) return;
-  const have = effects.awaits === undefined ? [] : nodesWithTxn(env, leading, zxid);
   effects.awaits?.(op, {
     need: quorumSize(env.size),
     of: env.peers,
-    have,
-    what: 'acknowledgement of proposal {zxid}',
-    facts: { zxid: formatZxid(zxid) },
+    have: nodesWithTxn(env, leading, zxid),
+    what: 'acknowledgement of the write',
   });
 }
 
@@ -246,7 +245,7 @@ function commit(env: ZkEnv, zk: ZkState, effects: ZkEffects, leading: LeaderStat
     effects.serving(op);
     traceAckWait(env, effects, leading, txn);
     if (have.length < need) break;
-    effects.because?.(zkRules.committed, { zxid: formatZxid(zxid), have, need });
+    effects.because?.(zkRules.committed, { leader: env.self, zxid: formatZxid(zxid), have, need });
     for (const [call, { stage }] of leading.learners)
       if (stage === 'copies' || stage === 'follows') effects.sendOnCall(call, { kind: 'commit', zxid });
     applyUpTo(env, zk, effects, zxid);

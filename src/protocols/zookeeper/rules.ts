@@ -9,6 +9,21 @@ export const zkRules = defineRules({
     summary: '{node:each} lost contact with the leader, {leader:node}, and stopped serving clients to start an election',
     caption: '{node:each} lost contact with the leader, {leader:node}, stopped serving clients and voted for {node?itself|themselves}',
   },
+  leaderSilent: {
+    effect: 'detected',
+    template: '{node:node} missed pings from the leader, {leader:node}',
+    summary:
+      '{node:each} missed pings from {leader:node}, but a follower waits {limit:time} before it starts an election (syncLimit × tickTime)',
+    caption: null,
+  },
+  leaderTimedOut: {
+    effect: 'stepped-down',
+    template:
+      '{node:node} heard nothing from the leader, {leader:node}, for {limit:time}, and stopped serving clients to start an election',
+    summary: '{node:each} stopped serving clients after {limit:time} without contact with the leader, {leader:node} (syncLimit × tickTime)',
+    caption:
+      '{node:each} had heard nothing from the leader, {leader:node}, for {limit:time}, stopped serving clients and started an election',
+  },
   quorumLost: {
     effect: 'stepped-down',
     template: '{node:node} stepped down: Not sufficient followers synced, only synced with {synced:nodes} (quorum: {need})',
@@ -56,20 +71,25 @@ export const zkRules = defineRules({
   isolatedLeaderRead: {
     effect: 'elected',
     template: '{node:node} had lost contact with its quorum but had not yet stepped down',
-    summary: '{node:node} still acted as leader, because it had not yet noticed the loss of its quorum',
+    summary: '{node:node} still acted as leader, because it waits {limit:time} for silent followers (syncLimit × tickTime)',
+  },
+  readOnlyRead: {
+    effect: 'elected',
+    template: '{node:node} had no leader and was in read-only mode',
+    summary: '{node:node} had no leader, but still served reads (read-only mode)',
   },
   established: {
     effect: 'elected',
     template: '{node:node} became leader of epoch {epoch}: its full history is on disk on {have:nodes}',
-    summary: '{node:node} became leader once a quorum ({have:nodes}) had synchronised with its log',
+    summary:
+      '{node:node} became leader with a quorum ({have:nodes}). The most recent log wins an election or, in a tie, the highest server ID',
     caption: 'a majority ({have:nodes}) had the whole history of {node:node} on disk, so it began to serve as the leader of epoch {epoch}',
   },
   truncated: {
     effect: 'dropped',
-    template:
-      '{node:each} discarded uncommitted transaction {zxid}: it is not in the history of {leader:node}, the leader of epoch {epoch}',
-    summary: '{node:each} discarded the write: it was never committed, and the new leader, {leader:node}, did not have it',
-    caption: '{node:each} discarded {node?its|their} uncommitted transactions that the new leader, {leader:node}, did not have',
+    template: '{node:node} discarded transaction {zxid}: it is not in the history of {leader:node}, the leader of epoch {epoch}',
+    summary: '{node:node} discarded the write, because the new leader, {leader:node}, did not have it',
+    caption: '{node:each} discarded the transactions that the new leader, {leader:node}, did not have',
     replaces: ['historyReceived'],
   },
   // Explanations of how writes are forwarded and committed.
@@ -80,16 +100,24 @@ export const zkRules = defineRules({
   },
   proposed: {
     effect: 'stored',
-    template: '{leader:node} proposed it as transaction {zxid} to {others:nodes}',
-    unansweredSummary: '{leader:node} could not replicate the write to a majority',
-    caption: 'the leader, {leader:node}, logged the change as transaction {zxid}, and proposed it to {others:nodes}',
+    template: '{leader:node} proposed transaction {zxid} to {others:nodes}',
+    unansweredSummary: '{leader:node} logged the write, but had too few acknowledgements to commit it',
+    caption: 'the leader, {leader:node}, logged the change as a transaction, and proposed it to {others:nodes}',
+  },
+  proposedAlone: {
+    effect: 'stored',
+    template: '{leader:node} logged transaction {zxid}, and had no follower to propose it to',
+    unansweredSummary: '{leader:node} logged the write, but had too few acknowledgements to commit it',
+    caption: 'the leader, {leader:node}, logged the change as a transaction, and had no follower to propose it to',
   },
   proposalLogged: captionOnly('{node:each} wrote the transaction to disk and acknowledged it', 'stored'),
   committed: {
     effect: 'stored',
     template: 'transaction {zxid} is committed: it is on disk on {have:nodes} (quorum: {need})',
     summary: 'the write was committed once a majority ({have:nodes}) had stored it',
-    caption: 'a majority ({have:nodes}) had the transaction on disk, so the leader committed it',
+    caption: 'a majority ({have:nodes}) had the transaction on disk, so the leader, {leader:node}, committed it',
+    holders: 'have',
+    unansweredSummary: '{leader:node} committed the write, but the client got no confirmation',
   },
   applied: {
     effect: 'answered',
@@ -133,16 +161,24 @@ export const zkRules = defineRules({
     template:
       '{node:node} refused the session: the client has seen zxid {seen}, the server only {last}, so the client must try another server',
     summary: '{node:node} refused the connection because the client had already seen newer data',
-    caption: '{node:each} refused the session, because the client had already seen newer data than {node?it|they} had',
+    caption: '{node:node} refused the session, because the client had already seen newer data than {node:node} had',
   },
   expired: {
-    effect: 'detected',
-    template: '{leader:node} expired session {session} after {limit:time} without a heartbeat and deleted its ephemeral nodes: {keys}',
-    summary: "{leader:node} expired the owner's session after {limit:time} without a heartbeat and deleted its ephemeral nodes: {keys}",
+    effect: 'stepped-down',
+    template:
+      '{leader:node} expired session {session} after {limit:time} without a heartbeat and proposed deleting its ephemeral znodes: {keys}',
+    summary:
+      '{leader:node} expired the session of {owner} after {limit:time} without a heartbeat, which deletes its ephemeral znodes ({keys})',
     decides: { topic: 'session expiry', explains: ['unavailable', 'slow', 'ok'], sharedFact: 'expiredSession' },
     caption:
       "the leader, {leader:node}, had heard nothing from {owner} for {limit:time}, so it expired that client's session and proposed deleting its ephemeral znodes ({keys})",
-    replaces: ['proposed'],
+    replaces: ['proposed', 'proposedAlone'],
+  },
+  ephemeralDeleted: {
+    effect: 'dropped',
+    template: '{node:node} deleted the ephemeral znode {key}, whose session had expired',
+    summary: 'the session that owned {key} expired after {limit:time} without a heartbeat, which {result}',
+    caption: null,
   },
   expiredSessionRejected: {
     effect: 'refused',
@@ -155,7 +191,7 @@ export const zkRules = defineRules({
     effect: 'noted',
     template: '{holder:node} holds the lock /{key}, so this request is queued',
     summary: 'the lock was held by {holder:node}',
-    unansweredSummary: 'the lock was held by {holder:node} for the whole wait',
+    unansweredSummary: 'the lock was held by {holder:node}, so the request had to wait in the queue',
     caption: '{holder:node} held the lock /{key}, so the request joined the queue',
   },
   lockGranted: {

@@ -32,11 +32,12 @@ export function expireSessions(env: ZkEnv, { tree }: ZkState, effects: ZkEffects
     leading.sessions.delete(session);
     if (!owners.has(session)) continue;
     const keys = ephemeralsOf(tree, session);
-    effects.because?.(zkRules.expired, {
+    // In another system, the expiry only detects a failure, and that system tells what follows.
+    effects.because?.(env.config.embedded === true ? { ...zkRules.expired, effect: 'detected' } : zkRules.expired, {
       leader: env.self,
       session: `0x${session.toString(16)}`,
       limit: env.config.sessionUs,
-      keys: keys.join(', '),
+      keys: keys.join(', ') || 'none',
       expiredSession: session,
       owner: env.config.embedded === true ? 'a client' : nodeReference(FIRST_CLIENT_ID + clientOfSession(session)),
       unreachable: [FIRST_CLIENT_ID + clientOfSession(session), ...(at === NO_MACHINE ? [] : [at])],

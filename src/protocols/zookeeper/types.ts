@@ -222,6 +222,11 @@ export function lastAppliedZxid(zk: ZkState): Zxid {
   return zk.log.at(zk.applied - 1)?.zxid ?? 0;
 }
 
+/** How long a leader and a follower may be out of contact. */
+export function syncLimitUs({ syncLimit, tickUs }: ZkConfig): number {
+  return syncLimit * tickUs;
+}
+
 export function quorumSize(size: number): number {
   return (size >> 1) + 1;
 }

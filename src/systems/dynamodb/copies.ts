@@ -4,7 +4,7 @@ import type { RaftEntry, RaftRecord } from '../../protocols/raft/types.ts';
 import type { Disk } from '../../sim/disk.ts';
 import type { Machine } from '../../sim/entities.ts';
 import type { CopyState } from '../system.ts';
-import { compareItems } from './global-table-region.ts';
+import { compareItems, includesWrite } from './global-table-region.ts';
 import { evaluateMutation, isReply } from './mutations.ts';
 import { partitionForKey } from './partitions.ts';
 import type { AttributeValue, DdbConfig, ItemMutation, RegionState, ReplicaState, TimestampedItem } from './types.ts';
@@ -38,8 +38,6 @@ function probeRegion(machine: Machine, key: string, written: TimestampedItem): C
   const region = memory as RegionState | undefined;
   const held = region === undefined ? (disk as Disk<TimestampedItem>).records.findLast((item) => item.key === key) : region.items.get(key);
   if (held === undefined) return undefined;
-  let part = held;
-  while (part.ts > written.ts && part.addedTo !== undefined) part = part.addedTo.value;
-  if (part.by === written.by) return 'visible';
+  if (includesWrite(held, written)) return 'visible';
   return compareItems(held, written) >= 0 ? 'superseded' : undefined;
 }

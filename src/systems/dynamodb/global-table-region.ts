@@ -34,7 +34,7 @@ export const globalTableRegion: Process<RegionState, TimestampedItem, DdbMessage
   onCall(env, state, effects, call, message) {
     const { items } = state;
     if (message.kind === 'get') {
-      effects.because?.(rules.localRead, { node: env.self, winningTimestamp: items.get(message.key)?.ts ?? 'none' });
+      effects.because?.(rules.regionRead, { node: env.self, winningTimestamp: items.get(message.key)?.ts ?? 'none' });
       effects.reply(call, { kind: 'item', value: items.get(message.key)?.value ?? null });
     } else if (message.kind === 'stream') {
       for (const item of message.items) mergeReplicatedItem(env, state, effects, item);
@@ -129,10 +129,17 @@ export function compareItems(first: TimestampedItem, second: TimestampedItem): n
   return first.ts - second.ts || first.region - second.region;
 }
 
+/** True if an item is the written one, or the result of adding to it. */
+export function includesWrite(item: TimestampedItem, written: TimestampedItem): boolean {
+  let part = item;
+  while (part.ts > written.ts && part.addedTo !== undefined) part = part.addedTo.value;
+  return part.by === written.by;
+}
+
 function mergeReplicatedItem(env: RegionEnv, state: RegionState, effects: DdbEffects, item: TimestampedItem): void {
   const old = state.items.get(item.key);
   if (old !== undefined && compareItems(old, item) >= 0) {
-    if (old.ts !== item.ts) explainLostWrite(env, effects, item, old, { winningTimestamp: old.ts });
+    explainLostWrite(env, effects, item, old, { winningTimestamp: old.ts });
     return;
   }
   // This may be an ordinary overwrite, so it does not explain later reads as a conflict.
@@ -144,12 +151,25 @@ function mergeReplicatedItem(env: RegionEnv, state: RegionState, effects: DdbEff
 function explainLostWrite(
   env: RegionEnv,
   effects: DdbEffects,
-  { key, ts, by }: TimestampedItem,
+  loser: TimestampedItem,
   winner: TimestampedItem,
   facts: RuleFacts = {},
 ): void {
+  if (effects.because === undefined || includesWrite(winner, loser)) return;
+  const { key, ts, by, region } = loser;
+  const advantage = winner.ts > ts ? 'the later timestamp' : 'the same timestamp and won the tie';
   const currentOp: OpId = effects.op;
   effects.serving(by);
-  effects.because?.(rules.lastWriter, { node: env.self, key, ts, held: winner.ts, op: by, winner: winner.region, ...facts });
+  effects.because?.(rules.lastWriter, {
+    node: env.self,
+    key,
+    ts,
+    held: winner.ts,
+    op: by,
+    winner: winner.region,
+    loser: region,
+    advantage,
+    ...facts,
+  });
   effects.serving(currentOp);
 }

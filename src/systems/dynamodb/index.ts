@@ -58,6 +58,15 @@ export const dynamodb: System = {
   leaderProbe,
   probeCopy,
   alternatives,
+  notableDefaults: [
+    {
+      option: 'max_attempts',
+      whenSet: true,
+      rules: ['retried', 'attemptFailed'],
+      verbs: ['add', 'cas'],
+      consequence: 'the SDK resends a failed request, even if an earlier attempt may have taken effect',
+    },
+  ],
   configurations: [
     {
       with: '',

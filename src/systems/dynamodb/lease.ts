@@ -52,9 +52,15 @@ export function hasLease(env: ReplicaEnv, { raft, leaseUntilUs }: ReplicaState):
  * Whether a vote request must be ignored because a lease that this replica granted may still be
  * valid.
  */
-export function isVoteBlockedByLease(env: ReplicaEnv, replica: ReplicaState, effects: DdbEffects, message: RaftMessage): boolean {
+export function isVoteBlockedByLease(
+  env: ReplicaEnv,
+  replica: ReplicaState,
+  effects: DdbEffects,
+  from: MachineId,
+  message: RaftMessage,
+): boolean {
   const left = replica.promisedUntilUs - env.activeUs();
   if (message.kind !== 'ask-vote' || left <= 0) return false;
-  effects.because?.(rules.voteBlockedByLease, { voter: env.self, left });
+  effects.because?.(rules.voteBlockedByLease, { voter: env.self, candidate: from, left });
   return true;
 }

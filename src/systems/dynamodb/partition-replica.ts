@@ -6,6 +6,8 @@ import { majoritySize, setVoters } from '../../protocols/raft/follower-progress.
 import { entryAt, lastIndex, termAt } from '../../protocols/raft/log.ts';
 import { propose, stepRaft, tickRaft } from '../../protocols/raft/message-dispatch.ts';
 import { isRaftBusy, pendingRaftWork } from '../../protocols/raft/quiescence.ts';
+import { traceFirstCommitWait } from '../../protocols/raft/read-index.ts';
+import { raftRules } from '../../protocols/raft/rules.ts';
 import { traceAppendedWrites } from '../../protocols/raft/trace.ts';
 import type { RaftEntry, RaftMessage, RaftRecord } from '../../protocols/raft/types.ts';
 import type { CloseReason, Process } from '../../sim/process.ts';
@@ -49,6 +51,7 @@ export const partitionReplica: Process<ReplicaState, RaftRecord, DdbMessage, Ddb
       store: new SharedMap(),
       pendingWrites: new Set(),
       pendingReads: [],
+      routedTo: new Map(),
       leaseUntilUs: raft.role === 'leader' ? leaseUntilUs : 0,
       lastContactUs: env.peers.map(() => env.activeUs()),
       promisedUntilUs: start?.cold === true ? 0 : leaseUntilUs,
@@ -69,23 +72,24 @@ export const partitionReplica: Process<ReplicaState, RaftRecord, DdbMessage, Ddb
   },
 
   /** Relays the leader's reply to a forwarded request. */
-  onResponse(_env, _memory, effects, call, reply) {
+  onResponse(_env, { routedTo }, effects, call, reply) {
+    routedTo.delete(call);
     effects.cancel(replicaTimers.leaderSilent, call);
     effects.reply(effects.op, reply as DdbReply);
   },
 
-  onClose(env, { raft, pendingWrites }, effects, call, reason) {
+  onClose(env, state, effects, call, reason) {
     // Either a client disconnected, or this router's call to the leader ended.
-    if (effects.op === call) pendingWrites.delete(call);
+    if (effects.op === call) state.pendingWrites.delete(call);
     else {
       effects.cancel(replicaTimers.leaderSilent, call);
-      failForwardedRequest(env, raft.lead, effects, reason);
+      failForwardedRequest(env, state, effects, call, reason);
     }
   },
 
   onMessage(env, state, effects, from, message) {
     if (message.kind === 'lease?' || message.kind === 'lease') onLeaseMessage(env, state, effects, from, message);
-    else if (!isVoteBlockedByLease(env, state, effects, message as RaftMessage))
+    else if (!isVoteBlockedByLease(env, state, effects, from, message as RaftMessage))
       stepRaft(env, state.raft, effects, from, message as RaftMessage);
     processReady(env, state, effects);
   },
@@ -93,7 +97,7 @@ export const partitionReplica: Process<ReplicaState, RaftRecord, DdbMessage, Ddb
   onTimer(env, state, effects, kind, call) {
     if (kind === replicaTimers.leaderSilent) {
       effects.close(call as OpId);
-      failForwardedRequest(env, state.raft.lead, effects, 'silent');
+      failForwardedRequest(env, state, effects, call, 'silent');
       return;
     }
     effects.timer(replicaTimers.tick, 0, env.config.tickUs, env.config.tickUs);
@@ -133,13 +137,22 @@ function route(env: ReplicaEnv, state: ReplicaState, effects: DdbEffects, call: 
     { kind: 'forwarded', from: env.self, request },
     limits,
   );
+  state.routedTo.set(forwarded, lead);
   // A paused leader keeps its connections open, so only a timer detects it. This timer is longer
   // than the connection timeout, so that a partition is reported as such.
   effects.timer(replicaTimers.leaderSilent, forwarded, PAUSED_LEADER_TIMEOUT_US, PAUSED_LEADER_TIMEOUT_US);
-  effects.awaits?.(call, { need: 1, of: [lead], have: [], what: 'a response from {leader:node}', facts: { leader: lead } });
+  effects.awaits?.(call, { need: 1, of: [lead], have: [], what: 'a response from the leader' });
 }
 
-function failForwardedRequest({ self }: ReplicaEnv, leader: MachineId, effects: DdbEffects, reason: CloseReason): void {
+function failForwardedRequest(
+  { self }: ReplicaEnv,
+  { raft, routedTo }: ReplicaState,
+  effects: DdbEffects,
+  call: OpId,
+  reason: CloseReason,
+): void {
+  const leader = routedTo.get(call) ?? raft.lead;
+  routedTo.delete(call);
   effects.because?.(rules.leaderUnresponsive, { node: self, leader, unreachable: leader, why: CLOSE_REASON_TEXTS[reason] });
   effects.reply(effects.op, INTERNAL_ERROR);
 }
@@ -154,13 +167,13 @@ function handleAsLeader(
 ): void {
   const { raft } = state;
   if (raft.role !== 'leader') {
-    effects.because?.(rules.noLeader, { node: env.self });
+    effects.because?.(rules.notLeader, { node: env.self });
     effects.reply(call, INTERNAL_ERROR);
     return;
   }
   if (request.kind === 'get') {
     state.pendingReads = [...state.pendingReads, [call, request.key]];
-    if (!canServeConsistentRead(env, state)) explainExpiredLease(env, state, effects, call);
+    if (effects.because !== undefined && !canServeConsistentRead(env, state)) traceDelayedRead(env, state, effects, call);
     return;
   }
   const { change } = request;
@@ -192,16 +205,16 @@ function canServeConsistentRead(env: ReplicaEnv, state: ReplicaState): boolean {
   return hasLease(env, state) && termAt(raft.log, raft.commit) === raft.term && raft.applied === raft.commit;
 }
 
-function explainExpiredLease(env: ReplicaEnv, { raft }: ReplicaState, effects: DdbEffects, call: OpId): void {
+function traceDelayedRead(env: ReplicaEnv, state: ReplicaState, effects: DdbEffects, call: OpId): void {
+  const { raft, lastContactUs } = state;
+  if (hasLease(env, state)) {
+    effects.because?.(raftRules.readPostponed, { leader: env.self, term: raft.term });
+    traceFirstCommitWait(env, raft, effects, call);
+    return;
+  }
   effects.because?.(rules.leaseExpired, { leader: env.self, lease: env.config.leaseUs });
-  const facts = { leader: env.self };
-  effects.awaits?.(call, {
-    need: majoritySize(raft.voters.length),
-    of: raft.voters,
-    have: [env.self],
-    what: 'a new lease for {leader:node}',
-    facts,
-  });
+  const have = raft.voters.filter((peer) => peer === env.self || env.activeUs() < (lastContactUs[peer] ?? 0) + env.config.leaseUs);
+  effects.awaits?.(call, { need: majoritySize(raft.voters.length), of: raft.voters, have, what: 'renewal of its leader lease' });
 }
 
 /**

@@ -20,10 +20,17 @@ export const rules = defineRules({
   },
   noLeader: {
     effect: 'refused',
-    template: '{node:node} has no leader for the partition: the old lease must expire before another replica can be elected',
+    template: '{node:node} knows of no leader for the partition',
     summary: '{node:node} knew of no leader, and only the leader can serve this request',
     unansweredSummary: '{node:node} knew of no leader, and only the leader can serve this request',
-    caption: '{node:node} knew of no leader, and only the leader could serve this request',
+    caption: '{node:node} knew of no leader, and only the leader can serve a write or a strongly consistent read',
+  },
+  notLeader: {
+    effect: 'refused',
+    template: '{node:node} rejected the routed request: it is no longer the leader',
+    summary: 'the request was routed to {node:node}, which was no longer the leader',
+    unansweredSummary: 'the request was routed to {node:node}, which was no longer the leader',
+    caption: '{node:node} rejected the routed request, because {node:node} was no longer the leader',
   },
   leaderUnresponsive: {
     effect: 'refused',
@@ -35,7 +42,7 @@ export const rules = defineRules({
   leadershipLost: {
     effect: 'refused',
     template: '{node:node} is no longer the leader, so the outcome of its pending requests is unknown',
-    unansweredSummary: '{node:node} lost its leadership before a majority acknowledged the request',
+    unansweredSummary: '{node:node} lost its leadership before it could complete the request',
     caption: '{node:node} was no longer the leader, so it could not tell whether its pending requests would succeed',
   },
   applied: {
@@ -57,21 +64,24 @@ export const rules = defineRules({
   },
   leaseRead: {
     effect: 'answered',
-    template: '{leader:node} served the read locally: no other replica can become leader until its lease expires in {left:time}',
+    template: '{leader:node} served the read locally: by its own clock, its lease is valid for another {left:time}',
     summary: '{leader:node} holds the leader lease, so it served the read without contacting another replica',
-    caption: '{leader:node} answered without asking another replica, because its lease ruled out any other leader for another {left:time}',
+    caption:
+      '{leader:node} answered without asking another replica, because by its own clock its leader lease was valid for another {left:time}',
+    staleSummary: '{leader:node} relied on its leader lease, which it times by its own clock',
   },
   leaseExpired: {
     effect: 'waited',
-    template: '{leader:node} has no valid lease: a majority has not renewed it within {lease:time}, so another replica may be the leader',
+    template: '{leader:node} has no valid lease: no majority has granted one within {lease:time}, so another replica may be the leader',
     unansweredSummary: '{leader:node} could not renew its leader lease with a majority',
     caption:
-      '{leader:node} could not answer, because a majority had not renewed its lease within {lease:time}, and another replica might have become the leader',
+      '{leader:node} could not answer, because no majority had granted it a leader lease within {lease:time}, and another replica might have become the leader',
   },
   voteBlockedByLease: {
-    effect: 'refused',
+    effect: 'detected',
     template: '{voter:node} cannot vote yet: a lease that it may have granted is valid for another {left:time}',
-    caption: "{voter:each} would not vote yet, because the old leader's lease might still have been valid",
+    caption: '{voter:each} would not vote for {candidate:node}, because a leader lease might still have been valid',
+    summary: '{voter:each} did not vote for {candidate:node}, because a leader lease might still have been valid',
   },
   localRead: {
     effect: 'answered',
@@ -80,6 +90,12 @@ export const rules = defineRules({
     caption: '{node:node} answered from its own replica, without checking that it was up to date (an eventually consistent read)',
   },
   // Explanations for global tables with eventual consistency.
+  regionRead: {
+    effect: 'answered',
+    template: '{node:node} served the read from its own region',
+    summary: '{node:node} served the read locally: with global=MREC, no read checks the other regions',
+    caption: '{node:node} answered from its own region, without checking the other regions',
+  },
   localRegionWrite: {
     effect: 'answered',
     template: '{node:node} wrote {key} with timestamp {ts} and replied; replication to other regions normally takes about a second',
@@ -97,9 +113,9 @@ export const rules = defineRules({
     effect: 'dropped',
     template: '{node:each} discarded the write to {key} with timestamp {ts} in favour of one with timestamp {held} (last writer wins)',
     summary:
-      'the merge between regions discarded the write in favour of one made at {winner:node}, which had the later timestamp (last writer wins)',
+      'the merge between regions discarded the write in favour of one made at {winner:node}, which had {advantage} (last writer wins)',
     caption:
-      '{node:each} discarded the write to {key} with timestamp {ts}, because the one from {winner:node} had the later timestamp {held} (last writer wins)',
+      '{node:each} discarded the write to {key} from {loser:node}, because the write from {winner:node} had {advantage} (last writer wins)',
   },
   streamFailed: {
     effect: 'noted',
@@ -107,7 +123,7 @@ export const rules = defineRules({
     caption: '{node:node} could not replicate its writes to {peer:each}, and kept them for another attempt',
     prominence: 'major',
   },
-  commitLearned: captionOnly('{node:each} learned that the write was committed, and applied {change}'),
+  commitLearned: captionOnly('{node:each} learnt of the commit, and applied {change}'),
   regionStored: captionOnly('{node:node} stored {change} with timestamp {ts}, and replied without waiting for another region', 'answered'),
   streamApplied: captionOnly('{node:each} received {change} from {from:node} (asynchronous replication)'),
 });

@@ -72,6 +72,8 @@ export interface ReplicaState {
   readonly store: SharedMap<string, AttributeValue>;
   /** Writes that are waiting for their log entry to be applied. */
   readonly pendingWrites: Set<OpId>;
+  /** The leader to which each of the router's open calls went. */
+  readonly routedTo: Map<OpId, MachineId>;
   /** On the leader, the time at which its lease expires. */
   leaseUntilUs: number;
   readonly lastContactUs: number[];

@@ -66,11 +66,19 @@ export const hbase: System = {
   alternatives,
   notableDefaults: [
     { option: 'hbase.wal.hsync', rules: ['walAppended'], when: 'stale', consequence: 'a write is acknowledged before it is on any disk' },
-    { option: 'zookeeper.session.timeout', rules: ['sessionExpired'] },
+    {
+      option: 'zookeeper.session.timeout',
+      rules: ['sessionExpired'],
+      whenSet: true,
+      unless: ['HBASE_MANAGES_ZK'],
+      consequence: 'a session lasts that long, but at least 4 s',
+    },
+    { option: 'HBASE_MANAGES_ZK', value: 'false', rules: ['sessionExpired'], consequence: 'ZooKeeper grants a session of at most 40 s' },
     {
       option: 'hbase.client.retries.number',
       rules: ['ownerUnreachable', 'ownerUnknown', 'notOnline'],
       when: 'unavailable',
+      whenSet: true,
       unless: ['timeout'],
       consequence: 'the client gives up after that many retries',
     },

@@ -10,7 +10,7 @@ export const rules = defineRules({
     effect: 'answered',
     template: '{server:node} has the region open and answered from its memstore',
     summary: '{server:node} had the region open, so it answered from memory without contacting another node',
-    caption: '{server:node} owned the region, so it answered from memory without contacting another node',
+    caption: '{server:node} had the region open, so it answered from memory without contacting another node',
   },
   servedWithoutMaster: {
     effect: 'elected',
@@ -77,7 +77,7 @@ export const rules = defineRules({
     effect: 'stepped-down',
     template: "the start script on {server:node} deleted the dead server's znode: the master reassigns the region",
     summary: 'the region server on {server:node} died and its start script deleted its znode, so the master began recovery at once',
-    caption: "the start script on {server:node} had deleted the dead server's znode, so the master learned of the failure at once",
+    caption: "the start script on {server:node} had deleted the dead server's znode, so the master learnt of the failure at once",
   },
   znodeMissing: {
     effect: 'stepped-down',
@@ -133,7 +133,7 @@ export const rules = defineRules({
   edited: captionOnly('{node:each} appended {change} to the WAL file'),
   copied: captionOnly('{node:each} copied {change} from the primary, for timeline reads'),
   assigned: captionOnly('the master assigned the region to {server:node}', 'elected'),
-  unassigned: captionOnly('no region server was left to take over the region', 'detected'),
+  unassigned: captionOnly('the master knew of no other region server to take over the region', 'detected'),
   recovering: captionOnly('{server:node} could not open the region until it had recovered the old WAL from HDFS', 'detected'),
   fenced: captionOnly('{node:each} closed the old WAL file, so that the previous owner could no longer write to it (fencing)', 'detected'),
   restarted: captionOnly('{server:each} aborted and {server?was|were} restarted with empty memory, because {why}', 'dropped'),

@@ -24,7 +24,16 @@ import {
   type Wal,
   zkSessionId,
 } from './types.ts';
-import { closeWal, newWal, onWalConnectionClosed, onWalResponse, openInitialWal, requestWalLease, writeWalBatch } from './wal.ts';
+import {
+  closeWal,
+  newWal,
+  onWalConnectionClosed,
+  onWalResponse,
+  openInitialWal,
+  recordWait,
+  requestWalLease,
+  writeWalBatch,
+} from './wal.ts';
 
 /**
  * hbase.lease.recovery.first.timeout: roughly how long HDFS takes to close a dead writer's file.
@@ -234,9 +243,9 @@ function onQuery(env: ServerEnv, server: RegionServerState, effects: HBaseEffect
     effects.reply(call, { kind: 'outcome', outcome: online ? outcome : { ...outcome, note: 'a secondary: isStale() = true' } });
   } else if (query.verb !== 'get' && online) {
     effects.because?.(rules.walAppendStarted, facts);
-    if (wal.stage !== 'write') effects.awaits?.(call, { need: 1, of: env.machinesRunning('namenode'), have: [], what: 'a new WAL file' });
     wal.queue = [...wal.queue, { call, id, mutation: query, deadlineUs: env.monotonicUs() + WAL_SYNC_TIMEOUT_US }];
     if (!wal.syncTimerSet) checkWalSyncTimeout(env, server, effects, wal);
+    recordWait(effects, wal);
     writeWalBatch(env, server, effects, wal);
   } else {
     effects.because?.(rules.notOnline, {

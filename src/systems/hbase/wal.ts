@@ -35,6 +35,7 @@ function callAll(effects: HBaseEffects, wal: Wal, stage: Wal['stage'], nodes: re
     wal.calls.set(call, node);
     wal.outstanding.add(call);
   }
+  recordWait(effects, wal);
 }
 
 export function closeWal(effects: HBaseEffects, wal: Wal): void {
@@ -106,7 +107,7 @@ export function onWalConnectionClosed(env: ServerEnv, server: RegionServerState,
 
 function advanceStage(env: ServerEnv, server: RegionServerState, effects: HBaseEffects, wal: Wal): void {
   const { stage, epoch, file, calls } = wal;
-  if (stage === 'write') recordWait(effects, wal);
+  recordWait(effects, wal);
   if (wal.outstanding.size > 0) return;
   if (stage === 'lease' || stage === 'recover') createWalFile(env, server, effects, wal);
   else if (stage === 'create')
@@ -167,11 +168,14 @@ export function writeWalBatch(env: ServerEnv, server: RegionServerState, effects
   recordWait(effects, wal);
 }
 
-function recordWait(effects: HBaseEffects, { batch, calls, outstanding }: Wal): void {
-  if (effects.awaits === undefined) return;
-  const have = [...calls].flatMap(([call, node]) => (outstanding.has(call) ? [] : [node]));
-  for (const [{ call }] of batch)
-    effects.awaits(call, { need: calls.size, of: [...calls.values()], have, what: 'acknowledgement of the WAL entry' });
+/** Records which HDFS nodes the current batch, and the writes queued behind it, are waiting for. */
+export function recordWait(effects: HBaseEffects, { stage, batch, queue, calls, outstanding }: Wal): void {
+  if (effects.awaits === undefined || (outstanding.size === 0 && batch.length === 0)) return;
+  const asked = [...calls].filter(([call]) => stage !== 'name' || outstanding.has(call));
+  const have = asked.flatMap(([call, node]) => (outstanding.has(call) ? [] : [node]));
+  const what = stage === 'write' ? 'acknowledgement of the write-ahead log entry' : 'a new write-ahead log file';
+  for (const { call } of [...batch.map(([pending]) => pending), ...queue])
+    effects.awaits(call, { need: asked.length, of: asked.map(([, node]) => node), have, what });
 }
 
 function commitBatch(env: ServerEnv, { region }: RegionServerState, effects: HBaseEffects, wal: Wal): void {

@@ -101,8 +101,8 @@ export const kubernetes: System = {
   alternatives: suggestAlternatives,
   owners: (_key, config) => Array.from({ length: (config as KubeConfig).controlPlaneSize }, (_, i) => i),
   notableDefaults: [
-    { option: 'default-unreachable-toleration-seconds', rules: ['heartbeatsMissed', 'tolerationExpired', 'evicted'] },
-    { option: 'default-not-ready-toleration-seconds', rules: ['runtimeDown'] },
+    { option: 'default-unreachable-toleration-seconds', rules: ['heartbeatsMissed', 'tolerationExpired', 'evicted'], whenSet: true },
+    { option: 'default-not-ready-toleration-seconds', rules: ['runtimeDown'], whenSet: true },
   ],
   configurations: [
     { with: '', usually: 'PC/EC' },

@@ -1,14 +1,13 @@
 import { captionOnly, type DecisionScope, defineRules } from '../../sim/explanation-rules.ts';
 
-const NODE_HEALTH: DecisionScope = { topic: 'node health', explains: ['ok', 'slow'], commands: /\bget\b/ };
+/** A decision that the API server records while it serves a read, and that explains only that read. */
+export const OWN_READ = { topic: 'read', sharedFact: 'call' } as const;
 
-/** Node health is explained per read, so each read discards the previous explanation. */
-export const NEW_READ: DecisionScope = { topic: NODE_HEALTH.topic };
+const NODE_HEALTH: DecisionScope = { ...OWN_READ, explains: ['ok', 'slow'] };
 
 /** Message templates with which Kubernetes components explain their decisions. */
 export const rules = defineRules({
   etcdReadSent: {
-    decides: NEW_READ,
     effect: 'waited',
     template: 'the API server on {node:node} sent a linearizable read to its local etcd member',
     unansweredSummary: 'the API server on {node:node} was still waiting for etcd, where a linearizable read needs a quorum of {all:nodes}',
@@ -29,7 +28,6 @@ export const rules = defineRules({
     caption: 'a quorum of etcd members committed {object}, and the API server on {node:node} confirmed the write',
   },
   fromCache: {
-    decides: NEW_READ,
     effect: 'answered',
     template: 'the API server on {node:node} answered from its watch cache at revision {rv}, without contacting etcd',
     summary: 'the API server on {node:node} answered from its watch cache, which may be stale',
@@ -53,7 +51,7 @@ export const rules = defineRules({
     effect: 'refused',
     template: 'the API server on {node:node} has no watch cache, so it passed the read to etcd, where it timed out',
     unansweredSummary:
-      'the API server on {node:node} had dropped its watch cache, so the read went to etcd, which could not reach a quorum of {all:nodes}',
+      'the API server on {node:node} had dropped its watch cache, so the read went to etcd, where it needs a quorum of {all:nodes} and timed out',
     caption: 'the API server on {node:node} had no watch cache, so it passed the read to etcd, where it timed out',
   },
   tooNew: {
@@ -65,13 +63,13 @@ export const rules = defineRules({
   deadline: {
     effect: 'refused',
     template: 'the API server on {node:node} timed out after {limit:time} of waiting for its etcd member',
-    unansweredSummary:
-      'the API server on {node:node} needed a linearizable read from etcd, and its member could not reach a quorum of {all:nodes}',
+    unansweredSummary: 'the API server on {node:node} got no result from its etcd member, which needs a quorum of {all:nodes}',
   },
   etcdError: {
     effect: 'refused',
     template: 'the etcd member on {node:node} returned an error: {error}',
-    unansweredSummary: 'the API server on {node:node} sent the write to etcd, but a quorum of {all:nodes} did not acknowledge it in time',
+    unansweredSummary:
+      'the API server on {node:node} sent the write to its etcd member, which did not confirm it. A write needs a quorum of {all:nodes}',
     caption: 'the etcd member on {node:node} returned the error "{error}"',
     prominence: 'minor',
   },
@@ -84,7 +82,8 @@ export const rules = defineRules({
   leaseWon: {
     effect: 'elected',
     template: '{node:node} acquired {lease} and now runs the active instance',
-    caption: '{node:node} acquired the leader {component?lease|leases} of {component:item}, and took over the work',
+    caption:
+      '{node:node} acquired the leader {component?lease|leases} of {component:item}, and started the active {component?instance|instances}',
   },
   leaseLost: {
     effect: 'stepped-down',
@@ -101,7 +100,7 @@ export const rules = defineRules({
     'repaired',
   ),
   replacementBlocked: captionOnly(
-    'the controller {node?manager|managers} on {node:each} could not replace pod {pod} until its kubelet confirmed that it had stopped',
+    'the controller {node?manager|managers} on {node:each} could not replace pod {pod} until a kubelet confirmed that the pod had stopped',
     'detected',
   ),
   podBound: captionOnly('the {node?scheduler|schedulers} on {node:each} assigned {binding:item}', 'repaired'),
@@ -110,29 +109,30 @@ export const rules = defineRules({
   notReady: {
     effect: 'detected',
     template: '{node:node} marked {worker:node} NotReady after {limit:time} without a heartbeat from its kubelet',
-    summary: 'the node controller saw no heartbeat from {worker:node} for {limit:time} and marked it NotReady',
+    summary: 'the node controller marked {worker:node} NotReady after {limit:time} without a heartbeat (node-monitor-grace-period)',
     caption:
-      'the node controller on {node:node} had no heartbeat from {worker:each} for {limit:time}, so it marked {worker:each} NotReady and took the pods there out of their Services',
+      'the node controller on {node:node} had no heartbeat from {worker:each} for {limit:time}, so it marked {worker:each} NotReady and took the pods on {worker:each} out of their Services',
   },
   evicted: {
     effect: 'repaired',
     template: '{node:node} evicted the pods on {worker:each}, which had been tainted for {limit:time}',
-    summary: 'the pods on {worker:node} were evicted after it had been NotReady for {limit:time}. They may still be running there',
+    summary:
+      'the pods on {worker:node} were evicted after {worker:node} had been NotReady for {limit:time}. They may still be running there',
     caption:
-      '{worker:each} had been NotReady for {limit:time}, so the controller manager on {node:node} marked the pods there for deletion, although they might still be running',
+      '{worker:each} had been NotReady for {limit:time}, so the controller manager on {node:node} began the eviction of the pods on {worker:each}: it marked them for deletion, although they might still be running',
   },
   noEvictions: {
     effect: 'detected',
     template: '{node:node} suspended evictions: {why}',
-    summary: '{node:node} suspended evictions because {why}, which suggests a network fault',
-    caption: 'the node {node?controller|controllers} on {node:each} suspended evictions, since it looks like a network fault when {why}',
+    summary: 'the node controller on {node:node} suspended evictions because {why}, which suggests a network fault',
+    caption: 'the node {node?controller|controllers} on {node:each} suspended evictions because {why}, which suggests a network fault',
   },
   heartbeatsMissed: {
     effect: 'detected',
     decides: NODE_HEALTH,
     template: '{worker:node} has the condition Ready=Unknown',
     summary:
-      '{worker:node} became NotReady after {grace:time} without a heartbeat. Pods are evicted from such a node after another {limit:time}',
+      '{worker:node} became NotReady after {grace:time} without a heartbeat (node-monitor-grace-period). Pods are evicted from such a node after another {limit:time}',
     caption: null,
   },
   runtimeDown: {
@@ -147,7 +147,7 @@ export const rules = defineRules({
     effect: 'detected',
     decides: NODE_HEALTH,
     template: 'the pods on {worker:node} have exceeded their toleration of {limit:time}',
-    summary: 'the pods on {worker:node} were evicted after it had been NotReady for {limit:time}',
+    summary: 'the pods on {worker:node} were evicted after {worker:node} had been NotReady for {limit:time}',
     caption: null,
   },
   evictionsSuspended: {
@@ -157,15 +157,9 @@ export const rules = defineRules({
     summary: 'evictions are suspended because {share} are NotReady',
     caption: null,
   },
-  workersReady: {
-    effect: 'detected',
-    decides: { topic: 'heartbeats' },
-    template: 'no NotReady worker affects the objects read',
-    caption: null,
-  },
   heartbeatRejected: {
     effect: 'noted',
-    decides: { ...NODE_HEALTH, topic: 'heartbeats', commands: /\bget\s+(po|pods?|no|nodes?)\b/ },
+    decides: { ...NODE_HEALTH, topic: 'heartbeats', sharedFact: 'notReady' },
     template: 'the API server on {unreachable:node} could not store a heartbeat from {node:node}',
     summary: 'the kubelet on {node:node} stayed connected to the API server on {unreachable:node}, which could not store its heartbeats',
     caption: 'the API server on {unreachable:node} could not store the heartbeats of {node:each}',

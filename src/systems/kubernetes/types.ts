@@ -33,7 +33,8 @@ export interface KubeConfig {
  * requires the latest, and 0 accepts any.
  */
 export type ApiRequest =
-  | { readonly verb: 'get'; readonly key: string; readonly rv?: number | undefined }
+  /** `isShown` is set if the user sees the result. It is used only in explanations. */
+  | { readonly verb: 'get'; readonly key: string; readonly rv?: number | undefined; readonly isShown?: boolean }
   | { readonly verb: 'watch'; readonly of: readonly string[]; readonly at?: MachineId; readonly rv?: number | undefined }
   /**
    * Replaces the object if its resourceVersion is `rv`. With `rv` 0, creates it if it does not

@@ -7,7 +7,7 @@ export const fencedStoreRules = defineRules({
     effect: 'answered',
     template: '{bank:node} accepted a write without a fencing token',
     summary: '{bank:node} accepted the write: it knows nothing about locks, and there was no fencing token to check',
-    caption: '{bank:node} accepted {change}, because it knew nothing about the lock and had no fencing token to check',
+    caption: '{bank:node} accepted {change}, because it knew nothing about locks and had no fencing token to check',
   },
   tokenAccepted: captionOnly('{bank:node} accepted {change}, because it had seen no fencing token newer than {fence}', 'answered'),
   fenced: {

@@ -126,7 +126,8 @@ export const apiserver: Process<ApiServerState, never, KubeMessage, KubeEnv['con
       discardStorageOp(api, effects, effects.op);
       serveFromCache(env, api, effects, effects.op, request, request.rv);
     } else {
-      if (result.kind === 'items') explainNodeHealth(env, effects, api.cache.map, result.items);
+      if (result.kind === 'items' && request.verb === 'get' && request.isShown === true)
+        explainNodeHealth(env, effects, api.cache.map, result.items);
       finishRequest(api, effects, effects.op, result);
     }
   },
@@ -362,7 +363,7 @@ function serveFromCache(
   if (request.verb === 'get') {
     effects.because?.(rules.fromCache, { node: env.self, rv: api.rv });
     const items = all.filter(({ key }) => hasKeyPrefix(key, request.key));
-    explainNodeHealth(env, effects, api.cache.map, items);
+    if (request.isShown === true) explainNodeHealth(env, effects, api.cache.map, items);
     effects.reply(op, { kind: 'items', items, rv: api.rv });
     return;
   }

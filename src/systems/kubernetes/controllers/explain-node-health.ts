@@ -27,17 +27,17 @@ export function explainNodeHealth(
   const unhealthy = workers.filter(({ node }) => node.ready !== 'True');
   const isShown = (at: MachineId): boolean => keys.has(`nodes/${names[at]}`) || pods.some((pod) => pod.at === at);
   const shown = unhealthy.find(({ at }) => isShown(at));
-  if (shown === undefined) {
-    if (read.some(({ key }) => /^(pods|nodes)\//.test(key))) effects.because(rules.workersReady, {});
-    return;
-  }
+  if (shown === undefined) return;
   const { at: worker, node } = shown;
   const evictedAfterUs = pods.find((pod) => pod.at === worker && pod.evictedAfterUs !== undefined)?.evictedAfterUs;
   const { all, most } = classifyDisruption(unhealthy.length, workers.length);
-  const facts = { worker, unreachable: worker, grace: graceUs, limit: evictedAfterUs ?? tolerationOf(env.config, node) };
+  const listsWorkers = read.some(({ key }) => key.startsWith('pods/') || key.startsWith('nodes/'));
+  const scope = { call: effects.op, ...(listsWorkers ? { notReady: shown.at } : {}) };
+  const facts = { ...scope, worker, unreachable: worker, grace: graceUs, limit: evictedAfterUs ?? tolerationOf(env.config, node) };
   if (evictedAfterUs !== undefined) effects.because(rules.tolerationExpired, facts);
   else if (all || (most && !node.unreachable))
     effects.because(rules.evictionsSuspended, {
+      ...scope,
       share: all ? 'all workers' : 'at least 55% of the workers',
       unreachable: unhealthy.map(({ at }) => at),
     });

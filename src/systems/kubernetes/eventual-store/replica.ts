@@ -147,13 +147,14 @@ function applyRecord({ store, writes }: ReplicaState, { rev, write }: StoreRecor
   } else if (store.keys.delete(key)) unindexKey(store, key);
 }
 
-function explainRead(env: ReplicaEnv, { store, writes }: ReplicaState, { because }: ReplicaEffects, prefix: string): void {
+function explainRead(env: ReplicaEnv, { store, writes }: ReplicaState, { because, op }: ReplicaEffects, prefix: string): void {
   if (because === undefined || prefix === '') return;
   because(eventualStoreRules.readLocally, { node: env.self, rev: store.rev });
   for (const write of writes.map.values())
     if (write.discarded !== undefined && hasKeyPrefix(write.key, prefix))
       because(write.current === null && write.key === prefix ? eventualStoreRules.readMergedDeletion : eventualStoreRules.readMergeWinner, {
         node: env.self,
+        call: op,
         ...conflictFacts(write, write.discarded),
       });
 }

@@ -2,7 +2,7 @@ import { NO_OP } from '../../../core/ids.ts';
 import { commandReference, nodeReference } from '../../../core/references.ts';
 import { newestTimestamp } from '../../../protocols/last-write-wins.ts';
 import { defineRules, type RuleFacts } from '../../../sim/explanation-rules.ts';
-import { NEW_READ } from '../rules.ts';
+import { OWN_READ } from '../rules.ts';
 import type { StoreWrite } from './types.ts';
 
 export const eventualStoreRules = defineRules({
@@ -28,19 +28,18 @@ export const eventualStoreRules = defineRules({
   },
   readMergedDeletion: {
     effect: 'detected',
-    decides: { topic: NEW_READ.topic, explains: ['unavailable'] },
+    decides: { ...OWN_READ, explains: ['unavailable'] },
     template: 'the store on {node:node} holds a tombstone for {object} from {winner}, which won against {loser}',
     summary: 'last-write-wins kept {winner}, {reason}, and discarded the concurrent {loser}',
   },
   discardedInMerge: {
     effect: 'dropped',
     template: 'the store on {node:node} discarded {loser} in favour of the concurrent {winner}, {reason}',
-    summary: 'last-write-wins discarded it in favour of the concurrent {winner}, {reason}',
+    summary: 'last-write-wins discarded the write in favour of the concurrent {winner}, {reason}',
     caption: 'the last write won: the {node?store|stores} on {node:each} kept {winner} and discarded {loser}',
   },
   storeRequestSent: {
     effect: 'waited',
-    decides: NEW_READ,
     template: 'the API server on {node:node} sent the request to its local replica of the store',
     unansweredSummary: 'the API server on {node:node} had no response from its local replica of the store',
     caption: null,

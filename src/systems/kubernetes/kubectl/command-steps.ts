@@ -27,7 +27,8 @@ export function buildApiRequest(effects: KubectlEffects, task: KubectlTask): Api
   const { request, step, item } = task;
   const { verb, name } = request;
   const key = item?.key ?? `${task.resource}/${name}`;
-  if (step === 'look') return { verb: 'get', key: name === '' ? task.resource : key, rv: verb === 'get' ? request.rv : undefined };
+  if (step === 'look')
+    return { verb: 'get', key: name === '' ? task.resource : key, rv: verb === 'get' ? request.rv : undefined, isShown: verb === 'get' };
   if (step === 'exposed') return { verb: 'get', key: `services/${name}` };
   if (step === 'pods') return { verb: 'get', key: 'pods' };
   if (step === 'evict') return { verb: 'delete', key: task.podsToEvict[0]?.key ?? '', force: request.force };
@@ -224,7 +225,7 @@ function onPodsChanged(
     const pod = item?.object as Pod | undefined;
     if (pod?.deleting === true) {
       effects.because?.(kubectlRules.awaitingPods, { pod: objectNameOf(key), at: pod.at });
-      effects.awaits?.(effects.op, { need: 1, of: [pod.at], have: [], what: 'confirmation that the pod has stopped' });
+      effects.awaits?.(effects.op, { need: 1, of: [pod.at], have: [], what: 'confirmation that the pod had stopped' });
     } else task.podsToAwait = task.podsToAwait.filter((awaited) => awaited !== key);
   }
   if (task.podsToAwait.length > 0) return undefined;

@@ -155,6 +155,7 @@ function routeToService(env: KubeEnv, host: WorkerHostState, effects: KubeEffect
     return;
   }
   effects.because?.(rules.endpointChosen, { node: env.self, pod: endpoint.pod, at: endpoint.at });
+  effects.awaits?.(op, { need: 1, of: [endpoint.at], have: [], what: 'a response from pod {pod}', facts: { pod: endpoint.pod } });
   const call = effects.call(
     'containers',
     endpoint.at,

@@ -62,7 +62,7 @@ export function finishRenewal(
     lease.renewedUs = env.activeUs();
   } else if (result === 'failed') {
     lease.rejected = true;
-    effects.because?.(rules.heartbeatRejected, { node: env.self, unreachable: lease.server });
+    effects.because?.(rules.heartbeatRejected, { node: env.self, unreachable: lease.server, notReady: env.self });
   }
   if (call === lease.renewal) {
     lease.renewal = NO_OP;
