@@ -71,13 +71,13 @@ export const raftRules = defineRules({
   preVoteFailed: {
     effect: 'detected',
     template: '{node:node} got {count} of the {need} pre-votes that it needed, and stayed in term {term}',
-    summary: '{node:each} did not get the {need} pre-votes needed to start an election',
+    summary: '{node:each} heard from no leader, but did not get the {need} pre-votes needed to start an election',
     caption: null,
   },
   electionTimedOut: {
     effect: 'detected',
     template: '{node:node} got {count} of the {need} votes that it needed in term {term}',
-    summary: '{node:each} did not get the {need} votes needed to win, and tried again',
+    summary: '{node:each} heard from no leader, but did not get the {need} votes needed to win an election',
     caption: null,
   },
   preVoteRequested: {
@@ -85,7 +85,6 @@ export const raftRules = defineRules({
     effect: 'detected',
     template: '{node:each} received no heartbeat for {waited:time} (the election timeout) and requested pre-votes for term {term}',
     caption: '{node:each} heard from no leader within the election timeout, and asked for pre-votes for term {term}',
-    summary: '{node:each} received no heartbeat from a leader within the election timeout',
   },
   voteRequested: {
     effect: 'detected',

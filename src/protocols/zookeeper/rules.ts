@@ -168,7 +168,7 @@ export const zkRules = defineRules({
     template:
       '{leader:node} expired session {session} after {limit:time} without a heartbeat and proposed deleting its ephemeral znodes: {keys}',
     summary:
-      '{leader:node} expired the session of {owner} after {limit:time} without a heartbeat, which deletes its ephemeral znodes ({keys})',
+      "{leader:node} had no heartbeat from {owner} for {limit:time} and expired that client's session, which deletes its ephemeral znodes ({keys})",
     decides: { topic: 'session expiry', explains: ['unavailable', 'slow', 'ok'], sharedFact: 'expiredSession' },
     caption:
       "the leader, {leader:node}, had heard nothing from {owner} for {limit:time}, so it expired that client's session and proposed deleting its ephemeral znodes ({keys})",
