@@ -26,6 +26,12 @@ export const sqlRules = defineRules({
     caption: '{node:node} answered without the logged write to {key}, whose commit was still waiting',
     replaces: ['localRead', 'latestRead'],
   },
+  nothingToCommit: {
+    effect: 'answered',
+    template: 'the transaction changed nothing, so {node:node} logs nothing',
+    summary: 'the transaction had changed nothing, so {node:node} had nothing to log',
+    caption: '{node:node} ended the transaction, which had changed nothing',
+  },
   rowLocked: {
     effect: 'waited',
     template: 'row {key} is locked until the transaction started by {holder:node} ends',

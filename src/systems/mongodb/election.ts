@@ -1,4 +1,5 @@
 import { type MachineId, NO_MACHINE, NO_OP } from '../../core/ids.ts';
+import { compareNumbers } from '../../core/order.ts';
 import { nodeReference } from '../../core/references.ts';
 import { formatDuration } from '../../core/units.ts';
 import { errors } from './errors.ts';
@@ -24,6 +25,7 @@ import {
   type MemberState,
   type MongoEffects,
   type MongoEnv,
+  type MongoMessage,
   mongodTimers,
 } from './types.ts';
 
@@ -83,11 +85,12 @@ export function onElectionTimeout(env: MongoEnv, member: MemberState, effects: M
 }
 
 /** Records why this member has no primary. */
-export function explainMissingPrimary(env: MongoEnv, member: MemberState, effects: MongoEffects, isHello = false): void {
+export function explainMissingPrimary(env: MongoEnv, member: MemberState, effects: MongoEffects, request?: MongoMessage): void {
   if (effects.because === undefined || knownPrimary(env, member) !== NO_MACHINE) return;
   const unreachable = unreachablePeers(env, member);
-  const noPrimary = isHello ? rules.noPrimaryKnown : rules.servedWithoutPrimary;
-  effects.because(seesMajority(env, member) ? noPrimary : rules.tooFewVoters, {
+  const needsPrimary = request?.kind !== 'find' || !request.secondaryOk;
+  const noPrimary = request?.kind === 'hello' ? rules.noPrimaryKnown : rules.commandWithoutPrimary;
+  effects.because(seesMajority(env, member) || !needsPrimary ? noPrimary : rules.tooFewVoters, {
     node: env.self,
     have: env.size - unreachable.length,
     need: env.config.majority,
@@ -226,7 +229,7 @@ function countVote(env: MongoEnv, member: MemberState, effects: MongoEffects, fr
   effects.because?.(rules.elected, {
     node: env.self,
     term: member.term,
-    votes: election.votes,
+    votes: election.votes.toSorted(compareNumbers),
     unreachable: unreachablePeers(env, member),
   });
   member.role = 'elected';

@@ -136,7 +136,7 @@ export const rules = defineRules({
     template: '{node:node} knows of no primary',
     caption: '{node:each} told the driver that no primary was known',
   },
-  servedWithoutPrimary: { effect: 'noted', template: '{node:node} knows of no primary', caption: null },
+  commandWithoutPrimary: { effect: 'noted', template: '{node:node} knows of no primary', caption: null },
   noMajority: {
     effect: 'stepped-down',
     template: "{node:node} stepped down after {waited:time}: can't see a majority of the set, relinquishing primary",

@@ -68,7 +68,7 @@ export const mongod: Process<MemberState, ReplicationLogEntry<OplogOperation>, M
   },
 
   onCall(env, member, effects, call, message) {
-    if (message.kind === 'hello' || 'id' in message) explainMissingPrimary(env, member, effects, message.kind === 'hello');
+    if (message.kind === 'hello' || 'id' in message) explainMissingPrimary(env, member, effects, message);
     if (message.kind === 'hello') effects.reply(call, topologyOf(env, member));
     else if ('id' in message) onCommand(env, member, effects, call, message);
     else if (message.kind !== 'position') onOplogRequest(env, member, effects, call, message as LogShippingMessage<OplogOperation>);

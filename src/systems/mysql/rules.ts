@@ -135,7 +135,7 @@ export const rules = defineRules({
     effect: 'noted',
     template: '{source:node} was not told of the promotion of {node:node}',
     summary:
-      '{source:node} is still a source after the promotion of {node:node}, so it will not receive writes from there until it is told to follow',
+      '{source:node} is still a source after the promotion of {node:node}, and replicates from no other node until it is told to follow one',
     decides: { topic: 'two sources', explains: ['stale'], sharedFact: 'source' },
     caption: null,
   },

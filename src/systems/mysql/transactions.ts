@@ -39,6 +39,7 @@ function eventsOf({ rows }: MysqlState, { writes }: Txn): readonly RowEvent[] {
 export function commit(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, txn: Txn, call: OpId, result: StatementResult): void {
   const events = eventsOf(state, txn);
   if (events.length === 0) {
+    if (txn.explicit && result.txn === undefined) effects.because?.(sqlRules.nothingToCommit, { node: env.self });
     endTxn(env, state, effects, txn);
     sendResult(effects, call, result);
     return;

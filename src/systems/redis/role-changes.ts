@@ -64,7 +64,7 @@ export function onFailover(env: RedisEnv, state: RedisState, effects: RedisEffec
     return;
   }
   if (state.successor === NO_MACHINE && best !== undefined) state.successor = best.at;
-  effects.because?.(rules.handedOver, { node: env.self, to: state.successor });
+  if (call !== NO_OP) effects.because?.(rules.handedOver, { node: env.self, to: state.successor });
   reply();
   effects.serving(NO_OP);
   state.failoverCall = effects.call(

@@ -199,6 +199,12 @@ export const rules = defineRules({
     caption: 'the Sentinel on {node:node} gave up the failover, because the votes of {votes:nodes} were too few',
     prominence: 'major',
   },
+  failoverForced: {
+    effect: 'answered',
+    template: 'Sentinel {node:node}: +try-failover, on request and without a vote',
+    summary: 'the Sentinel on {node:node} started a failover without a vote, and replied before any replica had been promoted',
+    caption: 'the Sentinel on {node:node} started a failover on request, without a vote',
+  },
   noReplica: {
     effect: 'refused',
     template: 'Sentinel {node:node}: -failover-abort-no-good-slave',
@@ -231,7 +237,7 @@ export const rules = defineRules({
     template: 'Sentinel {node:node}: +convert-to-slave {server:node}: the master is {master:node}',
     summary: '{server:node} was not following the current master, so a Sentinel made it a replica of {master:node}',
     caption:
-      'the Sentinel on {node:node} saw that {server:node} was not following the current master, {master:node}, and made {server:node} its replica',
+      'the Sentinel on {node:node} saw that {server:node} was not following the current master, {master:node}, and reconfigured {server:node} to follow {master:node}',
   },
   located: {
     effect: 'noted',

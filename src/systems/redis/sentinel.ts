@@ -88,7 +88,8 @@ export const sentinel: Process<SentinelState, never, SentinelMessage | SentinelR
       effects.reply(call, { kind: 'master', master: state.master });
     } else if (message.kind === 'failover') {
       const error = startFailover(env, state, effects, true);
-      if (error !== undefined) effects.because?.(state.stage === 'none' ? rules.noReplica : rules.failoverInProgress, { node: env.self });
+      if (error === undefined) effects.because?.(rules.failoverForced, { node: env.self });
+      else effects.because?.(state.stage === 'none' ? rules.noReplica : rules.failoverInProgress, { node: env.self });
       effects.reply(call, { kind: 'result', ...(error === undefined ? { status: 'ok' } : { status: 'fail', error }) });
     }
   },

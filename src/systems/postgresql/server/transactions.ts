@@ -41,6 +41,7 @@ export function commit(
     }
   }
   if (txn.writes.size === 0) {
+    if (txn.explicit) effects.because?.(sqlRules.nothingToCommit, { node: env.self });
     endTxn(env, state, effects, txn);
     sendResult(effects, call, result);
     return;
