@@ -125,6 +125,13 @@ export function isInLeaderLease(env: RaftEnv, raft: RaftState): boolean {
   return raft.lead !== NO_MACHINE && raft.elapsed < env.config.electionTicks;
 }
 
+export function traceIgnoredVoteRequest(env: RaftEnv, raft: RaftState, effects: RaftEffects, candidate: MachineId, pre: boolean): void {
+  const facts = { voter: env.self, candidate, kind: pre ? 'pre-vote' : 'vote', leader: raft.lead };
+  if (raft.role === 'leader') effects.because?.(rules.voteAtLeader, facts);
+  else if (raft.elapsed > 1) effects.because?.(rules.voteInLease, facts);
+  else for (const rule of [rules.voteWithLiveLeader, rules.disruptionIgnored]) effects.because?.(rule, facts);
+}
+
 export function onVoteRequest(env: RaftEnv, raft: RaftState, effects: RaftEffects, from: MachineId, m: VoteRequest): void {
   const canVote = mayVote(env.config, raft, from, m.term, m.pre);
   const upToDate = isLogUpToDate(env.config, raft, m.lastIndex, m.lastTerm);
@@ -150,8 +157,10 @@ function traceVote(
   const facts = { voter: env.self, candidate: from, kind: m.pre ? 'pre-vote' : 'vote', term: raft.term };
   if (canVote && upToDate) {
     const isBehind = !isLogUpToDate({ bug: 'none' }, raft, m.lastIndex, m.lastTerm);
-    effects.because?.(isBehind ? rules.voteWithoutLogCheck : rules.voteGranted, { ...facts, term: m.term });
+    for (const rule of isBehind ? [rules.voteWithoutLogCheck, rules.staleCandidateAccepted] : [rules.voteGranted])
+      effects.because?.(rule, { ...facts, term: m.term });
   } else if (canVote) {
+    effects.because?.(rules.staleCandidateRejected, facts);
     effects.because?.(rules.voteLogBehind, {
       ...facts,
       term: lastTerm(raft.log),

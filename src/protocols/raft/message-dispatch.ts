@@ -1,7 +1,15 @@
 import { type MachineId, NO_MACHINE, NO_OP } from '../../core/ids.ts';
 import { unreachable } from '../../core/unreachable.ts';
 import { sendAfterPersist } from './durability.ts';
-import { becomeFollower, isInLeaderLease, onVoteRequest, onVoteResponse, tickElection, tickLeader } from './election.ts';
+import {
+  becomeFollower,
+  isInLeaderLease,
+  onVoteRequest,
+  onVoteResponse,
+  tickElection,
+  tickLeader,
+  traceIgnoredVoteRequest,
+} from './election.ts';
 import { lastIndex } from './log.ts';
 import { confirmRead, requestReadIndex } from './read-index.ts';
 import { appendEntry, onAppend, onAppendAccepted, onAppendRejected, onInstallSnapshot, sendAppend } from './replication.ts';
@@ -77,9 +85,7 @@ function checkTerm(env: RaftEnv, raft: RaftState, effects: RaftEffects, from: Ma
 function onHigherTerm(env: RaftEnv, raft: RaftState, effects: RaftEffects, from: MachineId, m: MessageWithTerm): boolean {
   if (m.kind === 'ask-vote') {
     if (isInLeaderLease(env, raft)) {
-      const asFollower = raft.elapsed <= 1 ? rules.voteWithLiveLeader : rules.voteInLease;
-      const rule = raft.role === 'leader' ? rules.voteAtLeader : asFollower;
-      effects.because?.(rule, { voter: env.self, candidate: from, kind: m.pre ? 'pre-vote' : 'vote', leader: raft.lead });
+      if (effects.because !== undefined) traceIgnoredVoteRequest(env, raft, effects, from, m.pre);
       return false;
     }
     // Neither a pre-vote request nor a granted pre-vote changes the term.

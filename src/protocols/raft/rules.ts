@@ -1,6 +1,9 @@
-import { defineRules } from '../../sim/explanation-rules.ts';
+import { captionOnly, defineRules } from '../../sim/explanation-rules.ts';
 
-/** Explanation templates for Raft's decisions. */
+/**
+ * Explanation templates for Raft's decisions. An answer to a vote request that can decide an election
+ * has two rules: `why` treats it as a cluster event, and `play` as an acceptance or a refusal.
+ */
 export const raftRules = defineRules({
   voteGranted: {
     effect: 'noted',
@@ -14,8 +17,16 @@ export const raftRules = defineRules({
     effect: 'elected',
     template: '{voter:each} granted {candidate:node} a {kind} for term {term} without comparing logs',
     summary: '{voter:each} voted for {candidate:node} although the log of {candidate:node} was less up to date (bug=skip-log-check)',
-    caption: '{voter:each} granted a {kind} for term {term} to {candidate:node}, although the log of {candidate:node} was less up to date',
+    caption: null,
     decides: { topic: 'log check', explains: ['lost', 'stale'] },
+  },
+  staleCandidateAccepted: {
+    ...captionOnly(
+      '{voter:each} granted a {kind} for term {term} to {candidate:node}, although the log of {candidate:node} was less up to date',
+      'noted',
+    ),
+    prominence: 'major',
+    replaces: ['higherTerm'],
   },
   alreadyVoted: {
     effect: 'refused',
@@ -32,8 +43,15 @@ export const raftRules = defineRules({
     effect: 'elected',
     template:
       "{voter:node} rejected {candidate:node}'s {kind} request: the candidate's log (last entry {theirIndex}, term {theirTerm}) is less up to date than the voter's (last entry {index}, term {term})",
-    caption: '{voter:each} rejected the {kind} request from {candidate:node}, whose log was less up to date than {voter?its|their} own',
+    caption: null,
     summary: '{voter:each} refused to vote for {candidate:node}, whose log was less up to date',
+  },
+  staleCandidateRejected: {
+    ...captionOnly(
+      '{voter:each} rejected the {kind} request from {candidate:node}, whose log was less up to date than {voter?its|their} own',
+      'refused',
+    ),
+    prominence: 'major',
   },
   voteOldTerm: {
     effect: 'refused',
@@ -54,9 +72,12 @@ export const raftRules = defineRules({
       "{voter:each} ignored {candidate:node}'s {kind} request: the leader, {leader:node}, was sending heartbeats (lease is not expired)",
     summary:
       '{voter:each} ignored the {kind} request from {candidate:node}, because {leader:node} was still sending heartbeats (leader lease)',
-    caption:
-      '{voter:each} ignored the {kind} request from {candidate:node}, because the leader, {leader:node}, was still sending heartbeats',
+    caption: null,
   },
+  disruptionIgnored: captionOnly(
+    '{voter:each} ignored the {kind} request from {candidate:node}, because the leader, {leader:node}, was still sending heartbeats',
+    'refused',
+  ),
   voteAtLeader: {
     effect: 'refused',
     template: "{voter:node} ignored {candidate:node}'s {kind} request: it is the leader (lease is not expired)",

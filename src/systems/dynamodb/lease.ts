@@ -62,5 +62,6 @@ export function isVoteBlockedByLease(
   const left = replica.promisedUntilUs - env.activeUs();
   if (message.kind !== 'ask-vote' || left <= 0) return false;
   effects.because?.(rules.voteBlockedByLease, { voter: env.self, candidate: from, left });
+  effects.because?.(rules.voteWithheld, { voter: env.self, candidate: from });
   return true;
 }

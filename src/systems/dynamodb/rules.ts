@@ -80,9 +80,13 @@ export const rules = defineRules({
   voteBlockedByLease: {
     effect: 'detected',
     template: '{voter:node} cannot vote yet: a lease that it may have granted is valid for another {left:time}',
-    caption: '{voter:each} would not vote for {candidate:node}, because a leader lease might still have been valid',
+    caption: null,
     summary: '{voter:each} did not vote for {candidate:node}, because a leader lease might still have been valid',
   },
+  voteWithheld: captionOnly(
+    '{voter:each} would not vote for {candidate:node}, because a leader lease might still have been valid',
+    'refused',
+  ),
   localRead: {
     effect: 'answered',
     template: '{node:node} served the read locally, without checking that its data was up to date',
