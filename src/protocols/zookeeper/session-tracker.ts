@@ -33,13 +33,13 @@ export function expireSessions(env: ZkEnv, { tree }: ZkState, effects: ZkEffects
     if (!owners.has(session)) continue;
     const keys = ephemeralsOf(tree, session);
     // In another system, the expiry only detects a failure, and that system tells what follows.
-    effects.because?.(env.config.embedded === true ? { ...zkRules.expired, effect: 'detected' } : zkRules.expired, {
+    effects.because?.(env.config.embedded === true ? { ...zkRules.expired, effect: 'detected', caption: null } : zkRules.expired, {
       leader: env.self,
       session: `0x${session.toString(16)}`,
       limit: env.config.sessionUs,
       keys: keys.join(', ') || 'none',
       expiredSession: session,
-      owner: env.config.embedded === true ? 'a client' : nodeReference(FIRST_CLIENT_ID + clientOfSession(session)),
+      owner: env.config.embedded === true ? 'a server' : nodeReference(FIRST_CLIENT_ID + clientOfSession(session)),
       unreachable: [FIRST_CLIENT_ID + clientOfSession(session), ...(at === NO_MACHINE ? [] : [at])],
     });
     out.push({ kind: 'close', session, keys });
