@@ -179,6 +179,8 @@ export interface TraceOptions {
   readonly last?: TimelineEntry | undefined;
   /** Limit on the total number of events traced for all other commands. */
   readonly maxEvents: number;
+  /** Called before each traced command, and without `next` after the last one. */
+  readonly betweenCommands?: (state: SessionState, trace: Trace, next: TimelineEntry | undefined) => void;
   /** Called just before the last command is replayed. */
   readonly beforeLast?: (state: SessionState, trace: Trace) => void;
 }

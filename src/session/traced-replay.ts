@@ -49,14 +49,17 @@ export function* replayWithTrace(
   let gaps = false;
   for (const next of path.slice(first)) {
     state.world.trace = trace;
+    options.betweenCommands?.(state, trace, next);
     if (next === path.at(-1)) options.beforeLast?.(state, trace);
-    const maxEvents = options.traceInFull.includes(next) ? Number.POSITIVE_INFINITY : perCommand;
+    // A fault is short, and explanations would be false without its row.
+    const maxEvents = options.traceInFull.includes(next) || next.command.group === 'faults' ? Number.POSITIVE_INFINITY : perCommand;
     const end = yield* traceCommand(session, state, next, maxEvents, slice);
     state = end.state;
     gaps ||= !end.complete;
     slice.budget -= REPLAY_OVERHEAD_EVENTS;
     if (slice.budget <= 0) yield;
   }
+  options.betweenCommands?.(state, trace, undefined);
   return { trace, state, initialState: before, gaps };
 }
 

@@ -50,6 +50,8 @@ export interface ExplanationRule {
     | 'noted';
   /** The fact that lists the nodes which, according to the text, have stored the write. */
   readonly holders?: string;
+  /** Set if the decision removes or ignores a tombstone, which lets a deleted value return. */
+  readonly purgesTombstone?: true;
   /** Set if a write was acknowledged with less than the replication that was asked for. */
   readonly weakensAcknowledgement?: true;
   /** Set if the decision can determine the results of later operations. */
@@ -77,7 +79,11 @@ export interface DecisionScope {
   readonly sharedFact?: string;
 }
 
-/** The value of a placeholder in an explanation template. */
+/**
+ * The value of a placeholder in an explanation template. Two facts have a meaning of their own: `op`
+ * is the write that a `dropped` rule concerns, if that is not the operation being served, and
+ * `replaces` lists the writes that the operation's client had seen and has now overwritten.
+ */
 export type RuleFact = string | number | readonly number[];
 export type RuleFacts = Readonly<Record<string, RuleFact>>;
 

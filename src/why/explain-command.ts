@@ -1,17 +1,21 @@
-import type { OpId } from '../core/ids.ts';
+import type { MachineId, OpId } from '../core/ids.ts';
 import { formatDuration } from '../core/units.ts';
+import type { ExplanationRule } from '../sim/explanation-rules.ts';
 import { TRACE_FINISHED, TRACE_HEARTBEAT, TRACE_REASON } from '../sim/trace.ts';
 import type { Line, TreeNode } from '../view/block.ts';
 import { describeDefaults, describeDiskRecovery } from './causes/defaults-and-recovery.ts';
 import { describeLeaderChanges } from './causes/leader-changes.ts';
-import { ExplanationBuilder, type InjectedFault } from './explanation-builder.ts';
-import { describeBlamedFaults } from './operation-summary.ts';
+import { describeCauses } from './causes/replay-findings.ts';
+import { concludeCommand } from './conclusion/conclude-command.ts';
+import { ExplanationBuilder } from './explanation-builder.ts';
+import { type Clause, clause } from './text/clause.ts';
 import { count, formatNameList, line, quoteCommand, styledSpan, tree } from './text/format.ts';
-import { formatParagraph } from './text/paragraph.ts';
 import { truncateTrees } from './text/truncate-tree.ts';
-import { findBackgroundReasons, formatSummaryClauses, groupRepeatedReasons, mergeReasonsAcrossNodes } from './trace/protocol-decisions.ts';
+import { findBackgroundReasons, groupRepeatedReasons, mergeReasonsAcrossNodes, summarizeReasons } from './trace/protocol-decisions.ts';
 import { TraceIndex } from './trace/trace-index.ts';
 import type { CommandToExplain, Explanation } from './types.ts';
+
+const MAX_EVENTS = 4;
 
 /**
  * Explains a fault or wait command: the messages it has caused to be lost, and the failure
@@ -21,32 +25,40 @@ import type { CommandToExplain, Explanation } from './types.ts';
 export function explainCommand(input: CommandToExplain): Explanation {
   const index = new TraceIndex(input.trace);
   const builder = new ExplanationBuilder(input, index);
-  const fault = builder.faults.find(({ command }) => command === input.n);
-  const first = Math.max(firstRowOfCommand(builder, input), fault?.row ?? 0);
-  const last = fault === undefined ? index.rowAt(input.toUs + 1) - 1 : lastRowOfFault(builder, fault);
+  const { before, after } = input.facts;
+  const faults = index.faults.filter((row) => row > before.row && row <= after.row && index.trace.fault(row).command === input.n);
+  const [fault] = faults;
+  const first = fault ?? before.row + 1;
+  const last = fault === undefined ? after.row : lastRowOfFault(builder, faults);
   const lost = index.losses.filter((row) => index.trace.loss(row).command === input.n);
   const roots = [
     ...explainLostMessages(builder, lost),
-    ...explainClusterEvents(builder, first, last, input.fromUs),
+    ...explainClusterEvents(builder, first, last, before.atUs),
     ...(fault === undefined ? listFinishedOperations(builder, input, first, last) : []),
-    ...(input.dataChanges ?? []).map((change) => tree(line(change))),
   ];
-  const title = headline(input, fault !== undefined, roots.length);
+  const conclusion = concludeCommand(builder, input.isWait === true);
+  if (roots.length === 0 && input.isWait === true) roots.push(...conclusion.map((sentence) => tree(builder.format(sentence))));
   return {
-    summary: formatParagraph(builder, [
-      ...describeDiskLoss(builder, input),
-      ...summarizeCommand(builder, input, lost, first, last),
-      ...describeDiskRecovery(builder, findWipesBehind(builder, input)),
-    ]),
+    sentences: [
+      ...describeDiskLoss(builder, input, faults),
+      ...summarizeCommand(builder, input, lost, first, last, conclusion),
+      ...describeDiskRecovery(builder, findWipesBehind(builder, input, faults)),
+    ],
     blamed: builder.blamed,
-    headline: title,
+    headline: headline(input, fault !== undefined, roots.length),
     roots: truncateTrees(roots),
     gaps: input.gaps === true,
   };
 }
 
+/** The sentences with which a replay of the command ends. */
+export function concludeCommandReplay(input: CommandToExplain): readonly Clause[] {
+  return concludeCommand(new ExplanationBuilder(input, new TraceIndex(input.trace)), input.isWait === true);
+}
+
 /**
- * Summarizes a command's effects: lost messages, leader changes or failure detections, and repairs.
+ * Summarizes a command's effects: lost messages, leader changes or failure detections, repairs, and
+ * its conclusion.
  */
 function summarizeCommand(
   builder: ExplanationBuilder,
@@ -54,45 +66,36 @@ function summarizeCommand(
   lost: readonly number[],
   first: number,
   last: number,
-): readonly Line[] {
-  const leaderChanges = formatSummaryClauses(builder, findBackgroundReasons(builder, undefined, first, last, ['elected', 'stepped-down']));
-  const events =
-    leaderChanges.length > 0
-      ? leaderChanges
-      : formatSummaryClauses(builder, findBackgroundReasons(builder, undefined, first, last, ['detected']));
-  const qualifier = input.gaps === true ? 'at least ' : '';
-  const losses =
-    lost.length === 0
-      ? []
-      : [line(quoteCommand(input.text), ` has caused the loss of ${qualifier}${count(lost.length, 'message')} so far`)];
-  const repairs = formatSummaryClauses(builder, findBackgroundReasons(builder, undefined, first, last, ['repaired']));
-  const sentences = [...losses, ...[...events.slice(0, 4), ...repairs.slice(-1)].map((clause) => line(clause))];
-  if (sentences.length === 0) return [];
-  return [...sentences, ...describeDefaults(builder, sentences), ...(lost.length > 0 ? [] : describeBlamedFaults(builder, sentences))];
+  conclusion: readonly Clause[],
+): readonly Clause[] {
+  const summarize = (...effects: readonly ExplanationRule['effect'][]): readonly Clause[] =>
+    summarizeReasons(builder, findBackgroundReasons(builder, undefined, first, last, effects));
+  const leaderChanges = summarize('elected', 'stepped-down');
+  const events = (leaderChanges.length > 0 ? leaderChanges : summarize('detected')).slice(-MAX_EVENTS);
+  const messages = `${input.gaps === true ? 'at least ' : ''}${count(lost.length, 'message')}`;
+  const losses = lost.length === 0 ? [] : [clause('{n:quote} has caused the loss of {messages} so far', { n: input.n, messages })];
+  const repairs = summarizeReasons(builder, findRepairs(builder, first, last, ['repaired'])).slice(-1);
+  const sentences = [...losses, ...events, ...repairs];
+  const causes = lost.length > 0 || events.length === 0 ? [] : describeCauses(builder, [...sentences, ...conclusion]);
+  return [...sentences, ...describeDefaults(builder, [...sentences, ...conclusion]), ...causes, ...conclusion];
 }
 
-/** Earlier faults may have happened at the same instant, so time alone does not delimit a command. */
-function firstRowOfCommand({ index }: ExplanationBuilder, { n, fromUs }: CommandToExplain): number {
-  const earlier = index.faults.findLast((row) => index.trace.fault(row).command < n && index.trace.atUs[row] === fromUs);
-  const end = earlier === undefined ? 0 : (index.effectsOf(earlier).findLast((row) => index.trace.kind[row] === TRACE_REASON) ?? earlier);
-  return Math.max(index.rowAt(fromUs), end + 1);
-}
-
-function describeDiskLoss(builder: ExplanationBuilder, { n, text }: CommandToExplain): readonly Line[] {
-  const wiped = builder.faults.filter(({ command, verb }) => command === n && verb === 'wipe').flatMap(({ nodes }) => nodes);
-  if (wiped.length === 0) return [];
-  return [line(quoteCommand(text), ` stopped ${builder.names(wiped)} and erased the data directory, including what had been flushed`)];
+function describeDiskLoss({ index }: ExplanationBuilder, { n }: CommandToExplain, faults: readonly number[]): readonly Clause[] {
+  const nodes = faults.map((row) => index.trace.fault(row)).flatMap((fault) => (fault.what === 'wipe' ? fault.nodes : []));
+  if (nodes.length === 0) return [];
+  return [clause('{n:quote} stopped {nodes:nodes} and erased the data directory, including what had been flushed', { n, nodes })];
 }
 
 /** The command itself, and the wipes of the nodes that it failed to start. */
-function findWipesBehind(builder: ExplanationBuilder, { n }: CommandToExplain): readonly number[] {
-  const refused = builder.faults.filter(({ command, verb }) => command === n && verb === 'refused start');
-  return [n, ...refused.flatMap(({ nodes, row }) => nodes.flatMap((node) => builder.findOutage(node, -1, row)?.command ?? []))];
+function findWipesBehind(builder: ExplanationBuilder, { n }: CommandToExplain, faults: readonly number[]): readonly number[] {
+  const { trace } = builder.index;
+  const refused = faults.filter((row) => trace.fault(row).what === 'refused start');
+  return [n, ...refused.flatMap((row) => builder.faults.on(trace.machine[row] as MachineId, ['down'], row)?.command ?? [])];
 }
 
 function headline(input: CommandToExplain, fault: boolean, lines: number): Line {
   const name = quoteCommand(input.text);
-  const tookUs = input.toUs - input.fromUs;
+  const tookUs = input.facts.after.atUs - input.facts.before.atUs;
   if (fault)
     return line(
       name,
@@ -106,18 +109,16 @@ function headline(input: CommandToExplain, fault: boolean, lines: number): Line 
  * The last trace row attributed to a fault: up to the next network change for a network fault, or
  * the next fault on one of its nodes for a node fault.
  */
-function lastRowOfFault(builder: ExplanationBuilder, fault: InjectedFault): number {
-  const { trace } = builder.index;
+function lastRowOfFault({ index }: ExplanationBuilder, own: readonly number[]): number {
+  const { trace } = index;
+  const lastOwn = own.at(-1) ?? 0;
   // A refused start changes nothing, so later events are not its effects.
-  const own = builder.faults.filter(({ command }) => command === fault.command);
-  if (own.every(({ verb }) => verb === 'refused start')) return builder.index.effectsOf(own.at(-1)?.row ?? 0).at(-1) ?? fault.row;
+  if (own.every((row) => trace.fault(row).what === 'refused start')) return index.effectsOf(lastOwn).at(-1) ?? lastOwn;
   const isNetwork = (row: number): boolean => trace.fault(row).what === 'network';
-  const next = builder.index.faults.find((row) => {
-    const other = trace.fault(row);
-    if (row <= fault.row || other.command === fault.command || fault.row === 0) return false;
-    return isNetwork(fault.row) ? isNetwork(row) : !isNetwork(row) && other.nodes.some((node) => fault.nodes.includes(node));
-  });
-  return next ?? builder.index.lastRow;
+  const nodes = own.flatMap((row) => trace.fault(row).nodes);
+  const isRelated = (row: number): boolean =>
+    isNetwork(lastOwn) ? isNetwork(row) : !isNetwork(row) && trace.fault(row).nodes.some((node) => nodes.includes(node));
+  return index.faults.find((row) => row > lastOwn && isRelated(row)) ?? index.lastRow;
 }
 
 /**
@@ -139,7 +140,10 @@ function explainLostMessages(builder: ExplanationBuilder, lost: readonly number[
 }
 
 function explainClusterEvents(builder: ExplanationBuilder, first: number, last: number, fromUs: number): readonly TreeNode[] {
-  const repairs = mergeReasonsAcrossNodes(builder, groupRepeatedReasons(builder, findRepairs(builder, first, last))).slice(0, 4);
+  const repairs = mergeReasonsAcrossNodes(
+    builder,
+    groupRepeatedReasons(builder, findRepairs(builder, first, last, ['repaired', 'dropped'])),
+  ).slice(0, 4);
   return [...describeLeaderChanges(builder, undefined, first, last, fromUs), ...repairs.map((repair) => tree(repair))];
 }
 
@@ -147,11 +151,15 @@ function explainClusterEvents(builder: ExplanationBuilder, first: number, last: 
  * Finds data repaired or dropped in a range of rows, for any operation: hints can be delivered long
  * after their write.
  */
-function findRepairs(builder: ExplanationBuilder, first: number, last: number): readonly number[] {
+function findRepairs(
+  builder: ExplanationBuilder,
+  first: number,
+  last: number,
+  effects: readonly ExplanationRule['effect'][],
+): readonly number[] {
   const { trace, reasons } = builder.index;
   return reasons.filter(
-    (row) =>
-      row >= first && row <= last && trace.kind[row] === TRACE_REASON && ['repaired', 'dropped'].includes(trace.because(row).rule.effect),
+    (row) => row >= first && row <= last && trace.kind[row] === TRACE_REASON && effects.includes(trace.because(row).rule.effect),
   );
 }
 
@@ -159,8 +167,7 @@ function findRepairs(builder: ExplanationBuilder, first: number, last: number): 
 function listFinishedOperations(builder: ExplanationBuilder, input: CommandToExplain, first: number, last: number): readonly TreeNode[] {
   const { kind, op } = builder.index.trace;
   const ended: OpId[] = [];
-  for (let row = first; row <= last; row++)
-    if (kind[row] === TRACE_FINISHED && op[row] !== input.n && builder.timeUs(row) > input.fromUs) ended.push(op[row] as OpId);
+  for (let row = first; row <= last; row++) if (kind[row] === TRACE_FINISHED && op[row] !== input.n) ended.push(op[row] as OpId);
   if (ended.length === 0) return [];
   return [tree(line(`${ended.length === 1 ? 'command' : 'commands'} ${formatNameList(ended.map(String))} finished during this time`))];
 }

@@ -1,12 +1,16 @@
-import { NO_OP } from '../core/ids.ts';
+import { NO_OP, type OpId } from '../core/ids.ts';
 import { formatDuration } from '../core/units.ts';
 import { unreachable } from '../core/unreachable.ts';
 import { TRACE_FINISHED, TRACE_SENT } from '../sim/trace.ts';
 import type { Line, TreeNode } from '../view/block.ts';
+import { explainStaleRead, findPurgingCommand } from './causes/missed-write.ts';
 import { explainFailure, explainSuccess, explainUnknownOutcome } from './causes/operation-outcomes.ts';
-import { explainClockFaults, explainLostWrite, explainStaleRead, findPurgingCommand } from './causes/stale-and-lost-writes.ts';
+import { concludeOperation } from './conclusion/conclude-operation.ts';
+import { describeLoss } from './conclusion/write-fate.ts';
 import { ExplanationBuilder } from './explanation-builder.ts';
+import { lifeOf } from './facts/run-facts.ts';
 import { summarizeOperation } from './operation-summary.ts';
+import type { Clause } from './text/clause.ts';
 import { describeOutcome, line, quoteCommand, styledSpan, tree } from './text/format.ts';
 import { truncateTrees } from './text/truncate-tree.ts';
 import { findOperationReasons, formatReasonGroup, groupRepeatedReasons } from './trace/protocol-decisions.ts';
@@ -14,16 +18,13 @@ import { TraceIndex } from './trace/trace-index.ts';
 import type { Explanation, OperationToExplain } from './types.ts';
 
 /**
- * Explains an operation's outcome, or why it is still pending, from the trace alone and without
+ * Explains an operation's outcome, or why it is still pending, from the trace and the facts, without
  * knowledge of any protocol. Throws only if a system recorded a rule without a required fact, which
  * is a bug in that system.
  */
 export function explainOperation(input: OperationToExplain): Explanation {
-  const fullIndex = new TraceIndex(input.trace);
-  const finished = fullIndex.lastRowOfKind(input.op, TRACE_FINISHED);
-  // Events after the operation finished are irrelevant, unless its write was lost later.
-  const index = finished === 0 || input.writeLost === true ? fullIndex : new TraceIndex(input.trace, finished);
-  const builder = new ExplanationBuilder(input, index);
+  const { builder, fullBuilder, finished } = createBuilders(input);
+  const fullIndex = fullBuilder.index;
   const causes = truncateTrees([...buildCauseTrees(builder, input, finished), ...explainLaterEffects(input, fullIndex, finished)]);
   const roots =
     causes.length > 0
@@ -33,17 +34,35 @@ export function explainOperation(input: OperationToExplain): Explanation {
             line(isUnsent(fullIndex, input) ? 'the client rejected the request without sending it' : 'the operation has had no effect yet'),
           ),
         ];
-  const fullBuilder = new ExplanationBuilder(input, fullIndex);
-  const summary = summarizeOperation(builder, fullBuilder, input, finished, roots);
+  const sentences = summarizeOperation(builder, fullBuilder, input);
   const purgedBy = input.missedWrite === undefined ? NO_OP : findPurgingCommand(builder, input, input.missedWrite.op);
   return {
-    summary,
+    sentences,
     blamed: builder.blamed,
     ...(purgedBy === NO_OP ? {} : { purgedBy }),
     headline: headline(input),
     roots,
     gaps: input.gaps === true,
   };
+}
+
+/** The sentences with which a replay of the operation ends. */
+export function concludeOperationReplay(input: OperationToExplain): readonly Clause[] {
+  const { builder, fullBuilder } = createBuilders(input);
+  const { told, reasons, now } = concludeOperation(builder, fullBuilder, input, []);
+  return [...told, ...reasons, ...now];
+}
+
+function createBuilders(input: OperationToExplain): { builder: ExplanationBuilder; fullBuilder: ExplanationBuilder; finished: number } {
+  const fullIndex = new TraceIndex(input.trace);
+  const finished = fullIndex.lastRowOfKind(input.op, TRACE_FINISHED);
+  // Events after the operation finished are irrelevant, unless its write was lost later.
+  const index = finished === 0 || input.writeLost === true ? fullIndex : new TraceIndex(input.trace, finished);
+  return { builder: new ExplanationBuilder(input, index), fullBuilder: new ExplanationBuilder(input, fullIndex), finished };
+}
+
+function explainLoss(builder: ExplanationBuilder, { facts, key }: OperationToExplain, write: OpId): readonly TreeNode[] {
+  return describeLoss(builder, write, lifeOf(facts, write, key), builder.index.lastRow).map((reason) => tree(builder.format(reason)));
 }
 
 function isUnsent(index: TraceIndex, { op, outcome }: OperationToExplain): boolean {
@@ -59,15 +78,18 @@ function buildCauseTrees(builder: ExplanationBuilder, input: OperationToExplain,
     case 'fail':
       return explainFailure(builder, input, finished);
     case 'ok': {
-      if (input.missedWrite !== undefined)
-        return [...explainStaleRead(builder, input, input.missedWrite), ...explainSuccess(builder, input, finished, 2)];
+      const { missedWrite } = input;
+      if (missedWrite !== undefined) {
+        const losses = missedWrite.isLost === true ? explainLoss(builder, input, missedWrite.op) : [];
+        return [...explainStaleRead(builder, input, missedWrite, losses), ...explainSuccess(builder, input, finished, 2)];
+      }
       if (input.writeLost === true) {
-        const lost = explainLostWrite(builder, input.op, input.key);
+        const lost = explainLoss(builder, input, input.op);
         const head = line(
           'the write was acknowledged, but no node has it now',
           lost.length === 0 ? '; the trace does not show what removed it' : '',
         );
-        return [tree(head, [...lost, ...explainClockFaults(builder)]), ...explainSuccess(builder, input, finished, 2)];
+        return [tree(head, lost), ...explainSuccess(builder, input, finished, 2)];
       }
       return explainSuccess(builder, input, finished, 6);
     }

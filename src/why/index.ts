@@ -1,9 +1,10 @@
-export { lossDetectorFor } from './causes/stale-and-lost-writes.ts';
 export { buildSequenceDiagram } from './diagrams/sequence.ts';
 export { buildSpaceTimeDiagram } from './diagrams/space-time.ts';
-export { explainCommand } from './explain-command.ts';
-export { explainOperation } from './explain-operation.ts';
+export { concludeCommandReplay, explainCommand } from './explain-command.ts';
+export { concludeOperationReplay, explainOperation } from './explain-operation.ts';
 export type { BlamedFault } from './explanation-builder.ts';
+export { FactRecorder } from './facts/fact-recorder.ts';
+export { lifeOf, type RunFacts, type Snapshot } from './facts/run-facts.ts';
 export type { Claim } from './text/claim.ts';
 export {
   type Clause,
@@ -16,13 +17,12 @@ export {
   nodesIn,
 } from './text/clause.ts';
 export { describeSimulationStep } from './text/event-descriptions.ts';
-export { fillTemplate, formatExplanationRule } from './text/explanation-templates.ts';
 export { formatNameList } from './text/format.ts';
 export { formatClauseAsText, formatParagraph, type Naming } from './text/format-clause.ts';
 export { placeholdersOf } from './text/template.ts';
 export { TraceIndex } from './trace/trace-index.ts';
 export type {
-  ActiveFault,
+  CommandToExplain,
   Counterfactual,
   DefaultInEffect,
   DiskRecovery,
@@ -32,7 +32,7 @@ export type {
   MissedWrite,
   OperationToExplain,
   ReplayFindings,
-  ReplicaValue,
+  RunToExplain,
   SaferSetting,
   SourceWrite,
   TraceContext,

@@ -1,15 +1,14 @@
 import type { MachineId, OpId } from '../core/ids.ts';
 import type { Outcome, TimerKind, Value } from '../sim/process.ts';
-import type { Trace } from '../sim/trace.ts';
+import type { Trace, TracedFault } from '../sim/trace.ts';
 import type { NotableDefault } from '../systems/system.ts';
 import type { Line, TreeNode } from '../view/block.ts';
 import type { BlamedFault } from './explanation-builder.ts';
+import type { RunFacts } from './facts/run-facts.ts';
+import type { Clause } from './text/clause.ts';
 
 /** A trace with the names, command texts and message labels needed to describe it. */
 export interface TraceContext {
-  /**
-   * The events to explain. Faults injected before the trace starts are listed in `initialFaults`.
-   */
   readonly trace: Trace;
   /** Number of server machines. Ids from this value up belong to clients. */
   readonly machineCount: number;
@@ -23,12 +22,19 @@ export interface TraceContext {
   /** Returns a short label for a protocol message. */
   readonly describe: (message: unknown) => string;
   readonly timers: readonly TimerKind[];
-  /** Faults already active at the start of the trace, oldest first. */
-  readonly initialFaults: readonly ActiveFault[];
+  /** Set if the trace starts later than the run, with the faults that were then in effect. */
+  readonly start?: { readonly atUs: number; readonly faults: readonly TracedFault[] };
   /** True if some events were not traced, so that counts are lower bounds. */
   readonly gaps?: boolean;
+}
+
+/** A trace with what was observed while it was recorded. */
+export interface RunToExplain extends TraceContext {
+  readonly facts: RunFacts;
   readonly defaults?: readonly DefaultInEffect[];
   readonly diskRecoveries?: readonly DiskRecovery[];
+  /** The causes that replays have confirmed. They override what the trace suggests. */
+  readonly findings?: ReplayFindings;
 }
 
 export interface DefaultInEffect extends Omit<NotableDefault, 'value'> {
@@ -45,52 +51,28 @@ export interface DiskRecovery {
   readonly advice: string;
 }
 
-/** A network or node fault, with the command that injected it. */
-export interface ActiveFault {
-  readonly command: number;
-  readonly text: string;
-  readonly atUs: number;
-  readonly nodes: readonly MachineId[];
-}
-
-/** One node's value for a key, or null if it has none. */
-export interface ReplicaValue {
-  readonly node: MachineId;
-  readonly value: Value;
-}
-
-export interface OperationToExplain extends TraceContext {
+export interface OperationToExplain extends RunToExplain {
   readonly op: OpId;
   /** The command as typed: `read x@c`. */
   readonly text: string;
-  readonly client: string;
   readonly callUs: number;
-  /** Absent while the operation is pending. */
-  readonly returnUs?: number;
-  readonly outcome?: Outcome;
-  readonly key?: string;
-  /** The value that the operation wrote. */
-  readonly written?: Value;
-  /** True if the operation removes an element from a set. */
-  readonly isRemoval?: boolean;
+  /** Undefined while the operation is pending. */
+  readonly returnUs?: number | undefined;
+  readonly outcome?: Outcome | undefined;
+  readonly key?: string | undefined;
   readonly inTransaction?: boolean;
   /** The operation's line in `help`, for a command that records no protocol decision. */
   readonly purpose?: string;
   /** Set for a stale read: the latest write acknowledged before the read was invoked. */
-  readonly missedWrite?: MissedWrite;
-  /** Each node's value for a key: when the read returned if it was stale, and otherwise now. */
-  readonly replicaValues: (key: string) => readonly ReplicaValue[];
-  /**
-   * True if no node has the acknowledged value and no later write replaced it. The caller
-   * determines this from the history.
-   */
+  readonly missedWrite?: MissedWrite | undefined;
+  /** Set if the read lacks a write that was not acknowledged, but that an earlier read returned. */
+  readonly vanishedWrite?: { readonly op: OpId; readonly seenBy: OpId } | undefined;
+  /** True if the operation's write was acknowledged and has been lost. */
   readonly writeLost?: boolean;
   /** Set for a commit that overwrote a concurrent write without having read it. */
-  readonly lostUpdate?: LostUpdate;
+  readonly lostUpdate?: LostUpdate | undefined;
   /** Set if the value read comes from a write with an unknown outcome, or includes one twice. */
-  readonly source?: SourceWrite;
-  /** The causes that replays have confirmed. They override what the trace suggests. */
-  readonly findings?: ReplayFindings;
+  readonly source?: SourceWrite | undefined;
 }
 
 export interface Setting {
@@ -157,24 +139,20 @@ export interface MissedWrite {
   readonly observedOp?: OpId;
   /** For a counter, set or list: the earlier acknowledged updates that are missing too. */
   readonly earlier?: readonly OpId[];
-  /** True if the write removes an element from a set. */
-  readonly isRemoval?: boolean;
+  readonly isLost?: boolean;
 }
 
 /** A command other than a client operation, such as a fault, `wait` or `settle`. */
-export interface CommandToExplain extends TraceContext {
+export interface CommandToExplain extends RunToExplain {
   readonly n: number;
   readonly text: string;
-  readonly fromUs: number;
-  /** The time at which the command finished. */
-  readonly toUs: number;
-  /** How the replicas' data changed during a wait. */
-  readonly dataChanges?: readonly string[];
+  /** True for a command that only lets time pass. */
+  readonly isWait?: boolean;
 }
 
 export interface Explanation {
   /** A short plain-language account of what happened. */
-  readonly summary: Line;
+  readonly sentences: readonly Clause[];
   /** The faults and other commands found to be responsible. */
   readonly blamed: readonly BlamedFault[];
   /** The command that purged the tombstone of the delete that a stale read missed. */

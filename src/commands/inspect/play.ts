@@ -10,6 +10,7 @@ import { playBlock } from '../../view/play/captions.ts';
 import type { Play } from '../../view/view-model.ts';
 import { rejectExtraArguments } from '../arguments.ts';
 import { lastMilestones } from '../time/milestones.ts';
+import { concludeEntry } from '../why/explain-entry.ts';
 import { countEvents, MAX_TRACED_EVENTS } from './diagram.ts';
 import { buildTraceContext, traceSession } from './trace-context.ts';
 
@@ -77,14 +78,15 @@ function* playEntry(context: CommandContext, entry: TimelineEntry): Generator<vo
   yield* followOperation(context, state, entry, path.slice(path.indexOf(entry) + 1));
   recorder.observe();
   // Later commands may have added clients and nodes.
-  const traceContext = { ...traced, ...buildTraceContext(context.session, state, traced.trace, traced.initialFaults) };
+  const traceContext = { ...traced, ...buildTraceContext(context.session, state, traced.trace) };
   const operationText = (op: number): string => {
     const statement = path.find(({ n }) => n === op)?.statement;
     if (statement?.client === undefined) return texts.get(op) ?? '';
     const { client: _, ...rest } = statement;
     return formatStatement({ ...rest, background: false });
   };
-  return buildPlay({ entry, context: traceContext, recorder, state, texts, operationText, milestones, conclusion: [] });
+  const conclusion = yield* concludeEntry(context, entry);
+  return buildPlay({ entry, context: traceContext, recorder, state, texts, operationText, milestones, conclusion });
 }
 
 /** Replays the later commands for as long as the entry's operation is open, within the limit on events. */

@@ -1,10 +1,14 @@
-import type { MachineId, OpId } from '../../core/ids.ts';
+import type { OpId } from '../../core/ids.ts';
 import type { CommandContext, SessionInternals, TraceOptions } from '../../session/command.ts';
 import type { SessionState } from '../../session/state.ts';
+import { listActiveFaults } from '../../sim/faults.ts';
 import type { Outcome } from '../../sim/process.ts';
 import { timersOf } from '../../sim/program.ts';
 import { TRACE_FINISHED, type Trace } from '../../sim/trace.ts';
-import type { ActiveFault, TraceContext } from '../../why/index.ts';
+import type { TraceContext } from '../../why/index.ts';
+
+/** A session to replay, and the time slice in which to do it. */
+export type ReplayContext = Pick<CommandContext, 'session' | 'budget'>;
 
 /** A traced replay with its final state, as needed by explanations and diagrams. */
 export interface TracedSession {
@@ -12,14 +16,15 @@ export interface TracedSession {
   readonly state: SessionState;
 }
 
-export function* traceSession(context: CommandContext, options: TraceOptions): Generator<void, TracedSession> {
+export function* traceSession(context: ReplayContext, options: TraceOptions): Generator<void, TracedSession> {
   const { session } = context;
   const { trace, state, initialState, gaps } = yield* session.record(options, context);
   // Yield so that processing the trace starts in a new time slice.
   yield;
   return {
     traceContext: {
-      ...buildTraceContext(session, state, trace, initialState === undefined ? [] : activeFaults(session, initialState)),
+      ...buildTraceContext(session, state, trace),
+      ...(initialState === undefined ? {} : { start: { atUs: initialState.world.nowUs, faults: listActiveFaults(initialState.world) } }),
       gaps,
     },
     state,
@@ -27,12 +32,7 @@ export function* traceSession(context: CommandContext, options: TraceOptions): G
 }
 
 /** Bundles a trace with the node names, command texts and message labels needed to describe it. */
-export function buildTraceContext(
-  session: SessionInternals,
-  state: SessionState,
-  trace: Trace,
-  notes: readonly ActiveFault[] = [],
-): TraceContext {
+export function buildTraceContext(session: SessionInternals, state: SessionState, trace: Trace): TraceContext {
   const { program } = state.system;
   return {
     trace,
@@ -43,26 +43,7 @@ export function buildTraceContext(
     commandText: (n) => session.commandTexts.get(n) ?? '',
     describe: (message) => program.describe(message),
     timers: timersOf(program),
-    initialFaults: notes,
   };
-}
-
-/** The faults already active at the start of the trace, oldest first. */
-function activeFaults(session: SessionInternals, state: SessionState): readonly ActiveFault[] {
-  const notes = new Map<number, readonly MachineId[]>();
-  for (const rule of state.world.network.rules)
-    notes.set(rule.command, rule.kind === 'partition' ? [...rule.group.keys()] : [rule.from, rule.to]);
-  for (const node of [...state.world.machines, ...state.world.clients]) {
-    if (!node.up) notes.set(node.downBy || (node.processes[0]?.downBy ?? 0), [node.self]);
-    if (node.paused) notes.set(node.pausedBy, [node.self]);
-    if (node.slowUs > 0) notes.set(node.slowBy, [node.self]);
-    if (node.slowDiskUs > 0) notes.set(node.slowDiskBy, [node.self]);
-    if (node.offsetUs !== 0 || node.rate !== 1) notes.set(node.clockBy, [node.self]);
-  }
-  const ends = new Map(session.path().map((entry) => [entry.n, entry.endUs]));
-  return [...notes]
-    .sort(([a], [b]) => a - b)
-    .map(([command, nodes]) => ({ command, text: session.commandTexts.get(command) ?? '', atUs: ends.get(command) ?? 0, nodes }));
 }
 
 /** The outcome of an operation, if it finished within the trace. */

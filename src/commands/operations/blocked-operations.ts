@@ -9,7 +9,7 @@ import { skipBlockedTime } from '../../sim/idle-skip.ts';
 import { TRACE_AWAITS, Trace } from '../../sim/trace.ts';
 import { detachTrace } from '../../sim/world.ts';
 import { textBlock } from '../../view/block.ts';
-import { fillTemplate } from '../../why/index.ts';
+import { clause, formatClauseAsText } from '../../why/index.ts';
 import { rejectExtraArguments } from '../arguments.ts';
 
 // Handles operations that block until another command runs, such as a request for a held lock or a
@@ -46,7 +46,7 @@ export function* findOperationBlocker(context: CommandContext, op: OpId): Genera
     const { need, of, have, what, facts } = trace.need(row);
     const names = (machineId: MachineId): string => context.state.name(machineId);
     // A node that waits only on itself is blocked on a local resource, such as a lock.
-    if (of.length === 1 && of[0] === trace.machine[row]) return fillTemplate(what, facts ?? {}, names);
+    if (of.length === 1 && of[0] === trace.machine[row]) return formatClauseAsText(clause(what, facts), { names });
     if (need > of.length) return `${need} servers, and there are only ${of.length}`;
     return of.flatMap((peer) => (have.includes(peer) ? [] : [names(peer)])).join(' ');
   }

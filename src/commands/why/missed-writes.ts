@@ -10,14 +10,34 @@ import type { ResultRecord } from '../../view/view-model.ts';
  * `commit`, since the commit is what gets persisted and replicated.
  */
 export function writesTo(state: SessionState, key: string, history = operationHistoryOf(state)): readonly Operation[] {
-  const isWrite = (operation: Operation): boolean => operation.key === key && operation.effect !== 'read' && operation.compared !== true;
+  return listWrites(state, history, (operation) => operation.key === key);
+}
+
+/** The last write that a command made to each key. */
+export function writesOfCommand(state: SessionState, n: number, history = operationHistoryOf(state)): readonly Operation[] {
+  const id = state.results.get(n)?.txn ?? state.open.get(n)?.txn ?? n;
+  const own = listWrites(
+    state,
+    history.filter((operation) => operation.id === id),
+  ).filter((write) => write.id === n);
+  return [...new Map(own.map((write) => [write.key, write])).values()];
+}
+
+export function listWrites(
+  state: SessionState,
+  history: readonly Operation[],
+  isWanted: (operation: Operation) => boolean = () => true,
+): readonly Operation[] {
+  const isWrite = (operation: Operation): boolean => isWanted(operation) && operation.effect !== 'read' && operation.compared !== true;
   const writes = history.flatMap((operation) => {
     const { id, parts, status, callRank, returnRank, returnUs } = operation;
     if (parts === undefined) return isWrite(operation) ? [operation] : [];
     const own = parts.filter((part) => isWrite(part) && part.status !== 'fail');
     if (own.length === 0) return [];
-    const commit = [...state.results.map.values()].find(({ txn, kind }) => txn === id && kind === 'commit');
-    return commit === undefined ? [] : own.map((write) => ({ ...write, id: commit.n, status, callRank, returnRank, returnUs }));
+    const commit =
+      [...state.results.map.values()].find(({ txn, kind }) => txn === id && kind === 'commit')?.n ??
+      [...state.open.values()].find(({ txn, call }) => txn === id && call.verb === 'commit')?.op;
+    return commit === undefined ? [] : own.map((write) => ({ ...write, id: commit, status, callRank, returnRank, returnUs }));
   });
   // The history has one effect for increments and set insertions, and keeps both values as typed.
   const isSet = ({ id }: Operation): boolean => state.results.get(id)?.f === 'add' || state.open.get(id)?.call.kind === 'insert';

@@ -15,8 +15,8 @@ import {
   SLOW_OPERATION_US,
 } from '../../why/index.ts';
 import { parseCommands, repeatCommand } from './edit-statement.ts';
+import { checkLostWrite } from './lost-writes.ts';
 import { withStaleness } from './missed-writes.ts';
-import { isLostCommand } from './replica-values.ts';
 import { entriesUntilResult, isFaster, ReplayBudget, tryCommandLine, tryStatements } from './trial-run.ts';
 import { settingsOf, type VariantRun, VariantRunner } from './variant-runs.ts';
 
@@ -235,7 +235,7 @@ class CauseSearch {
     const succeeded = replayed.outcome === 'ok';
     if (this.lostItsWrite) {
       if (!succeeded) return better('the write is not acknowledged');
-      return isLostCommand(run.branch, replayed.n) ? { kind: 'same' } : better('the write survives');
+      return (yield* checkLostWrite(run.branch, replayed.n)) ? { kind: 'same' } : better('the write survives');
     }
     if (result.outcome !== 'ok') {
       if (succeeded) return better(describeSuccess(replayed));

@@ -2,7 +2,6 @@ import type { MachineId } from '../../core/ids.ts';
 import type { DecisionScope, RuleFact, Symptom } from '../../sim/explanation-rules.ts';
 import { TRACE_REASON } from '../../sim/trace.ts';
 import type { ExplanationBuilder } from '../explanation-builder.ts';
-import { findOperationReasons } from '../trace/protocol-decisions.ts';
 import { isSlowOperation, type OperationToExplain } from '../types.ts';
 
 const MAX_DECISIONS = 2;
@@ -15,7 +14,7 @@ export function findDecidingReasons(builder: ExplanationBuilder, input: Operatio
   const { trace, reasons } = builder.index;
   const involved = new Set(builder.index.rowsOfOperation(input.op).map((row) => trace.machine[row]));
   const symptom = symptomOf(input);
-  const symptoms: readonly Symptom[] = missedDiscardedWrite(builder, input) ? [symptom, 'lost'] : [symptom];
+  const symptoms: readonly Symptom[] = input.missedWrite?.isLost === true ? [symptom, 'lost'] : [symptom];
   const own = findOwnReasons(builder, input);
   const hasFact = (name: string, value: RuleFact | undefined): boolean =>
     value !== undefined && own.some((row) => trace.because(row).facts[name] === value);
@@ -44,13 +43,8 @@ function findOwnReasons({ index }: ExplanationBuilder, { op }: OperationToExplai
 export function symptomOf(input: OperationToExplain): Symptom {
   if (input.outcome?.status !== 'ok') return 'unavailable';
   if (input.writeLost === true) return 'lost';
-  if (input.missedWrite !== undefined) return 'stale';
+  if (input.missedWrite !== undefined || input.vanishedWrite !== undefined) return 'stale';
   return isSlowOperation(input) ? 'slow' : 'ok';
-}
-
-/** True for a stale read whose missed write the protocol has discarded, as after a failover. */
-function missedDiscardedWrite(builder: ExplanationBuilder, { missedWrite }: OperationToExplain): boolean {
-  return missedWrite !== undefined && findOperationReasons(builder, missedWrite.op, ['dropped']).length > 0;
 }
 
 function applies({ explains = [], commands }: DecisionScope, symptom: Symptom, text: string): boolean {
@@ -68,10 +62,9 @@ export function blameCausesOf(builder: ExplanationBuilder, row: number): void {
 
 /** Blames the fault that kept `self` from hearing from `peer` at a trace row, if there is one. */
 function blameUnreachable(builder: ExplanationBuilder, self: MachineId, peer: MachineId, row: number): void {
-  const outage = builder.downBy(peer, row);
-  const fault = outage ?? builder.pausedBy(peer, row);
+  const fault = builder.faults.on(peer, ['down', 'off', 'paused'], row);
   if (fault !== undefined) {
-    builder.blame(outage === undefined ? 'paused' : 'down', fault.command, [peer]);
+    builder.blame(fault.kind, fault.command, [peer]);
     return;
   }
   const { trace, losses } = builder.index;

@@ -11,6 +11,8 @@ import {
 } from '../../sim/trace.ts';
 import type { Line } from '../../view/block.ts';
 import type { ExplanationBuilder } from '../explanation-builder.ts';
+import { findObstacle, type Obstacle } from '../facts/waits.ts';
+import type { ObstacleKind } from '../text/claim.ts';
 import { count, line, styledSpan } from '../text/format.ts';
 
 /** One step on an operation's critical path. Segments do not overlap in time. */
@@ -22,12 +24,17 @@ interface PathSegment {
   readonly us: number;
   /** The trace row that ended the segment. */
   readonly row: number;
+  /** The fault that accounts for the segment's time, if any. */
+  readonly obstacle: Obstacle | undefined;
 }
 
 /** The sum of all segments of the same kind on the same link or node. */
-interface SegmentTotal extends PathSegment {
+export interface SegmentTotal extends PathSegment {
   readonly times: number;
 }
+
+/** A shorter segment needs no fault to explain it. */
+const MIN_HELD_UP_US = 1000;
 
 /** The causal chain of trace rows from an operation's completion back to its invocation. */
 export function criticalPathOf(builder: ExplanationBuilder, finished: number, op: OpId): readonly number[] {
@@ -49,7 +56,7 @@ export function latencyBreakdownOf(builder: ExplanationBuilder, path: readonly n
   for (let i = 0; i + 1 < path.length; i++) {
     const segment = segmentOf(builder, path[i] as number, path[i + 1] as number, callUs);
     if (segment === undefined || segment.us <= 0) continue;
-    const key = `${segment.kind} ${Math.min(segment.from, segment.to)} ${Math.max(segment.from, segment.to)} ${segment.name}`;
+    const key = `${segment.kind} ${Math.min(segment.from, segment.to)} ${Math.max(segment.from, segment.to)} ${segment.name} ${segment.obstacle?.fault.command}`;
     const existing = result.get(key);
     result.set(
       key,
@@ -61,18 +68,29 @@ export function latencyBreakdownOf(builder: ExplanationBuilder, path: readonly n
 
 function segmentOf(builder: ExplanationBuilder, row: number, cause: number, callUs: number): PathSegment | undefined {
   const { trace } = builder.index;
-  const us = (trace.atUs[row] as number) - Math.max(callUs, trace.atUs[cause] as number);
-  const proc = trace.machine[row] as MachineId;
+  const period = { first: cause, last: row, fromUs: Math.max(callUs, builder.timeUs(cause)), toUs: builder.timeUs(row) };
+  const us = period.toUs - period.fromUs;
+  const [to, op] = [trace.machine[row] as MachineId, trace.op[row] as OpId];
+  const obstacleAt = (node: MachineId, waiter: MachineId, kinds: readonly ObstacleKind[]): Obstacle | undefined =>
+    us < MIN_HELD_UP_US ? undefined : findObstacle(builder, waiter, node, period, op, kinds);
+  const from = trace.peer[row] as MachineId;
   switch (trace.kind[row]) {
     case TRACE_REQUEST:
     case TRACE_MESSAGE:
-    case TRACE_RESPONSE:
-    case TRACE_CALL_CLOSED:
-      return { kind: 'link', from: trace.peer[row] as MachineId, to: proc, name: '', us, row };
+    case TRACE_RESPONSE: {
+      const obstacle = obstacleAt(to, from, ['off', 'down', 'cut', 'paused', 'delay', 'slow', 'loss']);
+      return { kind: 'link', from, to, name: '', us, row, obstacle };
+    }
+    case TRACE_CALL_CLOSED: {
+      const obstacle = obstacleAt(from, to, ['off', 'down', 'cut', 'paused', 'delay', 'loss']) ?? obstacleAt(to, from, ['paused', 'slow']);
+      return { kind: 'timer', from: to, to, name: `connection to ${builder.name(from)}`, us, row, obstacle };
+    }
     case TRACE_FLUSH_DONE:
-      return { kind: 'flush', from: proc, to: proc, name: '', us, row };
-    case TRACE_TIMER:
-      return { kind: 'timer', from: proc, to: proc, name: builder.context.timers[trace.ref[row] as number]?.name ?? 'timer', us, row };
+      return { kind: 'flush', from: to, to, name: '', us, row, obstacle: obstacleAt(to, to, ['paused', 'slow disk']) };
+    case TRACE_TIMER: {
+      const name = builder.context.timers[trace.ref[row] as number]?.name ?? 'timer';
+      return { kind: 'timer', from: to, to, name, us, row, obstacle: obstacleAt(to, to, ['paused']) };
+    }
     default:
       return undefined;
   }
@@ -92,7 +110,8 @@ export function formatLatencyBreakdown(builder: ExplanationBuilder, segments: re
 
 function formatSegment(builder: ExplanationBuilder, segment: SegmentTotal): Line {
   const name = segmentName(builder, segment);
-  return line(`${name} ${formatDuration(segment.us)}`, segment.kind === 'link' ? explainDelay(builder, segment) : undefined);
+  const cause = segment.obstacle === undefined ? undefined : line(' because of ', builder.citeFault(segment.obstacle.fault));
+  return line(`${name} ${formatDuration(segment.us)}`, cause);
 }
 
 function segmentName(builder: ExplanationBuilder, segment: SegmentTotal): string {
@@ -105,29 +124,4 @@ function segmentName(builder: ExplanationBuilder, segment: SegmentTotal): string
     case 'timer':
       return `${name} waiting (${segment.name})`;
   }
-}
-
-/** Names the fault command that slowed this message, if any. */
-function explainDelay(builder: ExplanationBuilder, segment: PathSegment): Line | undefined {
-  if (segment.us < 1000) return undefined;
-  const slow = [segment.to, segment.from].map((proc) => builder.slowedBy(proc, segment.row)).find((fault) => fault !== undefined);
-  if (slow !== undefined) {
-    builder.blame('slow', slow.command, slow.nodes);
-    return line(' because of ', builder.citeCommand(slow.command));
-  }
-  const delayed = builder.delayedBy(segment.from, segment.to, segment.row);
-  if (delayed !== undefined) {
-    builder.blame('delay', delayed.command, delayed.nodes);
-    return line(' because of ', builder.citeCommand(delayed.command));
-  }
-  const pause = builder.faults.findLast(
-    (fault) =>
-      fault.verb === 'pause' &&
-      fault.row <= segment.row &&
-      fault.atUs + 1000 >= builder.timeUs(segment.row) - segment.us &&
-      fault.nodes.includes(segment.to),
-  );
-  if (pause === undefined) return undefined;
-  builder.blame('paused', pause.command, pause.nodes);
-  return line(' because of ', builder.citeCommand(pause.command));
 }

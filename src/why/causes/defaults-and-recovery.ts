@@ -1,59 +1,63 @@
-import { toPlainText } from '../../core/text.ts';
-import type { Line } from '../../view/block.ts';
 import type { ExplanationBuilder } from '../explanation-builder.ts';
-import { line, quoteCommand } from '../text/format.ts';
+import { type Clause, clause, codeQuotedBy, withNestedClauses } from '../text/clause.ts';
 import type { DefaultInEffect, LostUpdate } from '../types.ts';
 
 const MAX_DEFAULTS = 2;
 
 /**
- * Names the defaults behind the rules that `sentences` cite or that the trace rows `own` record,
- * unless the sentences have already named them.
+ * Names the options behind the rules that `sentences` cite or that the trace rows `own` record,
+ * unless the sentences have already quoted them.
  */
 export function describeDefaults(
   builder: ExplanationBuilder,
-  sentences: readonly Line[],
+  sentences: readonly Clause[],
   own: readonly number[] = [],
   situation: readonly DefaultInEffect['when'][] = [],
-): readonly Line[] {
-  const text = sentences.map(toPlainText).join(' ');
-  // The first letter of a clause may have changed case.
-  const cited = [...builder.rulesByClause].flatMap(([clause, rule]) => (text.includes(clause.slice(1)) ? [rule] : []));
+): readonly Clause[] {
+  const cited = sentences.flatMap(withNestedClauses).flatMap(({ rule }) => rule ?? []);
   const recorded = own.map((row) => builder.index.trace.because(row).rule);
+  const quoted = sentences.flatMap(codeQuotedBy).flatMap((settings) => settings.split(' ').map((setting) => setting.split('=')[0]));
   // A bare limit makes sense only after the sentence that mentions it.
   const applies = ({ rules, consequence }: DefaultInEffect): boolean =>
     [...cited, ...(consequence === undefined ? [] : recorded)].some(({ id }) => rules.includes(id));
   return (builder.context.defaults ?? [])
     .filter((notable) => applies(notable) && (notable.when === undefined || situation.includes(notable.when)))
-    .filter(({ option }) => !text.includes(`\`${option}=`) && !text.includes(`\`${option}\``))
+    .filter(({ option }) => !quoted.includes(option))
     .slice(0, MAX_DEFAULTS)
     .map(describeDefault);
 }
 
-function describeDefault({ option, value, consequence, isDefault }: DefaultInEffect): Line {
-  if (value === undefined) return line(quoteCommand(option), ` is not set by default, so ${consequence}`);
-  const setting = quoteCommand(`${option}=${value}`);
-  if (!isDefault) return consequence === undefined ? line('the limit is ', setting) : line('with ', setting, `, ${consequence}`);
-  return consequence === undefined ? line('the limit is the default, ', setting) : line('with the default ', setting, `, ${consequence}`);
+function describeDefault({ option, value, consequence, isDefault }: DefaultInEffect): Clause {
+  if (value === undefined)
+    return clause('{option:code} is not set by default, so {consequence}', { option, consequence: consequence ?? '' });
+  const setting = `${option}=${value}`;
+  if (consequence === undefined)
+    return clause(isDefault ? 'the limit is the default, {setting:code}' : 'the limit is {setting:code}', { setting });
+  return clause(isDefault ? 'with the default {setting:code}, {consequence}' : 'with {setting:code}, {consequence}', {
+    setting,
+    consequence,
+  });
 }
 
 /** Says which write a commit overwrote, and that its isolation level allowed this. */
-export function describeLostUpdate(builder: ExplanationBuilder, { key, overwritten }: LostUpdate): readonly Line[] {
-  const isolation = builder.context.defaults?.find(({ option }) => option === 'isolation')?.value;
-  const level = isolation === undefined ? line('its isolation level') : line('the default ', quoteCommand(`isolation=${isolation}`));
+export function describeLostUpdate(builder: ExplanationBuilder, { key, overwritten }: LostUpdate): readonly Clause[] {
+  const isolation = builder.context.defaults?.find(({ option, isDefault }) => option === 'isolation' && isDefault)?.value;
+  const level =
+    isolation === undefined ? clause('its isolation level') : clause('the default {setting:code}', { setting: `isolation=${isolation}` });
   return [
-    line(
-      'this is a lost update: the transaction had read an older value of ',
-      quoteCommand(key),
-      ', and overwrote ',
-      builder.citeCommand(overwritten),
-    ),
-    line(level, ' allows this, whereas ', quoteCommand('isolation=serializable'), ' would abort or delay one of the two transactions'),
+    clause('this is a lost update: the transaction had read an older value of {key:code}, and overwrote {overwritten:command}', {
+      key,
+      overwritten,
+    }),
+    clause('{level:clause} allows this, whereas {safer:code} would abort or delay one of the two transactions', {
+      level,
+      safer: 'isolation=serializable',
+    }),
   ];
 }
 
 /** Gives the usual recovery for a node that one of the commands wiped, if it is still down. */
-export function describeDiskRecovery(builder: ExplanationBuilder, commands: readonly number[]): readonly Line[] {
+export function describeDiskRecovery(builder: ExplanationBuilder, commands: readonly number[]): readonly Clause[] {
   const recovery = builder.context.diskRecoveries?.find(({ wipe }) => commands.includes(wipe));
-  return recovery === undefined ? [] : [line(`to recover ${builder.name(recovery.node)}, ${recovery.advice}`)];
+  return recovery === undefined ? [] : [clause('to recover {node:node}, {advice}', { node: recovery.node, advice: recovery.advice })];
 }

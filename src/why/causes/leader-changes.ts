@@ -136,9 +136,9 @@ function describeLostOutgoing(builder: ExplanationBuilder, row: number): Line | 
 function findLostIncoming(builder: ExplanationBuilder, row: number): readonly number[] {
   const { trace, losses } = builder.index;
   const self = trace.machine[row] as MachineId;
-  const { rule, facts } = trace.because(row);
-  const named = rule.effect === 'detected' ? nodesIn({ ...rule, facts }).filter((proc) => proc !== self) : [];
-  const windowUs = maxOf(durationsIn({ ...rule, facts }), 0);
+  const { rule } = trace.because(row);
+  const named = rule.effect === 'detected' ? nodesIn(builder.reasonAt(row)).filter((proc) => proc !== self) : [];
+  const windowUs = maxOf(durationsIn(builder.reasonAt(row)), 0);
   // Without a timeout to bound the search, look for lost messages only if the event is a failure
   // detection, starting from the peer's last delivered message.
   if (windowUs === 0 && rule.effect !== 'detected') return [];

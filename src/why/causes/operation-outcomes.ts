@@ -1,6 +1,5 @@
 import { pushAll } from '../../core/arrays.ts';
 import type { MachineId } from '../../core/ids.ts';
-import { toPlainText } from '../../core/text.ts';
 import { formatDuration } from '../../core/units.ts';
 import { CLOSE_REASONS } from '../../sim/network/calls.ts';
 import type { CloseReason } from '../../sim/process.ts';
@@ -12,12 +11,12 @@ import {
   TRACE_MESSAGE,
   TRACE_REASON,
   TRACE_REPLIED,
-  TRACE_REQUEST,
   TRACE_SENT,
   TRACE_TIMER,
 } from '../../sim/trace.ts';
 import type { TreeNode } from '../../view/block.ts';
 import type { ExplanationBuilder } from '../explanation-builder.ts';
+import { findUnmetWaits } from '../facts/waits.ts';
 import { nodesIn } from '../text/clause.ts';
 import { line, styledSpan, tree } from '../text/format.ts';
 import { classifyDeliveries, describeUndelivered } from '../trace/message-delivery.ts';
@@ -29,7 +28,7 @@ import {
   mergeReasonsAcrossNodes,
   type ReasonGroup,
 } from '../trace/protocol-decisions.ts';
-import { collectQuorumWaits, isQuorumMet, lastRowOfWait, type QuorumWait } from '../trace/quorum-waits.ts';
+import { collectQuorumWaits, isQuorumMet, lastRowOfWait } from '../trace/quorum-waits.ts';
 import { isSlowOperation, type OperationToExplain } from '../types.ts';
 import { criticalPathOf, formatLatencyBreakdown, latencyBreakdownOf } from './critical-path.ts';
 import { describeLeaderChanges, explainClusterEvent, explainUnmetBackgroundQuorums } from './leader-changes.ts';
@@ -102,20 +101,18 @@ export function explainFailure(builder: ExplanationBuilder, input: OperationToEx
   if (chosen === undefined)
     return [...(broken.length > 0 ? broken : explainUndeliveredClientMessages(builder, input)), ...otherReasons(builder, input).flat()];
   const proc = trace.machine[chosen] as MachineId;
-  const { rule, facts } = trace.because(chosen);
-  const named = nodesIn({ ...rule, facts });
+  const named = nodesIn(builder.reasonAt(chosen));
   const detected = findBackgroundReasons(builder, new Set([proc]), 1, chosen, ['detected', 'stepped-down']);
   const latest = new Map<string, number>();
   for (const row of detected) {
-    const reason = trace.because(row);
-    latest.set(`${reason.rule.effect} ${nodesIn({ ...reason.rule, facts: reason.facts }).join()}`, row);
+    latest.set(`${trace.because(row).rule.effect} ${nodesIn(builder.reasonAt(row)).join()}`, row);
   }
   const children = [...latest.values()].slice(-4).map((row) => explainClusterEvent(builder, [row], input.callUs));
   const before = groupRepeatedReasons(
     builder,
     findOperationReasons(builder, input.op).filter((row) => row < chosen && trace.kind[row] === TRACE_REASON),
   );
-  const unmet = unmetQuorumsOf(builder, input)
+  const unmet = findUnmetWaits(builder, input.op)
     .slice(0, 1)
     .map((wait) => explainUnmetQuorum(builder, wait, 1, new Set()));
   const down = named.length > 0 || detected.length > 0 ? [] : explainUnmetBackgroundQuorums(builder, new Set([proc]), 1, chosen, new Set());
@@ -138,7 +135,7 @@ export function explainUnknownOutcome(builder: ExplanationBuilder, input: Operat
   const { index } = builder;
   const path = finished === 0 ? [] : criticalPathOf(builder, finished, input.op);
   const seen = new Set<number>();
-  const unmet = unmetQuorumsOf(builder, input);
+  const unmet = findUnmetWaits(builder, input.op);
   const first = unmet[0];
   const main =
     first === undefined
@@ -160,28 +157,13 @@ export function explainUnknownOutcome(builder: ExplanationBuilder, input: Operat
   const timeout = explainTimeout(builder, input, path);
   const connectionErrors = explainBrokenConnection(builder, path);
   const broken = connectionErrors.length > 0 ? connectionErrors : explainUndeliveredClientMessages(builder, input);
-  const reasons = otherReasons(builder, input, main === undefined ? '' : toPlainText(main.line), main !== undefined);
+  const reasons = otherReasons(builder, input, main !== undefined);
   if (main === undefined) return [...broken, ...reasons.flat(), ...background, ...timeout];
   const [early, late] = reasons;
   // If there are many background events, put the operation's ending first so that truncation keeps
   // it.
   const after = background.length > 3 ? [...late, ...timeout, ...background] : [...background, ...late, ...timeout];
   return [...broken, tree(main.line, [...early, ...main.children, ...after]), ...others];
-}
-
-/**
- * The operation's unmet quorums in time order, starting with those of the server that last received
- * the request.
- */
-function unmetQuorumsOf(builder: ExplanationBuilder, input: OperationToExplain): readonly QuorumWait[] {
-  const { trace } = builder.index;
-  const rows = builder.index.rowsOfOperation(input.op);
-  const requestRow = rows.findLast((row) => trace.kind[row] === TRACE_REQUEST);
-  const coordinator = requestRow === undefined ? -1 : (trace.machine[requestRow] as MachineId);
-  const unmet = collectQuorumWaits(builder, rows)
-    .filter((wait) => !isQuorumMet(wait))
-    .sort((x, y) => lastRowOfWait(x) - lastRowOfWait(y));
-  return [...unmet.filter((wait) => wait.proc === coordinator), ...unmet.filter((wait) => wait.proc !== coordinator)];
 }
 
 /** The servers that handled an event for this operation. */
@@ -213,24 +195,19 @@ function explainConcurrentEvents(
 
 /**
  * The last three protocol decisions recorded for the operation, split into those before and after
- * it began to wait. Omits text in `alreadyShown`, and reasons for waiting that the quorum
+ * it began to wait. Omits the reasons for waiting that the quorum
  * explanation covers.
  */
 function otherReasons(
   builder: ExplanationBuilder,
   input: OperationToExplain,
-  alreadyShown = '',
   hasQuorumTree = false,
 ): readonly [early: readonly TreeNode[], late: readonly TreeNode[]] {
   const { trace } = builder.index;
   const waited = builder.index.rowsOfOperation(input.op).find((row) => trace.kind[row] === TRACE_AWAITS) ?? 0;
   const rows = findOperationReasons(builder, input.op).filter((row) => {
     const { effect } = trace.because(row).rule;
-    return (
-      effect !== 'stored' &&
-      !(hasQuorumTree && effect === 'waited') &&
-      (alreadyShown === '' || !alreadyShown.includes(builder.formatReason(row)))
-    );
+    return effect !== 'stored' && !(hasQuorumTree && effect === 'waited');
   });
   const groups = groupRepeatedReasons(builder, rows).slice(-3);
   const isEarly = (group: ReasonGroup): boolean => builder.index.handlerOf(group.rows[0] ?? 0) <= builder.index.handlerOf(waited);

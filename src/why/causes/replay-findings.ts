@@ -1,50 +1,69 @@
-import type { Line } from '../../view/block.ts';
 import type { ExplanationBuilder } from '../explanation-builder.ts';
-import { formatNameList, line, quoteCommand } from '../text/format.ts';
-import type { Factor, ReplayFindings, SaferSetting } from '../types.ts';
+import { type Clause, clause, commandsCitedBy } from '../text/clause.ts';
+import { formatNameList } from '../text/format.ts';
+import type { Factor, SaferSetting } from '../types.ts';
+
+const MAX_CAUSES = 4;
 
 /**
- * Says how each cause mattered, as shown by the replays without it. Commands are cited by number
- * only, because the preceding sentences quote them.
+ * Names the blamed commands that `sentences` have not cited, and says how each cause mattered, as
+ * shown by the replays without it.
  */
-export function describeReplayFindings(builder: ExplanationBuilder, { counterfactuals, safer, reachedLimit }: ReplayFindings): Line[] {
-  // The rest of the summary describes the effect of a single fault.
-  const isEvident = builder.blamed.every(({ why }) => why !== 'command') && builder.blamedCommands.length === 1;
+export function describeCauses(builder: ExplanationBuilder, sentences: readonly Clause[]): readonly Clause[] {
+  const { causes = [], counterfactuals = [], safer, reachedLimit = false } = builder.context.findings ?? {};
+  const cited = new Set(sentences.flatMap(commandsCitedBy));
+  // A command is quoted the first time, and after that only numbered.
+  const cite = ({ setting, commands }: Factor): Clause => {
+    const numbers = clause('{commands?command|commands} {list}', { commands, list: formatNameList(commands.map(String)) });
+    if (setting !== undefined)
+      return clause(commands.length === 0 ? '{text:code}' : '{text:code} ({numbers:clause})', { text: setting.text, numbers });
+    const isNew = commands.some((n) => !cited.has(n));
+    for (const n of commands) cited.add(n);
+    return isNew ? clause('{commands:command}', { commands }) : numbers;
+  };
   const decisive = new Map<string, Factor[]>();
-  const redundant: Line[] = [];
+  const redundant: Clause[] = [];
   for (const { removed, effect } of counterfactuals) {
-    if (removed.length > 1)
-      redundant.push(
-        line(citeFactors(removed, 'and'), ` are redundant: without ${removed.length === 2 ? 'both' : 'all'} of them, ${effect}`),
-      );
-    else if (!isEvident || removed[0]?.setting !== undefined) decisive.set(effect, [...(decisive.get(effect) ?? []), ...removed]);
+    // The rest of the summary describes the effect of a single command.
+    const isEvident = builder.blamedCommands.length === 1 && removed[0]?.setting === undefined;
+    if (removed.length === 1 && !isEvident) decisive.set(effect, [...(decisive.get(effect) ?? []), ...removed]);
   }
+  const alone = [...decisive].map(([effect, factors]) =>
+    clause('without {factors:clause}, {effect}', { factors: either(sort(factors).map(cite)), effect }),
+  );
+  for (const { removed, effect } of counterfactuals.filter((counterfactual) => counterfactual.removed.length > 1)) {
+    const facts = { factors: either(sort(removed).map(cite)), all: removed.length === 2 ? 'both' : 'all of them', effect };
+    redundant.push(clause('{factors:clause} alone would cause this: only without {all}, {effect}', facts));
+  }
+  const commands = builder.blamedCommands
+    .filter((n) => !cited.has(n))
+    .filter((n, i, all) => i >= all.length - MAX_CAUSES || causes.includes(n));
   return [
-    ...[...decisive].map(([effect, factors]) => line('without ', citeFactors(factors, 'or'), `, ${effect}`)),
+    ...(commands.length === 0 ? [] : [clause('{commands?cause|causes}: {commands:command}', { commands })]),
+    ...alone,
     ...redundant,
-    ...(safer === undefined || safer.replaced !== '' ? [] : [describeDefaults(safer)]),
-    ...(reachedLimit ? [line('the replay limit was reached, so the causes may be incomplete')] : []),
+    ...(safer === undefined || safer.replaced !== '' ? [] : [describeUnsafeDefault(safer)]),
+    ...(reachedLimit ? [clause('the replay limit was reached, so the causes may be incomplete')] : []),
   ];
 }
 
-function describeDefaults({ defaults, options, effect, protectsWrite }: SaferSetting): Line {
-  // A setting that protects the write follows as a prevention.
-  return line(
-    defaults.includes('=') ? line('the default ', quoteCommand(defaults)) : line(quoteCommand(defaults), ' is not set by default, which'),
-    ' allowed this',
-    protectsWrite ? '' : line(': with ', quoteCommand(options), `, ${effect}`),
+function describeUnsafeDefault({ defaults, options, effect, protectsWrite }: SaferSetting): Clause {
+  const allowed = clause(
+    defaults.includes('=') ? 'the default {defaults:code} allowed this' : '{defaults:code} is not set by default, which allowed this',
+    { defaults },
   );
+  // A setting that protects the write follows as a prevention.
+  return protectsWrite ? allowed : clause('{allowed:clause}: with {options:code}, {effect}', { allowed, options, effect });
 }
 
-function citeFactors(factors: readonly Factor[], conjunction: 'and' | 'or'): Line {
-  const sorted = factors.toSorted(
+function sort(factors: readonly Factor[]): readonly Factor[] {
+  return factors.toSorted(
     (x, y) => Number(x.setting !== undefined) - Number(y.setting !== undefined) || (x.commands[0] ?? 0) - (y.commands[0] ?? 0),
   );
-  return line(...sorted.flatMap((factor, i) => [i === 0 ? '' : i === sorted.length - 1 ? ` ${conjunction} ` : ', ', citeFactor(factor)]));
 }
 
-function citeFactor({ setting, commands }: Factor): Line {
-  const numbers = `${commands.length === 1 ? 'command' : 'commands'} ${formatNameList(commands.map(String))}`;
-  if (setting === undefined) return line(numbers);
-  return line(quoteCommand(setting.text), commands.length === 0 ? '' : ` (${numbers})`);
+function either(items: readonly Clause[]): Clause {
+  return items.reduce((earlier, next, i) =>
+    clause(i === items.length - 1 ? '{earlier:clause} or {next:clause}' : '{earlier:clause}, {next:clause}', { earlier, next }),
+  );
 }

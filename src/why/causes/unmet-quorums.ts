@@ -2,8 +2,10 @@ import { type MachineId, NO_OP } from '../../core/ids.ts';
 import { TRACE_REASON } from '../../sim/trace.ts';
 import type { Line, TreeNode } from '../../view/block.ts';
 import type { ExplanationBuilder } from '../explanation-builder.ts';
-import { fillTemplate } from '../text/explanation-templates.ts';
+import { missingPeersOf } from '../facts/waits.ts';
+import { clause } from '../text/clause.ts';
 import { describeFrequency, line, styledSpan, tree } from '../text/format.ts';
+import { formatClauseAsText } from '../text/format-clause.ts';
 import { classifyDeliveries } from '../trace/message-delivery.ts';
 import { findRequestsToPeer, lastRowOfWait, type QuorumWait } from '../trace/quorum-waits.ts';
 import { explainMissingResponses } from './missing-responses.ts';
@@ -12,7 +14,7 @@ import { explainMissingResponses } from './missing-responses.ts';
  * Describes the responses that a node is waiting for, such as `confirmation that a still leads`.
  */
 export function describeAwaitedResponses(builder: ExplanationBuilder, { need }: QuorumWait): string {
-  return fillTemplate(need.what, need.facts ?? {}, builder.context.names);
+  return formatClauseAsText(clause(need.what, need.facts), builder.context);
 }
 
 /** Formats the responses received and required, with the responders: `1 of 2 (a)`. */
@@ -32,9 +34,7 @@ export function explainUnmetQuorum(builder: ExplanationBuilder, wait: QuorumWait
 
 function explainAllMissingPeers(builder: ExplanationBuilder, wait: QuorumWait, depth: number, seen: Set<number>): readonly TreeNode[] {
   seen.add(lastRowOfWait(wait));
-  const { need } = wait;
-  const missing = need.of.filter((peer) => !need.have.includes(peer));
-  return explainPeers(builder, wait, missing, depth, seen);
+  return explainPeers(builder, wait, missingPeersOf(wait), depth, seen);
 }
 
 function explainPeers(
@@ -52,12 +52,12 @@ function explainPeers(
  * request.
  */
 export function explainUnreachablePeers(builder: ExplanationBuilder, wait: QuorumWait): readonly TreeNode[] {
-  const missing = wait.need.of.filter((peer) => !wait.need.have.includes(peer));
-  const blocked = missing.filter((peer) => {
+  const blocked = missingPeersOf(wait).filter((peer) => {
     const sent = findRequestsToPeer(builder, wait, peer);
     const outbound = classifyDeliveries(builder, wait.proc, peer, sent);
     return (
-      outbound.handled.length === 0 && (outbound.lost.length > 0 || (outbound.inFlight.length > 0 && builder.pausedBy(peer) !== undefined))
+      outbound.handled.length === 0 &&
+      (outbound.lost.length > 0 || (outbound.inFlight.length > 0 && builder.faults.on(peer, ['paused']) !== undefined))
     );
   });
   return explainPeers(builder, wait, blocked, 0, new Set());
@@ -114,7 +114,7 @@ function roundStartTimes(builder: ExplanationBuilder, wait: QuorumWait): readonl
 }
 
 /** The reason that the system recorded for the wait, if any. */
-function findWaitReason(builder: ExplanationBuilder, wait: QuorumWait): string | undefined {
+function findWaitReason(builder: ExplanationBuilder, wait: QuorumWait): Line | undefined {
   const { trace } = builder.index;
   const handlers = new Set(wait.rows.map((row) => builder.index.handlerOf(row)));
   const reasonRow = builder.index.reasons.findLast(

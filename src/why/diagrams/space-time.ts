@@ -20,7 +20,7 @@ import {
 import type { TextStyle } from '../../view/block.ts';
 import type { DiagramData, DiagramEvent, DiagramLane } from '../../view/diagram/steps.ts';
 import { formatLossReason } from '../text/event-descriptions.ts';
-import { formatExplanationRule } from '../text/explanation-templates.ts';
+import { formatClauseAsText } from '../text/format-clause.ts';
 import type { TraceContext } from '../types.ts';
 
 export interface DiagramTimeRange {
@@ -242,7 +242,7 @@ class DiagramBuilder {
     const { rule, facts } = this.context.trace.because(row);
     if (!DRAWN_EFFECTS.includes(rule.effect)) return;
     const as: TextStyle = rule.effect === 'elected' ? 'leader' : rule.effect === 'refused' || rule.effect === 'dropped' ? 'lost' : 'accent';
-    this.addEvent(row, formatExplanationRule(rule, facts, this.context.names), as);
+    this.addEvent(row, formatClauseAsText({ template: rule.template, facts, rule }, { names: this.context.names }), as);
   }
 
   /** Marks the point at which a quorum is reached. */

@@ -20,8 +20,8 @@ import {
 } from '../../sim/trace.ts';
 import type { Line } from '../../view/block.ts';
 import type { TraceContext } from '../types.ts';
-import { formatExplanationRule } from './explanation-templates.ts';
 import { describeOutcome, formatNameList, line, quoteCommand, styledSpan } from './format.ts';
+import { formatClause } from './format-clause.ts';
 
 /** The part of a TraceContext needed to describe single events. */
 export type StepContext = Pick<TraceContext, 'trace' | 'names' | 'commandText' | 'describe' | 'timers'>;
@@ -108,7 +108,7 @@ function describeEffect(context: StepContext, row: number): Line | undefined {
     }
     case TRACE_REASON: {
       const { rule, facts } = trace.because(row);
-      return line(formatExplanationRule(rule, facts, context.names));
+      return formatClause({ template: rule.template, facts, rule }, { names: context.names });
     }
     case TRACE_FAULT:
       return line(styledSpan(context.commandText(trace.fault(row).command), 'command'));

@@ -1,4 +1,4 @@
-import type { MachineId } from '../../core/ids.ts';
+import type { MachineId, OpId } from '../../core/ids.ts';
 import type { Line } from '../../view/block.ts';
 import type { ExplanationBuilder } from '../explanation-builder.ts';
 import { line, styledSpan } from '../text/format.ts';
@@ -34,25 +34,21 @@ export function classifyDeliveries(builder: ExplanationBuilder, from: MachineId,
  * (command 4)".
  */
 export function describeUndelivered(builder: ExplanationBuilder, delivery: DeliveryStatus): Line {
-  const paused = builder.pausedBy(delivery.to);
-  if (paused !== undefined) {
-    builder.blame('paused', paused.command, [delivery.to]);
-    return line('is queued at ', styledSpan(builder.name(delivery.to), 'node'), ', paused by ', builder.citeCommand(paused.command));
-  }
+  const name = styledSpan(builder.name(delivery.to), 'node');
+  const paused = builder.faults.on(delivery.to, ['paused']);
+  if (paused !== undefined) return line('is queued at ', name, ', paused by ', builder.citeFault(paused));
   const cause = explainSlowDelivery(builder, delivery);
   if (cause === undefined) return line('is still in flight');
-  return line(builder.slowedBy(delivery.to) === undefined ? 'is still in flight, ' : `is queued at ${builder.name(delivery.to)}, `, cause);
+  return line(builder.faults.on(delivery.to, ['slow']) === undefined ? 'is still in flight' : line('is queued at ', name), ', ', cause);
 }
 
 /** Names the fault that slows these messages, if any: "slowed by `slow c 2s` (command 5)". */
-export function explainSlowDelivery(builder: ExplanationBuilder, { from, to }: DeliveryStatus): Line | undefined {
-  const slow = builder.slowedBy(to);
-  if (slow !== undefined) {
-    builder.blame('slow', slow.command, [to]);
-    return line('slowed by ', builder.citeCommand(slow.command));
-  }
-  const delayed = builder.delayedBy(from, to);
-  if (delayed === undefined) return undefined;
-  builder.blame('delay', delayed.command, [from, to]);
-  return line('delayed by ', builder.citeCommand(delayed.command));
+export function explainSlowDelivery(builder: ExplanationBuilder, { from, to, sent }: DeliveryStatus): Line | undefined {
+  const slow = builder.faults.on(to, ['slow']);
+  if (slow !== undefined) return line('slowed by ', builder.citeFault(slow));
+  const row = sent.at(-1) ?? builder.index.lastRow;
+  const op = builder.index.trace.op[row] as OpId;
+  const onLink = builder.faults.onLink(builder.linkEndpoint(from, to, op), builder.linkEndpoint(to, from, op), row, row);
+  const delay = onLink.find(({ kind }) => kind === 'delay');
+  return delay === undefined ? undefined : line('delayed by ', builder.citeFault(delay));
 }

@@ -1,14 +1,12 @@
-import { groupBy } from '../../core/arrays.ts';
-import { type MachineId, NO_MACHINE, NO_OP, type OpId } from '../../core/ids.ts';
-import { compareNumbers } from '../../core/order.ts';
-import { expandNodeReferences, nodeReference } from '../../core/references.ts';
+import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
 import { formatDuration } from '../../core/units.ts';
 import type { ExplanationRule } from '../../sim/explanation-rules.ts';
 import { TRACE_REASON } from '../../sim/trace.ts';
 import type { Line } from '../../view/block.ts';
 import type { ExplanationBuilder } from '../explanation-builder.ts';
-import { individualNodesIn } from '../text/clause.ts';
-import { formatExplanationRule } from '../text/explanation-templates.ts';
+import { lifeOf } from '../facts/run-facts.ts';
+import type { Claim } from '../text/claim.ts';
+import { type Clause, condenseClauses, individualNodesIn } from '../text/clause.ts';
 import { describeFrequency, line, styledSpan } from '../text/format.ts';
 
 /**
@@ -31,9 +29,9 @@ export function groupRepeatedReasons(builder: ExplanationBuilder, rows: readonly
   const result = new Map<string, { proc: MachineId; rule: ExplanationRule; rows: number[] }>();
   for (const row of rows) {
     if (trace.kind[row] !== TRACE_REASON) continue;
-    const { rule, facts } = trace.because(row);
+    const { rule } = trace.because(row);
     const proc = trace.machine[row] as MachineId;
-    const key = `${proc} ${rule.id} ${individualNodesIn({ ...rule, facts }).join()}`;
+    const key = `${proc} ${rule.id} ${individualNodesIn(builder.reasonAt(row)).join()}`;
     const existing = result.get(key);
     if (existing === undefined) result.set(key, { proc, rule, rows: [row] });
     else existing.rows.push(row);
@@ -96,61 +94,33 @@ export function findBackgroundReasons(
  * `a, b and c ignored version 5: it holds 9`.
  */
 export function mergeReasonsAcrossNodes(builder: ExplanationBuilder, reasons: readonly ReasonGroup[]): readonly Line[] {
-  const groups = groupBy(reasons, (reason) => formatWithSubject(builder, reason, '\u0000'));
-  return [...groups.values()].map((group) => {
-    const first = group[0] as ReasonGroup;
-    if (group.length === 1) return formatReasonGroup(builder, first);
-    return line(formatWithSubject(builder, first, builder.names(group.map(({ proc }) => proc).toSorted(compareNumbers))));
+  const clauses = reasons.map(({ rows }) => builder.reasonAt(rows.at(-1) as number));
+  return condenseClauses(clauses).map((merged) => {
+    const single = reasons[clauses.indexOf(merged)];
+    return single === undefined ? builder.format(merged) : formatReasonGroup(builder, single);
   });
-}
-
-/** Formats the group's last reason with `self` in place of the reporting node's name. */
-function formatWithSubject(builder: ExplanationBuilder, reason: ReasonGroup, self: string): string {
-  const { rule, facts } = builder.index.trace.because(reason.rows.at(-1) as number);
-  return formatExplanationRule(rule, facts, (proc) => (proc === reason.proc ? self : builder.name(proc)), builder.context.commandText);
 }
 
 export type SummaryForm = 'summary' | 'unansweredSummary' | 'overriddenSummary' | 'decisionSummary' | 'staleSummary';
 
 /**
- * Formats the plain-language text of each reason that has one. Clauses that differ only in their
- * subject node are merged: `a and b kept the other value`.
+ * The plain-language text of each reason that has one. A repeated reason takes the position of its
+ * last occurrence, and similar ones are merged: `a and b kept the other value`.
  */
-export function formatSummaryClauses(
-  builder: ExplanationBuilder,
-  rows: readonly number[],
-  form: SummaryForm = 'summary',
-): readonly string[] {
-  const { trace } = builder.index;
-  const groups = new Map<string, { readonly row: number; readonly procs: Set<MachineId> }>();
-  for (const row of rows) {
-    const { rule, facts } = trace.because(row);
-    // Capitalize a leading article "a" now. After the placeholders are filled in, it would be
-    // mistaken for the node name `a`, which stays lower case.
-    const template = (form === 'decisionSummary' || form === 'staleSummary' ? (rule[form] ?? rule.summary) : rule[form])?.replace(
-      /^a /,
-      'A ',
-    );
-    if (template === undefined) continue;
-    const mentioned = individualNodesIn({ template, facts });
-    const recorder = trace.machine[row] as MachineId;
-    const subject = mentioned.includes(recorder) ? recorder : mentioned[0];
-    const hasSingleSubject = subject !== undefined && (subject === recorder || mentioned.length === 1);
-    const key = formatExplanationRule(
-      { ...rule, template },
-      facts,
-      (proc) => (hasSingleSubject && proc === subject ? nodeReference(NO_MACHINE) : builder.name(proc)),
-      builder.context.commandText,
-    );
-    const machineIds = groups.get(key)?.procs ?? new Set();
-    if (hasSingleSubject) machineIds.add(subject);
-    // A repeated reason moves to the position of its last occurrence.
-    groups.delete(key);
-    groups.set(key, { row, procs: machineIds });
-  }
-  return [...groups].map(([key, { row, procs: machineIds }]) => {
-    const clause = expandNodeReferences(key, () => builder.names([...machineIds].toSorted(compareNumbers)));
-    builder.rulesByClause.set(clause, trace.because(row).rule);
-    return clause;
+export function summarizeReasons(builder: ExplanationBuilder, rows: readonly number[], form: SummaryForm = 'summary'): readonly Clause[] {
+  const clauses = rows.flatMap((row): readonly Clause[] => {
+    const { rule, facts } = builder.index.trace.because(row);
+    const template = form === 'decisionSummary' || form === 'staleSummary' ? (rule[form] ?? rule.summary) : rule[form];
+    return template === undefined ? [] : [{ template, facts, rule, claims: claimsOfReason(builder, row) }];
   });
+  return condenseClauses(clauses.toReversed()).toReversed();
+}
+
+function claimsOfReason(builder: ExplanationBuilder, row: number): readonly Claim[] {
+  const { trace } = builder.index;
+  const { rule, facts } = trace.because(row);
+  const holders = facts[rule.holders ?? ''];
+  const write = lifeOf(builder.context.facts, trace.op[row] as OpId)?.write;
+  if (write === undefined || holders === undefined || typeof holders === 'string') return [];
+  return [{ kind: 'copies', write: write.op, key: write.key, nodes: [holders].flat(), state: 'held', atUs: builder.timeUs(row) }];
 }

@@ -1,0 +1,76 @@
+import type { MachineId } from '../../core/ids.ts';
+import { assertDefined } from '../../core/unreachable.ts';
+import type { Operation } from '../../history/operation.ts';
+import { inspectNode } from '../../session/cluster-overview.ts';
+import type { SessionInternals, TimelineEntry, TraceOptions } from '../../session/command.ts';
+import type { SessionState } from '../../session/state.ts';
+import type { Value } from '../../sim/process.ts';
+import { FactRecorder, type RunToExplain, type Snapshot } from '../../why/index.ts';
+import { type ReplayContext, traceSession } from '../inspect/trace-context.ts';
+
+/** Limit on the events traced for commands other than those being explained. */
+const SURROUNDING_EVENTS = 60_000;
+
+export interface RunOptions extends Pick<TraceOptions, 'traceInFull' | 'last'> {
+  /** The writes to follow. */
+  readonly writes: readonly Operation[];
+  /** Whether the nodes' values just before and after the command are needed. */
+  readonly comparesValues?: boolean;
+}
+
+/** Replays the run with tracing, and observes the facts that `why` and `play` share. */
+export function* observeRun(context: ReplayContext, entry: TimelineEntry, options: RunOptions): Generator<void, RunToExplain> {
+  const { session } = context;
+  const { system } = session.state;
+  const recorder = new FactRecorder(
+    system,
+    options.writes.map(({ id, key, value, status }) => ({ op: id, key, value, status })),
+  );
+  let before: Snapshot | undefined;
+  let after: Snapshot | undefined;
+  let now: Snapshot | undefined;
+  const betweenCommands: TraceOptions['betweenCommands'] = (state, trace, next) => {
+    recorder.attach(state.world, trace, state.servers.length);
+    trace.observer = () => recorder.observe(trace);
+    // A later command changes the state, so earlier values must be read at once.
+    const take = (): Snapshot => takeSnapshot(state, trace.length, next !== undefined && options.comparesValues === true);
+    if (before !== undefined) after ??= take();
+    if (next === entry) before = take();
+    if (next === undefined) now = take();
+  };
+  const { traceContext, state } = yield* traceSession(context, { ...options, maxEvents: SURROUNDING_EVENTS, betweenCommands });
+  const end = assertDefined(now, 'a replay reports its end');
+  const servers = state.servers.map((_, node) => node).filter((node) => state.world.machines[node]?.removed !== true);
+  const facts = {
+    writes: recorder.lives,
+    leadership: recorder.leadership,
+    leaderTitle: system.leaderTitle ?? 'leader',
+    replicasOf: (key: string) =>
+      system.owners?.(key, state.world.config as object, state.servers.length).toSorted((a, b) => a - b) ?? servers,
+    adminCommands: session.path().flatMap((other) => (isAdministrative(session, other) ? [other.n] : [])),
+    repairCommand: system.repairCommands?.[0],
+    before: before ?? end,
+    after: after ?? end,
+    now: end,
+  };
+  return { ...traceContext, facts };
+}
+
+/** True for a command by which an operator changes the cluster, such as `promote` or `repair`. */
+export function isAdministrative({ state }: SessionInternals, { command, statement: { verb } }: TimelineEntry): boolean {
+  if (command.verb === 'member') return true;
+  return state.system.operations.some(
+    (spec) => spec.verb === verb && spec.kind === 'admin' && spec.transaction === undefined && spec.readOnly !== true,
+  );
+}
+
+function takeSnapshot(state: SessionState, row: number, readsAtOnce: boolean): Snapshot {
+  const values: ReadonlyMap<string, Value>[] = [];
+  const valuesOn = (node: MachineId): ReadonlyMap<string, Value> => {
+    const entries = values[node] !== undefined || node >= state.nodes.length ? [] : inspectNode(state, node).entries;
+    values[node] ??= new Map(entries.flatMap(({ key, value, hidden }) => (hidden === true ? [] : [[key, value]])));
+    return values[node];
+  };
+  if (readsAtOnce) for (const node of state.nodes.keys()) valuesOn(node);
+  return { row, atUs: state.world.nowUs, valuesOn };
+}

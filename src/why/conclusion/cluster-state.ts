@@ -1,0 +1,82 @@
+import { groupBy } from '../../core/arrays.ts';
+import type { MachineId } from '../../core/ids.ts';
+import { clipInput } from '../../core/text.ts';
+import type { Value } from '../../sim/process.ts';
+import type { ExplanationBuilder } from '../explanation-builder.ts';
+import type { LeaderPeriod } from '../facts/leadership.ts';
+import type { Snapshot } from '../facts/run-facts.ts';
+import { type Clause, clause } from '../text/clause.ts';
+
+// What is true of the cluster at a snapshot: the replicas' values, and who leads.
+
+/** Beyond this many nodes with one value, their conditions are left out. */
+const MAX_NAMED_NODES = 5;
+const MAX_NAMED_VALUES = 3;
+
+export function formatStoredValue(value: Value): string {
+  if (value === null) return 'absent';
+  return clipInput(typeof value === 'object' ? `[${value.join(', ')}]` : value === '' ? '""' : String(value));
+}
+
+/** The replicas of a key, grouped by their value. */
+function groupReplicas({ context }: ExplanationBuilder, key: string, snapshot: Snapshot): readonly (readonly MachineId[])[] {
+  return [...groupBy(context.facts.replicasOf(key), (node) => JSON.stringify(snapshot.valuesOn(node).get(key) ?? null)).values()];
+}
+
+export function replicasDiffer(builder: ExplanationBuilder, key: string, snapshot: Snapshot): boolean {
+  return groupReplicas(builder, key, snapshot).length > 1;
+}
+
+/** "x is now 2 on a and b (down), and 1 on c". */
+export function describeValues(builder: ExplanationBuilder, key: string, snapshot: Snapshot): readonly Clause[] {
+  const groups = groupReplicas(builder, key, snapshot);
+  if (groups.length === 0 || groups.length > MAX_NAMED_VALUES) return [];
+  const values = groups.map((nodes) => {
+    const value = snapshot.valuesOn(nodes[0] as MachineId).get(key) ?? null;
+    const claim = { kind: 'value', key, nodes, value, atUs: snapshot.atUs } as const;
+    const where = groups.length === 1 && nodes.length > 2 ? [clause('every replica')] : nameNodes(builder, nodes, snapshot);
+    return clause('{value:value} on {where:clause}', { value: formatStoredValue(value), where }, claim);
+  });
+  const list = values.reduce((earlier, next, i) =>
+    clause(i === values.length - 1 ? '{earlier:clause}, and {next:clause}' : '{earlier:clause}, {next:clause}', { earlier, next }),
+  );
+  return [clause(isNow(builder, snapshot) ? '{key} is now {list:clause}' : '{key} was then {list:clause}', { key, list })];
+}
+
+function isNow({ context }: ExplanationBuilder, { row, atUs }: Snapshot): boolean {
+  return row === context.facts.now.row && atUs === context.facts.now.atUs;
+}
+
+function nameNodes(builder: ExplanationBuilder, nodes: readonly MachineId[], { row }: Snapshot): readonly Clause[] {
+  if (nodes.length > MAX_NAMED_NODES) return [clause('{nodes:nodes}', { nodes })];
+  return nodes.map((node) => {
+    const outage = builder.faults.on(node, ['down', 'off'], row);
+    return clause(outage === undefined || outage.process !== undefined ? '{node:node}' : '{node:node} (down)', { node });
+  });
+}
+
+/** The nodes that lead the key's replicas after a row, with the latest to take over last. */
+export function leadersOf({ context: { facts } }: ExplanationBuilder, key: string, row: number): readonly LeaderPeriod[] {
+  const replicas = facts.replicasOf(key);
+  return facts.leadership.leadersAt(row).filter(({ node }) => replicas.includes(node));
+}
+
+/** "b became primary through `promote b` (command 4)". */
+export function describeTakeover({ context, index }: ExplanationBuilder, { node, takeoverRow }: LeaderPeriod, verb: string): Clause {
+  const command = index.trace.op[takeoverRow] as number;
+  const facts = { node, verb, title: context.facts.leaderTitle, command };
+  const isOrdered = context.facts.adminCommands.includes(command);
+  return clause(isOrdered ? '{node:node} {verb} {title} through {command:command}' : '{node:node} {verb} {title}', facts);
+}
+
+/** Reports a split brain. A paused node is left out, because it serves nobody. */
+export function describeRivalLeaders(builder: ExplanationBuilder, key: string, snapshot: Snapshot): readonly Clause[] {
+  const { row, atUs } = snapshot;
+  const isPaused = (node: MachineId): boolean =>
+    builder.faults.during(node, row, row).some(({ kind, toUs }) => kind === 'paused' && toUs > atUs);
+  const nodes = leadersOf(builder, key, row).flatMap(({ node }) => (isPaused(node) ? [] : [node]));
+  if (nodes.length < 2) return [];
+  const template = isNow(builder, snapshot) ? '{nodes:nodes} each act as the {title}' : '{nodes:nodes} each acted as the {title}';
+  const facts = { nodes: nodes.toSorted((a, b) => a - b), title: builder.context.facts.leaderTitle };
+  return [clause(`${template} (split brain)`, facts, { kind: 'leaders', nodes, atUs })];
+}

@@ -1,0 +1,135 @@
+import type { MachineId } from '../../core/ids.ts';
+import { TRACE_FINISHED } from '../../sim/trace.ts';
+import type { ExplanationBuilder } from '../explanation-builder.ts';
+import type { CopyChange, WriteLife } from '../facts/write-life.ts';
+import { type Clause, claimsOf, clause, condenseClauses } from '../text/clause.ts';
+import { summarizeReasons } from '../trace/protocol-decisions.ts';
+import { describeRivalLeaders, describeValues, formatStoredValue, replicasDiffer } from './cluster-state.ts';
+import { claimCopies, claimFate, describeDrops, describeLeaderWithout, findDiscardReasons, findReplicationObstacles } from './copies.ts';
+import { describeObstacles } from './obstacles.ts';
+
+const MAX_WRITES = 3;
+const MAX_CHANGES = 3;
+/** Replicas that differ after a shorter wait may simply not have had time. */
+const CONVERGENCE_US = 500_000;
+
+/**
+ * What a fault, wait or administrative command did to earlier writes, and the state that it left:
+ * a lost write, a replica that caught up, replicas that still differ, or two leaders.
+ */
+export function concludeCommand(builder: ExplanationBuilder, isWait: boolean): readonly Clause[] {
+  const { facts } = builder.context;
+  const { before, after } = facts;
+  const changesOf = (life: WriteLife): readonly CopyChange[] => life.changes.filter(({ row }) => row > before.row && row <= after.row);
+  const earlier = facts.writes.filter(({ attempts }) => attempts.some(({ row }) => row <= after.row));
+  const losses = earlier.map((life) => describeLostDuring(builder, life, changesOf(life))).filter(({ length }) => length > 0);
+  const gains = earlier.map((life) => describeGains(builder, life, changesOf(life))).filter(({ length }) => length > 0);
+  const events = [...losses.slice(-MAX_WRITES), ...gains.slice(-MAX_WRITES)].slice(0, MAX_WRITES).flat();
+  const key = (earlier.findLast((life) => changesOf(life).length > 0) ?? earlier.at(-1))?.write.key;
+  const changes = events.length === 0 && isWait ? describeChangedValues(builder) : [];
+  if (key === undefined) return changes;
+  const rivals = describeRivalLeaders(builder, key, after);
+  const hasWaited = isWait && (after.atUs - before.atUs >= CONVERGENCE_US || after.atUs === before.atUs);
+  const isDivergent = replicasDiffer(builder, key, after) && (hasWaited || rivals.length > 0 || events.length > 0);
+  const values = isDivergent || losses.length > 0 ? describeValues(builder, key, after) : [];
+  const reason = isDivergent && hasWaited && rivals.length === 0 ? describeDivergence(builder, earlier, key) : [];
+  return [...events, ...changes, ...reason, ...rivals, ...values];
+}
+
+/** Reports a write whose last visible or stored copy went during the command. */
+function describeLostDuring(builder: ExplanationBuilder, life: WriteLife, changes: readonly CopyChange[]): readonly Clause[] {
+  const { before, after } = builder.context.facts;
+  const { op, status } = life.write;
+  if (changes.length === 0 || life.nodesWith(['visible', 'stored', 'hinted'], after.row).length > 0) return [];
+  const loss = life.lossBy(after.row);
+  const isDuring = (row: number): boolean => row > before.row && row <= after.row;
+  const reasons =
+    loss !== undefined && isDuring(loss.row)
+      ? describeDrops(
+          builder,
+          life,
+          life.dropsBy(after.row).filter(({ row }) => isDuring(row)),
+        )
+      : summarizeReasons(builder, findDiscardReasons(builder, op, life).filter(isDuring)).slice(-1);
+  // A purged tombstone is no lost write.
+  if (reasons.length === 0 || (life.write.value === null && life.firstEffect !== undefined && !isKeyPresent(builder, life))) return [];
+  const template =
+    status === 'ok' ? '{op:command} was lost, although it had been acknowledged' : '{op:command}, whose outcome was unknown, was discarded';
+  const told = clause(template, { op }, ...(status === 'ok' ? [claimFate(life, 'lost', after.atUs)] : []));
+  return [told, ...(loss === undefined ? [] : describeLeaderWithout(builder, life, after.row, false)), ...reasons];
+}
+
+function isKeyPresent({ context: { facts } }: ExplanationBuilder, { write: { key } }: WriteLife): boolean {
+  return facts.replicasOf(key).some((node) => facts.after.valuesOn(node).has(key));
+}
+
+/** Reports a write that took effect during the command, or that replicas caught up on. */
+function describeGains(builder: ExplanationBuilder, life: WriteLife, changes: readonly CopyChange[]): readonly Clause[] {
+  const { before, after, replicasOf } = builder.context.facts;
+  const { op, key, status } = life.write;
+  const isNew = (node: MachineId): boolean => life.stateOn(node, before.row) !== 'visible' && life.stateOn(node, after.row) === 'visible';
+  const nodes = replicasOf(key).filter(isNew);
+  const finished = builder.index.lastRowOfKind(op, TRACE_FINISHED);
+  const claim = claimCopies(life, nodes, 'visible', after.atUs);
+  if (finished > before.row && finished <= after.row && status === 'ok') {
+    const tookUs = builder.timeUs(finished) - builder.timeUs(builder.index.rowsOfOperation(op)[0] ?? finished);
+    return [clause('{op:command} was acknowledged after {tookUs:time}', { op, tookUs }, { kind: 'time', op, tookUs })];
+  }
+  if (nodes.length === 0) return [];
+  if (status !== 'ok' && (life.firstEffect?.row ?? 0) > before.row) {
+    const template =
+      finished === 0 || finished > after.row
+        ? '{op:command} took effect on {nodes:nodes}, although it was still pending'
+        : '{op:command} took effect on {nodes:nodes}, although its outcome was unknown';
+    return [clause(template, { op, nodes }, claim)];
+  }
+  const missed = nodes.filter(
+    (node) => life.changes.find((change) => change.node === node) === changes.find((change) => change.node === node),
+  );
+  const obstacles = findReplicationObstacles(builder, life.origin, missed, changes[0]?.row ?? after.row);
+  const commands = [...new Set(obstacles.map(({ fault }) => fault.command))];
+  const caughtUp = clause('{nodes:nodes} caught up on {op:command}', { nodes, op }, claim);
+  if (commands.length === 0 || obstacles.length < nodes.length) return [caughtUp];
+  const claims = describeObstacles(builder, obstacles).flatMap(claimsOf);
+  return [
+    clause('{caughtUp:clause}, which {nodes?it|they} had missed because of {commands:command}', { caughtUp, nodes, commands }, ...claims),
+  ];
+}
+
+/** Says why some replicas still lack the key's latest write after a wait. */
+function describeDivergence(builder: ExplanationBuilder, lives: readonly WriteLife[], key: string): readonly Clause[] {
+  const { after, replicasOf, repairCommand } = builder.context.facts;
+  const lackOf = (life: WriteLife): readonly MachineId[] =>
+    replicasOf(key).filter((node) => (life.stateOn(node, after.row) ?? 'hinted') === 'hinted');
+  const life = lives.findLast(
+    (each) => each.write.key === key && each.nodesWith(['visible'], after.row).length > 0 && lackOf(each).length > 0,
+  );
+  const holder = life?.nodesWith(['visible'], after.row)[0];
+  if (life === undefined || holder === undefined) return [];
+  const nodes = lackOf(life);
+  const facts = { nodes, op: life.write.op };
+  const lack = clause('{nodes:nodes} still lacked {op:command}', facts, claimCopies(life, nodes, 'missing', after.atUs));
+  const [cause] = describeObstacles(
+    builder,
+    findReplicationObstacles(builder, { node: holder, row: after.row }, nodes, after.row, after.atUs),
+  );
+  if (cause !== undefined) return [clause('{lack:clause}: {cause:clause}', { lack, cause })];
+  return [repairCommand === undefined ? lack : clause('{lack:clause}, which {repairCommand:code} would copy', { lack, repairCommand })];
+}
+
+/** The values that changed, for systems and writes that are not followed. */
+function describeChangedValues({ context }: ExplanationBuilder): readonly Clause[] {
+  const { before, after } = context.facts;
+  const changes: Clause[] = [];
+  for (let node = 0; node < context.machineCount; node++) {
+    const [old, current] = [before.valuesOn(node), after.valuesOn(node)];
+    for (const key of new Set([...old.keys(), ...current.keys()])) {
+      const [from, to] = [old, current].map((values) => formatStoredValue(values.get(key) ?? null));
+      if (from !== to)
+        changes.push(clause('{key} changed from {from:value} to {to:value} on {node:each}', { key, from: from ?? '', to: to ?? '', node }));
+    }
+  }
+  const keys = [...new Set(changes.map(({ facts }) => facts['key']))];
+  const shown = condenseClauses(changes.filter(({ facts }) => keys.indexOf(facts['key']) < MAX_CHANGES)).slice(0, MAX_CHANGES + 1);
+  return keys.length > MAX_CHANGES ? [...shown, clause('{count} keys changed in all', { count: keys.length })] : shown;
+}

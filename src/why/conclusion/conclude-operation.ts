@@ -1,0 +1,43 @@
+import type { ExplanationBuilder } from '../explanation-builder.ts';
+import type { Clause } from '../text/clause.ts';
+import { isSlowOperation, type OperationToExplain } from '../types.ts';
+import { concludeCommand } from './conclude-command.ts';
+import { type Conclusion, NO_CONCLUSION, namesElection } from './conclusion.ts';
+import { concludeStaleRead, concludeVanishedValue, describeSource } from './read-result.ts';
+import { describeBrokenConnection, describeLatency, describeUnansweredWait } from './waiting.ts';
+import { concludeAcknowledgedWrite, describeUncertainWrite } from './write-fate.ts';
+
+/**
+ * `builder` ends where the operation did, and `fullBuilder` has the whole trace. `stated` are the
+ * rules that the caller gives as well, which the conclusion need not repeat.
+ */
+export function concludeOperation(
+  builder: ExplanationBuilder,
+  fullBuilder: ExplanationBuilder,
+  input: OperationToExplain,
+  stated: readonly Clause[],
+): Conclusion {
+  const { outcome, missedWrite, vanishedWrite, source } = input;
+  const hasElection = namesElection(stated);
+  if (outcome?.status !== 'ok') {
+    const isIntroduced = stated.some(({ rule }) => rule?.effect !== 'elected');
+    const hasWaited = outcome?.status !== 'fail' || isSlowOperation(input);
+    return {
+      told: [],
+      reasons: hasWaited
+        ? describeUnansweredWait(builder, input, isIntroduced)
+        : isIntroduced
+          ? []
+          : describeBrokenConnection(builder, input),
+      now: outcome?.status === 'fail' ? [] : describeUncertainWrite(fullBuilder, input, hasElection),
+    };
+  }
+  if (missedWrite !== undefined) return concludeStaleRead(builder, fullBuilder, input, missedWrite, hasElection);
+  if (vanishedWrite !== undefined) return concludeVanishedValue(builder, fullBuilder, input, vanishedWrite, hasElection);
+  if (input.facts.adminCommands.includes(input.op)) return { ...NO_CONCLUSION, now: concludeCommand(fullBuilder, false) };
+  const fate =
+    source === undefined
+      ? concludeAcknowledgedWrite(fullBuilder, input, hasElection)
+      : { ...NO_CONCLUSION, told: describeSource(input, source) };
+  return isSlowOperation(input) && input.writeLost !== true ? { ...fate, told: [...describeLatency(builder, input), ...fate.told] } : fate;
+}

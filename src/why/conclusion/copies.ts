@@ -1,0 +1,142 @@
+import { groupBy } from '../../core/arrays.ts';
+import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
+import { TRACE_FAULT, TRACE_FINISHED, TRACE_REASON, TRACE_REPLIED, type TracedFault } from '../../sim/trace.ts';
+import type { ExplanationBuilder } from '../explanation-builder.ts';
+import { findObstacle, MESSAGE_OBSTACLES, OBSTACLES, type Obstacle, periodBetween } from '../facts/waits.ts';
+import { type CopyChange, HELD, type WriteLife } from '../facts/write-life.ts';
+import type { Claim } from '../text/claim.ts';
+import { type Clause, clause } from '../text/clause.ts';
+import { summarizeReasons } from '../trace/protocol-decisions.ts';
+import { describeTakeover, leadersOf } from './cluster-state.ts';
+
+// Where a write's copies were, what kept it from other nodes, and what removed it.
+
+export function claimCopies(
+  { write }: WriteLife,
+  nodes: readonly MachineId[],
+  state: Extract<Claim, { kind: 'copies' }>['state'],
+  atUs: number,
+): Claim {
+  return { kind: 'copies', write: write.op, key: write.key, nodes, state, atUs };
+}
+
+export function claimFate({ write }: WriteLife, fate: Extract<Claim, { kind: 'commit' }>['fate'], atUs: number): Claim {
+  return { kind: 'commit', write: write.op, key: write.key, fate, atUs };
+}
+
+/** "was acknowledged when only a had it", judged at the server's reply. */
+export function describeAcknowledgement(builder: ExplanationBuilder, life: WriteLife | undefined): Clause {
+  const { index, context } = builder;
+  const finished = life === undefined ? 0 : index.lastRowOfKind(life.write.op, TRACE_FINISHED);
+  if (life === undefined || finished === 0 || life.changes.some(({ isExact, row }) => !isExact && row <= finished))
+    return clause('was acknowledged');
+  const row =
+    index.causalChain(finished).find((cause) => index.trace.kind[cause] === TRACE_REPLIED && index.trace.op[cause] === life.write.op) ??
+    finished;
+  const nodes = life.nodesWith(HELD, row);
+  if (nodes.length === 0) return clause('was acknowledged before any node had it');
+  const others = context.facts.replicasOf(life.write.key).filter((node) => !nodes.includes(node));
+  const atUs = builder.timeUs(row);
+  const template = others.length === 0 ? 'was acknowledged when {nodes:nodes} had it' : 'was acknowledged when only {nodes:nodes} had it';
+  return clause(template, { nodes }, claimCopies(life, nodes, 'held', atUs), claimCopies(life, others, 'missing', atUs));
+}
+
+/**
+ * The faults that kept a write from these nodes between its first copy and row `last`. If the
+ * system does not replicate by itself, no fault did.
+ */
+export function findReplicationObstacles(
+  builder: ExplanationBuilder,
+  origin: Pick<CopyChange, 'node' | 'row'> | undefined,
+  nodes: readonly MachineId[],
+  last: number,
+  toUs?: number,
+): readonly Obstacle[] {
+  if (origin === undefined || origin.row > last || !replicatesByItself(builder)) return [];
+  const { findings } = builder.context;
+  const period = periodBetween(builder, origin.row, last, toUs);
+  // The fault that was in effect when the write was made comes first, however soon it ended.
+  const outset = periodBetween(builder, origin.row, origin.row);
+  return nodes.flatMap((node) => {
+    if (node === origin.node) return [];
+    const obstacles = [
+      findObstacle(builder, origin.node, node, outset, NO_OP, ['off', 'down', 'cut', 'paused']),
+      findObstacle(builder, origin.node, node, period, NO_OP, MESSAGE_OBSTACLES),
+      findObstacle(builder, origin.node, node, period, NO_OP, OBSTACLES),
+      findObstacle(builder, origin.node, origin.node, period, NO_OP, ['off', 'down', 'paused', 'slow disk']),
+    ];
+    return obstacles.find((obstacle) => obstacle !== undefined && (findings?.causes.includes(obstacle.fault.command) ?? true)) ?? [];
+  });
+}
+
+function replicatesByItself({ index, context }: ExplanationBuilder): boolean {
+  const { trace } = index;
+  for (let row = 1; row <= trace.length; row++) {
+    const isBetweenNodes = Math.max(trace.machine[row] as number, trace.peer[row] as number) < context.machineCount;
+    if (isBetweenNodes && index.isBetweenMachines(row) && !context.facts.adminCommands.includes(trace.op[row] as OpId)) return true;
+  }
+  return false;
+}
+
+/** The rows of the rules by which nodes discarded a write, or preferred another to it. */
+export function findDiscardReasons(builder: ExplanationBuilder, op: OpId, life: WriteLife | undefined): readonly number[] {
+  const { trace, reasons } = builder.index;
+  const ends = life?.changes.filter(({ before, after }) => before !== undefined && (after === undefined || after === 'superseded')) ?? [];
+  const discards = reasons.filter((row) => trace.kind[row] === TRACE_REASON && trace.because(row).rule.effect === 'dropped');
+  const subjectOf = (row: number): OpId => {
+    const named = trace.because(row).facts['op'];
+    return typeof named === 'number' ? trace.operationOf(named) : (trace.op[row] as OpId);
+  };
+  const own = discards.filter((row) => subjectOf(row) === op);
+  return own.length > 0 ? own : discards.filter((row) => ends.some((end) => end.row === builder.index.handlerOf(row)));
+}
+
+const LOSSES_BY_FAULT: Readonly<Partial<Record<TracedFault['what'], string>>> = {
+  'power loss': '{nodes:nodes} had not flushed the write to disk before {command:command}',
+  crash: '{nodes:nodes} had the write only in memory, and lost it in {command:command}',
+  wipe: '{command:command} erased the write from {nodes:nodes}',
+};
+
+/** Says what removed the write from each of the nodes in `drops`: a fault, or a rule. */
+export function describeDrops(builder: ExplanationBuilder, life: WriteLife, drops: readonly CopyChange[]): readonly Clause[] {
+  const { trace } = builder.index;
+  const faultAt = ({ row, isExact }: CopyChange): TracedFault | undefined =>
+    isExact && trace.kind[row] === TRACE_FAULT && trace.fault(row).what in LOSSES_BY_FAULT ? trace.fault(row) : undefined;
+  return [...groupBy(drops, (drop) => faultAt(drop)?.command).values()].flatMap((same) => {
+    const nodes = same.map(({ node }) => node).sort((a, b) => a - b);
+    const claims = same.flatMap(({ node, atUs, isExact }) => (isExact ? [claimCopies(life, [node], 'missing', atUs)] : []));
+    const fault = faultAt(same[0] as CopyChange);
+    if (fault !== undefined) {
+      builder.blame(fault.what === 'power loss' ? 'off' : 'down', fault.command, nodes);
+      return [clause(LOSSES_BY_FAULT[fault.what] ?? '', { nodes, command: fault.command }, ...claims)];
+    }
+    const rows = findDiscardReasons(builder, life.write.op, life).filter((row) => nodes.includes(trace.machine[row] as MachineId));
+    const stated = summarizeReasons(builder, rows).slice(-1);
+    return stated.length > 0 ? stated : [clause('{nodes:nodes} discarded the write', { nodes }, ...claims)];
+  });
+}
+
+/**
+ * Reports that a node which lacked the write took over after it was made, or had already done so.
+ * If `isIntroduced`, an earlier sentence has named the new leader.
+ */
+export function describeLeaderWithout(builder: ExplanationBuilder, life: WriteLife, row: number, isIntroduced: boolean): readonly Clause[] {
+  const { origin, write } = life;
+  if (origin === undefined) return [];
+  const { leadership, replicasOf } = builder.context.facts;
+  const isRival = ({ node }: { node: MachineId }): boolean =>
+    node !== origin.node &&
+    replicasOf(write.key).includes(node) &&
+    life.changes.every((change) => change.node !== node || change.row > row || change.after === 'superseded');
+  const later = leadership.periods.find((period) => period.takeoverRow > origin.row && period.takeoverRow <= row && isRival(period));
+  if (later !== undefined) {
+    const claim = claimCopies(life, [later.node], 'missing', builder.timeUs(later.takeoverRow));
+    if (isIntroduced) return [clause('{node:node} did not have the write', { node: later.node }, claim)];
+    return [clause('{takeover:clause} without having the write', { takeover: describeTakeover(builder, later, 'became') }, claim)];
+  }
+  const [old, current] = leadersOf(builder, write.key, origin.row).slice(-2);
+  if (old?.node !== origin.node || current === undefined || !isRival(current)) return [];
+  const takeover = describeTakeover(builder, current, 'had already become');
+  const claim = { kind: 'leaders', nodes: [old.node, current.node], atUs: origin.atUs } as const;
+  return [clause('{node:node} accepted the write although {takeover:clause}', { node: old.node, takeover }, claim)];
+}

@@ -1,0 +1,72 @@
+import { groupBy } from '../../core/arrays.ts';
+import type { MachineId } from '../../core/ids.ts';
+import { compareNumbers } from '../../core/order.ts';
+import type { ExplanationBuilder } from '../explanation-builder.ts';
+import type { Obstacle } from '../facts/waits.ts';
+import type { ObstacleKind } from '../text/claim.ts';
+import { type Clause, clause } from '../text/clause.ts';
+
+const PREDICATES: Readonly<Record<ObstacleKind, string>> = {
+  down: '{nodes?was|were} down after {command:command}',
+  off: 'had no power after {command:command}',
+  paused: '{nodes?was|were} paused by {command:command}',
+  cut: '{nodes?was|were} cut off from {waiter:clause} by {command:command}',
+  loss: 'had a lossy link to {waiter:clause} because of {command:command}',
+  delay: 'had a slow link to {waiter:clause} because of {command:command}',
+  slow: '{nodes?was|were} slowed by {command:command}',
+  'slow disk': 'had a slow disk because of {command:command}',
+};
+const PROCESS_DOWN = 'had lost {nodes?its|their} {process} process in {command:command}';
+
+/** The nodes that one fault held up, and a predicate that says how: "were paused by `pause a b`". */
+export interface HeldUpNodes {
+  readonly nodes: readonly MachineId[];
+  readonly predicate: Clause;
+}
+
+/** Groups obstacles by their fault, and blames it. */
+export function groupObstacles(builder: ExplanationBuilder, obstacles: readonly Obstacle[]): readonly HeldUpNodes[] {
+  return [...groupBy(obstacles, ({ fault }) => `${fault.kind} ${fault.command}`).values()].map((same) => {
+    const { waiter, fault } = same[0] as Obstacle;
+    const { kind, command, process } = fault;
+    for (const obstacle of same) builder.blame(kind, command, obstacle.fault.nodes);
+    const nodes = [...new Set(same.map(({ node }) => node))].sort(compareNumbers);
+    const facts = { nodes, command, waiter: nameWaiter(builder, waiter), process: process ?? '' };
+    const claims = same.map(({ node, period: { fromUs, toUs }, ...obstacle }) => ({
+      kind: 'obstacle' as const,
+      waiter: obstacle.waiter,
+      nodes: [node],
+      obstacle: kind,
+      command,
+      fromUs,
+      toUs,
+    }));
+    return { nodes, predicate: clause(process === undefined ? PREDICATES[kind] : PROCESS_DOWN, facts, ...claims) };
+  });
+}
+
+/** One clause for each fault: "b and c were cut off from a by `partition a` (command 3)". */
+export function describeObstacles(builder: ExplanationBuilder, obstacles: readonly Obstacle[]): readonly Clause[] {
+  return groupObstacles(builder, obstacles).map((group) => clause('{nodes:nodes} {predicate:clause}', { ...group }));
+}
+
+/** "the client waited for a, which was paused by `pause a` (command 3)". */
+export function describeWaitFor(builder: ExplanationBuilder, obstacles: readonly Obstacle[]): readonly Clause[] {
+  const [first] = obstacles;
+  if (first === undefined) return [];
+  const groups = groupObstacles(builder, obstacles);
+  const waiter = nameWaiter(builder, first.waiter);
+  if (obstacles.length === 1 && first.waiter === first.node) {
+    const { command, kind } = first.fault;
+    const claims = groups[0]?.predicate.claims ?? [];
+    if (kind !== 'slow disk') return describeObstacles(builder, obstacles);
+    return [clause('{waiter:clause} waited for its own disk, which was slowed by {command:command}', { waiter, command }, ...claims)];
+  }
+  return groups.map((group, i) =>
+    clause(`{waiter:clause}${i === 0 ? '' : ' also'} waited for {nodes:nodes}, which {predicate:clause}`, { ...group, waiter }),
+  );
+}
+
+export function nameWaiter(builder: ExplanationBuilder, machine: MachineId): Clause {
+  return builder.isClient(machine) ? clause('the client') : clause('{machine:node}', { machine });
+}

@@ -1,0 +1,210 @@
+import { deepEqual } from '../../core/copy.ts';
+import type { MachineId, OpId } from '../../core/ids.ts';
+import { TRACE_MESSAGE, TRACE_REPLIED, TRACE_REQUEST } from '../../sim/trace.ts';
+import { findHintedHandoffEvents, findPurgeEvents, findUnappliedWriteEvents, queriedReplicasOf } from '../causes/missed-write.ts';
+import type { ExplanationBuilder } from '../explanation-builder.ts';
+import { lifeOf } from '../facts/run-facts.ts';
+import type { WriteLife } from '../facts/write-life.ts';
+import { type Clause, clause } from '../text/clause.ts';
+import { formatNameList } from '../text/format.ts';
+import { findOperationReasons, summarizeReasons } from '../trace/protocol-decisions.ts';
+import type { MissedWrite, OperationToExplain, SourceWrite } from '../types.ts';
+import { describeTakeover, formatStoredValue, leadersOf } from './cluster-state.ts';
+import type { Conclusion } from './conclusion.ts';
+import {
+  claimCopies,
+  claimFate,
+  describeAcknowledgement,
+  describeDrops,
+  describeLeaderWithout,
+  findReplicationObstacles,
+} from './copies.ts';
+import { groupObstacles } from './obstacles.ts';
+import { describeKeyNow, describeLoss } from './write-fate.ts';
+
+// Why a read returned what it did. `builder` ends where the read did, and `fullBuilder` has the
+// whole trace.
+
+const MAX_NAMED_UPDATES = 4;
+
+function describeResult({ outcome }: OperationToExplain): Clause {
+  const value = outcome?.value ?? null;
+  return value === null ? clause('no value') : clause('{value:value}', { value: formatStoredValue(value) });
+}
+
+export function concludeStaleRead(
+  builder: ExplanationBuilder,
+  fullBuilder: ExplanationBuilder,
+  input: OperationToExplain,
+  { op, returnUs, earlier = [] }: MissedWrite,
+  isIntroduced: boolean,
+): Conclusion {
+  const agoUs = input.callUs - returnUs;
+  const facts = { found: describeResult(input), op, ago: agoUs < 1000 ? clause('just before') : clause('{agoUs:time} earlier', { agoUs }) };
+  const stale = clause('the read is stale: it returned {found:clause}, although {op:command} had been acknowledged {ago:clause}', facts);
+  const others =
+    earlier.length > MAX_NAMED_UPDATES
+      ? clause('{count} earlier updates', { count: earlier.length })
+      : clause('the {earlier?update of command|updates of commands} {list}', { earlier, list: formatNameList(earlier.map(String)) });
+  return {
+    told: [earlier.length === 0 ? stale : clause('{stale:clause}; it also lacks {others:clause}', { stale, others })],
+    reasons: describeMissedWrite(builder, input, op, isIntroduced),
+    now: describeKeyNow(fullBuilder, input.key),
+  };
+}
+
+/** Concludes a read that lacks an unacknowledged write which an earlier read had returned. */
+export function concludeVanishedValue(
+  builder: ExplanationBuilder,
+  fullBuilder: ExplanationBuilder,
+  input: OperationToExplain,
+  { op, seenBy }: NonNullable<OperationToExplain['vanishedWrite']>,
+  isIntroduced: boolean,
+): Conclusion {
+  const template =
+    'the read returned {found:clause}, although {seenBy:command} had already seen {op:command}, which was never acknowledged';
+  return {
+    told: [clause(template, { found: describeResult(input), seenBy, op })],
+    reasons: describeMissedWrite(builder, input, op, isIntroduced),
+    now: describeKeyNow(fullBuilder, input.key),
+  };
+}
+
+/** Says why the replicas that served the read did not return a write. */
+export function describeMissedWrite(
+  builder: ExplanationBuilder,
+  input: OperationToExplain,
+  op: OpId,
+  isIntroduced: boolean,
+): readonly Clause[] {
+  const life = lifeOf(input.facts, op, input.key);
+  const { lastRow } = builder.index;
+  const failover = life === undefined ? [] : describeLeaderWithout(builder, life, lastRow, isIntroduced);
+  const purge = describePurgedTombstone(builder, input);
+  if (input.missedWrite?.isLost === true && purge.length === 0) {
+    const hasDrops = life !== undefined && life.dropsBy(lastRow).length > 0;
+    const loss = describeLoss(builder, op, life, lastRow);
+    if (life !== undefined && !hasDrops && loss.length > 0) return loss;
+    const claims = life === undefined ? [] : [claimFate(life, 'lost', input.facts.now.atUs)];
+    const acknowledged = describeAcknowledgement(builder, life);
+    const template = life === undefined ? 'that write has been lost' : 'that write {acknowledged:clause}, and has been lost';
+    if (hasDrops || life === undefined) return [clause(template, { acknowledged }, ...claims), ...failover, ...loss];
+  }
+  const queried = queriedReplicasOf(builder, input);
+  if (life === undefined) return [...describeLoss(builder, op, life, lastRow), ...describeUnfollowedWrite(builder, op, queried)];
+  return [...purge, ...describeQueriedCopies(builder, input, life, queried, failover)];
+}
+
+/** The row at which a replica read its data: its last handler for the read, or the read's end. */
+function findReadingRow({ index }: ExplanationBuilder, op: OpId, node: MachineId): number {
+  const { kind, machine } = index.trace;
+  const rows = index.rowsOfOperation(op).filter((row) => machine[row] === node);
+  return (
+    rows.find((row) => kind[row] === TRACE_REPLIED) ??
+    rows.find((row) => kind[row] === TRACE_MESSAGE || kind[row] === TRACE_REQUEST) ??
+    index.lastRow
+  );
+}
+
+function describeQueriedCopies(
+  builder: ExplanationBuilder,
+  input: OperationToExplain,
+  life: WriteLife,
+  queried: readonly MachineId[],
+  failover: readonly Clause[],
+): readonly Clause[] {
+  const { op } = life.write;
+  const rowOf = (node: MachineId): number => findReadingRow(builder, input.op, node);
+  const inState = (...states: readonly (string | undefined)[]): readonly MachineId[] =>
+    queried.filter((node) => states.includes(life.stateOn(node, rowOf(node))));
+  const claim = (nodes: readonly MachineId[], state: 'missing' | 'not visible' | 'held') =>
+    nodes.map((node) => claimCopies(life, [node], state, builder.timeUs(rowOf(node))));
+  const [lacking, stored, applied] = [inState(undefined, 'hinted'), inState('stored'), inState('visible', 'superseded')];
+  if (applied.length > 0) {
+    const overruled = describeLoss(builder, op, life, builder.index.lastRow);
+    const reasons = overruled.length > 0 ? overruled : summarizeReasons(builder, findOperationReasons(builder, op), 'overriddenSummary');
+    if (reasons.length > 0) return reasons;
+    const template = '{nodes:nodes} had received that write, but another version took precedence';
+    return [clause(template, { nodes: applied }, ...claim(applied, 'held'))];
+  }
+  if (stored.length > 0) {
+    const stated = summarizeReasons(builder, findUnappliedWriteEvents(builder, op, stored)).slice(-1);
+    const template = '{nodes:nodes} had stored that write, but had not applied it yet';
+    return stated.length > 0 ? stated : [clause(template, { nodes: stored }, ...claim(stored, 'not visible'))];
+  }
+  const drops = life.dropsBy(builder.index.lastRow).filter(({ node }) => lacking.includes(node));
+  if (drops.length > 0) return [...failover, ...describeDrops(builder, life, drops)];
+  const [first] = lacking;
+  if (first === undefined) return [];
+  const missing = clause('{nodes:nodes} had not received that write', { nodes: lacking }, ...claim(lacking, 'missing'));
+  const [cause] = groupObstacles(builder, findReplicationObstacles(builder, life.origin, lacking, rowOf(first)));
+  const isSameSubject =
+    cause !== undefined &&
+    deepEqual(
+      cause.nodes,
+      lacking.toSorted((a, b) => a - b),
+    );
+  const template = isSameSubject
+    ? '{missing:clause}: {nodes?it|they} {predicate:clause}'
+    : '{missing:clause}: {nodes:nodes} {predicate:clause}';
+  const acknowledged =
+    failover.length === 0 ? [] : [clause('that write {acknowledged:clause}', { acknowledged: describeAcknowledgement(builder, life) })];
+  return [
+    ...acknowledged,
+    cause === undefined ? missing : clause(template, { missing, ...cause }),
+    ...summarizeReasons(builder, findHintedHandoffEvents(builder, op, first)).slice(-1),
+    ...(failover.length > 0 ? failover : describeDeposedLeader(builder, life, first, rowOf(first))),
+  ];
+}
+
+/** Reports that the node served the read as the leader after another had taken over. */
+function describeDeposedLeader(builder: ExplanationBuilder, { write }: WriteLife, node: MachineId, row: number): readonly Clause[] {
+  const leaders = leadersOf(builder, write.key, row);
+  const latest = leaders.at(-1);
+  if (latest === undefined || latest.node === node || leaders.every((leader) => leader.node !== node)) return [];
+  const facts = { node, title: builder.context.facts.leaderTitle, takeover: describeTakeover(builder, latest, 'had become') };
+  const claim = { kind: 'leaders', nodes: [node, latest.node], atUs: builder.timeUs(row) } as const;
+  return [clause('{node:node} still acted as the {title}, although {takeover:clause}', facts, claim)];
+}
+
+/** Without a write's life, only the faults between its server and the read's are known. */
+function describeUnfollowedWrite(builder: ExplanationBuilder, op: OpId, queried: readonly MachineId[]): readonly Clause[] {
+  const { index } = builder;
+  const row = index.lastRowOfKind(op, TRACE_REPLIED);
+  const origin = row === 0 ? undefined : { node: index.trace.machine[row] as MachineId, row };
+  return groupObstacles(builder, findReplicationObstacles(builder, origin, queried, index.lastRow)).map((group) =>
+    clause('{nodes:nodes} {predicate:clause}', { ...group }),
+  );
+}
+
+/** For a missed delete, reports which nodes ignored or purged the tombstone. */
+function describePurgedTombstone(builder: ExplanationBuilder, input: OperationToExplain): readonly Clause[] {
+  if (input.missedWrite?.value !== null) return [];
+  const { trace } = builder.index;
+  const isPurge = (row: number): boolean => trace.because(row).rule.purgesTombstone === true;
+  const [ignored] = summarizeReasons(builder, findOperationReasons(builder, input.op).filter(isPurge));
+  if (ignored !== undefined) return [ignored];
+  const rows = findPurgeEvents(builder, input.missedWrite.op, input.key);
+  const command = rows.map((row) => trace.op[row] as OpId).findLast((op) => op !== 0);
+  const purges = summarizeReasons(builder, rows).slice(-1);
+  return command === undefined ? purges : purges.map((purge) => clause('{purge:clause} during {command:command}', { purge, command }));
+}
+
+/** Says that the value read comes from a write with an unknown outcome, or includes one twice. */
+export function describeSource(input: OperationToExplain, { op, value, isRepeated }: SourceWrite): readonly Clause[] {
+  if (isRepeated === true)
+    return [
+      clause('the counter includes {op:command} more than once', { op }),
+      clause('the client retried it without knowing that an earlier attempt had taken effect, and an increment is not idempotent'),
+    ];
+  const read = input.outcome?.value;
+  const life = lifeOf(input.facts, op, input.key);
+  const claims = life === undefined ? [] : [claimFate(life, 'took effect', input.returnUs ?? 0)];
+  const subject = clause(deepEqual(read, value) ? 'the value {value:value} comes from' : 'the result includes', {
+    value: formatStoredValue(value),
+  });
+  const source = clause('{subject:clause} {op:command}, which took effect although its outcome was unknown', { subject, op }, ...claims);
+  const isDuplicate = Array.isArray(read) && read.filter((element) => element === value).length > 1;
+  if (!isDuplicate) return [source];
+  return [source, clause('the same value was also sent as a separate operation, which the server cannot recognise as a duplicate')];
+}

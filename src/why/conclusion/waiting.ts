@@ -1,0 +1,160 @@
+import { groupBy, sum } from '../../core/arrays.ts';
+import type { MachineId } from '../../core/ids.ts';
+import { CLOSE_REASONS } from '../../sim/network/calls.ts';
+import type { CloseReason } from '../../sim/process.ts';
+import { TRACE_CALL_CLOSED, TRACE_FINISHED } from '../../sim/trace.ts';
+import { criticalPathOf, latencyBreakdownOf, type SegmentTotal } from '../causes/critical-path.ts';
+import type { ExplanationBuilder } from '../explanation-builder.ts';
+import {
+  findClientAttempts,
+  findObstacle,
+  findUnmetWaits,
+  MESSAGE_OBSTACLES,
+  missingPeersOf,
+  OBSTACLES,
+  type Obstacle,
+  periodBetween,
+  traceMissingReply,
+} from '../facts/waits.ts';
+import type { ObstacleKind } from '../text/claim.ts';
+import { type Clause, clause } from '../text/clause.ts';
+import { collectQuorumWaits, lastRowOfWait, type QuorumWait } from '../trace/quorum-waits.ts';
+import type { OperationToExplain } from '../types.ts';
+import { describeObstacles, describeWaitFor, groupObstacles } from './obstacles.ts';
+
+// Who waited for whom during an operation, and which fault held them up. The builder's trace ends
+// where the operation did.
+
+const MAX_FAULTS = 3;
+
+const endOf = ({ returnUs, facts }: OperationToExplain): number => returnUs ?? facts.now.atUs;
+
+function findClientObstacles(builder: ExplanationBuilder, input: OperationToExplain, kinds: readonly ObstacleKind[]): readonly Obstacle[] {
+  return findClientAttempts(builder, input.op, endOf(input)).flatMap(
+    ({ client, server, period }) => findObstacle(builder, client, server, period, input.op, kinds) ?? [],
+  );
+}
+
+/** A wait that did not end, with the faults that affected the peers from which nothing came. */
+interface BlockedWait {
+  readonly wait: QuorumWait;
+  readonly obstacles: readonly Obstacle[];
+}
+
+/** Follows a server's last unmet wait, through the peers that were themselves waiting, to a fault. */
+function findBlockedWait(builder: ExplanationBuilder, input: OperationToExplain): BlockedWait | undefined {
+  const unmet = findUnmetWaits(builder, input.op);
+  const seen = new Set<number>();
+  let wait = unmet.findLast(({ proc }) => proc === unmet[0]?.proc);
+  while (wait !== undefined) {
+    const current = wait;
+    seen.add(lastRowOfWait(current));
+    const period = periodBetween(builder, current.rows[0] ?? 0, builder.index.lastRow, endOf(input));
+    const missing = missingPeersOf(current);
+    const obstaclesOf = (kinds: readonly ObstacleKind[]): readonly Obstacle[] =>
+      missing.flatMap((peer) => findObstacle(builder, current.proc, peer, period, input.op, kinds) ?? []);
+    const replies = obstaclesOf(MESSAGE_OBSTACLES).length > 0 ? [] : missing.map((peer) => traceMissingReply(builder, current, peer, seen));
+    wait = replies.find((reply) => reply.stage === 'waiting')?.inner;
+    if (wait === undefined) return { wait: current, obstacles: obstaclesOf(OBSTACLES) };
+  }
+  return undefined;
+}
+
+const CONNECTION_FAILURES: Readonly<Record<CloseReason, string>> = {
+  refused: '{server:node} refused the connection',
+  reset: 'the connection to {server:node} broke',
+  closed: '{server:node} closed the connection',
+  unreachable: '{server:node} did not respond',
+  silent: '{server:node} did not respond',
+};
+
+/** Describes the failure of the connection that ended the operation, if one did. */
+export function describeBrokenConnection(builder: ExplanationBuilder, input: OperationToExplain): readonly Clause[] {
+  const { trace } = builder.index;
+  const path = criticalPathOf(builder, builder.index.lastRowOfKind(input.op, TRACE_FINISHED), input.op);
+  const row = path.find((candidate) => (trace.kind[candidate] as number) <= TRACE_CALL_CLOSED);
+  if (row === undefined || trace.kind[row] !== TRACE_CALL_CLOSED || trace.peer[row] === trace.machine[row]) return [];
+  const [client, server] = [trace.machine[row] as MachineId, trace.peer[row] as MachineId];
+  const reason = CLOSE_REASONS[trace.ref[row] as number] ?? 'closed';
+  const failure = clause(CONNECTION_FAILURES[reason], { server });
+  if (reason === 'closed') return [failure];
+  if (reason !== 'refused' && reason !== 'reset') return [];
+  const period = periodBetween(builder, builder.index.rowAt(input.callUs), row);
+  const outage = findObstacle(builder, client, server, period, input.op, ['off', 'down']);
+  const [cause] = groupObstacles(builder, outage === undefined ? [] : [outage]);
+  return [cause === undefined ? failure : clause('{failure:clause}, because {nodes:nodes} {predicate:clause}', { failure, ...cause })];
+}
+
+/**
+ * Says who never replied to an operation that failed or got no answer, and why. If `isIntroduced`,
+ * an earlier sentence has said what the server needed.
+ */
+export function describeUnansweredWait(builder: ExplanationBuilder, input: OperationToExplain, isIntroduced: boolean): readonly Clause[] {
+  const broken = describeBrokenConnection(builder, input);
+  const attempts = findClientAttempts(builder, input.op, endOf(input));
+  const ofClient = findClientObstacles(builder, input, MESSAGE_OBSTACLES);
+  const isLastBlocked = ofClient.some(({ node }) => node === attempts.at(-1)?.server);
+  if (isLastBlocked && broken.length > 0) return broken;
+  const blocked = findBlockedWait(builder, input);
+  if (blocked !== undefined && blocked.obstacles.length > 0 && !isLastBlocked) return describeBlockedWait(builder, blocked, isIntroduced);
+  const obstacles = ofClient.length > 0 ? ofClient : findClientObstacles(builder, input, ['slow disk']);
+  if (obstacles.length > 0) return describeWaitFor(builder, obstacles).slice(-MAX_FAULTS);
+  if (isIntroduced) return [];
+  return blocked === undefined || broken.length > 0 ? broken : describeBlockedWait(builder, blocked, false);
+}
+
+function describeBlockedWait(builder: ExplanationBuilder, { wait, obstacles }: BlockedWait, isIntroduced: boolean): readonly Clause[] {
+  if (obstacles.length === 1 && obstacles[0]?.node === wait.proc) return describeWaitFor(builder, obstacles);
+  const causes = describeObstacles(builder, obstacles).slice(0, MAX_FAULTS);
+  if (isIntroduced) return causes;
+  const waiting = clause('{node:node} waited for {what:clause}', { node: wait.proc, what: clause(wait.need.what, wait.need.facts) });
+  const [first, ...rest] = causes;
+  return [first === undefined ? waiting : clause('{waiting:clause}, but {first:clause}', { waiting, first }), ...rest];
+}
+
+/** Says where the time of a slow operation went. */
+export function describeLatency(builder: ExplanationBuilder, input: OperationToExplain): readonly Clause[] {
+  const { op, callUs } = input;
+  const tookUs = endOf(input) - callUs;
+  const path = criticalPathOf(builder, builder.index.lastRowOfKind(op, TRACE_FINISHED), op);
+  const segments = latencyBreakdownOf(builder, path, callUs);
+  const claim = { kind: 'time', op, tookUs } as const;
+  const took = clause('the operation took {tookUs:time}', { tookUs }, claim);
+  const [largest] = segments;
+  const isInTransit = largest?.kind === 'link' && largest.us * 2 > tookUs && (largest.obstacle?.fault.kind ?? 'delay') === 'delay';
+  if (isInTransit) {
+    const inTransit = [largest.from, largest.to] as const;
+    const template = 'most of the {tookUs:time} was spent on messages between {ends:nodes}';
+    const transit = clause(template, { tookUs, ends: inTransit.toSorted((a, b) => a - b) }, { ...claim, inTransit });
+    const [delay] = groupObstacles(builder, largest.obstacle === undefined ? [] : [largest.obstacle]);
+    const facts = { transit, command: largest.obstacle?.fault.command ?? 0 };
+    return [
+      delay === undefined ? transit : clause('{transit:clause}, delayed by {command:command}', facts, ...(delay.predicate.claims ?? [])),
+    ];
+  }
+  const [cause, ...others] = describeWaitFor(builder, findSlowingObstacles(builder, input, segments, tookUs)).slice(0, MAX_FAULTS);
+  return cause === undefined ? [took] : [clause('{took:clause}: {cause:clause}', { took, cause }), ...others];
+}
+
+/** The faults on the critical path or, if a timer took the time, those that made it run out. */
+function findSlowingObstacles(
+  builder: ExplanationBuilder,
+  input: OperationToExplain,
+  segments: readonly SegmentTotal[],
+  tookUs: number,
+): readonly Obstacle[] {
+  const byFault = groupBy(segments, ({ obstacle }) => obstacle?.fault.command);
+  for (const same of byFault.values()) {
+    const obstacle = same[0]?.obstacle;
+    if (obstacle !== undefined && sum(same.map(({ us }) => us)) * 2 > tookUs) return [obstacle];
+  }
+  const ofClient = findClientObstacles(builder, input, MESSAGE_OBSTACLES);
+  if (ofClient.length > 0) return ofClient;
+  for (const { proc, need, rows } of collectQuorumWaits(builder, builder.index.rowsOfOperation(input.op))) {
+    const period = periodBetween(builder, rows[0] ?? 0, builder.index.lastRow);
+    const obstacles = need.of.flatMap((peer) => findObstacle(builder, proc, peer, period, input.op) ?? []);
+    const isNeeded = need.of.length - obstacles.length < need.need;
+    if (isNeeded && obstacles.length > 0 && (period.toUs - period.fromUs) * 2 > tookUs) return obstacles;
+  }
+  return [];
+}

@@ -1,0 +1,136 @@
+import type { OpId } from '../../core/ids.ts';
+import type { ExplanationBuilder } from '../explanation-builder.ts';
+import { lifeOf } from '../facts/run-facts.ts';
+import { APPLIED, HELD, type WriteLife } from '../facts/write-life.ts';
+import { type Clause, clause } from '../text/clause.ts';
+import { summarizeReasons } from '../trace/protocol-decisions.ts';
+import type { OperationToExplain } from '../types.ts';
+import { describeRivalLeaders, describeValues, replicasDiffer } from './cluster-state.ts';
+import { type Conclusion, NO_CONCLUSION } from './conclusion.ts';
+import {
+  claimCopies,
+  claimFate,
+  describeAcknowledgement,
+  describeDrops,
+  describeLeaderWithout,
+  findDiscardReasons,
+  findReplicationObstacles,
+} from './copies.ts';
+import { describeObstacles } from './obstacles.ts';
+
+// What became of an operation's write. The builder has the whole trace.
+
+const MAX_LOSS_REASONS = 2;
+
+/** Says what removed a write, up to a row. Without its life, only rules and confirmed outages can. */
+export function describeLoss(builder: ExplanationBuilder, op: OpId, life: WriteLife | undefined, row: number): readonly Clause[] {
+  const drops = life?.dropsBy(row) ?? [];
+  if (life !== undefined && drops.length > 0) return describeDrops(builder, life, drops).slice(-MAX_LOSS_REASONS);
+  const discards = findDiscardReasons(builder, op, life).filter((discard) => discard <= row);
+  const stated = summarizeReasons(builder, discards).slice(-1);
+  if (stated.length > 0) return [...stated, ...describeClockFaults(builder)];
+  if (life?.origin !== undefined) return [];
+  const outage = builder.faults.nodeFaults.findLast(
+    ({ kind, command }) => (kind === 'down' || kind === 'off') && command > op && builder.context.findings?.causes.includes(command),
+  );
+  if (outage === undefined) return [];
+  const template =
+    outage.kind === 'off'
+      ? 'the write had not been flushed to disk before {command:command}'
+      : 'the write did not survive {command:command}';
+  return [clause(template, { command: outage.command })];
+}
+
+/** Reports the clock faults that can have changed the winner under last-write-wins. */
+function describeClockFaults(builder: ExplanationBuilder): readonly Clause[] {
+  const causes = builder.context.findings?.causes;
+  const faults = builder.faults.nodeFaults.filter(
+    ({ kind, command }) => (kind === 'skew' || kind === 'drift') && (causes?.includes(command) ?? true),
+  );
+  return faults.slice(-2).map(({ kind, command, nodes }) => {
+    builder.blame(kind, command, nodes);
+    return clause('the clock on {nodes:nodes} was wrong because of {command:command}', { nodes, command });
+  });
+}
+
+/** The split brain, if there is one, and the replicas' values. */
+export function describeKeyNow(builder: ExplanationBuilder, key: string | undefined): readonly Clause[] {
+  const { now } = builder.context.facts;
+  return key === undefined ? [] : [...describeRivalLeaders(builder, key, now), ...describeValues(builder, key, now)];
+}
+
+/** Concludes an acknowledged write that was lost, or that a fault or failover has kept from a replica. */
+export function concludeAcknowledgedWrite(builder: ExplanationBuilder, input: OperationToExplain, isIntroduced: boolean): Conclusion {
+  const { facts, op } = input;
+  const life = lifeOf(facts, op);
+  const { row, atUs } = facts.now;
+  const acknowledged = describeAcknowledgement(builder, life);
+  const failover = life === undefined ? [] : describeLeaderWithout(builder, life, row, isIntroduced);
+  const key = life?.write.key ?? input.key;
+  if (input.writeLost === true) {
+    const loss = describeLoss(builder, op, life, row);
+    const claims = life === undefined ? [] : [claimFate(life, 'lost', atUs)];
+    const template =
+      life?.attempts.length === 0
+        ? 'the write was reported as successful, but no node has stored it'
+        : 'the write {acknowledged:clause}, but is now lost';
+    const told = clause(template, { acknowledged: life?.dropsBy().length === 0 ? clause('was acknowledged') : acknowledged }, ...claims);
+    return { told: [told], reasons: [...failover, ...loss], now: describeKeyNow(builder, key) };
+  }
+  if (life?.origin === undefined || key === undefined) return NO_CONCLUSION;
+  const lacking = facts.replicasOf(key).filter((node) => life.stateOn(node) === undefined || life.stateOn(node) === 'hinted');
+  if (lacking.length === 0) return NO_CONCLUSION;
+  if (failover.length > 0)
+    return { told: [clause('the write {acknowledged:clause}', { acknowledged })], reasons: failover, now: describeKeyNow(builder, key) };
+  const drops = life.dropsBy().filter(({ node }) => lacking.includes(node));
+  const missed = lacking.filter((node) => drops.every((drop) => drop.node !== node));
+  const blamed = builder.blamed.length;
+  const obstacles = findReplicationObstacles(builder, life.origin, missed, row, atUs);
+  const causes = [...describeDrops(builder, life, drops), ...describeObstacles(builder, obstacles)].slice(0, MAX_LOSS_REASONS);
+  // These faults did not affect the result, so there is nothing to remedy.
+  builder.blamed.length = blamed;
+  const [cause, ...others] = causes;
+  if (cause === undefined) return NO_CONCLUSION;
+  const nodes = drops.length > 0 || obstacles.some(({ node }) => !missed.includes(node)) ? lacking : obstacles.map(({ node }) => node);
+  const template = '{nodes:nodes} {nodes?does|do} not have the write: {cause:clause}';
+  return { ...NO_CONCLUSION, now: [clause(template, { nodes, cause }, claimCopies(life, nodes, 'missing', atUs)), ...others] };
+}
+
+/** Says what has become of a write whose outcome is unknown, or that is still pending. */
+export function describeUncertainWrite(builder: ExplanationBuilder, input: OperationToExplain, isIntroduced: boolean): readonly Clause[] {
+  const { facts, op } = input;
+  const life = lifeOf(facts, op);
+  if (life === undefined) return [];
+  const { row, atUs } = facts.now;
+  const { key } = life.write;
+  if (life.attempts.length === 0 && input.gaps === true)
+    return [clause('what became of the write is unknown, because the run is too long to trace')];
+  if (life.origin === undefined)
+    return [clause('no node has stored the write so far', {}, claimCopies(life, facts.replicasOf(key), 'missing', atUs))];
+  const failover = describeLeaderWithout(builder, life, row, isIntroduced);
+  const effect = life.firstEffect;
+  if (life.lossBy() !== undefined) {
+    const template =
+      effect === undefined ? 'the write has not taken effect, and no node has it now' : 'the write took effect, but is now lost';
+    const end = clause(template, {}, claimCopies(life, facts.replicasOf(key), 'missing', atUs));
+    return [...failover, ...describeLoss(builder, op, life, row), end];
+  }
+  if (effect !== undefined) {
+    const when = clause(effect.isExact ? 'on {node:node} after {us:time}' : 'on {node:node}', {
+      node: effect.node,
+      us: effect.atUs - input.callUs,
+    });
+    const template =
+      input.outcome === undefined
+        ? 'the write has already taken effect, first {when:clause}'
+        : 'the write took effect anyway, first {when:clause}';
+    const told = clause(template, { when }, claimFate(life, 'took effect', effect.atUs));
+    const isSettled = life.nodesWith(['visible']).length > 0 && !replicasDiffer(builder, key, facts.now);
+    return [told, ...failover, ...(isSettled ? [] : describeKeyNow(builder, key))];
+  }
+  if (life.nodesWith(APPLIED).length > 0) return [...describeLoss(builder, op, life, row), ...describeKeyNow(builder, key)];
+  const nodes = life.nodesWith(HELD);
+  const claims = [claimCopies(life, nodes, 'not visible', atUs), claimFate(life, 'undecided', atUs)];
+  const stored = clause('{nodes:nodes} {nodes?has|have} stored the write, but no node has applied it', { nodes }, ...claims);
+  return failover.length > 0 ? [stored, ...failover] : [clause('{stored:clause}, so it may still take effect', { stored })];
+}

@@ -1,0 +1,166 @@
+import type { MachineId } from '../../core/ids.ts';
+import type { NetworkFaultRule } from '../../sim/network/network.ts';
+import type { TracedFault } from '../../sim/trace.ts';
+import type { ObstacleKind } from '../text/claim.ts';
+import type { TraceIndex } from '../trace/trace-index.ts';
+import type { TraceContext } from '../types.ts';
+
+export type FaultKind = ObstacleKind | 'skew' | 'drift';
+
+/** The period during which one command's fault affected one node or link. */
+export interface Fault {
+  readonly kind: FaultKind;
+  readonly command: number;
+  /** The node, or the two ends of the link. */
+  readonly nodes: readonly MachineId[];
+  /** The first trace row, or 0 if the fault precedes the trace. */
+  readonly row: number;
+  readonly fromUs: number;
+  /** The first row after the fault, and the time at which it ended. Infinite while it lasts. */
+  endRow: number;
+  toUs: number;
+  /** How long a delay, or a slow node or disk, holds up one round trip. Otherwise infinite. */
+  readonly delayUs: number;
+  /** Set if only one process is down. */
+  readonly process?: string | undefined;
+}
+
+const FOREVER = Number.POSITIVE_INFINITY;
+
+const KINDS_STARTED: Readonly<Partial<Record<TracedFault['what'], FaultKind>>> = {
+  crash: 'down',
+  wipe: 'down',
+  'power loss': 'off',
+  pause: 'paused',
+  slow: 'slow',
+  'slow disk': 'slow disk',
+  skew: 'skew',
+  drift: 'drift',
+};
+
+/** Besides these, each event ends an earlier fault of its own kind. */
+const KINDS_ENDED: Readonly<Partial<Record<TracedFault['what'], readonly FaultKind[]>>> = {
+  crash: ['paused'],
+  wipe: ['paused'],
+  'power loss': ['paused', 'down'],
+  restart: ['down', 'off'],
+  resume: ['paused'],
+};
+
+interface NetworkPeriod {
+  readonly row: number;
+  readonly atUs: number;
+  readonly rules: readonly NetworkFaultRule[];
+}
+
+/** Which fault affected which node or link, and when. */
+export class FaultTimeline {
+  /** In order of injection. */
+  readonly nodeFaults: Fault[] = [];
+  private readonly network: NetworkPeriod[] = [];
+  private readonly index: TraceIndex;
+
+  constructor({ start }: TraceContext, index: TraceIndex) {
+    this.index = index;
+    for (const fault of start?.faults ?? []) this.add(fault, 0, start?.atUs ?? 0);
+    for (const row of index.faults) this.add(index.trace.fault(row), row, index.trace.atUs[row] as number);
+  }
+
+  private add({ what, command, nodes, rules, process, amount = FOREVER }: TracedFault, row: number, atUs: number): void {
+    if (rules !== undefined) this.network.push({ row, atUs, rules });
+    const kind = KINDS_STARTED[what];
+    // The crash of one process leaves the others as they are.
+    const ended = [kind, ...(process === undefined || what === 'restart' ? (KINDS_ENDED[what] ?? []) : [])];
+    for (const node of nodes) {
+      for (const fault of this.nodeFaults) {
+        const isSameTarget = fault.nodes[0] === node && (process === undefined || (fault.process ?? process) === process);
+        if (!isSameTarget || fault.endRow <= row || !ended.includes(fault.kind)) continue;
+        fault.endRow = row;
+        fault.toUs = atUs;
+      }
+      if (kind === undefined || amount === 0) continue;
+      // The end of a timed pause has no trace row.
+      const toUs = kind === 'paused' ? atUs + amount : FOREVER;
+      const endRow = toUs > (this.index.trace.atUs[this.index.lastRow] as number) ? FOREVER : this.index.rowAt(toUs);
+      const delayUs = kind === 'slow' || kind === 'slow disk' ? amount : FOREVER;
+      this.nodeFaults.push({ kind, command, nodes: [node], row, fromUs: atUs, endRow, toUs, delayUs, process });
+    }
+  }
+
+  /** The faults of these kinds that are in effect at a row. */
+  active(kinds: readonly FaultKind[], row: number = this.index.lastRow): readonly Fault[] {
+    return this.nodeFaults.filter((fault) => kinds.includes(fault.kind) && overlaps(fault, row, row));
+  }
+
+  /** The fault of one of these kinds that affects a node at a row, if any. */
+  on(node: MachineId, kinds: readonly FaultKind[], row: number = this.index.lastRow): Fault | undefined {
+    return this.active(kinds, row).findLast(({ nodes }) => nodes[0] === node);
+  }
+
+  /** The faults that affected a node at any time in a range of rows. */
+  during(node: MachineId, first: number, last: number): readonly Fault[] {
+    return this.nodeFaults.filter((fault) => fault.nodes[0] === node && overlaps(fault, first, last));
+  }
+
+  /** The faults that affected a link, in either direction, at any time in a range of rows. */
+  onLink(a: MachineId, b: MachineId, first: number, last: number): readonly Fault[] {
+    const faults: Fault[] = [];
+    for (const [i, { row, atUs, rules }] of this.network.entries()) {
+      const { row: endRow, atUs: toUs } = this.network[i + 1] ?? { row: FOREVER, atUs: FOREVER };
+      for (const { kind, command, delayUs } of faultsOfLink(rules, a, b)) {
+        const continued = faults.findLast((fault) => fault.command === command && fault.kind === kind && fault.endRow === row);
+        if (continued === undefined) faults.push({ kind, command, nodes: [a, b], row, fromUs: atUs, endRow, toUs, delayUs });
+        else Object.assign(continued, { endRow, toUs });
+      }
+    }
+    return faults.filter((fault) => overlaps(fault, first, last));
+  }
+
+  /** True if a partition names this client, which then no longer shares its node's links. */
+  isPlacedByPartition(client: MachineId, row: number): boolean {
+    const rules = this.network.findLast((period) => period.row <= row)?.rules ?? [];
+    return rules.some((rule) => rule.kind === 'partition' && rule.group.has(client));
+  }
+
+  /** The kind of fault that a command injected, with the nodes that it affected. */
+  injectedBy(command: number): Pick<Fault, 'kind' | 'nodes'> | undefined {
+    const faults = this.nodeFaults.filter((fault) => fault.command === command);
+    if (faults[0] !== undefined) return { kind: faults[0].kind, nodes: faults.flatMap(({ nodes }) => nodes) };
+    const rule = this.network.flatMap(({ rules }) => rules).find((candidate) => candidate.command === command);
+    if (rule === undefined) return undefined;
+    return rule.kind === 'partition' ? { kind: 'cut', nodes: [...rule.group.keys()] } : { kind: rule.kind, nodes: [rule.from, rule.to] };
+  }
+}
+
+function overlaps({ row, endRow }: Fault, first: number, last: number): boolean {
+  return row <= last && endRow > first;
+}
+
+/** `rules` are newest first, and the newest that matches decides. */
+function faultsOfLink(
+  rules: readonly NetworkFaultRule[],
+  a: MachineId,
+  b: MachineId,
+): readonly Pick<Fault, 'kind' | 'command' | 'delayUs'>[] {
+  const inBothDirections = (find: (from: MachineId, to: MachineId) => NetworkFaultRule | undefined): readonly NetworkFaultRule[] =>
+    [find(a, b), find(b, a)].filter((rule) => rule !== undefined);
+  const ofKind = (kind: 'delay' | 'loss'): readonly NetworkFaultRule[] =>
+    inBothDirections((from, to) => rules.find((rule) => rule.kind === kind && rule.from === from && rule.to === to));
+  const delays = ofKind('delay');
+  const delayUs = delays.reduce((total, rule) => total + (rule.kind === 'delay' ? rule.oneWayUs : 0), 0);
+  return [
+    { kind: 'cut' as const, rule: inBothDirections((from, to) => findBlockingRule(rules, from, to))[0], delayUs: FOREVER },
+    { kind: 'loss' as const, rule: ofKind('loss').find((rule) => rule.kind === 'loss' && rule.share > 0), delayUs: FOREVER },
+    { kind: 'delay' as const, rule: delays[0], delayUs },
+  ].flatMap(({ rule, ...fault }) => (rule === undefined ? [] : [{ ...fault, command: rule.command }]));
+}
+
+function findBlockingRule(rules: readonly NetworkFaultRule[], from: MachineId, to: MachineId): NetworkFaultRule | undefined {
+  for (const rule of rules) {
+    if (rule.kind === 'cut' && rule.from === from && rule.to === to) return rule;
+    if (rule.kind !== 'partition') continue;
+    if (rule.open.some(([p, q]) => p === from && q === to)) return undefined;
+    if (rule.group.has(from) && rule.group.has(to) && rule.group.get(from) !== rule.group.get(to)) return rule;
+  }
+  return undefined;
+}

@@ -1,0 +1,36 @@
+import type { MachineId } from '../../core/ids.ts';
+
+/** A period during which a running node considered itself the leader. */
+export interface LeaderPeriod {
+  readonly node: MachineId;
+  readonly term: number;
+  /** The handler in which the node took over. A primary that restarts continues its term. */
+  readonly takeoverRow: number;
+  readonly row: number;
+  /** The first row after the period; infinite while it lasts. */
+  endRow: number;
+}
+
+/** Who led when. Periods overlap if an old leader has not learned of its successor. */
+export class Leadership {
+  readonly periods: LeaderPeriod[] = [];
+  private readonly current = new Map<MachineId, LeaderPeriod>();
+
+  /** Notes the term in which a node leads after a row, or 0 if it does not. */
+  record(node: MachineId, term: number, row: number): void {
+    const previous = this.current.get(node);
+    if (term === (previous?.term ?? 0)) return;
+    if (previous !== undefined) previous.endRow = row;
+    this.current.delete(node);
+    if (term === 0) return;
+    const takeoverRow = this.periods.find((period) => period.node === node && period.term === term)?.row ?? row;
+    const period = { node, term, takeoverRow, row, endRow: Number.POSITIVE_INFINITY };
+    this.periods.push(period);
+    this.current.set(node, period);
+  }
+
+  /** The nodes that lead after a row, with the latest to take over last. */
+  leadersAt(row: number): readonly LeaderPeriod[] {
+    return this.periods.filter((period) => period.row <= row && period.endRow > row).sort((a, b) => a.takeoverRow - b.takeoverRow);
+  }
+}

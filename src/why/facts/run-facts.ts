@@ -1,0 +1,36 @@
+import type { MachineId, OpId } from '../../core/ids.ts';
+import type { Value } from '../../sim/process.ts';
+import type { Leadership } from './leadership.ts';
+import type { WriteLife } from './write-life.ts';
+
+/** What the trace does not show: the state of the nodes, observed during the replay. */
+export interface RunFacts {
+  /** The writes that were followed, in order of invocation. Others are unknown, not absent. */
+  readonly writes: readonly WriteLife[];
+  readonly leadership: Leadership;
+  /** The system's word for its leader. */
+  readonly leaderTitle: string;
+  /** The nodes that should store a key. */
+  readonly replicasOf: (key: string) => readonly MachineId[];
+  /** The commands by which an operator changes the cluster, such as `promote b`. */
+  readonly adminCommands: readonly number[];
+  /** The system's manual anti-entropy command, such as `repair`. */
+  readonly repairCommand?: string | undefined;
+  /** The cluster just before and just after the explained command, and at the end of the trace. */
+  readonly before: Snapshot;
+  readonly after: Snapshot;
+  readonly now: Snapshot;
+}
+
+export interface Snapshot {
+  /** The last trace row before the snapshot. */
+  readonly row: number;
+  readonly atUs: number;
+  /** The values that a node shows, by key. */
+  readonly valuesOn: (node: MachineId) => ReadonlyMap<string, Value>;
+}
+
+/** The life of an operation's write to a key or, without one, to the first key that it wrote. */
+export function lifeOf({ writes }: RunFacts, op: OpId, key?: string): WriteLife | undefined {
+  return writes.find(({ write }) => write.op === op && (key === undefined || write.key === key));
+}

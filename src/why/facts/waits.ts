@@ -1,0 +1,161 @@
+import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
+import { TRACE_HEARTBEAT, TRACE_INVOKED, TRACE_REPLIED, TRACE_REQUEST, TRACE_SENT } from '../../sim/trace.ts';
+import type { ExplanationBuilder } from '../explanation-builder.ts';
+import type { ObstacleKind } from '../text/claim.ts';
+import { classifyDeliveries, type DeliveryStatus } from '../trace/message-delivery.ts';
+import { collectQuorumWaits, findRequestsToPeer, isQuorumMet, lastRowOfWait, type QuorumWait } from '../trace/quorum-waits.ts';
+import type { Fault } from './fault-timeline.ts';
+
+/** A range of trace rows. It may last beyond its last row, as a pending operation does. */
+export interface Period {
+  readonly first: number;
+  readonly last: number;
+  readonly fromUs: number;
+  readonly toUs: number;
+}
+
+/** A fault that kept `node` from serving `waiter` during a period. */
+export interface Obstacle {
+  readonly waiter: MachineId;
+  readonly node: MachineId;
+  readonly fault: Fault & { readonly kind: ObstacleKind };
+  readonly period: Period;
+  /** How much of the period the fault accounts for. */
+  readonly us: number;
+}
+
+/** If several faults account for the same time, the first of these is named. */
+export const OBSTACLES: readonly ObstacleKind[] = ['off', 'down', 'cut', 'paused', 'delay', 'slow', 'slow disk', 'loss'];
+/** Those that hold up a message. A slow disk does not keep a node from receiving one. */
+export const MESSAGE_OBSTACLES: readonly ObstacleKind[] = OBSTACLES.filter((kind) => kind !== 'slow disk');
+
+/** A fault is named only if it accounts for this share of a wait, or still blocks it at the end. */
+const MIN_SHARE = 0.25;
+
+export function periodBetween(builder: ExplanationBuilder, first: number, last: number, toUs: number = builder.timeUs(last)): Period {
+  return { first, last, fromUs: builder.timeUs(first), toUs };
+}
+
+/**
+ * Finds the fault that best explains why `waiter` did not hear from `node`: one that a replay has
+ * confirmed, or else the one that accounts for the most time. `op` locates a client.
+ */
+export function findObstacle(
+  builder: ExplanationBuilder,
+  waiter: MachineId,
+  node: MachineId,
+  period: Period,
+  op: OpId,
+  kinds: readonly ObstacleKind[] = OBSTACLES,
+): Obstacle | undefined {
+  const { faults, context } = builder;
+  const { first, last, fromUs, toUs } = period;
+  const [from, to] = [builder.linkEndpoint(waiter, node, op), builder.linkEndpoint(node, waiter, op)];
+  const isPlaced = [waiter, node].some((end) => builder.isClient(end) && faults.isPlacedByPartition(end, last));
+  const viaHost = isPlaced || (from === waiter && to === node) ? [] : faults.onLink(from, to, first, last);
+  const overlapUs = (fault: Fault): number => Math.min(toUs, fault.toUs) - Math.max(fromUs, fault.fromUs);
+  const candidates = [...faults.during(node, first, last), ...faults.onLink(waiter, node, first, last), ...viaHost]
+    .filter((fault): fault is Obstacle['fault'] => kinds.some((kind) => kind === fault.kind))
+    .map((fault) => ({ waiter, node, fault, period, us: Math.min(fault.delayUs, overlapUs(fault)) }))
+    .filter(({ fault, us }) => us >= (toUs - fromUs) * MIN_SHARE || (fault.toUs > toUs && fault.delayUs > toUs - fromUs));
+  const isConfirmed = ({ fault }: Obstacle): number => Number(context.findings?.causes.includes(fault.command) === true);
+  return candidates.sort(
+    (x, y) => isConfirmed(y) - isConfirmed(x) || y.us - x.us || OBSTACLES.indexOf(x.fault.kind) - OBSTACLES.indexOf(y.fault.kind),
+  )[0];
+}
+
+/** One server to which a client sent its request, from the first attempt until it turned to another. */
+export interface ClientAttempt {
+  readonly client: MachineId;
+  readonly server: MachineId;
+  readonly period: Period;
+}
+
+/** The client's own waits, in order. `toUs` is when the operation ended, or now. */
+export function findClientAttempts(builder: ExplanationBuilder, op: OpId, toUs: number): readonly ClientAttempt[] {
+  const { trace, lastRow } = builder.index;
+  const client = trace.machine[builder.index.lastRowOfKind(op, TRACE_INVOKED)] as MachineId;
+  const starts = builder.index
+    .rowsOfOperation(op)
+    .filter((row) => trace.kind[row] === TRACE_SENT && trace.machine[row] === client && trace.peer[row] !== client)
+    .filter((row, i, sent) => i === 0 || trace.peer[row] !== trace.peer[sent[i - 1] as number]);
+  return starts.map((row, i) => {
+    const next = starts.slice(i + 1).find((later) => builder.timeUs(later) > builder.timeUs(row));
+    const period = next === undefined ? periodBetween(builder, row, lastRow, toUs) : periodBetween(builder, row, next);
+    return { client, server: trace.peer[row] as MachineId, period };
+  });
+}
+
+/**
+ * The operation's unmet quorums in time order, starting with those of the server that last received
+ * the request.
+ */
+export function findUnmetWaits(builder: ExplanationBuilder, op: OpId): readonly QuorumWait[] {
+  const { trace } = builder.index;
+  const coordinator = trace.machine[builder.index.lastRowOfKind(op, TRACE_REQUEST)];
+  const unmet = collectQuorumWaits(builder, builder.index.rowsOfOperation(op))
+    .filter((wait) => !isQuorumMet(wait))
+    .sort((x, y) => lastRowOfWait(x) - lastRowOfWait(y));
+  return [...unmet.filter((wait) => wait.proc === coordinator), ...unmet.filter((wait) => wait.proc !== coordinator)];
+}
+
+export function missingPeersOf({ need }: QuorumWait): readonly MachineId[] {
+  return need.of.filter((peer) => !need.have.includes(peer));
+}
+
+/** How far the exchange with one peer got. */
+export type MissingReply =
+  | { readonly stage: 'own part' | 'not asked' }
+  | { readonly stage: 'request undelivered' | 'reply undelivered'; readonly delivery: DeliveryStatus }
+  /** The peer is itself waiting for others. */
+  | { readonly stage: 'waiting'; readonly inner: QuorumWait }
+  /** The peer handled the request in `handlers`, but sent no reply or not the one that was needed. */
+  | {
+      readonly stage: 'received';
+      readonly request: DeliveryStatus;
+      readonly reply: DeliveryStatus;
+      readonly handlers: readonly number[];
+    };
+
+/** Follows a request to a peer and back. `seen` holds the last rows of the waits to leave out. */
+export function traceMissingReply(builder: ExplanationBuilder, wait: QuorumWait, peer: MachineId, seen: ReadonlySet<number>): MissingReply {
+  if (peer === wait.proc) return { stage: 'own part' };
+  const sent = findRequestsToPeer(builder, wait, peer);
+  if (sent.length === 0) return { stage: 'not asked' };
+  const request = classifyDeliveries(builder, wait.proc, peer, sent);
+  if (request.handled.length === 0) return { stage: 'request undelivered', delivery: request };
+  const inner = findUnmetWaits(builder, wait.op).findLast((other) => other.proc === peer && !seen.has(lastRowOfWait(other)));
+  if (inner !== undefined) return { stage: 'waiting', inner };
+  const handlers = followSelfMessages(builder, request.handled);
+  const reply = classifyDeliveries(builder, peer, wait.proc, findReplies(builder, wait, peer, handlers));
+  if (reply.sent.length > 0 && reply.handled.length === 0) return { stage: 'reply undelivered', delivery: reply };
+  return { stage: 'received', request, reply, handlers };
+}
+
+/**
+ * Returns the given handler rows and those that they triggered through messages from the node to
+ * itself.
+ */
+function followSelfMessages(builder: ExplanationBuilder, arrived: readonly number[]): readonly number[] {
+  const { trace } = builder.index;
+  const result = [...arrived];
+  for (let i = 0; i < result.length && result.length < 200; i++) {
+    for (const row of builder.index.effectsOf(result[i] as number)) {
+      const end = builder.index.isMessage(row) && trace.peer[row] === trace.machine[row] ? builder.index.deliveryOf(row) : 0;
+      if (end > 0 && !result.includes(end)) result.push(end);
+    }
+  }
+  return result;
+}
+
+function findReplies(builder: ExplanationBuilder, wait: QuorumWait, peer: MachineId, handlers: readonly number[]): readonly number[] {
+  const { index } = builder;
+  const { trace } = index;
+  const isReply = (row: number): boolean =>
+    trace.machine[row] === peer &&
+    trace.peer[row] === wait.proc &&
+    (trace.kind[row] === TRACE_SENT || trace.kind[row] === TRACE_HEARTBEAT || trace.kind[row] === TRACE_REPLIED);
+  const direct = handlers.flatMap((handler) => index.effectsOf(handler).filter(isReply));
+  if (direct.length > 0 || wait.op === NO_OP) return direct;
+  return index.rowsOfOperation(wait.op).filter(isReply);
+}
