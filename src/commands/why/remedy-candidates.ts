@@ -1,9 +1,9 @@
 import { unreachable } from '../../core/unreachable.ts';
 import { formatValue } from '../../lang/format.ts';
 import type { Statement } from '../../lang/statement.ts';
+import { inspectNode } from '../../session/cluster-overview.ts';
 import type { SessionInternals, TimelineEntry } from '../../session/command.ts';
 import type { SessionState } from '../../session/state.ts';
-import { inspectNode } from '../../session/cluster-overview.ts';
 import type { AlternativeCommand, OperationCall } from '../../systems/index.ts';
 import type { ResultRecord } from '../../view/view-model.ts';
 import type { BlamedFault, Explanation, OperationToExplain, ReplayFindings } from '../../why/index.ts';
@@ -189,7 +189,8 @@ function expectCurrentValue(session: SessionInternals, { entry, call, row }: Exp
   const { words } = entry.statement;
   if (call.verb !== 'cas' || call.key === undefined || row?.outcome !== 'fail' || words[1] === undefined) return [];
   const node = session.state.nodeId(row.node ?? '');
-  const text = node < 0 ? undefined : inspectNode(session.state, node).entries.find(({ key, hidden }) => key === call.key && hidden !== true)?.value;
+  const text =
+    node < 0 ? undefined : inspectNode(session.state, node).entries.find(({ key, hidden }) => key === call.key && hidden !== true)?.value;
   if (typeof text !== 'string' || text === call.expected || text === call.value) return [];
   // An unquoted `none` means that the key is absent.
   const quoted = formatValue(text) !== text || text.toLowerCase() === 'none';

@@ -84,6 +84,7 @@ export const quorumRules = defineRules({
     caption: '{peer:each} had returned a stale version, so the coordinator sent back the merged result (read repair)',
   },
   purged: {
+    purgesTombstone: true,
     template: '{node:each} removed the tombstone of {key}: every primary had it, and the delete_mode delay has elapsed',
     summary: 'the tombstone for {key} was removed on {node:each} once every primary had it (delete_mode)',
     effect: 'dropped',

@@ -208,12 +208,14 @@ export const rules = defineRules({
     caption: '{node:each} rebuilt {node?its|their} data from {node?its commit log|their commit logs}',
   },
   expiredTombstone: {
+    purgesTombstone: true,
     template: '{node:each} left the tombstone of {key} out of {node?its answer|their answers}: gc_grace_seconds has elapsed',
     summary: 'the tombstone for {key} was older than gc_grace_seconds, so {node:each} left it out of the read',
     effect: 'dropped',
     caption: '{node:each} ignored the tombstone of {key}, which was older than gc_grace_seconds',
   },
   purged: {
+    purgesTombstone: true,
     template: '{node:each} dropped the tombstone of {key}, written {age:time} ago: gc_grace_seconds has elapsed',
     summary: 'the tombstone for {key} was dropped on {node:each}',
     effect: 'dropped',

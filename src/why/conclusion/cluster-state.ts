@@ -49,10 +49,14 @@ function isNow({ context }: ExplanationBuilder, { row, atUs }: Snapshot): boolea
 
 function nameNodes(builder: ExplanationBuilder, nodes: readonly MachineId[], { row }: Snapshot): readonly Clause[] {
   if (nodes.length > MAX_NAMED_NODES) return [clause('{nodes:nodes}', { nodes })];
-  return nodes.map((node) => {
-    const outage = builder.faults.on(node, ['down', 'off'], row);
-    return clause(outage === undefined || outage.process !== undefined ? '{node:node}' : '{node:node} (down)', { node });
-  });
+  const down = nodes.filter((node) =>
+    builder.faults.active(['down', 'off'], row).some((fault) => fault.nodes[0] === node && fault.process === undefined),
+  );
+  // Those that are down come first, so that the mark cannot be read as applying to the others.
+  return [
+    ...down.map((node) => clause('{node:node} (down)', { node })),
+    ...nodes.filter((node) => !down.includes(node)).map((node) => clause('{node:node}', { node })),
+  ];
 }
 
 /** The nodes that lead the key's replicas after a row, with the latest to take over last. */
@@ -76,7 +80,11 @@ export function describeRivalLeaders(builder: ExplanationBuilder, key: string, s
     builder.faults.during(node, row, row).some(({ kind, toUs }) => kind === 'paused' && toUs > atUs);
   const nodes = leadersOf(builder, key, row).flatMap(({ node }) => (isPaused(node) ? [] : [node]));
   if (nodes.length < 2) return [];
-  const template = isNow(builder, snapshot) ? '{nodes:nodes} each act as the {title}' : '{nodes:nodes} each acted as the {title}';
-  const facts = { nodes: nodes.toSorted((a, b) => a - b), title: builder.context.facts.leaderTitle };
-  return [clause(`${template} (split brain)`, facts, { kind: 'leaders', nodes, atUs })];
+  const facts = {
+    nodes: nodes.toSorted((a, b) => a - b),
+    all: nodes.length === 2 ? 'both' : 'all',
+    act: isNow(builder, snapshot) ? 'act' : 'acted',
+    title: builder.context.facts.leaderTitle,
+  };
+  return [clause('{nodes:nodes} {all} {act} as the {title} (split brain)', facts, { kind: 'leaders', nodes, atUs })];
 }

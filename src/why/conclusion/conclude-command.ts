@@ -4,9 +4,9 @@ import type { ExplanationBuilder } from '../explanation-builder.ts';
 import type { CopyChange, WriteLife } from '../facts/write-life.ts';
 import { type Clause, claimsOf, clause, condenseClauses } from '../text/clause.ts';
 import { summarizeReasons } from '../trace/protocol-decisions.ts';
-import { describeRivalLeaders, describeValues, formatStoredValue, replicasDiffer } from './cluster-state.ts';
+import { describeRivalLeaders, describeValues, formatStoredValue, leadersOf, replicasDiffer } from './cluster-state.ts';
 import { claimCopies, claimFate, describeDrops, describeLeaderWithout, findDiscardReasons, findReplicationObstacles } from './copies.ts';
-import { describeObstacles } from './obstacles.ts';
+import { describeObstacles, withObstacles } from './obstacles.ts';
 
 const MAX_WRITES = 3;
 const MAX_CHANGES = 3;
@@ -24,7 +24,11 @@ export function concludeCommand(builder: ExplanationBuilder, isWait: boolean): r
   const earlier = facts.writes.filter(({ attempts }) => attempts.some(({ row }) => row <= after.row));
   const losses = earlier.map((life) => describeLostDuring(builder, life, changesOf(life))).filter(({ length }) => length > 0);
   const gains = earlier.map((life) => describeGains(builder, life, changesOf(life))).filter(({ length }) => length > 0);
-  const events = [...losses.slice(-MAX_WRITES), ...gains.slice(-MAX_WRITES)].slice(0, MAX_WRITES).flat();
+  const stranded = losses.length > 0 ? [] : describeStrandedWrite(builder, earlier);
+  const events = [stranded, ...losses.slice(-MAX_WRITES), ...gains.slice(-MAX_WRITES)]
+    .filter(({ length }) => length > 0)
+    .slice(0, MAX_WRITES)
+    .flat();
   const key = (earlier.findLast((life) => changesOf(life).length > 0) ?? earlier.at(-1))?.write.key;
   const changes = events.length === 0 && isWait ? describeChangedValues(builder) : [];
   if (key === undefined) return changes;
@@ -57,6 +61,22 @@ function describeLostDuring(builder: ExplanationBuilder, life: WriteLife, change
     status === 'ok' ? '{op:command} was lost, although it had been acknowledged' : '{op:command}, whose outcome was unknown, was discarded';
   const told = clause(template, { op }, ...(status === 'ok' ? [claimFate(life, 'lost', after.atUs)] : []));
   return [told, ...(loss === undefined ? [] : describeLeaderWithout(builder, life, after.row, false)), ...reasons];
+}
+
+/** Reports an acknowledged write that a node lacked when it took over during the command. */
+function describeStrandedWrite(builder: ExplanationBuilder, lives: readonly WriteLife[]): readonly Clause[] {
+  const { before, after } = builder.context.facts;
+  for (const life of lives.toReversed()) {
+    const { op, key, status } = life.write;
+    const leader = leadersOf(builder, key, after.row).at(-1);
+    if (status !== 'ok' || leader === undefined || leader.takeoverRow <= before.row || life.stateOn(leader.node, after.row) !== undefined)
+      continue;
+    if (life.nodesWith(['visible'], after.row).length === 0) continue;
+    const facts = { node: leader.node, title: builder.context.facts.leaderTitle, op };
+    const claim = claimCopies(life, [leader.node], 'missing', after.atUs);
+    return [clause('{node:node} became {title} without {op:command}, which had been acknowledged', facts, claim)];
+  }
+  return [];
 }
 
 function isKeyPresent({ context: { facts } }: ExplanationBuilder, { write: { key } }: WriteLife): boolean {
@@ -109,11 +129,8 @@ function describeDivergence(builder: ExplanationBuilder, lives: readonly WriteLi
   const nodes = lackOf(life);
   const facts = { nodes, op: life.write.op };
   const lack = clause('{nodes:nodes} still lacked {op:command}', facts, claimCopies(life, nodes, 'missing', after.atUs));
-  const [cause] = describeObstacles(
-    builder,
-    findReplicationObstacles(builder, { node: holder, row: after.row }, nodes, after.row, after.atUs),
-  );
-  if (cause !== undefined) return [clause('{lack:clause}: {cause:clause}', { lack, cause })];
+  const obstacles = findReplicationObstacles(builder, { node: holder, row: after.row }, nodes, after.row, after.atUs);
+  if (obstacles.length > 0) return [withObstacles(builder, lack, nodes, obstacles)];
   return [repairCommand === undefined ? lack : clause('{lack:clause}, which {repairCommand:code} would copy', { lack, repairCommand })];
 }
 

@@ -132,7 +132,9 @@ export function describeLeaderWithout(builder: ExplanationBuilder, life: WriteLi
   if (later !== undefined) {
     const claim = claimCopies(life, [later.node], 'missing', builder.timeUs(later.takeoverRow));
     if (isIntroduced) return [clause('{node:node} did not have the write', { node: later.node }, claim)];
-    return [clause('{takeover:clause} without having the write', { takeover: describeTakeover(builder, later, 'became') }, claim)];
+    return [
+      clause('{takeover:clause}, although it did not have the write', { takeover: describeTakeover(builder, later, 'became') }, claim),
+    ];
   }
   const [old, current] = leadersOf(builder, write.key, origin.row).slice(-2);
   if (old?.node !== origin.node || current === undefined || !isRival(current)) return [];

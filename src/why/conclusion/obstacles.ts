@@ -67,6 +67,23 @@ export function describeWaitFor(builder: ExplanationBuilder, obstacles: readonly
   );
 }
 
+/** Adds the faults behind a statement about some nodes: "c lacks the write: it was down after …". */
+export function withObstacles(
+  builder: ExplanationBuilder,
+  statement: Clause,
+  nodes: readonly MachineId[],
+  obstacles: readonly Obstacle[],
+): Clause {
+  const groups = groupObstacles(builder, obstacles).slice(0, 2);
+  if (groups.length === 0) return statement;
+  const isSameSubject =
+    groups.length === 1 && groups[0]?.nodes.length === nodes.length && groups[0].nodes.every((node) => nodes.includes(node));
+  const causes = groups.map((group) =>
+    clause(isSameSubject ? '{nodes?it|they} {predicate:clause}' : '{nodes:nodes} {predicate:clause}', { ...group }),
+  );
+  return clause('{statement:clause}: {causes:clause}', { statement, causes });
+}
+
 export function nameWaiter(builder: ExplanationBuilder, machine: MachineId): Clause {
   return builder.isClient(machine) ? clause('the client') : clause('{machine:node}', { machine });
 }

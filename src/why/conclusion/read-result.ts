@@ -19,7 +19,7 @@ import {
   describeLeaderWithout,
   findReplicationObstacles,
 } from './copies.ts';
-import { groupObstacles } from './obstacles.ts';
+import { describeObstacles, withObstacles } from './obstacles.ts';
 import { describeKeyNow, describeLoss } from './write-fate.ts';
 
 // Why a read returned what it did. `builder` ends where the read did, and `fullBuilder` has the
@@ -49,8 +49,21 @@ export function concludeStaleRead(
   return {
     told: [earlier.length === 0 ? stale : clause('{stale:clause}; it also lacks {others:clause}', { stale, others })],
     reasons: describeMissedWrite(builder, input, op, isIntroduced),
-    now: describeKeyNow(fullBuilder, input.key),
+    now: isMerelyLagging(fullBuilder, input, op) ? [] : describeKeyNow(fullBuilder, input.key),
   };
+}
+
+/** True if the write is still on its way to the replicas that served the read, so that their values are no news. */
+function isMerelyLagging(fullBuilder: ExplanationBuilder, input: OperationToExplain, op: OpId): boolean {
+  const life = lifeOf(input.facts, op, input.key);
+  if (life === undefined) return true;
+  const { row } = input.facts.now;
+  const isLacking = (node: MachineId): boolean => life.stateOn(node) !== 'visible' && life.stateOn(node) !== 'superseded';
+  return (
+    life.dropsBy().length === 0 &&
+    queriedReplicasOf(fullBuilder, input).some(isLacking) &&
+    leadersOf(fullBuilder, life.write.key, row).every(({ node }) => life.stateOn(node) !== undefined)
+  );
 }
 
 /** Concludes a read that lacks an unacknowledged write which an earlier read had returned. */
@@ -137,21 +150,11 @@ function describeQueriedCopies(
   const [first] = lacking;
   if (first === undefined) return [];
   const missing = clause('{nodes:nodes} had not received that write', { nodes: lacking }, ...claim(lacking, 'missing'));
-  const [cause] = groupObstacles(builder, findReplicationObstacles(builder, life.origin, lacking, rowOf(first)));
-  const isSameSubject =
-    cause !== undefined &&
-    deepEqual(
-      cause.nodes,
-      lacking.toSorted((a, b) => a - b),
-    );
-  const template = isSameSubject
-    ? '{missing:clause}: {nodes?it|they} {predicate:clause}'
-    : '{missing:clause}: {nodes:nodes} {predicate:clause}';
-  const acknowledged =
-    failover.length === 0 ? [] : [clause('that write {acknowledged:clause}', { acknowledged: describeAcknowledgement(builder, life) })];
+  const obstacles = findReplicationObstacles(builder, life.origin, lacking, rowOf(first));
+  const acknowledged = describeAcknowledgement(builder, life);
   return [
-    ...acknowledged,
-    cause === undefined ? missing : clause(template, { missing, ...cause }),
+    ...(failover.length > 0 && life.write.status === 'ok' ? [clause('that write {acknowledged:clause}', { acknowledged })] : []),
+    withObstacles(builder, missing, lacking, obstacles),
     ...summarizeReasons(builder, findHintedHandoffEvents(builder, op, first)).slice(-1),
     ...(failover.length > 0 ? failover : describeDeposedLeader(builder, life, first, rowOf(first))),
   ];
@@ -172,9 +175,7 @@ function describeUnfollowedWrite(builder: ExplanationBuilder, op: OpId, queried:
   const { index } = builder;
   const row = index.lastRowOfKind(op, TRACE_REPLIED);
   const origin = row === 0 ? undefined : { node: index.trace.machine[row] as MachineId, row };
-  return groupObstacles(builder, findReplicationObstacles(builder, origin, queried, index.lastRow)).map((group) =>
-    clause('{nodes:nodes} {predicate:clause}', { ...group }),
-  );
+  return describeObstacles(builder, findReplicationObstacles(builder, origin, queried, index.lastRow));
 }
 
 /** For a missed delete, reports which nodes ignored or purged the tombstone. */

@@ -16,7 +16,7 @@ import {
   findDiscardReasons,
   findReplicationObstacles,
 } from './copies.ts';
-import { describeObstacles } from './obstacles.ts';
+import { withObstacles } from './obstacles.ts';
 
 // What became of an operation's write. The builder has the whole trace.
 
@@ -86,14 +86,19 @@ export function concludeAcknowledgedWrite(builder: ExplanationBuilder, input: Op
   const missed = lacking.filter((node) => drops.every((drop) => drop.node !== node));
   const blamed = builder.blamed.length;
   const obstacles = findReplicationObstacles(builder, life.origin, missed, row, atUs);
-  const causes = [...describeDrops(builder, life, drops), ...describeObstacles(builder, obstacles)].slice(0, MAX_LOSS_REASONS);
+  const statement = clause(
+    '{nodes:nodes} {nodes?does|do} not have the write',
+    { nodes: lacking },
+    claimCopies(life, lacking, 'missing', atUs),
+  );
+  const now = [
+    ...describeDrops(builder, life, drops),
+    ...(drops.length > 0 ? describeValues(builder, key, facts.now) : []),
+    ...(drops.length === 0 && obstacles.length > 0 ? [withObstacles(builder, statement, lacking, obstacles)] : []),
+  ];
   // These faults did not affect the result, so there is nothing to remedy.
   builder.blamed.length = blamed;
-  const [cause, ...others] = causes;
-  if (cause === undefined) return NO_CONCLUSION;
-  const nodes = drops.length > 0 || obstacles.some(({ node }) => !missed.includes(node)) ? lacking : obstacles.map(({ node }) => node);
-  const template = '{nodes:nodes} {nodes?does|do} not have the write: {cause:clause}';
-  return { ...NO_CONCLUSION, now: [clause(template, { nodes, cause }, claimCopies(life, nodes, 'missing', atUs)), ...others] };
+  return { ...NO_CONCLUSION, now };
 }
 
 /** Says what has become of a write whose outcome is unknown, or that is still pending. */
