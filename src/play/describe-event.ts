@@ -21,8 +21,8 @@ import { condense, type Sentence } from './sentence.ts';
 export interface EventDescription extends Pick<Moment, 'rank' | 'sentences' | 'request' | 'result'> {
   /** True if a sentence names the data that the node stored. */
   readonly namesChange?: boolean;
-  /** The operation of the first decision. A handler may serve another operation than its message did. */
-  readonly op?: OpId | undefined;
+  /** The operations that the decisions are about. A handler may serve others than its message did. */
+  readonly ops?: readonly OpId[];
   /** Says that the node began to wait for its slow disk. */
   readonly diskWait?: Sentence;
   /** The effect of the first decision. */
@@ -115,10 +115,10 @@ export function describeEvent(trace: Trace, first: number, context: EventContext
   return {
     rank: Math.max(...main.map(({ rank }) => rank)),
     ...found,
-    sentences: [...(found?.sentences ?? []), ...condense(main.map(({ sentence }) => sentence)).slice(0, MAX_RULES)],
+    sentences: [...(found?.sentences ?? []), ...condense(main.map(({ sentence }) => sentence)).slice(0, MAX_RULES + 1)],
     namesChange: main.some(({ namesChange }) => namesChange),
     effect: main[0]?.rule.effect,
-    op: main[0]?.op,
+    ops: main.flatMap(({ rule, op }) => (rule.effect === 'dropped' ? [] : [op])),
   };
 }
 
@@ -165,7 +165,9 @@ function describeDecision({ rule, facts }: TracedReason, op: OpId, context: Even
   const change = caption.includes('{change}') ? context.findChange() : undefined;
   if (change?.length === 0 && rule.isCaptionOnly) return undefined;
   const template = change?.length === 0 ? rule.template : caption.replace('{change}', '{change:item}');
-  const layer = context.lowerLayer === undefined ? {} : { opening: clause('in {layer}', { layer: context.lowerLayer }) };
+  // A caption that begins with words names its own subject, such as a store or a kubelet.
+  const layer =
+    context.lowerLayer === undefined || !template.startsWith('{') ? {} : { opening: clause('in {layer}', { layer: context.lowerLayer }) };
   const usualRank = Math.max(RANK_BY_EFFECT[rule.effect], op === NO_OP ? RANKS.detail : RANKS.setback);
   return {
     rule,

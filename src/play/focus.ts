@@ -11,49 +11,68 @@ export interface Focus {
   /** True if the operation ended before any background work could matter to it. */
   readonly isQuick: boolean;
   readonly isRead: boolean;
+  /** Whether the moment's chain of causes leads back to the operation. */
+  readonly isCausedBy: (moment: Moment, op: OpId) => boolean;
   readonly operationText: (op: OpId) => string;
   readonly fits: (sentences: readonly Sentence[]) => boolean;
 }
 
 export function focusMoments(moments: readonly Moment[], focus: Focus): readonly Moment[] {
-  const marked = foldTrials(moments).map((moment) => markOperation({ ...moment, rank: rankOf(moment, focus) }, focus));
+  const marked = foldTrials(moments).map((moment) => withOpening({ ...moment, rank: rankOf(moment, focus) }, openingOf(moment, focus)));
   return focus.op === NO_OP ? marked : foldAftermath(marked, focus);
 }
 
 /** Beside an operation, other operations show their results, and their details only if these led to a change. */
 function rankOf(moment: Moment, { op, isQuick }: Focus): number {
-  if (op === NO_OP || moment.op === op) return moment.rank;
+  if (op === NO_OP || moment.ops.includes(op)) return moment.rank;
   if (isAboutClient(moment)) return moment.result === undefined ? RANKS.detail : RANKS.decision;
-  const isAside = moment.op === NO_OP ? isQuick : !concernsCluster(moment);
+  const isAside = moment.ops.length === 0 ? isQuick : !moment.sentences.some(concernsCluster);
   return isAside && moment.rank < RANKS.essential ? RANKS.detail : moment.rank;
 }
 
 /** Such a decision is about no operation, even if an operation's message set it off. */
-const concernsCluster = (moment: Moment): boolean => hasEffect(moment, 'elected', 'stepped-down', 'detected');
+const concernsCluster = ({ rule }: Sentence): boolean => ['elected', 'stepped-down', 'detected'].includes(rule?.effect ?? '');
 
-function markOperation(moment: Moment, focus: Focus): Moment {
-  const opening = isAboutClient(moment) || concernsCluster(moment) ? undefined : openingOf(moment, focus);
-  if (opening === undefined) return moment;
-  const mark = (sentence: Sentence): Sentence => (sentence.opening !== undefined ? sentence : { ...sentence, opening });
+function withOpening(moment: Moment, opening: Clause | undefined): Moment {
+  const decisions = moment.sentences.filter(({ rule }) => rule !== undefined);
+  if (opening === undefined || isAboutClient(moment) || (decisions.length > 0 && decisions.every(concernsCluster))) return moment;
+  const mark = (sentence: Sentence): Sentence =>
+    sentence.opening !== undefined || concernsCluster(sentence) ? sentence : { ...sentence, opening };
   return { ...moment, sentences: moment.sentences.map(mark) };
 }
 
-function openingOf({ op, changes }: Moment, { op: played, isRead, operationText }: Focus): Clause | undefined {
-  if (op === played) return undefined;
+/** A read changes no data but by repair, so the first of a run of other changes begins with "meanwhile". */
+export function markBackground(moments: readonly Moment[], { op, isRead, fits }: Focus): readonly Moment[] {
+  let isMarked = !isRead;
+  return moments.map((moment) => {
+    if (moment.ops.includes(op)) isMarked = !isRead;
+    else if (!isMarked && moment.changes > 0) {
+      isMarked = true;
+      const marked = withOpening(moment, clause('meanwhile'));
+      if (fits(marked.sentences)) return marked;
+    }
+    return moment;
+  });
+}
+
+function openingOf(moment: Moment, { op: played, operationText }: Focus): Clause | undefined {
+  const { ops, changes } = moment;
+  const [op] = ops;
   // Several values that arrive together belong to several operations.
-  if (op === NO_OP || changes > 1) return isRead && changes > 0 ? clause('meanwhile') : undefined;
+  if (op === undefined || ops.includes(played) || changes > 1) return undefined;
   const command = operationText(op);
-  // During a wait, the stored value says which write is meant.
-  if (played === NO_OP) return changes > 0 ? undefined : clause('for {command:code}', { command });
-  return clause(op < played ? 'for the earlier {command:code}' : 'for the later {command:code}', { command });
+  if (played !== NO_OP) return clause(op < played ? 'for the earlier {command:code}' : 'for the later {command:code}', { command });
+  // During a wait, only "the request" and "the client" need an antecedent.
+  return changes === 0 && hasEffect(moment, 'answered', 'waited', 'refused') ? clause('for {command:code}', { command }) : undefined;
 }
 
 /** After the result, only the operation's own consequences get steps. Other changes share one. */
-function foldAftermath(moments: readonly Moment[], { op, fits }: Focus): readonly Moment[] {
+function foldAftermath(moments: readonly Moment[], { op, isRead, isCausedBy, fits }: Focus): readonly Moment[] {
   const end = moments.findIndex(({ result }) => result === op) + 1;
   if (end === 0) return moments;
+  // The only consequence of a read is a repair.
   const isConsequence = (moment: Moment): boolean =>
-    moment.op === op && (moment.rank >= RANKS.decision || moment.sentences.length === 0 || hasEffect(moment, 'stored'));
+    isRead ? moment.ops.includes(op) && moment.rank >= RANKS.decision : moment.ops.includes(op) || isCausedBy(moment, op);
   const after = moments
     .slice(end)
     .filter((moment) => isConsequence(moment) || moment.result !== undefined || moment.rank === RANKS.essential);
@@ -95,6 +114,6 @@ function withAnswers(trial: Moment, all: readonly Moment[]): Moment {
   const answers = all.filter(({ answersTrialOf, atUs }) => answersTrialOf === trial.machines[0] && atUs - trial.atUs <= SIMULTANEOUS_US);
   if (answers.length === 0) return trial;
   const voters = [...new Set(answers.flatMap(({ machines }) => machines))].sort((a, b) => a - b);
-  const agreed = { ...trial.sentences[0], ...clause('{voters:nodes} agreed', { voters }) };
+  const agreed = { ...clause('{voters:nodes} agreed', { voters }), opening: trial.sentences[0]?.opening };
   return { ...trial, times: 1, rows: [...trial.rows, ...answers.flatMap(({ rows }) => rows)], sentences: [...trial.sentences, agreed] };
 }

@@ -7,8 +7,8 @@ import type { SessionState } from '../session/state.ts';
 import type { Milestone } from '../sim/process.ts';
 import type { ClusterOverview, Play, PlayStep } from '../view/view-model.ts';
 import { type Clause, clause, isSameClause, type TraceContext, TraceIndex } from '../why/index.ts';
-import { clipWords, describeRequest, describeResult, describeUndelivered } from './client-captions.ts';
-import { focusMoments } from './focus.ts';
+import { clipWords, describeRequest, describeResult, describeUndelivered, isRead } from './client-captions.ts';
+import { type Focus, focusMoments, markBackground } from './focus.ts';
 import { describeRetry, MessageCaptions } from './message-captions.ts';
 import type { Moment } from './moment.ts';
 import { describeChanges } from './picture-changes.ts';
@@ -63,15 +63,17 @@ export function buildPlay(replay: Replay): Play | undefined {
     ...moment,
     sentences: [...describeRetry(context, index, moment, all[i - 1]), ...moment.sentences],
   }));
-  const focused = focusMoments(withRetries, {
+  const focus: Focus = {
     op: recorder.moments.some(({ request }) => request === entry.n) ? entry.n : NO_OP,
     isQuick: result !== undefined && result.tookUs < QUICK_OPERATION_US,
-    isRead: result?.kind === 'read',
+    isRead: result !== undefined && isRead(result),
+    isCausedBy: ({ rows }, op) => index.causalChain(rows[0] ?? 0).some((row) => context.trace.op[row] === op),
     operationText: (op) => clipWords(replay.operationText(op)),
     fits,
-  });
+  };
   const wordingOf = (sentences: readonly Sentence[]): string => formatCaption(sentences, context);
-  const moments = selectMoments(context.trace, focused, { fits, wordingOf, losesRequest: messages.losesRequest });
+  const tests = { fits, wordingOf, losesRequest: messages.losesRequest };
+  const moments = markBackground(selectMoments(context.trace, focusMoments(withRetries, focus), tests), focus);
   const after = buildClusterOverview(state, texts);
   const drafts = summarise(close(replay, index, describeMoments(replay, index, moments, messages), after));
   if (drafts.length === 0) return undefined;
@@ -93,15 +95,22 @@ function describeMoments(replay: Replay, index: TraceIndex, moments: readonly Mo
     const shown = rows[i] ?? [];
     const told = [...describeMoment(replay, index, moment, moments[i - 1])];
     told.push(...notes.describePaused(moment, shown));
-    told.push(...notes.describeLosses(shown, (loss) => fitsCaption([...told, loss], context)));
+    const [loss] = notes.describeLosses(shown, (sentence) => fitsCaption([...told, sentence], context));
+    if (loss !== undefined) told.push(loss);
     // Skipped idle time hides some repetitions, so their number is not known.
     const repeats = clause(times > 2 ? 'this happened repeatedly' : 'this happened again later');
     if (told.length > 0 && times > 1 && fitsCaption([...told, repeats], context)) told.push(repeats);
-    const all = packCaptions(told, context);
     const isResult = moment.result !== undefined;
-    const captions = isResult ? all : all.slice(0, MAX_CAPTIONS_PER_MOMENT);
-    const arrows = shown.map((row) => messages.describe(row));
-    return captions.map((sentences, k) => ({ atUs, sentences, messages: k === (isResult ? all.length - 1 : 0) ? arrows : [], cluster }));
+    const tellsLoss = (sentences: readonly Sentence[]): boolean => loss !== undefined && sentences.includes(loss);
+    const captions = packCaptions(told, context).filter((sentences, k) => isResult || k < MAX_CAPTIONS_PER_MOMENT || tellsLoss(sentences));
+    const main = isResult ? captions.length - 1 : 0;
+    const captionOf = (row: number): number => (loss !== undefined && messages.isLost(row) ? captions.findIndex(tellsLoss) : main);
+    return captions.map((sentences, k) => ({
+      atUs,
+      sentences,
+      messages: shown.filter((row) => captionOf(row) === k).map((row) => messages.describe(row)),
+      cluster,
+    }));
   });
 }
 

@@ -1,5 +1,5 @@
 import { isClient, type MachineId, NO_OP, type OpId } from '../core/ids.ts';
-import type { MessageLoss } from '../sim/trace.ts';
+import { type MessageLoss, TRACE_AWAITS } from '../sim/trace.ts';
 import { type Clause, clause, type TraceContext, type TraceIndex } from '../why/index.ts';
 import { hasEffect, type Moment, SIMULTANEOUS_US } from './moment.ts';
 
@@ -12,14 +12,16 @@ export function describeRetry(
 ): readonly Clause[] {
   const message = trace.cause[moment.rows[0] ?? 0] as number;
   const [client, sentUs] = [trace.machine[message] as MachineId, trace.atUs[message] as number];
-  // Drivers also poll for the leader, which gets nothing done.
-  const isServed = moment.changes > 0 || hasEffect(moment, 'answered', 'waited');
-  if (!isServed || !index.isMessage(message) || !isClient(client)) return [];
+  if (moment.sentences.length === 0 || index.deliveryOf(message) !== moment.rows[0] || !isClient(client)) return [];
   if (previous?.machines.includes(client) && sentUs - previous.atUs < SIMULTANEOUS_US && hasEffect(previous, 'noted')) return [];
   const label = describe(trace.data[message]);
   const isEarlierAttempt = (row: number): boolean =>
     (trace.atUs[row] as number) < sentUs && trace.machine[row] === client && index.isMessage(row) && describe(trace.data[row]) === label;
-  if (!index.rowsOfOperation(trace.op[message] as OpId).some(isEarlierAttempt)) return [];
+  const attempts = index.rowsOfOperation(trace.op[message] as OpId).filter(isEarlierAttempt);
+  // Drivers also poll for the leader, which changes nothing and makes no server wait.
+  const madeWait = (row: number): boolean =>
+    index.effectsOf(Math.max(0, index.deliveryOf(row))).some((effect) => trace.kind[effect] === TRACE_AWAITS);
+  if (attempts.length === 0 || !(moment.changes > 0 || hasEffect(moment, 'answered', 'waited') || attempts.some(madeWait))) return [];
   return [clause('{client:node} sent the request again, to {to:node}', { client, to: trace.peer[message] as MachineId })];
 }
 
@@ -46,7 +48,10 @@ export class MessageCaptions {
     });
   }
 
-  /** One sentence, about the first lost message and the others like it. Background messages to a node that is down go without saying. */
+  /**
+   * One sentence, about the first lost message and the others like it. A background message is
+   * mentioned only if there is room, and not if its receiver was down.
+   */
   describeLosses(messages: readonly number[], hasRoom: (loss: Clause) => boolean): readonly Clause[] {
     const { trace } = this.context;
     const lost = messages.filter((row) => this.index.deliveryOf(row) < 0);
@@ -66,7 +71,7 @@ export class MessageCaptions {
         ? '{from:node} could not connect to {to:nodes}'
         : 'the {to?message|messages} from {from:node} to {to:nodes} {to?was|were} lost';
     const sentence = clause(command === 0 ? fate : `${fate} because of {command:quote}`, { from, to, command });
-    if (!hasRoom(sentence)) return [];
+    if (trace.op[first] === NO_OP && !hasRoom(sentence)) return [];
     for (const row of alike) this.mentioned.add(keyOf(row));
     return [sentence];
   }

@@ -21,8 +21,8 @@ export interface Moment {
   readonly rank: number;
   /** Empty if the moment is a result, or only lost a message. Those are worded later. */
   readonly sentences: readonly Sentence[];
-  /** The client operation that the event served, or `NO_OP`. */
-  readonly op: OpId;
+  /** The client operations that the event served, the main one first. Empty for background work. */
+  readonly ops: readonly OpId[];
   readonly isFault: boolean;
   /** Set if a client sent a request, or received a result. */
   readonly request?: OpId;

@@ -3,7 +3,7 @@ import { buildClusterOverview, nodeOverview } from '../session/cluster-overview.
 import { findStaleValues } from '../session/stale-values.ts';
 import type { SessionState } from '../session/state.ts';
 import type { ProcessSpec } from '../sim/program.ts';
-import { TRACE_FAULT, TRACE_HEARTBEAT, TRACE_LOST, TRACE_TIMER, type Trace } from '../sim/trace.ts';
+import { TRACE_FAULT, TRACE_HEARTBEAT, TRACE_LOST, TRACE_REPLIED, TRACE_TIMER, type Trace } from '../sim/trace.ts';
 import { type ClusterOverview, isDown, type NodeOverview } from '../view/view-model.ts';
 import { clause } from '../why/index.ts';
 import { describeEvent, type EventDescription, findTrialAnswered, isRoutine, listWaits } from './describe-event.ts';
@@ -88,7 +88,7 @@ export class Recorder {
     const isUnique = event === undefined || event.rank === RANKS.essential;
     const key = isUnique
       ? undefined
-      : `${machine} ${event.op ?? trace.op[row]} ${findTrialAnswered(trace, row)} ${retryKeyOf(event.sentences)}`;
+      : `${machine} ${event.ops?.[0] ?? trace.op[row]} ${findTrialAnswered(trace, row)} ${retryKeyOf(event.sentences)}`;
     const isNews = event !== undefined && (key === undefined || !this.retried.has(key));
     const isChanged = !spec?.leavesPictureUnchanged && (isNews || this.isWorthInspecting(row, process)) && this.hasChanged(machine);
     if (event === undefined && !isChanged) return;
@@ -118,7 +118,7 @@ export class Recorder {
       atUs: nowUs,
       rank: RANKS.essential,
       sentences,
-      op: NO_OP,
+      ops: [],
       isFault: true,
       changes: 0,
       cluster,
@@ -133,7 +133,9 @@ export class Recorder {
     if (node === undefined || node.slowDiskUs < SIMULTANEOUS_US) return event;
     const flushDoneUs = node.processes.find(({ kind }) => kind.spec.name === process)?.flushDoneUs ?? 0;
     const wait = `disk ${node.self} ${node.slowDiskBy}`;
-    if (flushDoneUs - world.nowUs < node.slowDiskUs || this.describedWaits.has(wait)) return event;
+    // An answer that is not sent at once is queued behind an earlier flush.
+    const isQueued = event?.effect === 'answered' && !this.trace.kind.subarray(row, this.lastRow + 1).includes(TRACE_REPLIED);
+    if (flushDoneUs - world.nowUs < (isQueued ? SIMULTANEOUS_US : node.slowDiskUs) || this.describedWaits.has(wait)) return event;
     this.describedWaits.add(wait);
     const sentence = clause('{node:each} had to wait for {node?its disk|their disks} because of {fault:quote}', {
       node: node.self,
@@ -202,7 +204,7 @@ export class Recorder {
       atUs: this.cluster.nowUs,
       rank,
       sentences,
-      op: event?.result ?? event?.op ?? (isFault ? NO_OP : (this.trace.op[row] as OpId)),
+      ops: [event?.result, ...(event?.ops ?? []), this.trace.op[row]].filter((op): op is OpId => op !== undefined && op !== NO_OP),
       isFault,
       answersTrialOf: rank < RANKS.essential ? findTrialAnswered(this.trace, row) : undefined,
       changes: new Set(data.flatMap(({ facts }) => facts['items'] as readonly string[])).size,

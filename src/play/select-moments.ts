@@ -61,7 +61,7 @@ export function selectMoments(trace: Trace, moments: readonly Moment[], { fits, 
     if (shorter.length < selected.length) i = -1;
     selected = shorter;
   }
-  return mergeSimilar(trace, selected, SIMULTANEOUS_US);
+  return joinRepetitions(mergeSimilar(trace, selected, SIMULTANEOUS_US), fits);
 }
 
 /** Makes one step of the neighbours that are closest in time, if one caption has room for both. */
@@ -116,7 +116,7 @@ function mergeSimilar(trace: Trace, moments: readonly Moment[], windowUs: number
       if (!isNear && i < result.length - 1) break;
       const isNext = i === result.length - 1;
       const mergesItems = isNear || (isNext && moment.atUs - earlier.atUs <= SOON_AFTER_US);
-      const sentences = mergeCaptions(earlier.sentences, moment.sentences, mergesItems) ?? (isNext ? repeat(earlier, moment) : undefined);
+      const sentences = mergeCaptions(earlier.sentences, moment.sentences, mergesItems);
       if (sentences === undefined || !canPostpone(trace, earlier, result.slice(i + 1))) continue;
       result.splice(i, 1);
       merged = combine(earlier, moment, sentences);
@@ -127,13 +127,25 @@ function mergeSimilar(trace: Trace, moments: readonly Moment[], windowUs: number
   return result;
 }
 
-/** Joins neighbours of the same wording. If only the subject differs, the second becomes "c did the same". */
-function repeat(first: Moment, second: Moment): readonly Sentence[] | undefined {
-  const [[original, ...rest], [next, ...more]] = [first.sentences, second.sentences];
-  if (original === undefined || next?.template !== original.template || more.length > 0 || !rest.every(isRepetition)) return undefined;
-  const repetition = asRepetition(original, next);
-  if (repetition !== undefined) return [...first.sentences, repetition];
-  return rest.length === 0 && second.atUs - first.atUs <= SIMULTANEOUS_US ? [original, next] : undefined;
+/** Joins neighbours of the same wording that cannot merge. If only the subject differs, the second becomes "c did the same". */
+function joinRepetitions(moments: readonly Moment[], fits: MomentTests['fits']): readonly Moment[] {
+  const result: Moment[] = [];
+  for (const moment of moments) {
+    const previous = result.at(-1);
+    const added = previous === undefined || isAboutClient(previous) || isAboutClient(moment) ? undefined : repeat(previous, moment);
+    const sentences = [...(previous?.sentences ?? []), ...(added ?? [])];
+    if (added !== undefined && fits(sentences)) result.splice(-1, 1, combine(previous as Moment, moment, sentences));
+    else result.push(moment);
+  }
+  return result;
+}
+
+function repeat(first: Moment, { sentences, atUs }: Moment): readonly Sentence[] | undefined {
+  const originals = first.sentences.filter((sentence) => !isRepetition(sentence));
+  const repetition = asRepetition(originals, sentences);
+  if (repetition !== undefined) return [repetition];
+  const isAlike = sentences.length === 1 && originals.every(({ template }) => template === sentences[0]?.template);
+  return isAlike && originals.length > 0 && atUs - first.atUs <= SOON_AFTER_US ? sentences : undefined;
 }
 
 function canPostpone(trace: Trace, moment: Moment, past: readonly Moment[]): boolean {
@@ -143,6 +155,8 @@ function canPostpone(trace: Trace, moment: Moment, past: readonly Moment[]): boo
     past.flatMap(({ rows }) => rows),
     Math.min(...moment.rows),
   );
-  const subjects = [...moment.machines, ...moment.sentences.flatMap(mergeableNodesIn)];
+  // A decision about other nodes, such as fencing them, stays before what they did next.
+  const named = moment.sentences.flatMap(mergeableNodesIn);
+  const subjects = named.some((node) => moment.machines.includes(node)) ? moment.machines : [...moment.machines, ...named];
   return !moment.rows.some((row) => causes.has(row)) && !past.some(({ machines }) => machines.some((node) => subjects.includes(node)));
 }

@@ -39,7 +39,7 @@ function merge(first: Sentence, second: Sentence, mergesItems: boolean): Sentenc
 }
 
 /**
- * Merges two captions if each sentence of the shorter merges with one of the other: "b stored x"
+ * Merges two captions if each sentence of the first merges with one of the second: "b stored x"
  * and "c stored x" give "b and c stored x".
  */
 export function mergeCaptions(
@@ -54,23 +54,25 @@ export function mergeCaptions(
     if (at >= 0) rest.splice(at, 1);
     return both[at] ?? sentence;
   });
-  const count = first.length - rest.length;
-  return count > 0 && count === Math.min(first.length, second.length) ? [...rest, ...merged] : undefined;
+  return first.length > 0 && rest.length === 0 ? merged : undefined;
 }
 
 const DID_THE_SAME = '{node:each} did the same';
 
-/** Shortens `second` if it differs from `first` only in its subject and its durations. */
-export function asRepetition(first: Sentence, second: Sentence): Sentence | undefined {
-  const [subject] = placeholdersOf(first.template);
-  if (first.template !== second.template || subject === undefined || !hasSameOpening(first, second)) return undefined;
-  const { name, kind } = subject;
-  if ((kind !== 'node' && kind !== 'each') || !first.template.startsWith(`{${name}:${kind}} `)) return undefined;
-  const { facts } = withDurationsOf(first, second, () => true);
-  const isAlike = isSameClause(first, { ...second, facts: { ...facts, [name]: first.facts[name] ?? 0 } });
-  const node = [second.facts[name]].flat() as MachineId[];
-  const isOtherNode = !node.some((other) => [first.facts[name]].flat().includes(other));
-  return isAlike && isOtherNode ? { ...second, template: DID_THE_SAME, facts: { node } } : undefined;
+/** Shortens the caption `second` if it differs from `first` only in its subject and its durations. */
+export function asRepetition(first: readonly Sentence[], second: readonly Sentence[]): Sentence | undefined {
+  const [[original], [repeated]] = [first, second];
+  if (original === undefined || repeated === undefined || first.length !== second.length) return undefined;
+  const { name = '', kind } = placeholdersOf(original.template)[0] ?? {};
+  if ((kind !== 'node' && kind !== 'each') || !original.template.startsWith(`{${name}:${kind}} `)) return undefined;
+  const isAlike = second.every((sentence, i) => {
+    const earlier = first[i] as Sentence;
+    const facts = { ...withDurationsOf(earlier, sentence, () => true).facts, [name]: earlier.facts[name] ?? 0 };
+    return hasSameOpening(earlier, sentence) && isSameClause(earlier, { ...sentence, facts });
+  });
+  const node = [repeated.facts[name]].flat() as MachineId[];
+  const isOtherNode = !node.some((other) => [original.facts[name]].flat().includes(other));
+  return isAlike && isOtherNode ? { template: DID_THE_SAME, facts: { node }, opening: repeated.opening } : undefined;
 }
 
 export const isRepetition = ({ template }: Sentence): boolean => template === DID_THE_SAME;

@@ -1,14 +1,17 @@
 import { expandNodeReferences } from '../core/references.ts';
 import { escapeForTerminal } from '../core/text.ts';
+import type { ExplanationRule } from '../sim/explanation-rules.ts';
 import type { Milestone } from '../sim/process.ts';
 import type { ClusterOverview } from '../view/view-model.ts';
-import { clause, formatClauseAsText, type Naming } from '../why/index.ts';
+import { clause, formatClauseAsText, type Naming, placeholdersOf } from '../why/index.ts';
 import { clipWords } from './client-captions.ts';
-import { type Moment, RANKS } from './moment.ts';
+import type { Moment } from './moment.ts';
 import { describeChanges } from './picture-changes.ts';
 import { condense, type Sentence } from './sentence.ts';
 
 const MAX_TITLE_LENGTH = 80;
+/** A long title gives way to one of the next few that is short. */
+const MAX_CANDIDATES = 4;
 /** An eviction or failover is the point of the election that comes with it. */
 const MILESTONE_ORDER: readonly Milestone['kind'][] = ['eviction', 'failover', 'election'];
 
@@ -20,13 +23,31 @@ export interface Events {
   readonly after: ClusterOverview;
 }
 
-/** Names the main event: a milestone, else a change of data, else the end of an operation, else the weightiest step. */
+/** Names the main event: a milestone, else discarded or changed data, the end of an operation, or a decision. */
 export function findTitle({ milestones, moments, before, after }: Events, naming: Naming): string | undefined {
   const [milestone] = MILESTONE_ORDER.flatMap((wanted) => milestones.findLast(({ kind }) => kind === wanted) ?? []);
   if (milestone !== undefined) return expandNodeReferences(milestone.text, naming.names);
-  const results = moments.flatMap(({ result }) => (result === undefined ? [] : [clause('{result:quote} ended', { result })]));
-  const told = moments.filter(({ sentences }) => sentences.length > 0);
-  const weightiest = told.findLast(({ rank }) => rank === RANKS.essential) ?? told.toSorted((a, b) => b.rank - a.rank)[0];
-  const main: Sentence | undefined = condense(describeChanges(before, after).data)[0] ?? results[0] ?? weightiest?.sentences[0];
-  return main && clipWords(escapeForTerminal(formatClauseAsText(main, naming)), MAX_TITLE_LENGTH);
+  const changed = moments.filter(({ changes }) => changes > 0);
+  const candidates = [
+    ...findDecisions(changed, 'dropped'),
+    ...condense(describeChanges(before, after).data),
+    ...moments.flatMap(({ result }) => (result === undefined ? [] : [clause('{result:quote} ended', { result })])),
+    ...(['elected', 'stepped-down', 'detected'] as const).flatMap((effect) => findDecisions(moments, effect)),
+    ...moments.toSorted((a, b) => b.rank - a.rank).flatMap(({ sentences }) => sentences),
+  ];
+  const titles = candidates.slice(0, MAX_CANDIDATES).map((candidate) => escapeForTerminal(formatClauseAsText(candidate, naming)));
+  const title = titles.find(({ length }) => length <= MAX_TITLE_LENGTH) ?? titles[0];
+  return title && clipWords(title, MAX_TITLE_LENGTH);
+}
+
+/** Prefers a rule's summary, which is shorter, unless it has no plural for the nodes of a merged caption. */
+function findDecisions(moments: readonly Moment[], effect: ExplanationRule['effect']): readonly Sentence[] {
+  return moments.flatMap(({ sentences }) =>
+    sentences.flatMap((sentence) => {
+      const { rule, facts } = sentence;
+      if (rule?.effect !== effect) return [];
+      const lacksPlural = placeholdersOf(rule.summary ?? '').some(({ name, kind }) => kind === 'node' && Array.isArray(facts[name]));
+      return [rule.summary === undefined || lacksPlural ? sentence : { ...sentence, template: rule.summary }];
+    }),
+  );
 }

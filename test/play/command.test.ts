@@ -34,7 +34,7 @@ describe('a long run', () => {
     const captions = captionsOf(playOf('etcd', `${leases}; wait 5m`));
     expect(captions).toHaveLength(30);
     expect(captions[0]).toContain('k0');
-    expect(captions.at(-2)).toContain('k39');
+    expect(captions.at(-1)).toContain('k39');
     expect(captions.filter((caption) => /^The \d+ steps in the next .* are left out\. Play a shorter wait/.test(caption))).toHaveLength(1);
   });
 
@@ -114,4 +114,25 @@ it('the library returns the steps with their messages and clusters', async () =>
   ]);
   expect(steps.at(-1).cluster).toEqual(etcd.state());
   expect(text).toContain(steps[0].caption);
+});
+
+describe('arrows', () => {
+  it('are in the step whose caption tells of sending them', () => {
+    const { steps } = playOf('cassandra', 'set x old; settle; partition c; set x new @a; crash a; heal; read x@c level=quorum');
+    const labelsToB = (words: string) =>
+      steps.find(({ caption }) => caption.includes(words)).messages.flatMap(({ to, label }) => (to === 'b' ? [label] : []));
+    expect(labelsToB('also asked b')).toEqual(['digest x?']);
+    expect(labelsToB('full rows')).toEqual(['read x?']);
+  });
+
+  it('of a pre-vote and its answers are in one step', () => {
+    const [first] = playOf('etcd', 'set x 1; settle; crash a; wait 3s').steps;
+    expect(first.messages.map(({ from, to }) => from + to)).toEqual(['ca', 'cb', 'bc']);
+  });
+});
+
+it("a wait's title is in the text, but not in the JSON", async () => {
+  const row = (await cluster()).run('use etcd; crash a; wait 3s; play');
+  expect(row.text).toMatch(/^wait 3s \(command \d\): [bc] was elected leader/);
+  expect(row).not.toHaveProperty('title');
 });

@@ -1,6 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { runToCompletion } from '../../src/core/run-to-completion.ts';
+import { formatDuration } from '../../src/core/units.ts';
+import { clausesOfStep } from '../../src/play/index.ts';
 import { TRACE_HEARTBEAT, TRACE_LOST, TRACE_REPLIED, TRACE_SENT } from '../../src/sim/trace.ts';
 import { clusterToJson } from '../../src/view/result-json.ts';
 import { propertyRunsPerCase } from '../harness/run-counts.ts';
@@ -22,16 +24,29 @@ function tracedMessages(session) {
   return { sent, lost };
 }
 
+/** A caption that says "sent … to b" has an arrow to b, and one that tells of a loss has a lost arrow. */
+function expectArrowsWithCaptions(step, name) {
+  const arrows = step.messages.map(({ from, to }) => `${from} ${to}`);
+  for (const { template, facts } of clausesOfStep(step)) {
+    const sender = facts.client ?? facts.from;
+    if (template.includes(' lost') && facts.to !== undefined) expect(step.messages.some(({ lostAt }) => lostAt !== undefined)).toBe(true);
+    if (template.includes('sent {command:code} to')) expect(arrows).toContain(`${name(sender)} ${name(facts.to[0])}`);
+  }
+}
+
 describe.each(systems.map(({ name }) => name))('play on %s', (system) => {
   it('changes nothing, shows only real messages, and ends in the real state', () => {
     let played = 0;
     fc.assert(
       fc.property(anySeed, anyScript, (seed, script) => {
         const [session, untouched] = [openSeededSession(system, seed), openSeededSession(system, seed)];
-        const realStates = new Map();
+        const [realStates, open] = [new Map(), new Set()];
         for (const line of script) {
           executeLine(untouched, line);
-          for (const { n } of executeLine(session, line)) realStates.set(n, clusterToJson(session.overview()));
+          for (const { n } of executeLine(session, line)) {
+            realStates.set(n, clusterToJson(session.overview()));
+            if (session.state.open.has(n)) open.add(n);
+          }
         }
         const { sent, lost } = tracedMessages(session);
         for (const { n } of session.path().slice(-4)) {
@@ -42,7 +57,20 @@ describe.each(systems.map(({ name }) => name))('play on %s', (system) => {
             continue;
           }
           played++;
-          expect(clusterToJson(play.steps.at(-1).cluster)).toEqual(realStates.get(n));
+          const result = session.state.results.get(n);
+          const end = play.steps.at(-1).cluster;
+          // An operation that outlasts its command plays to its result, or up to now.
+          if (!open.has(n)) expect(clusterToJson(end)).toEqual(realStates.get(n));
+          else if (result === undefined) expect(clusterToJson(end)).toEqual(clusterToJson(session.overview()));
+          if (result !== undefined && clausesOfStep(play.steps[0])[0].facts.client !== undefined) {
+            const isResult = ({ template, facts }) => template.includes(' after {took:time}') && facts.took === result.tookUs;
+            const step = play.steps.find((each) => clausesOfStep(each).some(isResult));
+            expect(formatDuration(step.atUs - play.before.nowUs)).toBe(formatDuration(result.tookUs));
+          }
+          const trials = play.steps.filter((step) => clausesOfStep(step).some(({ rule }) => rule?.isTrial));
+          const elections = play.steps.filter((step) => clausesOfStep(step).some(({ rule }) => rule?.effect === 'elected'));
+          expect(trials.filter(({ atUs }) => atUs < elections.at(-1)?.atUs).length).toBeLessThanOrEqual(elections.length);
+          for (const step of play.steps) expectArrowsWithCaptions(step, (machine) => session.state.name(machine));
           const times = play.steps.map(({ atUs }) => atUs);
           expect(times).toEqual(times.toSorted((a, b) => a - b));
           for (const { caption, messages } of play.steps) {
