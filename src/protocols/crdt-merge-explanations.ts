@@ -1,8 +1,9 @@
-import type { OpId } from '../core/ids.ts';
 import { commandReference, nodeReference } from '../core/references.ts';
+import { joinWithAnd } from '../core/text.ts';
 import type { ExplanationRule, RuleFact } from '../sim/explanation-rules.ts';
 import { defineRules } from '../sim/explanation-rules.ts';
-import { type CrdtItem, type DottedCrdt, itemsOfKind, latestItem } from './crdt.ts';
+import { addsOf, type CrdtItem, type DottedCrdt, itemsOfKind, latestItem } from './crdt.ts';
+import type { LostConflict } from './lost-conflicts.ts';
 import { StringSet } from './string-set.ts';
 import { nodeOfActor } from './version-vector.ts';
 
@@ -16,7 +17,7 @@ export const crdtMergeExplanations = defineRules({
   },
   joined: {
     template: 'the set contains every element with an add that no remove has observed: {parts}',
-    summary: 'removing an element cancels only the adds that the remove has seen, so the set contains {parts}',
+    summary: 'a remove cancels only the adds that it has seen (add wins), so the set contains {parts}',
     effect: 'answered',
     caption: 'the set held every element whose add had not been seen by a remove',
   },
@@ -27,16 +28,22 @@ export const crdtMergeExplanations = defineRules({
     caption: 'each field of the map had been merged by the rules of its own type',
   },
   latest: {
-    template: 'among concurrent writes the highest timestamp wins: {last} won over {others}',
-    summary: 'the writes were concurrent, and last-write-wins chose {last} over {others}',
+    template: 'neither write had seen the other, and {last} won over {others}: {why}',
+    summary: 'the writes had not seen each other, so last-write-wins chose {last} over {others}: {why}',
     effect: 'answered',
-    caption: 'the writes were concurrent, so the later timestamp won: {last} over {others}',
+    caption: 'the writes had not seen each other, so last-write-wins chose {last} over {others}: {why}',
   },
   superseded: {
-    template: '{value} was superseded by {last}, a concurrent write with a higher timestamp',
-    summary: 'the write lost to the value {last}, a concurrent write with a higher timestamp (last-write-wins)',
+    template: '{op:quote} lost to {winner:command} by last-write-wins: {why}',
+    summary: '{op:quote} and {winner:command} had not seen each other, and last-write-wins chose the latter: {why}',
     effect: 'dropped',
     caption: null,
+  },
+  addWon: {
+    template: '{item} stays in the set: {op:quote} had not seen {winner:command}',
+    summary: 'a remove cancels only the adds that it has seen, and {op:quote} had not seen {winner:command}, so {item} stayed (add wins)',
+    effect: 'dropped',
+    caption: '{item} stayed in the set, because {op:quote} had not seen {winner:quote} (add wins)',
   },
 });
 
@@ -56,33 +63,51 @@ export function explainMergedValue(because: ReasonRecorder, crdt: DottedCrdt): v
   const elements = itemsOfKind(crdt, 'set');
   if (shares.length > 1)
     because(crdtMergeExplanations.summed, {
-      parts: shares.map(({ value, dot }) => `${value} from ${nodeReference(nodeOfActor(dot.server))}`).join(' and '),
+      parts: joinWithAnd(shares.map(({ value, dot }) => `${value} from ${nodeReference(nodeOfActor(dot.server))}`)),
     });
   else if (elements.length > 0)
     because(crdtMergeExplanations.joined, {
-      parts: elements.map(({ path, by }) => `${path.slice(1)} (${commandReference(by)})`).join(' and '),
+      parts: joinWithAnd(elements.map(({ path, by }) => `${path.slice(1)} (${commandReference(by)})`)),
     });
 }
 
-/**
- * Records in the trace which concurrent write won and which lost. If `serving` is given, each loss
- * is recorded under the losing write's operation.
- */
-export function explainLastWriteWins(because: ReasonRecorder, crdt: DottedCrdt, serving?: (by: OpId) => void): void {
+function describeWinReason(winner: CrdtItem, losers: readonly CrdtItem[]): string {
+  return losers.some(({ dot }) => dot.atUs === winner.dot.atUs)
+    ? 'node order breaks a tie between timestamps'
+    : 'the higher timestamp wins';
+}
+
+/** Records for a read which of the register's values won. */
+export function explainLastWriteWins(because: ReasonRecorder, crdt: DottedCrdt): void {
+  if (because === undefined) return;
   const all = itemsOfKind(crdt, 'register');
   const last = latestItem(all);
-  if (because === undefined || last === undefined || all.length < 2) return;
+  if (last === undefined || all.length < 2) return;
   const others = all.filter((item) => item !== last);
-  if (serving === undefined)
-    because(crdtMergeExplanations.latest, { last: describeItem(last), others: others.map(describeItem).join(' and ') });
-  for (const item of others) {
-    serving?.(item.by);
-    // Including the winner's timestamp (`held`) marks this write as lost to last-write-wins.
-    because(crdtMergeExplanations.superseded, {
+  because(crdtMergeExplanations.latest, {
+    last: describeItem(last),
+    others: joinWithAnd(others.map(describeItem)),
+    why: describeWinReason(last, others),
+  });
+}
+
+/** The register's values that lose by last-write-wins, except to a later write on the same node. */
+export function findLastWriteLosers(crdt: DottedCrdt): readonly LostConflict[] {
+  const all = itemsOfKind(crdt, 'register');
+  const last = latestItem(all);
+  if (last === undefined) return [];
+  return all
+    .filter(({ dot }) => dot.server !== last.dot.server || dot.count > last.dot.count)
+    .map((item) => ({
+      rule: crdtMergeExplanations.superseded,
       op: item.by,
-      value: String(item.value ?? 'the deletion'),
-      last: describeItem(last),
-      held: last.dot.atUs,
-    });
-  }
+      winner: last.by,
+      facts: { why: describeWinReason(last, [item]) },
+    }));
+}
+
+/** The add that keeps an element in a set, if there is one. */
+export function findWinningAdd(crdt: DottedCrdt, item: string): Omit<LostConflict, 'op'> | undefined {
+  const [add] = addsOf(crdt, item);
+  return add === undefined ? undefined : { rule: crdtMergeExplanations.addWon, winner: add.by, facts: { item } };
 }

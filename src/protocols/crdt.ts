@@ -18,6 +18,8 @@ export interface CrdtItem {
   readonly dot: Dot;
   /** The command that wrote the item. */
   readonly by: OpId;
+  /** True if the writer had seen no update of the key. Only explanations use it. */
+  readonly isBlind: boolean;
 }
 
 /** An update removes the matching items that its writer has seen, and optionally adds one. */
@@ -96,10 +98,14 @@ export class DottedCrdt implements Copyable {
 
   /** Applies a local update. `dot` must be the server's next unused dot for this key. */
   applyUpdate({ removes, adds, seen }: CrdtUpdate, dot: Dot, by: OpId): DottedCrdt {
+    const isBlind = seen.length === 0;
     if (this.stored.length >= MANY_SIBLINGS && adds?.path === REGISTER && this.members.isEmpty) {
       const log = this.stored instanceof SiblingLog ? this.stored : SiblingLog.of(this.stored);
       if (!log.anySeenBy(seen))
-        return new DottedCrdt(advanceVector(joinVectors(this.clock, seen), dot), log.with({ path: adds.path, value: adds.value, dot, by }));
+        return new DottedCrdt(
+          advanceVector(joinVectors(this.clock, seen), dot),
+          log.with({ path: adds.path, value: adds.value, dot, by, isBlind }),
+        );
     }
     const isRemoved = (item: CrdtItem): boolean =>
       (typeof removes === 'string' ? item.path === removes : removes(item.path)) && hasSeen(seen, item.dot);
@@ -109,7 +115,7 @@ export class DottedCrdt implements Copyable {
       if (isRemoved(item)) members = members.without(item);
     const clock = joinVectors(this.clock, seen);
     if (adds === undefined) return new DottedCrdt(clock, remaining, members);
-    const item: CrdtItem = { path: adds.path, value: adds.value, dot, by };
+    const item: CrdtItem = { path: adds.path, value: adds.value, dot, by, isBlind };
     if (isMember(item)) return new DottedCrdt(advanceVector(clock, dot), remaining, members.with(item));
     return new DottedCrdt(
       advanceVector(clock, dot),
@@ -277,7 +283,12 @@ export function membersWithPrefix({ members }: DottedCrdt, prefix: string): read
 }
 
 export function hasElement(crdt: DottedCrdt, element: string): boolean {
-  return crdt.members.at(SET + element).length > 0;
+  return addsOf(crdt, element).length > 0;
+}
+
+/** The adds that keep an element in a set. */
+export function addsOf(crdt: DottedCrdt, element: string): readonly CrdtItem[] {
+  return crdt.members.at(SET + element);
 }
 
 export function counterValue(crdt: DottedCrdt): number {

@@ -1,11 +1,21 @@
 import { SharedMap } from '../../core/copy.ts';
 import type { OpId } from '../../core/ids.ts';
 import { commandReference } from '../../core/references.ts';
+import { joinWithAnd } from '../../core/text.ts';
 import { captionOnly, defineRules } from '../../sim/explanation-rules.ts';
 import type { CallTimeouts, Env, Outcome, Process } from '../../sim/process.ts';
 import { type ClientState, createClientLibrary, type PendingRequest, type ReasonRecorder, type ReplyAction } from '../client-library.ts';
 import { EMPTY_VECTOR, type VersionVector } from '../version-vector.ts';
-import { formatValueOrCart, isCart, type Sibling, type StoredValue, shouldMergeCarts, toReadResult, updateCart } from './shopping-cart.ts';
+import {
+  blindWritesAmong,
+  formatValueOrCart,
+  isCart,
+  type Sibling,
+  type StoredValue,
+  shouldMergeCarts,
+  toReadResult,
+  updateCart,
+} from './shopping-cart.ts';
 import type { QuorumClientMessage, QuorumReply, QuorumRequirement } from './types.ts';
 
 export const quorumClientRules = defineRules({
@@ -13,7 +23,15 @@ export const quorumClientRules = defineRules({
     template: 'the store has {count} concurrent versions of {key}: {parts}',
     summary: 'the store keeps concurrent writes as siblings: {parts}',
     effect: 'answered',
-    caption: 'the client found {count} siblings, which the application had to resolve',
+    caption: 'the client found {count} siblings from concurrent writes, which the application had to resolve',
+  },
+  blindVersions: {
+    template: 'the store has {count} versions of {key}: {parts}; {blind:quote} carried no causal context',
+    summary:
+      'the siblings are {parts}. A write replaces only the values in its causal context, which comes from reading the key first, and {blind:quote} had none',
+    effect: 'answered',
+    caption:
+      'the client found {count} siblings: {blind:quote} had replaced nothing, because {blind?it|they} carried no causal context from an earlier read',
   },
   cartsMerged: {
     template: 'the client merged {count} sibling carts by taking the union of their items: {parts}',
@@ -32,7 +50,7 @@ export const quorumClientRules = defineRules({
     effect: 'noted',
     caption: null,
   },
-  readFirst: captionOnly('the client had read {key} first, and now sent the write with the version that it had seen (the causal context)'),
+  readFirst: captionOnly('having read {key} first, the client sent the write with the causal context from that read'),
 });
 
 export interface QuorumClientRequest {
@@ -180,9 +198,11 @@ function handleReply<Q extends QuorumClientRequest, K, W, C>(
     return { status: 'fail', error: notACartError(key, nonCart) };
   }
   const customResult = dialect.readResult?.(request, copy, env.config, because);
-  if (customResult === undefined && siblings.length > 1) {
-    const rule = shouldMergeCarts(siblings, merge) ? quorumClientRules.cartsMerged : quorumClientRules.versions;
-    because?.(rule, { key, count: siblings.length, parts: describeSiblings(siblings) });
+  if (because !== undefined && customResult === undefined && siblings.length > 1) {
+    const blind = blindWritesAmong(siblings);
+    const { cartsMerged, blindVersions, versions } = quorumClientRules;
+    const rule = shouldMergeCarts(siblings, merge) ? cartsMerged : blind.length > 0 ? blindVersions : versions;
+    because(rule, { key, count: siblings.length, parts: describeSiblings(siblings), blind });
   }
   const note = dialect.note(copy, undefined);
   const result = customResult ?? toReadResult(siblings, merge);
@@ -201,5 +221,5 @@ function notACartError(key: string, value: StoredValue): string {
  * {parking} (command 5, …)`.
  */
 function describeSiblings(siblings: readonly Sibling[]): string {
-  return siblings.map(({ value, by }) => `${formatValueOrCart(value)} (${commandReference(by)})`).join(' and ');
+  return joinWithAnd(siblings.map(({ value, by }) => `${formatValueOrCart(value)} (${commandReference(by)})`));
 }

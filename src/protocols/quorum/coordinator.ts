@@ -11,6 +11,7 @@ import {
   type QuorumEffects,
   type QuorumEnv,
   type QuorumRequirement,
+  type QuorumSettings,
   type QuorumState,
   quorumTimers,
   type ReplicaSlot,
@@ -53,7 +54,8 @@ export function coordinateRequest<K, W, C>(
   const id = state.nextRequestId++;
   const existing = isReplica ? readWithHints(dialect.store, state, key) : dialect.store.empty;
   const copy = kind === 'put' ? applyClientUpdate(env, dialect.store, state, effects, message, existing) : existing;
-  if (kind === 'put' && effects.because !== undefined) explainMerge(dialect, env, state, effects, { key, copy }, rule.versioned);
+  if (kind === 'put' && effects.because !== undefined)
+    explainMerge(dialect, env, state, effects, { key, copy, put: message }, rule.versioned);
   effects.because?.(kind === 'put' ? rule.writeSent : rule.readSent, { node: env.self, key, places: nodesOf(slots), need: need.all });
   const request: CoordinatedRequest<K> = { id, op, kind, key, need, slots, copy, sinceUs: env.activeUs(), replied: false };
   state.requests.set(id, request);
@@ -81,9 +83,13 @@ function startRequest<K, W, C>(
   for (const slot of request.slots)
     if (slot.at !== env.self && isFirstOnNode(request.slots, slot)) sendToReplica(effects, request, slot.at);
   if (kind === 'put') for (const { home, at } of request.slots) if (home !== at) effects.because?.(rule.fallbackWrite, { at, home });
-  traceWait(effects, request);
-  if (kind === 'put') effects.send(env.self, { kind: 'stored', id });
-  else if (request.slots.some(({ at }) => at === env.self)) onReplicaResponse(dialect, env, state, effects, request, env.self, copy);
+  if (kind === 'put') {
+    // The other replicas are not waited for until this node has flushed the write.
+    effects.send(env.self, { kind: 'stored', id });
+    return;
+  }
+  traceWait(effects, request, dialect.store.empty);
+  if (request.slots.some(({ at }) => at === env.self)) onReplicaResponse(dialect, env, state, effects, request, env.self, copy);
 }
 
 /** The primaries whose absence explains a refusal. None does if the quorum exceeds N. */
@@ -144,10 +150,28 @@ function pendingNodes<K>({ slots }: CoordinatedRequest<K>): readonly MachineId[]
   return nodesOf(slots.filter(({ done }) => !done));
 }
 
-function traceWait<K, W>(effects: QuorumEffects<K, W>, request: CoordinatedRequest<K>): void {
-  if (request.replied) return;
-  const what = request.kind === 'put' ? 'acknowledgement of the write' : 'responses to the read';
-  effects.awaits?.(request.op, { need: request.need.all, of: nodesOf(request.slots), have: respondedNodes(request), what });
+/** A wait counts nodes, whereas a quorum counts replicas, of which a fallback may hold several. */
+function traceWait<K, W>(effects: QuorumEffects<K, W>, request: CoordinatedRequest<K>, empty: K): void {
+  if (request.replied || effects.awaits === undefined) return;
+  const { op, kind, need, slots } = request;
+  const [of, have, counted] = [nodesOf(slots), respondedNodes(request), countResponses(request, empty)];
+  const isNotFound = counted.notFound >= (need.notFound ?? Number.POSITIVE_INFINITY);
+  const lacking = isNotFound ? 0 : Math.max(0, need.all - counted.all, need.primary - counted.primary);
+  const what = kind === 'put' ? 'acknowledgement of the write' : 'responses to the read';
+  effects.awaits(op, { need: Math.min(of.length, have.length + lacking), of, have, what });
+}
+
+/** Records that a request has met its quorum, and whether it needed fallbacks for that. */
+function explainQuorum<K, W>(effects: QuorumEffects<K, W>, request: CoordinatedRequest<K>, empty: K): void {
+  const { key, kind, copy, slots } = request;
+  const need = Math.max(request.need.all, request.need.primary);
+  const facts = { key, have: respondedNodes(request), need };
+  const done = slots.filter((slot) => slot.done);
+  const standIns = done.filter((slot) => !isPrimary(slot));
+  if (standIns.length > 0 && done.length - standIns.length < need) {
+    const replaced = [...new Set(standIns.map(({ home }) => home))];
+    effects.because?.(kind === 'put' ? rule.sloppyWrite : rule.sloppyRead, { ...facts, fallbacks: nodesOf(standIns), replaced });
+  } else effects.because?.(kind === 'put' ? rule.writeQuorumReached : copy === empty ? rule.keyNotFound : rule.readQuorumReached, facts);
 }
 
 /** Handles a replica's write acknowledgement, or its read response (`copy`). */
@@ -166,28 +190,25 @@ export function onReplicaResponse<K, W, C>(
     slot.copy = copy;
   }
   if (copy !== undefined) request.copy = dialect.store.merge(request.copy, copy);
-  if (!request.replied) replyIfQuorumMet(dialect, env, effects, request);
+  if (!request.replied) replyIfQuorumMet(dialect, env, state, effects, request);
   if (request.slots.every(({ done }) => done)) finishRequest(dialect, env, state, effects, request);
 }
 
 function replyIfQuorumMet<K, W, C>(
   dialect: QuorumDialect<K, W, C>,
   env: QuorumEnv<K, C>,
+  state: QuorumState<K>,
   effects: QuorumEffects<K, W>,
   request: CoordinatedRequest<K>,
 ): void {
   const { need, kind, copy } = request;
   const have = countResponses(request, dialect.store.empty);
   const isNotFound = need.notFound !== undefined && have.notFound >= need.notFound;
-  traceWait(effects, request);
+  traceWait(effects, request, dialect.store.empty);
   if ((have.all >= need.all && have.primary >= need.primary) || (isNotFound && have.all === 0)) {
-    effects.because?.(kind === 'put' ? rule.writeQuorumReached : rule.readQuorumReached, {
-      key: request.key,
-      have: respondedNodes(request),
-      need: Math.max(need.all, need.primary),
-    });
+    if (effects.because !== undefined) explainQuorum(effects, request, dialect.store.empty);
     reply(effects, request, kind === 'put' ? { kind: 'done', copy } : { kind: 'got', copy });
-  } else if (isNotFound || request.slots.every(({ done }) => done)) failQuorum(dialect, env, effects, request, false);
+  } else if (isNotFound || request.slots.every(({ done }) => done)) failQuorum(dialect, env, state, effects, request, false);
 }
 
 function reply<K, W>(
@@ -203,12 +224,12 @@ function reply<K, W>(
 function failQuorum<K, W, C>(
   dialect: QuorumDialect<K, W, C>,
   env: QuorumEnv<K, C>,
+  state: QuorumState<K>,
   effects: QuorumEffects<K, W>,
   request: CoordinatedRequest<K>,
   timedOut: boolean,
 ): void {
   const { need, kind, copy } = request;
-  const { requestTimeoutUs: limit, silenceUs: silence } = dialect.settings(env.config);
   const have = countResponses(request, dialect.store.empty);
   if (have.notFound > 0 && !timedOut)
     effects.because?.(rule.tooFewFound, {
@@ -216,14 +237,33 @@ function failQuorum<K, W, C>(
       have: have.all,
       unreachable: request.slots.filter((slot) => !isPrimary(slot)).map(({ home }) => home),
     });
-  else
-    effects.because?.(timedOut && silence > 0 ? rule.failureUndetected : rule.quorumTimedOut, {
-      silence,
-      need: Math.max(need.all, need.primary),
-      missing: pendingNodes(request),
-      limit,
-    });
+  else if (effects.because !== undefined) explainTimeout(env, state, effects, dialect.settings(env.config), request);
   reply(effects, request, { kind: 'error', ...dialect.quorumError(kind, need, have, timedOut), copy });
+}
+
+/** Records who did not respond, and why no fallback took over. */
+function explainTimeout<K, W, C>(
+  env: QuorumEnv<K, C>,
+  state: QuorumState<K>,
+  effects: QuorumEffects<K, W>,
+  settings: QuorumSettings,
+  request: CoordinatedRequest<K>,
+): void {
+  const { kind, key, need, slots } = request;
+  const hasFallback = findFallbackNode(env, state, settings, key, slots) !== undefined;
+  const missing = pendingNodes(request);
+  effects.because?.(
+    missing.includes(env.self) ? rule.stillFlushing : settings.silenceUs > 0 ? rule.failureUndetected : rule.quorumTimedOut,
+    {
+      node: env.self,
+      kind: kind === 'put' ? 'write' : 'read',
+      need: Math.max(need.all, need.primary),
+      missing,
+      silence: settings.silenceUs,
+      limit: settings.requestTimeoutUs,
+      fallback: hasFallback ? 'there was no time to try another fallback' : 'no other node was available as a fallback',
+    },
+  );
 }
 
 /** Marks the replicas that have not responded as down and sends the request to fallback nodes. */
@@ -239,7 +279,8 @@ export function onReplicaTimeout<K, W, C>(
   for (const peer of pendingNodes(request)) {
     if (!state.detector.isUp(peer)) continue;
     state.detector.markDown(peer, nowUs);
-    effects.because?.(rule.markedDown, { node: env.self, peer, silence: settings.replicaTimeoutUs });
+    if (peer !== env.self)
+      effects.because?.(rule.markedDown, { node: env.self, peer, silence: settings.replicaTimeoutUs, limit: settings.replicaTimeoutUs });
   }
   const fallbacks = new Set<MachineId>();
   for (const slot of request.slots) {
@@ -252,7 +293,7 @@ export function onReplicaTimeout<K, W, C>(
   }
   for (const at of fallbacks) sendToReplica(effects, request, at);
   if (fallbacks.size > 0) {
-    traceWait(effects, request);
+    traceWait(effects, request, dialect.store.empty);
     effects.timer(quorumTimers.replicaTimeout, request.id, settings.replicaTimeoutUs, settings.replicaTimeoutUs);
   } else if (request.replied) finishRequest(dialect, env, state, effects, request);
 }
@@ -264,7 +305,7 @@ export function onRequestTimeout<K, W, C>(
   effects: QuorumEffects<K, W>,
   request: CoordinatedRequest<K>,
 ): void {
-  if (!request.replied) failQuorum(dialect, env, effects, request, true);
+  if (!request.replied) failQuorum(dialect, env, state, effects, request, true);
   finishRequest(dialect, env, state, effects, request);
 }
 
@@ -343,8 +384,13 @@ function forwardToCoordinator<K, W, C>(
 ): void {
   const { replicaTimeoutUs, requestTimeoutUs } = dialect.settings(env.config);
   effects.because?.(rule.relayed, { node: env.self, key: message.key, to: at });
+  traceForwardedWait(effects, op, at, []);
   const dialUs = replicaTimeoutUs > 0 ? replicaTimeoutUs : COORDINATOR_TIMEOUT_US;
   state.forwarded.set(effects.call(dialect.process, at, message, { dialUs, silenceUs: requestTimeoutUs }), { op, at, message });
+}
+
+export function traceForwardedWait<K, W>(effects: QuorumEffects<K, W>, op: OpId, coordinator: MachineId, have: readonly MachineId[]): void {
+  effects.awaits?.(op, { need: 1, of: [coordinator], have, what: 'the result of the forwarded request' });
 }
 
 /** put_coordinator_failure_timeout: Riak tries another coordinator after 3 s. */

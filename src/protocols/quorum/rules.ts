@@ -18,12 +18,37 @@ export const quorumRules = defineRules({
     effect: 'answered',
     decides: { topic: 'resurrection' },
     caption: '{have:nodes} had acknowledged the write, which met the write quorum of {need}',
+    holders: 'have',
+  },
+  sloppyWrite: {
+    template: '{have:nodes} acknowledged the write ({need} required), with fallbacks for {replaced:nodes}',
+    summary:
+      '{have:nodes} acknowledged the write, which met the write quorum, with {fallbacks:nodes} as {fallbacks?a fallback|fallbacks} for {replaced:nodes} (sloppy quorum)',
+    effect: 'answered',
+    holders: 'have',
+    decides: { topic: 'resurrection' },
+    caption:
+      '{have:nodes} had acknowledged the write, which met the write quorum of {need}, with {fallbacks:nodes} as {fallbacks?a fallback|fallbacks} for {replaced:nodes} (sloppy quorum)',
   },
   readQuorumReached: {
     template: '{have:nodes} responded ({need} required)',
     summary: 'the read needed a quorum of {need}, and returned the latest versions known to {have:nodes}',
     effect: 'answered',
     caption: '{have:nodes} had answered, which met the read quorum of {need}',
+  },
+  sloppyRead: {
+    template: '{have:nodes} responded ({need} required), with fallbacks for {replaced:nodes}',
+    summary:
+      'the read met its quorum of {need} with {fallbacks:nodes} as {fallbacks?a fallback|fallbacks} for {replaced:nodes} (sloppy quorum)',
+    effect: 'answered',
+    caption:
+      '{have:nodes} had answered, which met the read quorum of {need}, with {fallbacks:nodes} as {fallbacks?a fallback|fallbacks} for {replaced:nodes} (sloppy quorum)',
+  },
+  keyNotFound: {
+    template: '{have:nodes} responded ({need} required): {key} was not found',
+    summary: 'the read needed a quorum of {need}, and did not find {key} on {have:nodes}',
+    effect: 'answered',
+    caption: '{have:nodes} did not have {key}, and the read quorum of {need} needed no other answer',
   },
   refused: {
     template: '{node:node} rejected the request immediately: {why}',
@@ -33,9 +58,15 @@ export const quorumRules = defineRules({
   },
   quorumTimedOut: {
     template: 'the quorum is {need}, and {missing:nodes} did not respond within {limit:time}',
-    summary: 'the quorum was not met because {missing:nodes} did not respond',
+    summary: 'the {kind} quorum was not met: {missing:nodes} did not respond, and {fallback}',
     effect: 'waited',
-    caption: 'the quorum of {need} was not met, because {missing:nodes} did not respond',
+    caption: 'the {kind} quorum of {need} was not met: {missing:nodes} did not respond, and {fallback}',
+  },
+  stillFlushing: {
+    template: '{node:node} had not flushed the write within {limit:time}, so it had not sent it to the other replicas',
+    summary: '{node:node} was still flushing the write to its own disk, which a coordinator does before it contacts the other replicas',
+    effect: 'waited',
+    caption: '{node:node} gave up while it was still flushing the write to its own disk',
   },
   failureUndetected: {
     template:
@@ -46,7 +77,7 @@ export const quorumRules = defineRules({
       '{silence:time} without a response',
     effect: 'waited',
     caption:
-      '{missing:nodes} did not respond, so the quorum of {need} was not met. No fallback took over, because that needs a node to be marked down first',
+      '{missing:nodes} did not respond, so the {kind} quorum of {need} was not met. No fallback took over, because {missing:nodes} had not been marked down when the request began',
   },
   tooFewFound: {
     template: 'the key was found on {have} of the {need} replicas required; a "not found" response does not count',
@@ -58,6 +89,7 @@ export const quorumRules = defineRules({
     template: '{node:each} marked {peer:each} down after {silence:time} without a response',
     effect: 'detected',
     caption: '{node:each} marked {peer:each} down after {silence:time} without a response',
+    summary: '{node:each} marked {peer:each} down after at least {limit:time} without a response',
   },
   markedUp: {
     template: '{node:each} marked {peer:each} up again after {down:time}',
@@ -66,17 +98,17 @@ export const quorumRules = defineRules({
     prominence: 'minor',
   },
   fallbackWrite: {
-    template: '{at:node} acts as a fallback for {home:node} and stores the write with a hint',
-    summary: '{at:node} stored the write as a fallback for {home:node}, which was unreachable (sloppy quorum)',
+    template: '{at:node} is chosen as a fallback for {home:node}, to store the write with a hint',
+    summary: '{at:node} was chosen as a fallback for {home:node}, which was considered down (sloppy quorum)',
     effect: 'stored',
     caption: '{at:node} took the place of {home:node} as a fallback (sloppy quorum)',
     prominence: 'major',
   },
   hintedHandoff: {
     template: '{at:node} hands off {key} to its intended replica, {home:node}',
-    summary: '{home:node} received the write later from {at:node} (hinted handoff)',
+    summary: '{at:node} sent {home:each} the version of {key} that it had kept as a fallback (hinted handoff)',
     effect: 'repaired',
-    caption: '{at:node} sent {home:node} the write that it had kept as a hint (hinted handoff)',
+    caption: '{at:node} sent {home:each} the version of {key} that it had kept as a hint (hinted handoff)',
   },
   readRepair: {
     template: '{peer:each} {peer?was|were} stale, so read repair sends {peer?it|them} the result of the read',
@@ -98,6 +130,18 @@ export const quorumRules = defineRules({
     caption: '{node:node} had already removed the tombstone of {key}, so the old hint from {from:node} revived the deleted value',
     prominence: 'major',
   },
+  deleteLost: {
+    template: 'the tombstone of {op:quote} does not replace {winner:command}, which it had not seen',
+    summary: 'a delete replaces only the values that its client has read, so {winner:command} survived as a sibling of the tombstone',
+    effect: 'dropped',
+    caption: '{winner:quote} survived as a sibling of the tombstone, because {op:quote} had not seen it',
+  },
+  removalLost: {
+    template: '{item} is still in the sibling cart of {winner:command}',
+    summary: 'the cart of {winner:command} was a concurrent sibling that still had {item}, so the merged cart has it too',
+    effect: 'dropped',
+    caption: null,
+  },
   compared: {
     template: '{node:node} and {peer:node} compared Merkle trees and exchanged the differences (keys: {keys})',
     summary: '{node:node} and {peer:node} compared and merged their data (anti-entropy)',
@@ -110,18 +154,24 @@ export const quorumRules = defineRules({
     caption: '{node:each} loaded {node?its|their} data from disk',
   },
   readSent: captionOnly(
-    'as the coordinator, {node:node} asked the replicas of {key} ({places:nodes}) for their versions, and waited for {need} of them',
+    'as the coordinator, {node:node} asked the replicas of {key} on {places:nodes} for their versions, and waited for {need} of them',
   ),
-  writeSent: captionOnly('{node:node} sent the write to the replicas ({places:nodes}), and waited for {need} of them'),
+  writeSent: captionOnly('{node:node} sent the write to the replicas on {places:nodes}, and waited for {need} of them'),
   versioned: captionOnly('{node:node} coordinated the write, and stored {change} with the version vector {vector}'),
   replicaStored: captionOnly('{node:each} stored {change} and acknowledged the write'),
   hintStored: captionOnly('{node:each} stored {change} as a hint for {homes:nodes}, and acknowledged the write'),
+  readRepaired: captionOnly('{node:each} caught up by storing {change} (read repair)'),
   caughtUp: captionOnly('{node:each} caught up by storing {change}'),
-  siblingsKept: captionOnly('{node:each} kept {change} as siblings, because the writes had not seen each other'),
-  siblingsReplaced: captionOnly('{node:each} replaced the siblings with {change}, because that write had seen them all'),
-  latestKept: captionOnly('{node:each} had concurrent writes to {key}, and chose the one with the later timestamp (last write wins)'),
+  siblingsKept: captionOnly('{node:each} kept {change} as siblings, because the version vectors did not order the writes'),
+  blindSiblingsKept: captionOnly(
+    '{node:each} kept {change} as siblings, because a write without the causal context of a read replaces nothing',
+  ),
+  siblingsReplaced: captionOnly('{node:each} replaced the siblings with {change}, because the new version descended from them all'),
+  latestKept: captionOnly(
+    '{node:each} had writes to {key} that had not seen each other, and chose the one with the later timestamp (last write wins)',
+  ),
   crdtMerged: captionOnly('{node:each} merged the concurrent updates by the rules of the data type, which gave {change}'),
   selfRepaired: captionOnly('{node:node} found its own version stale, and stored {change} (read repair)'),
-  hintApplied: captionOnly('{node:each} caught up by storing {change} from the hint'),
-  hintRedundant: captionOnly('{node:each} already had the write in the hint'),
+  hintApplied: captionOnly('{node:each} caught up by storing {change} from the hint (hinted handoff)'),
+  hintRedundant: captionOnly('{node:each} already had the version that was handed off'),
 });

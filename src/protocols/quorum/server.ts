@@ -10,7 +10,14 @@ import {
   scheduleSyncOnConflict,
   startAntiEntropy,
 } from './anti-entropy.ts';
-import { coordinateRequest, finishRequest, onReplicaResponse, onReplicaTimeout, onRequestTimeout } from './coordinator.ts';
+import {
+  coordinateRequest,
+  finishRequest,
+  onReplicaResponse,
+  onReplicaTimeout,
+  onRequestTimeout,
+  traceForwardedWait,
+} from './coordinator.ts';
 import { explainMerge } from './explain-merge.ts';
 import { FailureDetector } from './failure-detector.ts';
 import { isPeerUp } from './preference-list.ts';
@@ -73,6 +80,7 @@ class QuorumServer<K, W, C> implements Process<QuorumState<K>, QuorumLogRecord<K
     const relayed = state.forwarded.get(call);
     if (relayed === undefined) return;
     state.forwarded.delete(call);
+    traceForwardedWait(effects, relayed.op, relayed.at, [relayed.at]);
     effects.reply(relayed.op, message as QuorumReply<K>);
   }
 
@@ -123,7 +131,7 @@ class QuorumServer<K, W, C> implements Process<QuorumState<K>, QuorumLogRecord<K
         this.onReplicaResponse(env, state, effects, state.requests.get(message.id), from, message.copy);
         return;
       case 'repair':
-        explainMerge(dialect, env, state, effects, message, rule.caughtUp);
+        explainMerge(dialect, env, state, effects, message, rule.readRepaired);
         scheduleSyncIfReaped(dialect, env, state, message.key);
         storeReplica(env, dialect.store, state, message.key, message.copy, message.homes);
         return;
@@ -199,7 +207,7 @@ class QuorumServer<K, W, C> implements Process<QuorumState<K>, QuorumLogRecord<K
       const silence = nowUs - (state.detector.lastContactUs[peer] as number);
       if (settings.silenceUs === 0 || silence < settings.silenceUs || !state.detector.isUp(peer)) continue;
       state.detector.markDown(peer, env.monotonicUs());
-      effects.because?.(rule.markedDown, { node: env.self, peer, silence });
+      effects.because?.(rule.markedDown, { node: env.self, peer, silence, limit: settings.silenceUs });
     }
     for (const request of state.requests.values()) {
       if (request.replied && nowUs - request.sinceUs >= settings.requestTimeoutUs)

@@ -9,6 +9,14 @@ export type StoredValue = string | StringSet | null;
 export interface Sibling {
   readonly value: StoredValue;
   readonly by: OpId;
+  /** True if the write carried no causal context. */
+  readonly isBlind?: boolean;
+}
+
+/** The writes that became siblings for want of a context. The first write of a key needs none. */
+export function blindWritesAmong(siblings: readonly Sibling[]): readonly OpId[] {
+  const later = siblings.toSorted((a, b) => a.by - b.by).slice(1);
+  return later.filter(({ value, isBlind }) => isBlind === true && !isCart(value)).map(({ by }) => by);
 }
 
 /** Adds an item to a cart, or takes it out. */

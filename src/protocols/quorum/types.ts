@@ -3,6 +3,7 @@ import type { MachineId, OpId } from '../../core/ids.ts';
 import type { PendingTable } from '../../core/pending-table.ts';
 import type { Env as KernelEnv, Outcome, Effects as SimEffects } from '../../sim/process.ts';
 import { timerKinds } from '../../sim/program.ts';
+import type { LostConflict } from '../lost-conflicts.ts';
 import type { MerkleTree } from '../merkle-tree.ts';
 import type { TokenRing } from '../token-ring.ts';
 import type { Dot, VersionVector } from '../version-vector.ts';
@@ -197,6 +198,11 @@ export interface QuorumDialect<K, W, C> {
   readonly resolutionOf: (copy: K, config: C) => 'siblings' | 'last write wins' | undefined;
   /** The concurrent values that a read returns, excluding tombstones. Empty for a CRDT. */
   siblingsOf(copy: K, config: C): readonly Sibling[];
+  /** The writes that a key still stores, but that reads do not return. */
+  losersOf(copy: K, config: C): readonly LostConflict[];
+  /** For a store with sets: the element that an update removes, and the add that keeps one. */
+  removedElementOf?(change: W): string | undefined;
+  findWinningAdd?(copy: K, element: string): Omit<LostConflict, 'op'> | undefined;
   statusOf(copy: K, write: object, config: C): WriteStatus | undefined;
   settings(config: C): QuorumSettings;
   /** True if a node outside the preference list coordinates a read instead of forwarding it. */

@@ -57,11 +57,21 @@ function sendPendingRequests(state: CassandraState, effects: CassandraEffects, t
   task.syncs.forEach((sync, syncIndex) => {
     if (!sync.done) effects.send(sync.a, { kind: 'sync', id: task.id, syncIndex, peer: sync.b, range: sync.range, leaves: sync.leaves });
   });
-  recordWaitForTrees(effects, task);
+  recordWait(effects, task);
 }
 
-function recordWaitForTrees(effects: CassandraEffects, task: RepairTask): void {
-  effects.awaits?.(task.op, { need: task.nodes.length, of: task.nodes, have: [...task.trees.keys()], what: 'Merkle trees' });
+/** Whether a node has sent its Merkle trees and has no exchange of rows outstanding. */
+function hasFinished({ trees, syncs }: RepairTask, node: MachineId): boolean {
+  return trees.has(node) && syncs.every(({ a, b, done }) => done || (a !== node && b !== node));
+}
+
+function recordWait(effects: CassandraEffects, task: RepairTask): void {
+  effects.awaits?.(task.op, {
+    need: task.nodes.length,
+    of: task.nodes,
+    have: task.nodes.filter((node) => hasFinished(task, node)),
+    what: task.syncs.length === 0 ? 'Merkle trees' : 'the exchange of the differing rows',
+  });
 }
 
 export function onRepairTimer(state: CassandraState, effects: CassandraEffects, task: RepairTask): void {
@@ -74,7 +84,7 @@ export function onRepairTimer(state: CassandraState, effects: CassandraEffects, 
       state,
       effects,
       task,
-      task.nodes.filter((peer) => !task.trees.has(peer)),
+      task.nodes.filter((peer) => !hasFinished(task, peer)),
       'session timed out, some ranges may be repaired',
     );
   else sendPendingRequests(state, effects, task);
@@ -83,7 +93,8 @@ export function onRepairTimer(state: CassandraState, effects: CassandraEffects, 
 function fail(state: CassandraState, effects: CassandraEffects, task: RepairTask, missing: readonly MachineId[], error: string): void {
   state.tasks.delete(task.id);
   effects.cancel(cassandraTimers.repairTimer, task.id);
-  effects.because?.(rules.repairFailed, { missing, unreachable: missing });
+  const why = missing.some((peer) => state.peers.isUp(peer)) ? 'did not finish in time' : 'had been marked down';
+  effects.because?.(rules.repairFailed, { missing, why, unreachable: missing });
   effects.reply(task.op, { kind: 'result', status: 'fail', error: `Repair failed: ${error}` });
 }
 
@@ -126,7 +137,7 @@ export function onMerkleTrees(
   const task = state.tasks.get(id);
   if (task === undefined || task.kind !== 'repair' || task.trees.has(from)) return;
   task.trees.set(from, trees);
-  recordWaitForTrees(effects, task);
+  recordWait(effects, task);
   if (task.trees.size < task.nodes.length) return;
   for (const range of task.ranges) compareRange(env, effects, task, range);
   if (task.pendingSyncs === 0) finishRepair(state, effects, task);
@@ -212,6 +223,7 @@ export function onSyncComplete(
   sync.done = true;
   task.pendingSyncs--;
   task.rows += message.rows;
+  recordWait(effects, task);
   if (task.pendingSyncs === 0) finishRepair(state, effects, task);
 }
 

@@ -30,7 +30,7 @@ export function probeCopy(machine: Machine, key: string, version: unknown, confi
 /** What a row reflects of a mutation that writes a register, a row tombstone or one cell. */
 function statusIn(row: LwwRow, mutation: LwwRow): WriteStatus | undefined {
   const [cell] = mutation.cells.values();
-  if (cell !== undefined) return cellStatusIn(row, cell);
+  if (cell !== undefined) return cellStatusIn(row, cell, mutation);
   if (mutation.value !== null) {
     if (row.by === mutation.by) return 'visible';
     return mergeLwwRows(row, mutation) === row ? 'superseded' : undefined;
@@ -39,12 +39,13 @@ function statusIn(row: LwwRow, mutation: LwwRow): WriteStatus | undefined {
   return row.ts > mutation.deletedTs || row.deletedTs >= mutation.deletedTs ? 'superseded' : undefined;
 }
 
-function cellStatusIn(row: LwwRow, cell: LwwCell): WriteStatus | undefined {
+function cellStatusIn(row: LwwRow, cell: LwwCell, mutation: LwwRow): WriteStatus | undefined {
   if (cell.ts <= row.deletedTs) return 'superseded';
   const stored = row.cells.get(cell.path);
   if (stored === undefined || stored.ts < cell.ts) return undefined;
   // A register hides the cells of its row.
   const status = row.value === null ? 'visible' : 'superseded';
   if (cell.path.startsWith(COUNTER_SHARD_PREFIX)) return shardLineage.includes(stored, cell) ? status : undefined;
-  return stored.by === cell.by ? status : 'superseded';
+  if (stored.by === cell.by) return status;
+  return stored.ts > cell.ts || mergeLwwRows(row, mutation) === row ? 'superseded' : undefined;
 }

@@ -1,5 +1,8 @@
 import { EXPLAINS_WINNING_VALUE } from '../../protocols/last-write-wins.ts';
-import { captionOnly, defineRules } from '../../sim/explanation-rules.ts';
+import { captionOnly, type DecisionScope, defineRules } from '../../sim/explanation-rules.ts';
+
+/** A hint explains a stale read only on its target, which the read records under the same name. */
+const EXPLAINS_MISSED_HINT: DecisionScope = { topic: 'hinted handoff', explains: ['stale'], sharedFact: 'target' };
 
 /** Templates for the explanations that Cassandra nodes record. */
 export const rules = defineRules({
@@ -9,21 +12,19 @@ export const rules = defineRules({
       '{level} needs {required} of the replicas {replicas:nodes}, but {coordinator:node} had marked {down:nodes} ' +
       'down, so it rejected the request and sent nothing (required_replicas {required}, alive_replicas {alive})',
     summary:
-      '{level} needs {required} of the replicas {replicas:nodes}, but {coordinator:node} had marked {down:nodes} ' +
-      'down, so it did not attempt the request',
+      '{level} needs {required} of the replicas {replicas:nodes}, but the failure detector on {coordinator:node} had marked {down:nodes} down, so the request was not attempted',
     effect: 'refused',
     caption:
-      '{coordinator:node} had marked {down:nodes} down, and {level} needed {required} live replicas, so it rejected the request without sending anything',
+      '{coordinator:node} rejected the request without sending anything, because it had marked {down:nodes} down and {level} needed {required} of the replicas',
   },
   dataCentreUnavailable: {
     template:
       '{level} counts {dc} separately: it needs {required} of {replicas:nodes}, and {coordinator:node} had marked {down:nodes} down',
     summary:
-      '{level} needs {required} of the replicas in {dc} ({replicas:nodes}), but {coordinator:node} had marked ' +
-      '{down:nodes} down, so it did not attempt the request',
+      '{level} needs {required} of the replicas in {dc} ({replicas:nodes}), but the failure detector on {coordinator:node} had marked {down:nodes} down, so the request was not attempted',
     effect: 'refused',
     caption:
-      '{coordinator:node} had marked {down:nodes} down, and {level} needed {required} live replicas in {dc}, so it rejected the request without sending anything',
+      '{coordinator:node} rejected the request without sending anything, because it had marked {down:nodes} down and {level} needed {required} of the replicas in {dc}',
   },
   tooFewReplicas: {
     template: '{level} needs {required} replicas, but {key} is stored only on {replicas:nodes}',
@@ -44,51 +45,53 @@ export const rules = defineRules({
     effect: 'noted',
     caption:
       'as the coordinator, {coordinator:node} sent the write with timestamp {ts} to every live replica ({asked:nodes}), and waited for {need} of them ({level})',
+    decides: { topic: 'hinted handoff' },
   },
   levelReached: {
     template: '{level} was reached: {have:nodes} acknowledged the write with timestamp {ts}',
     summary: '{have:nodes} acknowledged the write, which satisfies {level}',
     effect: 'answered',
     caption: '{have:nodes} had acknowledged the write, which was enough for {level}',
+    holders: 'have',
   },
   writeTimedOut: {
     template:
       '{level} needs {need} acknowledgements and got {received} within {timeout:time}; {missing:nodes} did not ' +
       'respond. The write is not rolled back on {have:nodes}',
     summary:
-      '{level} needs {need} acknowledgements and got {received}, from {have:nodes}; {missing:nodes} did not ' +
-      'respond. The write is not rolled back and may replicate later',
+      '{level} needs {need} acknowledgements and got {received}, from {have:nodes}. The write is not rolled back; it was attempted because the failure detector had not marked {missing:nodes} down',
     effect: 'waited',
     caption:
       'after {timeout:time}, the coordinator had only {received} of the {need} acknowledgements that {level} needed. The write was not undone on {have:nodes}',
+    holders: 'have',
   },
   dataCentreTimedOut: {
     template: '{level} needs {need} in {dc} and got {received}; {missing:nodes} did not respond. The write stays on {have:nodes}',
     summary:
-      '{level} needs {need} of the replicas in {dc} and got {received}; {missing:nodes} did not respond. The write ' +
-      'is not rolled back and may replicate later',
+      '{level} needs {need} of the replicas in {dc} and got {received}. The write is not rolled back; it was attempted because the failure detector had not marked {missing:nodes} down',
     effect: 'waited',
     caption:
       'the coordinator gave up with {received} of the {need} acknowledgements that {level} needed in {dc}. The write was not undone on {have:nodes}',
   },
   writeUnanswered: {
     template: 'no replica acknowledged within {timeout:time} ({level} needs {need}); {missing:nodes} did not respond',
-    summary: 'no replica acknowledged the write: {missing:nodes} did not respond',
+    summary: 'no replica acknowledged the write, which was attempted because the failure detector had not marked {missing:nodes} down',
     effect: 'waited',
     caption: 'no replica acknowledged the write within {timeout:time}',
   },
   anyByHint: {
     template: 'no replica of {key} responded, but a stored hint satisfies ANY',
-    summary: 'no replica of {key} responded, so the coordinator keeps the write as a hint until it can be delivered',
+    summary: 'no replica of {key} acknowledged the write, but ANY is satisfied by a hint on the coordinator (hinted handoff)',
     effect: 'answered',
-    caption: 'no replica of {key} had the write, but the hint alone was enough for ANY',
+    caption: 'no replica of {key} had acknowledged the write, but the hint alone was enough for ANY',
   },
   ignoredOlder: {
     ...EXPLAINS_WINNING_VALUE,
-    template: '{node:each} ignored a write of {key} with timestamp {ts}: the stored timestamp is {held}, and the last write wins',
-    summary: '{node:each} kept the other value after comparing timestamps (last-write-wins)',
+    template: '{node:each} discarded a write of {key} with timestamp {ts} in favour of {winner:command}, with timestamp {held}: {why}',
+    summary: '{node:each} kept {winner:command} instead, by last-write-wins: {why}',
     effect: 'dropped',
-    caption: '{node:each} ignored the write to {key}, because its timestamp, {ts}, was older than the stored one, {held} (last write wins)',
+    caption: '{node:each} kept {winner:quote} (timestamp {held}) rather than {op:quote} (timestamp {ts}), by last-write-wins: {why}',
+    decisionSummary: 'last-write-wins chose {winner:command} over {op:command}: {why}',
   },
   counterLeader: {
     template: '{leader:node} leads this update of the counter {key}: its own shard is now {share}',
@@ -101,13 +104,17 @@ export const rules = defineRules({
     template: '{coordinator:node} stored a hint for {target:node}, which {why}',
     effect: 'stored',
     prominence: 'major',
-    caption: '{coordinator:node} kept the write as a hint for {target:node}, which {state}',
+    caption: '{coordinator:node} kept the write as a hint for {target:node}, which {state} (hinted handoff)',
+    decides: EXPLAINS_MISSED_HINT,
+    decisionSummary: '{coordinator:node} had stored a hint for {target:node}, but hinted handoff had not been completed',
   },
   hintRefused: {
     template: '{coordinator:node} stored no hint for {target:each}: {why}',
     summary: 'hinted handoff skipped {target:each} because {why}',
-    effect: 'dropped',
+    effect: 'noted',
     caption: '{coordinator:node} kept no hint for {target:each}, because {why}',
+    decides: EXPLAINS_MISSED_HINT,
+    prominence: 'major',
   },
   hintSent: {
     template: '{coordinator:node} sends {target:node} the hint for {key} with timestamp {ts}',
@@ -116,15 +123,18 @@ export const rules = defineRules({
   },
   hintDelivered: {
     template: '{target:each} applied the hint for {key}',
-    summary: '{target:each} received the write later through hinted handoff',
+    summary: '{target:each} received the missed write to {key} through hinted handoff',
     effect: 'repaired',
     caption: '{coordinator:node} deleted the hints that {target:each} had acknowledged',
+    decides: { topic: 'hinted handoff', sharedFact: 'target' },
   },
   hintExpired: {
     template: "{target:node}'s hint for {key} was discarded: at {age:time}, it was older than gc_grace_seconds",
-    summary: 'the hint for {target:node} was {age:time} old and had expired, so it was not delivered',
-    effect: 'dropped',
+    summary: 'the hint for {target:node} was older than gc_grace_seconds, so hinted handoff discarded it',
+    effect: 'noted',
     caption: 'the hint for {target:node} was discarded, because it was older than gc_grace_seconds and might have revived deleted data',
+    decides: EXPLAINS_MISSED_HINT,
+    prominence: 'major',
   },
   // Explanations of how reads are coordinated.
   readSent: {
@@ -145,6 +155,13 @@ export const rules = defineRules({
     effect: 'answered',
     caption: '{from:nodes} had answered the read, which was enough for {level}, and had no {key}',
   },
+  servedAfterRepair: {
+    template: '{from:nodes} had the merged row, so the read at {level} returned it',
+    summary:
+      'the replicas differed, so the coordinator merged their rows by timestamp, and answered once {from:nodes} had the result (read repair)',
+    effect: 'answered',
+    caption: '{from:nodes} now had the merged row, which was enough for {level}',
+  },
   speculated: {
     template: 'the read was still waiting at the speculative_retry threshold ({after:time}), so {peer:node} is also queried',
     summary: 'the read was still waiting after {after:time}, so {peer:node} was also queried (speculative retry)',
@@ -157,43 +174,47 @@ export const rules = defineRules({
     caption: 'the answers of {from:nodes} did not match, so the coordinator fetched their full rows',
   },
   reconciled: {
-    template: '{winners:nodes} had the newest row, timestamp {ts}; {losers:nodes} had {old}',
+    template: 'the rows were merged, up to timestamp {ts}; {losers:nodes} had {old}',
     effect: 'detected',
-    caption: 'the row with the highest timestamp won, and {losers:nodes} did not have it',
+    caption: 'the coordinator merged the rows by timestamp, and found that {losers:nodes} {losers?was|were} out of date',
   },
   repairSent: {
     template: '{stale:nodes} must acknowledge the newest row before the read returns (read_repair=BLOCKING)',
     effect: 'repaired',
-    caption: 'the coordinator wrote the newest row to {stale:nodes} before it answered the client (read repair)',
+    caption: 'the coordinator sent the merged row to {stale:nodes} before answering the client (read repair)',
+    decides: { topic: 'read repair' },
   },
   repairAcked: {
     template: '{peer:each} {peer?has|have} the newest row now',
     effect: 'repaired',
-    caption: '{peer:each} acknowledged the repair',
+    caption: '{peer:each} acknowledged the read repair',
     prominence: 'minor',
   },
   repairOff: {
     template: 'read_repair=NONE: the stale data on {stale:nodes} is not repaired',
     effect: 'noted',
-    caption: 'the coordinator left the stale row on {stale:nodes} as it was (read_repair=NONE)',
+    caption: 'the coordinator did not update {stale:nodes} (read_repair=NONE)',
+    decides: { topic: 'read repair', explains: ['stale'] },
+    decisionSummary: 'a read had found stale data on {stale:nodes}, but left it there (read_repair=NONE)',
   },
   readTimedOut: {
     template: '{received} of the {need} responses required by {level} arrived within {timeout:time}; {missing:nodes} did not respond',
-    summary: 'the read got {received} of the {need} responses required by {level}: {missing:nodes} did not respond',
+    summary:
+      'the read got {received} of the {need} responses required by {level}: {missing:nodes} did not respond, but had not been marked down by the failure detector',
     effect: 'waited',
     caption: 'after {timeout:time}, the coordinator had only {received} of the {need} responses that {level} needed',
   },
   repairTimedOut: {
     template: 'the read repair was not acknowledged by {missing:nodes} within {timeout:time}',
-    summary: '{missing:nodes} had a stale value and did not acknowledge the read repair in time',
+    summary: 'the replicas differed, and {missing:nodes} did not acknowledge the read repair in time',
     effect: 'waited',
   },
   // Explanations of the failure detector's decisions.
   convicted: {
     template: '{node:each} marked {peer:each} down after {silence:time} without a heartbeat (phi {phi})',
-    summary: '{node:each} marked {peer:each} down',
+    summary: '{node:each} marked {peer:each} down after too many missed heartbeats',
     effect: 'detected',
-    caption: '{node:each} marked {peer:each} down, because the gossip had brought no new heartbeat for {silence:time}',
+    caption: 'the failure detector on {node:each} marked {peer:each} down, because gossip had brought no new heartbeat for {silence:time}',
   },
   markedUp: {
     template: '{node:each} marked {peer:each} up again after {down:time}',
@@ -225,35 +246,33 @@ export const rules = defineRules({
   promised: {
     template: '{node:each} promised ballot {ballot}',
     effect: 'noted',
-    caption: '{node:each} promised to accept no ballot older than {ballot}',
+    caption: '{node:each} promised to reject proposals from older rounds of Paxos',
   },
   promiseRefused: {
     template: '{node:each} refused ballot {ballot}: {node?it has|they have} promised {promised}',
     effect: 'refused',
-    caption: '{node:each} refused ballot {ballot}, having already given {node?its promise|their promises} to a ballot that ranked higher',
+    caption: '{node:each} refused to promise, having already promised a higher ballot (a newer round of Paxos)',
   },
   proposalAccepted: {
     template: '{node:each} accepted ballot {ballot}',
     effect: 'noted',
-    caption: '{node:each} accepted the proposal of ballot {ballot}',
+    caption: '{node:each} accepted the proposal',
   },
   proposalRefused: {
     template: '{node:each} did not accept ballot {ballot}: {node?it has|they have} promised {promised}',
     effect: 'refused',
-    caption:
-      '{node:each} rejected the proposal of ballot {ballot}, having since given {node?its promise|their promises} to a ballot that ranked higher',
+    caption: '{node:each} rejected the proposal, having since promised a higher ballot (a newer round of Paxos)',
   },
   finishesRound: {
     template: '{coordinator:node} found ballot {found} accepted but not committed, and finishes that round first',
     effect: 'noted',
     caption:
-      '{coordinator:node} learned that ballot {found} had been accepted but not committed, so it proposed that update again before its own',
+      '{coordinator:node} learned that {unfinished:quote} had been accepted but not committed, so it first proposed that update again',
   },
   commitResent: {
     template: '{peers:nodes} had missed the last commit, so {coordinator:node} resends it and prepares again',
     effect: 'noted',
     caption: '{peers:nodes} had missed the last commit, so {coordinator:node} sent it again and started over',
-    replaces: ['writeSent'],
   },
   contention: {
     template: '{coordinator:node} was pre-empted by a higher ballot, so it backs off and retries',
@@ -264,7 +283,7 @@ export const rules = defineRules({
     template: '{have:nodes} accepted ballot {ballot}: it is decided',
     summary: 'a majority ({have:nodes}) accepted the Paxos proposal',
     effect: 'answered',
-    caption: 'a majority had accepted ballot {ballot}, so the proposal was decided',
+    caption: 'a majority had accepted the proposal, so Paxos had decided it',
   },
   conditionFailed: {
     template: 'the condition does not hold: {key} is {seen}, not {expected}',
@@ -274,42 +293,56 @@ export const rules = defineRules({
   },
   casDeadlinePassed: {
     template: 'the proposal was sent after {elapsed:time}, beyond write_request_timeout ({timeout:time}), so no response was awaited',
-    summary:
-      'reading the current value used up the {timeout:time} allowed for the whole transaction. The proposal was ' +
-      'still sent, so a later transaction may commit it',
+    summary: 'reading the current value used up the {timeout:time} allowed for the whole transaction; {consequence}',
     effect: 'waited',
+    prominence: 'major',
+    caption:
+      '{node:node} sent its proposal, but did not wait for responses, because write_request_timeout ({timeout:time}) had already passed',
   },
   commitUnavailable: {
     template: 'the commit was not sent: the live replicas ({live:nodes}) cannot satisfy {level}',
     summary:
-      'Paxos accepted the value, but the live replicas ({live:nodes}) cannot satisfy commit-level={level}. A later ' +
-      'transaction will commit it',
+      'Paxos accepted the value, but the live replicas ({live:nodes}) cannot satisfy commit-level={level}, so the commit was left to the next transaction',
     effect: 'waited',
   },
   casTimedOut: {
     template:
       'the {round} round of ballot {ballot} got {received} of {need} responses within {timeout:time}; {missing:nodes} did not respond',
-    summary: 'Paxos reached only {received} of the {need} replicas required: {missing:nodes} did not respond',
+    summary:
+      'the {round} phase of Paxos needed {need} replicas and got {received}: {missing:nodes} did not respond, but had not been marked down by the failure detector',
     effect: 'waited',
     caption: 'after {timeout:time}, the {round} phase of Paxos had only {received} of the {need} responses that it needed',
+  },
+  proposalContested: {
+    template: 'the proposal was accepted by {accepts} of the {need} replicas required, so a later round may still commit it',
+    summary:
+      'a competing transaction pre-empted the Paxos proposal after a minority had accepted it, so the coordinator could not know whether it would be committed',
+    effect: 'waited',
+    caption: 'only a minority had accepted the proposal, so {coordinator:node} could not know whether another transaction would commit it',
+  },
+  casRetriesExpired: {
+    template: '{coordinator:node} had to start another round of Paxos, but cas_contention_timeout ({timeout:time}) had passed',
+    summary: '{coordinator:node} had to start Paxos again {why}, but the time allowed for retries had passed',
+    effect: 'waited',
+    caption: '{coordinator:node} gave up instead of starting another round of Paxos, because cas_contention_timeout had passed',
   },
   // Explanations of anti-entropy repair.
   treesDiffer: {
     template: 'the Merkle trees of {a:node} and {b:node} differ (leaves: {leaves})',
     effect: 'detected',
-    caption: 'the Merkle trees showed that {a:node} differed from {b:node}',
+    caption: 'the Merkle trees showed that {a:each} differed from {b:node}',
   },
   streamed: {
     template: '{from:node} streamed the mismatched ranges to {to:each} (rows: {rows})',
     summary: 'repair streamed the differing rows from {from:node} to {to:each}',
     effect: 'repaired',
-    caption: '{from:node} streamed the rows in the differing ranges to {to:each}',
+    caption: '{from:each} streamed the rows in the differing ranges to {to:each}',
   },
   repairFailed: {
-    template: 'the repair needs {missing:nodes}, which did not respond',
-    summary: 'the repair needs {missing:nodes}, which did not respond',
+    template: 'the repair needs {missing:nodes}, which {why}',
+    summary: 'the repair needs {missing:nodes}, which {why}',
     effect: 'refused',
-    caption: 'the repair failed, because it needed every replica and {missing:nodes} did not respond',
+    caption: 'the repair failed, because it needed every replica and {missing:nodes} {why}',
   },
   // Explanations of messages dropped because they arrived too late.
   expired: {
@@ -319,9 +352,9 @@ export const rules = defineRules({
     prominence: 'minor',
   },
   replicaStored: captionOnly('{node:each} stored {change} and acknowledged the write'),
-  replicaRepaired: captionOnly('{node:each} replaced {node?its stale row|their stale rows} with {change}'),
-  hintApplied: captionOnly('{node:each} caught up by storing {change} from the hints'),
-  streamApplied: captionOnly('{node:each} caught up by storing {change} from {from:node}'),
+  replicaRepaired: captionOnly('{node:each} replaced {node?its stale row|their stale rows} with {change} (read repair)'),
+  hintApplied: captionOnly('{node:each} caught up by storing {change} from the hints (hinted handoff)'),
+  streamApplied: captionOnly('{node:each} caught up by storing {change} from {from:node} (anti-entropy repair)'),
   localRead: {
     ...captionOnly('{node:node} answered from its own replica without asking another, because {level} needed only one', 'answered'),
     replaces: ['servedBy', 'keyNotFound'],
@@ -337,7 +370,7 @@ export const rules = defineRules({
     replaces: ['readSent'],
   },
   prepared: {
-    ...captionOnly('{node:node} began a round of Paxos with ballot {ballot}, and asked the replicas for their promises'),
+    ...captionOnly('{node:node} began a round of Paxos, and asked the replicas to promise to reject older rounds'),
     replaces: ['promised'],
   },
   promisesCollected: {

@@ -17,10 +17,11 @@ export const rules = defineRules({
   waitingForDependencies: {
     effect: 'waited',
     template:
-      '{node:node} received {key} but holds it back: it depends on {missing} at time {time}, which has not arrived from {origin:node}',
-    summary: '{node:node} had received the write but held it back: it depends on a write to {missing} that had not arrived yet',
+      '{node:node} received {key} but holds it back: it depends on {missing} at time {time} from {origin:node}, which is not visible yet',
+    summary: '{node:node} had received the write but held it back: it depends on a write to {missing} that was not visible there yet',
     caption:
-      '{node:each} received the write to {key} but held it back, because it depended on a write to {missing} that had not arrived from {origin:node}',
+      '{node:each} received the write to {key} but held it back, because it depended on a write to {missing} from {origin:node} that was not visible there yet',
+    prominence: 'major',
   },
   madeVisible: {
     effect: 'stored',
@@ -30,12 +31,11 @@ export const rules = defineRules({
   olderWriteIgnored: {
     ...EXPLAINS_WINNING_VALUE,
     effect: 'dropped',
-    template:
-      '{node:each} ignored the write to {key} at time {time} from {origin:node}: {node?it has|they have} one at time {held} from ' +
-      '{winner:node}. The higher Lamport time wins, and node order breaks ties',
-    summary: '{node:each} kept the other value, which is later in Lamport timestamp order',
+    template: '{node:each} discarded the write to {key} at Lamport time {time} in favour of {winner:command}, at time {held}: {why}',
+    summary: '{node:each} kept {winner:command} instead, by last-write-wins: {why}',
     caption:
-      '{node:each} ignored the write to {key} from {origin:node} (Lamport time {time}), because the one from {winner:node} (time {held}) came later in the order (last writer wins)',
+      '{node:each} kept {winner:quote} (Lamport time {held}) rather than {op:quote} (Lamport time {time}), by last-write-wins: {why}',
+    decisionSummary: 'last-write-wins chose {winner:command} over {op:command}: {why}',
   },
   dependenciesChecked: captionOnly('{node:each} checked that no dependency was missing, and made {change} visible'),
   storedLocally: {

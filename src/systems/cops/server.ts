@@ -1,5 +1,6 @@
 import { SharedList, SharedMap } from '../../core/copy.ts';
 import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
+import { recordLostConflicts } from '../../protocols/lost-conflicts.ts';
 import { followPeer, hasPendingReconnect, onFollowRequest, onMeshDisconnect, publishWrite } from '../../protocols/mesh-replication.ts';
 import type { Process } from '../../sim/process.ts';
 import { rules } from './rules.ts';
@@ -154,30 +155,34 @@ function explainPendingWrites(env: CopsEnv, state: CopsState, effects: CopsEffec
 
 function makeVisible(env: CopsEnv, state: CopsState, effects: CopsEffects, write: CopsWrite): void {
   const { key, version } = write;
-  const newer = applyWrite(state, write);
-  if (newer !== undefined)
-    effects.because?.(rules.olderWriteIgnored, {
-      node: env.self,
-      key,
-      time: lamportTimeOf(version),
-      origin: originNodeOf(version),
-      held: lamportTimeOf(newer.version),
-      winner: originNodeOf(newer.version),
-      winningTimestamp: newer.version,
-    });
-  else if (originNodeOf(version) !== env.self) {
-    effects.because?.(rules.madeVisible, { node: env.self, key });
-    effects.because?.(rules.dependenciesChecked, { node: env.self });
+  const previous = state.visible.get(key);
+  applyWrite(state, write);
+  if (effects.because === undefined) return;
+  if (previous !== undefined && previous.version > version) {
+    explainLostWrite(env, effects, write, previous);
+    return;
   }
+  if (originNodeOf(version) !== env.self) {
+    effects.because(rules.madeVisible, { node: env.self, key });
+    effects.because(rules.dependenciesChecked, { node: env.self });
+  }
+  // An overwrite is certainly a conflict if the winner was issued first or has the same time.
+  if (previous !== undefined && (write.by < previous.by || lamportTimeOf(version) === lamportTimeOf(previous.version)))
+    explainLostWrite(env, effects, previous, write);
 }
 
-/** Applies a write by last-writer-wins. Returns the existing write if that one wins. */
-function applyWrite({ visible, appliedVersions }: CopsState, write: CopsWrite): CopsWrite | undefined {
+function explainLostWrite(env: CopsEnv, effects: CopsEffects, loser: CopsWrite, winner: CopsWrite): void {
+  const [time, held] = [lamportTimeOf(loser.version), lamportTimeOf(winner.version)];
+  const why = held === time ? 'at equal Lamport times, node order decides' : 'the higher Lamport time wins, whatever the real order';
+  const facts = { node: env.self, key: loser.key, time, held, why, winningTimestamp: winner.version };
+  recordLostConflicts(effects, [{ rule: rules.olderWriteIgnored, op: loser.by, winner: winner.by, facts }]);
+}
+
+/** Applies a write by last-writer-wins. */
+function applyWrite({ visible, appliedVersions }: CopsState, write: CopsWrite): void {
   appliedVersions.add(write.version);
   const current = visible.get(write.key);
-  if (current !== undefined && current.version > write.version) return current;
-  visible.set(write.key, write);
-  return undefined;
+  if (current === undefined || current.version <= write.version) visible.set(write.key, write);
 }
 
 /** Rebuilds a data centre's state from its disk records. */

@@ -113,9 +113,15 @@ export function onRequestTimeout(env: CouchEnv, state: CouchState, effects: Couc
   const job = state.jobs.get(op);
   if (job === undefined) return;
   effects.serving(op);
+  explainSilence(env, effects, [...job.calls.values()]);
   const timedOut = job.edit === undefined || job.results.length === 0;
   if (timedOut) effects.because?.(rules.replicasTimedOut, { node: env.self, key: job.key, limit: REQUEST_TIMEOUT_US });
   finishJob(state, effects, job, timedOut ? TIMEOUT_ERROR : resultWithoutQuorum(env, effects, job));
+}
+
+function explainSilence(env: CouchEnv, effects: CouchEffects, awaited: readonly MachineId[]): void {
+  const peers = awaited.filter((peer) => peer !== env.self);
+  if (peers.length > 0) effects.because?.(rules.failureUndetected, { node: env.self, peers, limit: NET_TICKTIME_US });
 }
 
 const TIMEOUT_ERROR: CouchResponse = {
@@ -135,22 +141,24 @@ function tryFinish(env: CouchEnv, state: CouchState, effects: CouchEffects, job:
  * outstanding.
  */
 function tryFinishWrite(env: CouchEnv, state: CouchState, effects: CouchEffects, job: CoordinatorJob): void {
-  const agreed = job.results.find(
-    ([, result]) =>
-      result.kind === 'written' &&
-      job.results.filter(([, other]) => other.kind === 'written' && other.rev === result.rev).length >= job.quorum,
+  const agreeing = largestGroup(
+    job.results.filter(([, { kind }]) => kind === 'written'),
+    ([, result]) => ('rev' in result ? result.rev : undefined),
   );
-  if (agreed !== undefined) {
-    effects.because?.(rules.written, { have: job.results.map(([from]) => from), need: job.quorum });
-    finishJob(state, effects, job, agreed[1]);
+  recordWait(effects, job, job.results, agreeing.length);
+  const [first] = agreeing;
+  if (first !== undefined && agreeing.length >= job.quorum) {
+    effects.because?.(rules.written, { have: agreeing.map(([from]) => from), need: job.quorum });
+    finishJob(state, effects, job, first[1]);
   } else if (job.calls.size === 0) finishJob(state, effects, job, resultWithoutQuorum(env, effects, job));
-  else
-    recordWait(
-      effects,
-      job,
-      job.results.map(([from]) => from),
-      'acknowledgement of the write',
-    );
+}
+
+/** The most responses that report the same revision. */
+function largestGroup<T>(responses: readonly T[], revOf: (response: T) => string | undefined): readonly T[] {
+  return responses.reduce<readonly T[]>((largest, response) => {
+    const group = responses.filter((other) => revOf(other) === revOf(response));
+    return group.length > largest.length ? group : largest;
+  }, []);
 }
 
 function resultWithoutQuorum(env: CouchEnv, effects: CouchEffects, job: CoordinatorJob): CouchResponse {
@@ -171,13 +179,10 @@ function resultWithoutQuorum(env: CouchEnv, effects: CouchEffects, job: Coordina
  * outstanding. Replies with the winner of the merged trees and repairs stale replicas.
  */
 function tryFinishRead(env: CouchEnv, state: CouchState, effects: CouchEffects, job: CoordinatorJob): void {
-  const revOf = (tree: RevisionTree): string | undefined => winningRevision(tree)?.id;
-  const agreed = job.trees.find(([, tree]) => job.trees.filter(([, other]) => revOf(other) === revOf(tree)).length >= job.quorum);
+  const agreeing = largestGroup(job.trees, ([, tree]) => winningRevision(tree)?.id);
+  recordWait(effects, job, job.trees, agreeing.length);
+  if (agreeing.length < job.quorum && job.calls.size > 0) return;
   const have = job.trees.map(([from]) => from);
-  if (agreed === undefined && job.calls.size > 0) {
-    recordWait(effects, job, have, 'responses to the read');
-    return;
-  }
   if (have.length === 0) {
     explainNoReplica(env, effects, job);
     finishJob(state, effects, job, { kind: 'error', status: 500, error: 'error', reason: 'read_failure' });
@@ -207,12 +212,22 @@ function repairReplicas(env: CouchEnv, state: CouchState, effects: CouchEffects,
 }
 
 function explainNoReplica(env: CouchEnv, effects: CouchEffects, job: CoordinatorJob): void {
-  recordWait(effects, job, [], 'a response from a replica');
   effects.because?.(rules.noReplica, { node: env.self, key: job.key, down: job.replicas });
 }
 
-function recordWait(effects: CouchEffects, job: CoordinatorJob, have: readonly MachineId[], what: string): void {
-  effects.awaits?.(job.op, { need: job.quorum, of: job.replicas, have, what });
+/** Only the `agreeing` responses count towards the quorum, so a disagreement prolongs the wait. */
+function recordWait(
+  effects: CouchEffects,
+  job: CoordinatorJob,
+  responses: readonly (readonly [MachineId, unknown])[],
+  agreeing: number,
+): void {
+  effects.awaits?.(job.op, {
+    need: Math.min(job.replicas.length, responses.length + job.quorum - agreeing),
+    of: job.replicas,
+    have: responses.map(([from]) => from),
+    what: job.edit === undefined ? 'responses to the read' : 'responses to the write',
+  });
 }
 
 /**
@@ -296,10 +311,26 @@ export function onDocsPushAck(state: CouchState, effects: CouchEffects, from: Ma
 export function onTick(env: CouchEnv, state: CouchState, effects: CouchEffects): void {
   effects.timer(couchTimers.tick, 0, NET_TICK_INTERVAL_US, NET_TICK_INTERVAL_US);
   for (const peer of env.peers) if (peer !== env.self) effects.heartbeat(peer, { kind: 'tick' });
+  if (effects.because !== undefined) {
+    for (const job of state.jobs.values()) {
+      effects.serving(job.op);
+      explainSilence(
+        env,
+        effects,
+        [...job.calls.values()].filter((peer) => !isPeerUp(env, state, peer)),
+      );
+    }
+    effects.serving(NO_OP);
+  }
   for (const peer of env.peers) {
     if (isPeerUp(env, state, peer) || state.down.includes(peer)) continue;
     state.down = [...state.down, peer];
-    effects.because?.(rules.nodeDown, { node: env.self, peer, for: env.activeUs() - (state.lastContactUs[peer] ?? 0) });
+    effects.because?.(rules.nodeDown, {
+      node: env.self,
+      peer,
+      limit: NET_TICKTIME_US,
+      for: env.activeUs() - (state.lastContactUs[peer] ?? 0),
+    });
     for (const job of [...state.jobs.values()])
       for (const [call, at] of [...job.calls]) {
         if (at !== peer) continue;

@@ -1,3 +1,6 @@
+import { NO_OP } from '../../core/ids.ts';
+import { commandReference } from '../../core/references.ts';
+import { type LostConflict, recordLostConflicts } from '../../protocols/lost-conflicts.ts';
 import type { RuleFacts } from '../../sim/explanation-rules.ts';
 import {
   abbreviateRevId,
@@ -52,7 +55,14 @@ export function applyEdit(env: CouchEnv, state: CouchState, effects: CouchEffect
   if (base === undefined && (!isAbsent || edit.rev !== undefined)) {
     const has = winner?.id ?? 'none';
     const rule = expected === undefined ? rules.revisionRequired : rules.conflict;
-    effects.because?.(rule, { node: env.self, key: edit.key, has, value: winner?.value ?? 'no value', rev: expected ?? 'none' });
+    effects.because?.(rule, {
+      node: env.self,
+      key: edit.key,
+      has,
+      current: winner === undefined ? 'no revision' : `revision ${abbreviateRevId(winner.id)} from ${commandReference(winner.by)}`,
+      rev: expected ?? 'none',
+      named: abbreviateRevId(expected ?? 'none'),
+    });
     return CONFLICT;
   }
   // Recreating a deleted document extends its tombstone (couch_db_updater:merge_rev_tree).
@@ -124,22 +134,37 @@ export function mergeReplicatedDocs(
     if (merged === tree) continue;
     changed.push([key, merged]);
     effects.because?.(rules.revisionsMerged, { node: env.self });
-    if (effects.because !== undefined) explainConflictWinner(env, effects, key, merged);
+    if (effects.because !== undefined) explainConflictWinner(env, effects, key, merged, [tree, incoming]);
   }
   if (changed.length > 0) persistDocs(env, state, effects, changed);
   return changed;
 }
 
-/** Records, for each losing write, which revision won and why. */
-function explainConflictWinner(env: CouchEnv, effects: CouchEffects, key: string, tree: RevisionTree): void {
+/**
+ * Records, for each losing write, which revision won and why. A deletion counts only if it had been
+ * the winner in one of the merged trees, since resolving a conflict also deletes revisions.
+ */
+function explainConflictWinner(
+  env: CouchEnv,
+  effects: CouchEffects,
+  key: string,
+  tree: RevisionTree,
+  sources: readonly RevisionTree[],
+): void {
   const winner = winningRevision(tree);
-  if (winner === undefined) return;
-  const currentOp = effects.op;
-  for (const loser of conflictingRevisions(tree)) {
-    effects.serving(loser.by);
-    effects.because?.(rules.keptAsConflict, { held: winner.id, ...conflictFacts(env, key, winner, loser) });
-  }
-  effects.serving(currentOp);
+  if (winner === undefined || isDeletion(winner)) return;
+  const losers = tree.leaves
+    .slice(1)
+    .filter((leaf) => !isDeletion(leaf) || sources.some((source) => winningRevision(source)?.id === leaf.id));
+  const losses = losers.map(
+    (loser): LostConflict => ({
+      rule: isDeletion(loser) ? rules.deletionLost : rules.keptAsConflict,
+      op: loser.by,
+      winner: winner.by,
+      facts: { held: winner.id, ...conflictFacts(env, key, winner, loser) },
+    }),
+  );
+  recordLostConflicts(effects, losses);
 }
 
 /** Records why a read returned this revision. */
@@ -157,7 +182,14 @@ export function explainRead(env: CouchEnv, effects: CouchEffects, key: string, t
 
 function explainPromotedConflict(env: CouchEnv, { docs }: CouchState, effects: CouchEffects, key: string, { parent }: Revision): void {
   const shown = winningRevision(docs.get(key) ?? EMPTY_TREE);
-  const facts = { node: env.self, key, deleted: parent ?? 'nothing', held: shown?.id ?? 'none', shown: shown?.value ?? 'none' };
+  const facts = {
+    node: env.self,
+    key,
+    deleted: parent ?? 'nothing',
+    winner: shown?.by ?? NO_OP,
+    held: shown?.id ?? 'none',
+    shown: shown?.value ?? 'none',
+  };
   effects.because?.(rules.conflictPromoted, facts);
 }
 

@@ -30,8 +30,12 @@ export function beginReplication(state: CouchState, effects: CouchEffects, op: O
   const replication: ActiveReplication = { to, call: 0, attempts: 0, sent: undefined };
   state.replications.set(op, replication);
   effects.because?.(rules.revisionsOffered, { target: to });
-  effects.awaits?.(op, { need: 1, of: [to], have: [], what: 'the list of revisions missing on {to:node}', facts: { to } });
+  recordWait(effects, op, to, []);
   connect(state, effects, replication);
+}
+
+function recordWait(effects: CouchEffects, op: OpId, target: MachineId, have: readonly MachineId[]): void {
+  effects.awaits?.(op, { need: 1, of: [target], have, what: 'confirmation of the replication' });
 }
 
 function connect({ docs }: CouchState, effects: CouchEffects, replication: ActiveReplication): void {
@@ -81,6 +85,7 @@ export function onReplicationResponse(
     effects.close(replication.call);
   }
   state.replications.delete(op);
+  recordWait(effects, op, replication.to, [replication.to]);
   effects.reply(op, { kind: 'replicated', written: replication.sent ?? 0 });
 }
 

@@ -6,26 +6,29 @@ export const rules = defineRules({
   stored: {
     effect: 'stored',
     template: '{node:node} created revision {rev} of {key} and flushed it to disk without contacting another database',
-    summary: '{node:node} stored the write locally without contacting another database',
+    summary: '{node:node} stored the write locally; other databases receive it only through `replicate`',
     caption: null,
   },
   conflict: {
     effect: 'refused',
-    template: '{node:node} rejected the update of {key}: it was based on {rev}, but {node:node} has {has}',
-    summary: 'the update was not based on a current revision: {node:node} now has {value}',
-    caption: '{node:node} rejected the update of {key}, because it was based on a revision that was no longer current',
+    template: '{node:each} rejected the update of {key}: it was based on {rev}, but {node:each} {node?has|have} {has}',
+    summary:
+      '409 Conflict means that the update did not name a current revision of {key}: it named {named}, but {node:each} {node?has|have} {current}',
+    caption: '{node:each} rejected the update of {key} with 409 Conflict: it was based on revision {named}, but {node:each} had {current}',
   },
   absent: {
     effect: 'refused',
-    template: '{node:node} has no live revision of {key} to update',
-    summary: '{node:node} has no {key}, so nothing was changed',
-    caption: '{node:node} had no live revision of {key}',
+    template: '{node:each} {node?has|have} no live revision of {key} to update',
+    summary: '{node:each} {node?has|have} no {key}, so nothing was changed',
+    caption: '{node:each} had no live revision of {key}',
   },
   revisionRequired: {
     effect: 'refused',
-    template: '{node:node} rejected the update of {key}: it had no _rev, and {node:node} already has {has}',
-    summary: '{node:node} already has {value}, which this client has not read: an update must name the revision it replaces',
-    caption: '{node:node} rejected the update, because {key} already existed and the client had not named the revision that it replaced',
+    template: '{node:each} rejected the update of {key}: it had no _rev, and {node:each} already {node?has|have} {has}',
+    summary:
+      '409 Conflict means that the update did not name the revision that it replaces: {node:each} {node?has|have} {current}, which this client has not read',
+    caption:
+      '{node:each} rejected the update with 409 Conflict, because {key} already existed and the client had not named the revision to replace',
   },
   recreatedWithRevision: {
     effect: 'refused',
@@ -41,9 +44,9 @@ export const rules = defineRules({
   },
   conflictPromoted: {
     effect: 'dropped',
-    template: '{node:node} deleted revision {deleted} of {key}, so the conflicting revision {held} becomes the winner',
-    summary: '{node:node} deleted the winning revision, so a conflicting one, {shown}, took its place',
-    caption: '{node:node} deleted the winning revision of {key}, so a conflicting one, with the value {shown}, took its place',
+    template: '{node:node} deleted revision {deleted} of {key}, and the conflicting revision {held} is the winner',
+    summary: '{node:node} deleted only one revision, so a conflicting one, from {winner:command}, is now the winner',
+    caption: '{node:node} deleted one revision of {key}, which left a conflicting one, with the value {shown}, as the winner',
   },
   localRead: {
     effect: 'answered',
@@ -55,20 +58,23 @@ export const rules = defineRules({
     effect: 'answered',
     template: '{node:node} has {count} live revisions of {key}; {winner} wins over {loser} because it {why}. Timestamps are not used',
     summary:
-      '{node:node} has the conflicting values {all} and returns {shown}: the higher revision id wins ({first} ' +
-      'over {second}), whichever was written last',
+      '{node:node} found the conflicting values {all} and returned {shown}: the revision that {why} wins ({first} over {second}), whichever was written last',
     caption:
-      '{node:node} had {count} conflicting revisions of {key}, and chose {first} over {second} by revision id, regardless of which was written last',
+      '{node:node} found {count} conflicting revisions of {key}, and chose the value {shown}, whose revision {why}, regardless of which was written last',
   },
   // Explanations of replication between databases.
   keptAsConflict: {
     effect: 'dropped',
     template: '{node:each} kept revision {loser} of {key} as a conflict; {held} won because it {why}',
     summary:
-      '{node:node} kept both revisions and chose {shown}: the higher revision id wins ({first} over {second}), ' +
-      'whichever was written last',
-    caption:
-      '{node:each} kept both revisions of {key} as a conflict, and chose {first} over {second} as the winner by revision id, not by time',
+      '{node:each} kept both revisions as a conflict, and {winner:command} won because its revision {why} ({first} over {second}), whichever was written last',
+    caption: '{node:each} kept both revisions of {key} as a conflict, and chose {winner:quote} as the winning revision, because it {why}',
+  },
+  deletionLost: {
+    effect: 'dropped',
+    template: '{node:each} kept revision {held} of {key} as the winner over the deletion {loser}',
+    summary: '{node:each} kept {winner:command} as the winning revision: a live revision always wins over a conflicting deletion',
+    caption: '{node:each} chose {winner:quote} as the winning revision, because a live revision always wins over a conflicting deletion',
   },
   missing: {
     effect: 'noted',
@@ -92,6 +98,7 @@ export const rules = defineRules({
     template: '{have:nodes} flushed the write to disk (w={need})',
     summary: '{have:nodes} acknowledged the write, which met the write quorum',
     caption: '{have:nodes} had written the revision to disk, which met the write quorum of {need}',
+    holders: 'have',
   },
   read: {
     effect: 'answered',
@@ -101,10 +108,11 @@ export const rules = defineRules({
   },
   accepted: {
     effect: 'answered',
-    template: 'only {have:nodes} stored the write (w={need}): 202 Accepted. Internal replication will update {missing:nodes}',
-    summary: 'only {have:nodes} stored the write. CouchDB accepts it without a quorum and updates the other replicas later',
+    template: 'only {have:nodes} acknowledged the write (w={need}): 202 Accepted. Internal replication will update {missing:nodes}',
+    summary: 'only {have:nodes} acknowledged the write. CouchDB accepts it without a quorum (202) and updates the other replicas later',
     caption:
-      'only {have:nodes} had stored the write, short of the quorum of {need}. CouchDB accepted it anyway (202), and left {missing:nodes} to internal replication',
+      'only {have:nodes} had acknowledged the write, short of the quorum of {need}. CouchDB accepted it anyway (202), and left {missing:nodes} to internal replication',
+    holders: 'have',
   },
   quorumExceedsReplicas: {
     effect: 'answered',
@@ -125,7 +133,18 @@ export const rules = defineRules({
     summary: 'only {have:nodes} responded, so CouchDB returned a result without a read quorum',
     caption: 'only {have:nodes} had answered, short of the quorum of {need}, but {node:node} returned a result anyway',
   },
-  nodeDown: { effect: 'detected', template: '{node:each} marked {peer:each} down after {for:time} without a response' },
+  nodeDown: {
+    effect: 'detected',
+    template: '{node:each} marked {peer:each} down after {for:time} without a response',
+    summary: '{node:each} marked {peer:each} down after at least {limit:time} without a response (net_ticktime)',
+  },
+  failureUndetected: {
+    effect: 'noted',
+    template: '{node:node} stopped waiting for {peers:nodes}, which had not been marked down when the request began',
+    summary:
+      '{node:node} kept waiting for {peers:nodes}, because a node is marked down only after {limit:time} without a response (net_ticktime)',
+    caption: null,
+  },
   pushed: {
     effect: 'repaired',
     template: '{node:node} replicated revisions of {keys} to {peer:each}',

@@ -1,4 +1,5 @@
 import { formatCount } from '../../core/text.ts';
+import { findLostDeletes } from '../../protocols/quorum/explain-merge.ts';
 import { createQuorumProbe } from '../../protocols/quorum/probe.ts';
 import { createQuorumServer } from '../../protocols/quorum/server.ts';
 import type { StoredValue } from '../../protocols/quorum/shopping-cart.ts';
@@ -51,6 +52,7 @@ const dialect: QuorumDialect<DynamoSiblings, DynamoPut, DynamoConfig> = {
   },
   resolutionOf: (copy) => (liveVersions(copy).length > 1 ? 'siblings' : undefined),
   siblingsOf: liveVersions,
+  losersOf: ({ versions }) => findLostDeletes(versions),
   statusOf,
   settings: (config) => config,
   refusal(_config, kind, { all }, available) {

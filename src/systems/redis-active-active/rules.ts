@@ -17,13 +17,24 @@ export const rules = defineRules({
   deleted: {
     template: '{node:node} removed the writes to {key} that it had seen and acknowledged the delete; replication is asynchronous',
     summary: '{node:node} acknowledged the delete locally; replication is asynchronous',
-    overriddenSummary: 'a delete removes only the writes that it has seen, and {node:node} had not seen this one, so it survived the merge',
     effect: 'answered',
     caption: '{node:node} removed the writes to {key} that it had seen, and replied before replicating the deletion',
   },
+  deleteLost: {
+    template: '{key} survives: {op:quote} had not seen {winner:command}',
+    summary: 'a delete removes only the writes that it has seen, and {op:quote} had not seen {winner:command}, which survived the merge',
+    effect: 'dropped',
+    caption: null,
+  },
+  typeLost: {
+    template: '{op:quote} is hidden by {winner:command}, which gave {key} another type on an instance with a lower id',
+    summary: '{winner:command} had concurrently made {key} a {type}, and the type on the instance that is listed first wins',
+    effect: 'dropped',
+    caption: null,
+  },
   merged: {
     template: '{node:each} merged the updates to {key} from {from:node}',
-    summary: '{node:each} received the write from {from:node}',
+    summary: '{node:each} received the write to {key} from {from:node}',
     effect: 'repaired',
     caption: null,
   },

@@ -1,21 +1,12 @@
 import { SharedList, SharedMap } from '../../core/copy.ts';
 import type { MachineId, OpId } from '../../core/ids.ts';
-import { commandReference } from '../../core/references.ts';
-import {
-  applyCounterResets,
-  type CrdtUpdate,
-  counterValue,
-  DottedCrdt,
-  itemsOfKind,
-  latestItem,
-  resetCounter,
-} from '../../protocols/crdt.ts';
-import { explainLastWriteWins, explainMergedValue } from '../../protocols/crdt-merge-explanations.ts';
+import { type CrdtUpdate, DottedCrdt, resetCounter } from '../../protocols/crdt.ts';
 import { type CrdtWrite, trackCrdtWrite } from '../../protocols/crdt-probe.ts';
 import { followPeer, hasPendingReconnect, onFollowRequest, onMeshDisconnect, publishWrite } from '../../protocols/mesh-replication.ts';
 import { descendsFrom, vectorCountOf } from '../../protocols/version-vector.ts';
 import type { Process } from '../../sim/process.ts';
-import { buildReply, commandToCrdtUpdate, readValue, redisTypeOf } from './data-types.ts';
+import { describeMerge, explainLostWrites, explainMerges, watchRemovals } from './conflicts.ts';
+import { buildReply, commandToCrdtUpdate, readValue } from './data-types.ts';
 import { rules } from './rules.ts';
 import {
   type ActiveActiveMessage,
@@ -63,12 +54,8 @@ export const server: Process<InstanceState, ReplicatedUpdate, ActiveActiveMessag
     if (effects.because !== undefined && merged !== stored) {
       const isConcurrent = !descendsFrom(write.crdt.clock, stored.clock);
       effects.because(isConcurrent ? rules.concurrentMerged : rules.replicated, { node: env.self, from, key, how: describeMerge(merged) });
+      explainLostWrites(instance, effects, key, stored, merged);
     }
-    if (effects.because !== undefined && merged !== stored && merged !== write.crdt)
-      explainLastWriteWins(effects.because, merged, (loser) => effects.serving(loser));
-    // Attribute the flush to this update's operation; explaining the merge may have switched to
-    // another.
-    effects.serving(by);
   },
 
   onClose(env, instance, effects, call) {
@@ -112,6 +99,7 @@ function executeCommand(env: InstanceEnv, instance: InstanceState, effects: Inst
   const after = applyUpdate(counterReset === undefined ? crdt : applyUpdate(crdt, counterReset), change);
   instance.keys.set(key, after);
   if (tracked !== undefined) effects.wrote?.(by, { name, write: tracked } satisfies TrackedCommand);
+  if (effects.because !== undefined) watchRemovals(instance, command, after);
   const effect: ReplicatedUpdate = { from: env.self, key, crdt: after, by };
   env.disk.write(effect);
   effects.because?.(name === 'DEL' ? rules.deleted : rules.wrote, { node: env.self, key });
@@ -121,24 +109,6 @@ function executeCommand(env: InstanceEnv, instance: InstanceState, effects: Inst
   // could erase an update that peers have.
   effects.flush();
   effects.send(env.self, { kind: 'stored', effect });
-}
-
-function describeMerge(crdt: DottedCrdt): string {
-  if (itemsOfKind(crdt, 'set').length > 0) return 'keeping every add that no remove had seen';
-  if (itemsOfKind(crdt, 'counter').length > 0) return "adding up the instances' increments";
-  return itemsOfKind(crdt, 'register').length > 1 ? 'keeping the later timestamp' : 'keeping any write that a delete had not seen';
-}
-
-/** Records which writes contribute to a read's result and which were overridden. */
-function explainMerges(effects: InstanceEffects, key: string, stored: DottedCrdt): void {
-  const crdt = applyCounterResets(stored);
-  explainMergedValue(effects.because, crdt);
-  explainLastWriteWins(effects.because, crdt);
-  const counterReset = latestItem(itemsOfKind(stored, 'reset'));
-  if (counterReset !== undefined && itemsOfKind(crdt, 'counter').length > 0)
-    effects.because?.(rules.reset, { by: commandReference(counterReset.by), rest: counterValue(crdt) });
-  const elements = itemsOfKind(crdt, 'set').length;
-  if (elements > 0 && elements < crdt.items.length) effects.because?.(rules.typeConflict, { key, type: redisTypeOf(crdt) });
 }
 
 /** Rebuilds an instance's state from its disk records. */

@@ -77,14 +77,30 @@ export const riak: System = {
   notableDefaults: [
     {
       option: 'allow_mult',
-      rules: ['versions'],
+      rules: ['versions', 'blindVersions'],
       unless: ['last_write_wins', 'datatype'],
-      consequence: 'concurrent writes are kept until a client resolves them',
+      consequence: 'siblings are kept until a client resolves them',
     },
+    { option: 'allow_mult', value: 'false', rules: ['latest'], consequence: 'a read returns only one sibling' },
+    { option: 'last_write_wins', value: 'true', rules: ['latest'], consequence: 'a read returns only one sibling' },
+    { option: 'dvv_enabled', value: 'false', rules: ['versions'], consequence: 'even a value that a writer had read can remain a sibling' },
     { option: 'merge', rules: ['cartsMerged'], consequence: 'an item stays if any sibling has it, even after a removal' },
-    { option: 'pw', rules: ['fallbackWrite'], when: 'stale', unless: ['pr'], consequence: 'fallbacks count towards the write quorum' },
-    { option: 'net_ticktime', rules: ['failureUndetected'] },
-    { option: 'delete_mode', rules: ['purged', 'resurrected'], consequence: 'a tombstone is removed that soon after every primary has it' },
+    {
+      option: 'pw',
+      rules: ['sloppyWrite'],
+      when: 'stale',
+      unless: ['pr'],
+      consequence: 'fallbacks count towards the write quorum',
+    },
+    { option: 'pr', rules: ['sloppyRead'], when: 'stale', consequence: 'fallbacks count towards the read quorum' },
+    { option: 'notfound_ok', rules: ['keyNotFound'], when: 'stale', consequence: 'a "not found" response counts towards the quorum' },
+    { option: 'net_ticktime', whenSet: true, rules: ['failureUndetected', 'markedDown'] },
+    {
+      option: 'delete_mode',
+      whenSet: true,
+      rules: ['purged', 'resurrected'],
+      consequence: 'a tombstone is removed that soon after every primary has it',
+    },
   ],
   configurations: [
     {

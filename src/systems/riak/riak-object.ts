@@ -38,7 +38,7 @@ class VectorClockObject extends DottedCrdt {
       return new VectorClockObject(clock, scalars, members);
     }
     const clock = advanceVector(joinVectors(this.clock, change.seen), dot);
-    const item = { ...change.adds, dot, by };
+    const item = { ...change.adds, dot, by, isBlind: change.seen.length === 0 };
     return item.path === REGISTER_PATH
       ? new VectorClockObject(clock, this.scalarsWith(item), this.members)
       : new VectorClockObject(clock, ...splitItems(unionItems(this.items, [item])));
@@ -93,7 +93,7 @@ export function toCrdtUpdate(stored: DottedCrdt, put: RiakPut, server: number): 
 export function siblingsOf(object: DottedCrdt): readonly Sibling[] {
   const plain = itemsOfKind(object, 'register').filter(({ value }) => value !== null);
   const [counter] = itemsOfKind(object, 'counter');
-  const all = plain.map(({ value, by }) => ({ value: value as StoredValue, by }));
+  const all = plain.map(({ value, by, isBlind }): Sibling => ({ value: value as StoredValue, by, isBlind }));
   return counter === undefined || all.length === 0 ? all : [...all, { value: String(counterValue(object)), by: counter.by }];
 }
 

@@ -1,5 +1,8 @@
 import { DottedCrdt } from '../../protocols/crdt.ts';
+import { findLastWriteLosers, findWinningAdd } from '../../protocols/crdt-merge-explanations.ts';
 import { type CrdtWrite, crdtWriteStatus, trackCrdtWrite } from '../../protocols/crdt-probe.ts';
+import type { LostConflict } from '../../protocols/lost-conflicts.ts';
+import { findLostDeletes } from '../../protocols/quorum/explain-merge.ts';
 import { createQuorumProbe } from '../../protocols/quorum/probe.ts';
 import { createQuorumServer } from '../../protocols/quorum/server.ts';
 import type { QuorumDialect, QuorumRequirement } from '../../protocols/quorum/types.ts';
@@ -14,6 +17,11 @@ function statusOf(object: DottedCrdt, write: CrdtWrite, config: RiakConfig): Wri
   const status = crdtWriteStatus(object, write, !config.allowMult);
   const { adds } = write.update;
   return status === 'visible' && adds !== undefined && isDeletion(adds) && !isTombstone(object, config) ? 'superseded' : status;
+}
+
+function findLostTombstones(object: DottedCrdt): readonly LostConflict[] {
+  if (!object.someScalar(isDeletion)) return [];
+  return findLostDeletes(object.items.map((item) => ({ value: isDeletion(item) ? null : item.path, by: item.by })));
 }
 
 const dialect: QuorumDialect<DottedCrdt, RiakPut, RiakConfig> = {
@@ -33,6 +41,9 @@ const dialect: QuorumDialect<DottedCrdt, RiakPut, RiakConfig> = {
     return allowMult ? 'siblings' : 'last write wins';
   },
   siblingsOf: returnedSiblings,
+  losersOf: (object, { allowMult }) => (allowMult ? findLostTombstones(object) : findLastWriteLosers(object)),
+  removedElementOf: (put) => (put.kind === 'exclude' ? put.element : undefined),
+  findWinningAdd,
   statusOf,
   settings: (config) => config,
   coordinatesAnyRead: true,

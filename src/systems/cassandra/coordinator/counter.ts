@@ -40,7 +40,7 @@ export function onCounterAdd(env: CassandraEnv, state: CassandraState, effects: 
   const task: CounterTask = { kind: 'count', id: state.nextTaskId++, op, leader, level };
   state.tasks.set(task.id, task);
   effects.timer(cassandraTimers.counterTimer, task.id, env.config.counterTimeoutUs, env.config.counterTimeoutUs);
-  effects.awaits?.(op, { need: 1, of: [leader], have: [], what: 'a response from the leader of the counter update' });
+  recordWait(effects, task, []);
   effects.send(leader, { kind: 'count', id: task.id, op, key, delta, level, by });
 }
 
@@ -84,7 +84,12 @@ export function onCounterResponse(state: CassandraState, effects: CassandraEffec
   if (task === undefined || task.kind !== 'count') return;
   state.tasks.delete(id);
   effects.cancel(cassandraTimers.counterTimer, id);
+  recordWait(effects, task, [task.leader]);
   effects.reply(task.op, result);
+}
+
+function recordWait(effects: CassandraEffects, { op, leader }: CounterTask, have: readonly MachineId[]): void {
+  effects.awaits?.(op, { need: 1, of: [leader], have, what: 'the result of the counter update' });
 }
 
 /** The leader did not respond. It may have applied the update, so a retry is unsafe. */

@@ -20,7 +20,7 @@ export function storeHint(
 ): boolean {
   const skipReason = reasonToSkipHint(env, state, target);
   if (skipReason !== undefined) {
-    effects.because?.(rules.hintRefused, { coordinator: env.self, target, why: skipReason });
+    effects.because?.(rules.hintRefused, { coordinator: env.self, target, key, why: skipReason });
     return false;
   }
   const id = state.nextHintId++;
@@ -28,6 +28,7 @@ export function storeHint(
   effects.because?.(rules.hintStored, {
     coordinator: env.self,
     target,
+    key,
     why,
     state: state.peers.isUp(target) ? 'had not acknowledged it in time' : 'was marked down',
   });
@@ -38,11 +39,14 @@ function reasonToSkipHint(env: CassandraEnv, state: CassandraState, target: Mach
   if (!env.config.hints) return 'hinted_handoff_enabled=false';
   const downSinceUs = state.peers.downSinceUs[target] as number;
   const { maxHintWindowUs } = env.config;
-  if (downSinceUs !== -1 && env.monotonicUs() - downSinceUs > maxHintWindowUs) return 'it was down for longer than max_hint_window';
+  if (downSinceUs !== -1 && env.monotonicUs() - downSinceUs > maxHintWindowUs)
+    return 'it had been marked down for longer than max_hint_window';
   // hint_window_persistent_enabled (StorageProxy.shouldHint). Hints are kept oldest first.
   for (const hint of state.hints.map.values()) {
     if (hint.target !== target) continue;
-    return env.clockUs() - hint.storedAtUs > maxHintWindowUs ? 'its oldest undelivered hint was older than max_hint_window' : undefined;
+    return env.clockUs() - hint.storedAtUs > maxHintWindowUs
+      ? 'the oldest undelivered hint for it was older than max_hint_window'
+      : undefined;
   }
   return undefined;
 }

@@ -64,6 +64,11 @@ function prepare(env: CassandraEnv, state: CassandraState, effects: CassandraEff
     return;
   }
   if (!first && env.monotonicUs() - task.startUs >= env.config.casContentionUs) {
+    effects.because?.(rules.casRetriesExpired, {
+      coordinator: env.self,
+      timeout: env.config.casContentionUs,
+      why: task.contentions > 0 ? 'after losing to a higher ballot' : 'after completing an earlier transaction',
+    });
     finishTransaction(state, effects, task, timeoutResult(task, 0));
     return;
   }
@@ -116,7 +121,7 @@ function broadcast(
   message: CassandraMessage,
   handleLocally: () => CassandraMessage,
 ): void {
-  if (task.round === 'prepare') effects.because?.(rules.prepared, { node: env.self, ballot: task.ballot.ts });
+  if (task.round === 'prepare') effects.because?.(rules.prepared, { node: env.self });
   for (const peer of task.contacted) if (peer !== env.self) effects.send(peer, message);
   if (effects.because !== undefined && (!task.contacted.includes(env.self) || env.config.commitlogSync === 'batch'))
     recordWait(effects, task);
@@ -127,15 +132,11 @@ function broadcast(
   else if (response.kind === 'accept') onAccept(env, state, effects, env.self, response);
 }
 
-function recordWait(effects: CassandraEffects, task: CasTask): void {
-  const what = task.round === 'prepare' ? 'promises for ballot {ballot}' : 'acceptance of ballot {ballot}';
-  effects.awaits?.(task.op, {
-    need: task.required,
-    of: task.contacted,
-    have: task.responded.slice(),
-    what,
-    facts: { ballot: task.ballot.ts },
-  });
+/** A replica that rejects a proposal has responded, but does not count towards the quorum. */
+function recordWait(effects: CassandraEffects, { op, round, required, contacted, responded, accepts }: CasTask): void {
+  const rejections = round === 'prepare' ? 0 : responded.length - accepts;
+  const what = round === 'prepare' ? 'Paxos promises' : 'acceptance of the Paxos proposal';
+  effects.awaits?.(op, { need: Math.min(contacted.length, required + rejections), of: contacted, have: responded.slice(), what });
 }
 
 function findTask(state: CassandraState, id: number, ...rounds: CasTask['round'][]): CasTask | undefined {
@@ -164,7 +165,11 @@ export function onPromise(
   const finding = chooseProposerAction(task.promises);
   switch (finding.kind) {
     case 'finish':
-      effects.because?.(rules.finishesRound, { coordinator: env.self, found: finding.proposal.ballot.ts });
+      effects.because?.(rules.finishesRound, {
+        coordinator: env.self,
+        found: finding.proposal.ballot.ts,
+        unfinished: finding.proposal.row.by,
+      });
       propose(env, state, effects, task, 'finish', restamp(finding.proposal.row, task.ballot.ts));
       return;
     case 'inform':
@@ -241,7 +246,12 @@ function propose(
   if (remainingUs(env, task) === 0) {
     // The proposal is still sent, so a later transaction can find and commit it.
     for (const peer of task.contacted) effects.send(peer, { kind: 'propose', id, key, proposal });
-    effects.because?.(rules.casDeadlinePassed, { elapsed: env.monotonicUs() - task.startUs, timeout: env.config.writeTimeoutUs });
+    effects.because?.(rules.casDeadlinePassed, {
+      node: env.self,
+      consequence: round === 'propose' ? 'the proposal was still sent, so a later transaction may commit it' : 'it wrote nothing',
+      elapsed: env.monotonicUs() - task.startUs,
+      timeout: env.config.writeTimeoutUs,
+    });
     finishTransaction(state, effects, task, timeoutResult(task, 0, task.contacted.length));
     return;
   }
@@ -268,8 +278,10 @@ export function onAccept(
   } else if (task.responded.length === task.contacted.length) {
     // If any replica accepted, a later round may still decide the proposal, so the outcome is
     // unknown and a retry is unsafe.
-    if (task.round === 'propose' && task.accepts > 0) finishTransaction(state, effects, task, casUnknownError(task.accepts));
-    else backOff(state, effects, task, env);
+    if (task.round === 'propose' && task.accepts > 0) {
+      effects.because?.(rules.proposalContested, { coordinator: env.self, accepts: task.accepts, need: task.required });
+      finishTransaction(state, effects, task, casUnknownError(task.accepts));
+    } else backOff(state, effects, task, env);
   }
 }
 
@@ -346,7 +358,7 @@ export function onPaxosTimer(env: CassandraEnv, state: CassandraState, effects: 
     effects.because?.(rules.casTimedOut, {
       round,
       ballot: task.ballot.ts,
-      received: task.responded.length,
+      received: task.round === 'prepare' ? task.responded.length : task.accepts,
       need: task.required,
       timeout: env.config.writeTimeoutUs,
       missing,

@@ -17,14 +17,14 @@ export function startReadRepair(env: CassandraEnv, state: CassandraState, effect
   const stale = task.responded.filter((_, i) => !areLwwRowsEqual(task.rows[i] as LwwRow, merged));
   const fresh = task.responded.filter((_, i) => areLwwRowsEqual(task.rows[i] as LwwRow, merged));
   task.merged = merged;
-  if (effects.because !== undefined) explainReconciliation(effects, task, stale, fresh);
+  if (effects.because !== undefined) explainReconciliation(effects, task, stale);
   if (stale.length === 0 || env.config.readRepair === 'NONE') {
-    if (stale.length > 0) effects.because?.(rules.repairOff, { stale });
+    if (stale.length > 0) effects.because?.(rules.repairOff, { stale, key: task.key });
     finish(env, state, effects, task);
     return;
   }
   startNextReadRound(env, state, effects, task, 'repair');
-  effects.because?.(rules.repairSent, { stale });
+  effects.because?.(rules.repairSent, { stale, key: task.key });
   const message = { kind: 'mutate', id: task.id, key: task.key, row: merged, purpose: 'read repair' } as const;
   for (const peer of stale) if (peer !== env.self) effects.send(peer, message);
   task.responded = fresh.slice();
@@ -36,12 +36,11 @@ export function startReadRepair(env: CassandraEnv, state: CassandraState, effect
   awaitRepair(env, state, effects, task);
 }
 
-function explainReconciliation(effects: CassandraEffects, task: ReadTask, stale: readonly MachineId[], fresh: readonly MachineId[]): void {
+function explainReconciliation(effects: CassandraEffects, task: ReadTask, stale: readonly MachineId[]): void {
   const staleTimestamps = task.rows.filter((_, i) => stale.includes(task.responded[i] as MachineId)).map(newestTimestamp);
   if (staleTimestamps.length === 0) return;
   const newest = maxOf(staleTimestamps);
   effects.because?.(rules.reconciled, {
-    winners: fresh,
     losers: stale,
     ts: newestTimestamp(task.merged),
     old: newest === NO_TIMESTAMP ? 'nothing' : `timestamp ${newest}`,
@@ -74,6 +73,11 @@ function awaitRepair(env: CassandraEnv, state: CassandraState, effects: Cassandr
 function finish(env: CassandraEnv, state: CassandraState, effects: CassandraEffects, task: ReadTask): void {
   state.tasks.delete(task.id);
   effects.cancel(cassandraTimers.readTimer, task.id);
-  if (effects.because !== undefined) explainReadResult(effects, task.responded.slice(), task.level, task.key, task.merged);
+  if (effects.because !== undefined) {
+    const { level, key, merged } = task;
+    const from = task.responded.slice();
+    if (task.round === 'repair') effects.because(rules.servedAfterRepair, { from, level, winningTimestamp: newestTimestamp(merged) });
+    else explainReadResult(effects, from, level, key, merged);
+  }
   finishRead(env, state, effects, task, task.merged);
 }

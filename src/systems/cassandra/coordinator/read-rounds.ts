@@ -46,6 +46,7 @@ export function explainReadResult(
   key: string,
   row: LwwRow,
 ): void {
-  if (isEmptyRow(row)) effects.because?.(rules.keyNotFound, { from, level, key });
-  else effects.because?.(rules.servedBy, { from, level, ts: newestTimestamp(row), winningTimestamp: newestTimestamp(row) });
+  const facts = { from, level, key, target: from.at(-1) as MachineId };
+  if (isEmptyRow(row)) effects.because?.(rules.keyNotFound, facts);
+  else effects.because?.(rules.servedBy, { ...facts, ts: newestTimestamp(row), winningTimestamp: newestTimestamp(row) });
 }

@@ -126,7 +126,9 @@ function startReadTimer(env: CassandraEnv, state: CassandraState, effects: Cassa
 
 function recordWait(effects: CassandraEffects, task: ReadTask): void {
   const what = task.round === 'digests' ? 'responses to the read' : 'full rows';
-  effects.awaits?.(task.op, { need: task.required, of: task.replicas.slice(0, task.contactedCount), have: task.responded.slice(), what });
+  // Digests alone cannot answer a read.
+  const need = Math.max(task.required, task.round === 'digests' && task.fullRowIndex < 0 ? task.responded.length + 1 : 0);
+  effects.awaits?.(task.op, { need, of: task.replicas.slice(0, task.contactedCount), have: task.responded.slice(), what });
 }
 
 export function onReadTimer(env: CassandraEnv, state: CassandraState, effects: CassandraEffects, task: ReadTask): void {

@@ -86,8 +86,15 @@ export function startWrite(
     replyTo,
   };
   const row = mutationRow(message);
-  if (live.length > 0)
-    effects.because?.(rules.writeSent, { coordinator: env.self, ts: newestTimestamp(row), asked: live, level, need: required });
+  if (live.length > 0 && replyTo.to !== 'nobody')
+    effects.because?.(rules.writeSent, {
+      coordinator: env.self,
+      key: message.key,
+      ts: newestTimestamp(row),
+      asked: live,
+      level,
+      need: required,
+    });
   let isReplica = false;
   for (let i = 0; i < live.length; i++) {
     const replica = live[i] as MachineId;
@@ -108,9 +115,9 @@ export function startWrite(
   else checkWriteProgress(env, state, effects, task);
 }
 
-/** Records the acknowledgements that the level still depends on. */
+/** Records the acknowledgements that the level still depends on, if a request is waiting for them. */
 function recordWait({ config: { ring }, self }: CassandraEnv, effects: CassandraEffects, task: WriteTask): void {
-  if (effects.awaits === undefined) return;
+  if (effects.awaits === undefined || task.replyTo.to === 'nobody' || task.contacted.length === 0) return;
   const { op, level, required, contacted, responded } = task;
   const dc = decidingDataCentre(level, ring, self, responded);
   if (dc === undefined) effects.awaits(op, { need: required, of: contacted, have: responded.slice(), what: ACK });
@@ -165,7 +172,8 @@ function checkWriteProgress(env: CassandraEnv, state: CassandraState, effects: C
   }
   if (task.replied) return;
   if (responded.length >= task.required) {
-    effects.because?.(rules.levelReached, { level: task.level, have: responded.slice(), ts: newestTimestamp(mutationRow(task.message)) });
+    if (task.replyTo.to !== 'nobody')
+      effects.because?.(rules.levelReached, { level: task.level, have: responded.slice(), ts: newestTimestamp(mutationRow(task.message)) });
   } else if (task.level !== 'ANY') return;
   else if (task.hints > 0) {
     effects.because?.(rules.anyByHint, { key: task.message.key });
@@ -188,7 +196,8 @@ export function onWriteTimer(env: CassandraEnv, state: CassandraState, effects: 
   const { key } = task.message;
   const { ring } = env.config;
   const dc = decidingDataCentre(task.level, ring, env.self, task.responded);
-  if (!task.replied && dc !== undefined && task.responded.length > 0) {
+  const isAwaited = !task.replied && task.replyTo.to !== 'nobody';
+  if (isAwaited && dc !== undefined && task.responded.length > 0) {
     effects.because?.(rules.dataCentreTimedOut, {
       level: task.level,
       dc: dataCentreName(dc),
@@ -197,7 +206,7 @@ export function onWriteTimer(env: CassandraEnv, state: CassandraState, effects: 
       missing: ring.inDataCentre(dc, missing),
       have: task.responded.slice(),
     });
-  } else if (!task.replied) {
+  } else if (isAwaited) {
     effects.because?.(task.responded.length === 0 ? rules.writeUnanswered : rules.writeTimedOut, {
       level: task.level,
       need: task.required,

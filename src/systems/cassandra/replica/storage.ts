@@ -1,16 +1,10 @@
 import { minOf } from '../../../core/arrays.ts';
 import type { MachineId } from '../../../core/ids.ts';
-import {
-  isEmptyRow,
-  type LwwRow,
-  mergeLwwRows,
-  NO_TIMESTAMP,
-  newestTimestamp,
-  purgeTombstones,
-} from '../../../protocols/last-write-wins.ts';
+import { isEmptyRow, type LwwRow, mergeLwwRows, NO_TIMESTAMP, purgeTombstones } from '../../../protocols/last-write-wins.ts';
 import type { CassandraMessage } from '../messages.ts';
 import { rules } from '../rules.ts';
 import { type CassandraEffects, type CassandraEnv, type CassandraState, type CommitLogRecord, flushMemtables } from '../state.ts';
+import { explainLostWrites } from './conflicts.ts';
 
 /** Appends `record` to the commit log, then merges the row into the memtable by last-write-wins. */
 export function applyMutation(
@@ -27,19 +21,9 @@ export function applyMutation(
   else {
     const merged = mergeLwwRows(existing, row);
     if (merged !== existing) state.table.set(key, merged);
-    if (effects.because !== undefined) explainOlderWrite(env, effects, key, row, existing, merged);
+    if (effects.because !== undefined) explainLostWrites(env, effects, key, row, existing, merged);
   }
   if (env.disk.length > state.flushAt) flushMemtables(env, state);
-}
-
-/** Records that `row` lost to the newer `existing`, if it did. */
-function explainOlderWrite(env: CassandraEnv, effects: CassandraEffects, key: string, row: LwwRow, existing: LwwRow, merged: LwwRow): void {
-  const [ts, held] = [newestTimestamp(row), newestTimestamp(existing)];
-  if (held <= ts) return;
-  const facts = { node: env.self, key, ts, held };
-  if (row.cells.size === 0) effects.because?.(rules.ignoredOlder, { ...facts, winningTimestamp: held });
-  // Set elements and counter shards are merged, so a newer one does not win over the others.
-  else if (merged === existing) effects.because?.(rules.ignoredOlder, facts);
 }
 
 /**

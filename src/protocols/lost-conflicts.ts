@@ -1,0 +1,58 @@
+import type { OpId } from '../core/ids.ts';
+import type { ExplanationRule, RuleFacts } from '../sim/explanation-rules.ts';
+import type { Effects } from '../sim/process.ts';
+
+/** The rule by which the write `op` lost a conflict to the write `winner`. */
+export interface LostConflict {
+  readonly rule: ExplanationRule;
+  readonly op: OpId;
+  readonly winner: OpId;
+  readonly facts?: RuleFacts;
+}
+
+/** Records each loss under the losing operation, unless that operation is among `known`. */
+export function recordLostConflicts(
+  effects: Pick<Effects<never>, 'op' | 'serving' | 'because'>,
+  losses: readonly LostConflict[],
+  known: readonly LostConflict[] = [],
+): void {
+  const current = effects.op;
+  const recorded = new Set(known.map(({ op }) => op));
+  for (const { rule, op, winner, facts } of losses) {
+    if (recorded.has(op)) continue;
+    effects.serving(op);
+    effects.because?.(rule, { op, winner, held: winner, ...facts });
+  }
+  effects.serving(current);
+}
+
+/**
+ * The removals that each node has applied, by key and item. A removal leaves no trace in the data,
+ * so only this can tell which operation a merge has undone. Only traced runs fill it.
+ */
+const removalsByNode = new WeakMap<object, Map<string, Map<string, OpId>>>();
+
+export function watchRemoval(nodeState: object, key: string, item: string, op: OpId): void {
+  const byKey = removalsByNode.get(nodeState) ?? new Map<string, Map<string, OpId>>();
+  removalsByNode.set(nodeState, byKey.set(key, (byKey.get(key) ?? new Map<string, OpId>()).set(item, op)));
+}
+
+/**
+ * Stops watching the removals whose items are present again, and returns them. `findWinner` names
+ * the write that keeps an item present, if there is one.
+ */
+export function takeUndoneRemovals(
+  nodeState: object,
+  key: string,
+  findWinner: (item: string) => Omit<LostConflict, 'op'> | undefined,
+): readonly LostConflict[] {
+  const removals = removalsByNode.get(nodeState)?.get(key);
+  const undone: LostConflict[] = [];
+  for (const [item, op] of removals ?? []) {
+    const loss = findWinner(item);
+    if (loss === undefined) continue;
+    removals?.delete(item);
+    undone.push({ ...loss, op });
+  }
+  return undone;
+}

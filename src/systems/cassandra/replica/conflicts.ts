@@ -1,0 +1,58 @@
+import { type LwwCell, type LwwRow, NO_TIMESTAMP } from '../../../protocols/last-write-wins.ts';
+import { type LostConflict, recordLostConflicts } from '../../../protocols/lost-conflicts.ts';
+import { COUNTER_SHARD_PREFIX } from '../row-values.ts';
+import { rules } from '../rules.ts';
+import type { CassandraEffects, CassandraEnv } from '../state.ts';
+
+/** A cell or, with an empty path, the register or row tombstone. */
+type Write = Omit<LwwCell, 'atUs'>;
+
+function tombstoneOf({ deletedTs, deletedBy }: LwwRow): Write | undefined {
+  return deletedTs === NO_TIMESTAMP ? undefined : { path: '', value: null, ts: deletedTs, by: deletedBy };
+}
+
+/** The row's register or, if that is deleted, its tombstone. */
+function rowWriteOf(row: LwwRow): Write | undefined {
+  return row.value === null ? tombstoneOf(row) : { path: '', value: row.value, ts: row.ts, by: row.by };
+}
+
+/** Pairs each write in `row` that `merged` has discarded with the write that beat it. */
+function findDiscarded(row: LwwRow, merged: LwwRow): readonly (readonly [loser: Write, winner: Write])[] {
+  return [rowWriteOf(row) ?? [], row.cells.valuesNotIn(merged.cells)].flat().flatMap((loser) => {
+    const winner = loser.path === '' ? rowWriteOf(merged) : (merged.cells.get(loser.path) ?? tombstoneOf(merged));
+    if (winner === undefined || winner.by === loser.by) return [];
+    // A newer shard of a counter includes the older one.
+    return winner.path.startsWith(COUNTER_SHARD_PREFIX) ? [] : [[loser, winner] as const];
+  });
+}
+
+function describeRule(loser: Write, winner: Write): string {
+  if (loser.path.startsWith(COUNTER_SHARD_PREFIX)) return 'the tombstone of a counter also hides all later increments';
+  if (winner.ts > loser.ts) return 'the higher timestamp wins, whatever the order of arrival';
+  if (winner.value === loser.value) return 'the two writes have the same timestamp and value';
+  return `at equal timestamps, ${winner.value === null ? 'a tombstone' : 'the greater value'} wins`;
+}
+
+/**
+ * Records the incoming writes that lost to stored ones, and the stored ones that lost to an earlier
+ * command or in a tie. An ordinary overwrite needs no explanation.
+ */
+export function explainLostWrites(
+  env: CassandraEnv,
+  effects: CassandraEffects,
+  key: string,
+  incoming: LwwRow,
+  stored: LwwRow,
+  merged: LwwRow,
+): void {
+  const displaced = findDiscarded(stored, merged).filter(([loser, winner]) => winner.by < loser.by || winner.ts === loser.ts);
+  const losses = [...findDiscarded(incoming, merged), ...displaced].map(
+    ([loser, winner]): LostConflict => ({
+      rule: rules.ignoredOlder,
+      op: loser.by,
+      winner: winner.by,
+      facts: { node: env.self, key, ts: loser.ts, held: winner.ts, winningTimestamp: winner.ts, why: describeRule(loser, winner) },
+    }),
+  );
+  recordLostConflicts(effects, losses);
+}
