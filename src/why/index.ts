@@ -34,6 +34,7 @@ export type {
   ReplayFindings,
   RunToExplain,
   SaferSetting,
+  Setting,
   SourceWrite,
   TraceContext,
 } from './types.ts';

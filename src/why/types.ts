@@ -77,6 +77,7 @@ export interface OperationToExplain extends RunToExplain {
 
 export interface Setting {
   readonly name: string;
+  readonly value: string;
   /** As typed: `w=1`. */
   readonly text: string;
 }

@@ -49,7 +49,7 @@ describe('the replays of why', () => {
       'postgresql timeout=3s; set x@a v1; crash a; promote b; promote c; set x@b v2; set x@c v3; follow c b; wait 8s; set x@b v4; wait 3s; read x@c',
     );
     expect(summary).toContain('Causes: `promote b` (command 4) and `promote c` (command 5).');
-    expect(summary).toContain('Without command 4, the write is not acknowledged.');
+    expect(summary).not.toContain('not acknowledged');
     expect(summary).toContain('Without command 5, the read is not stale.');
   });
 
@@ -66,6 +66,21 @@ describe('the replays of why', () => {
   it("name the cluster's client timeout only if the operation needed more time", () => {
     expect(explain('etcd timeout=100ms; slow a 200ms; set x 1').summary).toContain('`timeout=100ms`');
     expect(explain('etcd timeout=100ms; partition a; set x 1').summary).not.toContain('`timeout=100ms`');
+  });
+
+  it.each([
+    ['a wait', 'hbase; set x 1; powerloss a; read x consistency=timeline; read x', 'timeline'],
+    ['an outage', 'hbase; set x 1; powerloss a; set y 1 timeout=1s; set x 2 timeout=30s', '`timeout=1s`'],
+    ['a stale read', 'etcd; set x 1; slow c 2s; set x 2; set y 1 @c timeout=1ms; read x @c level=serializable', '`timeout=1ms`'],
+  ])('do not blame an option without which another command would sit out %s', (_, script, setting) => {
+    const { summary } = explain(script);
+    expect(summary).toContain('Cause');
+    expect(summary).not.toContain(setting);
+  });
+
+  it('count an unacknowledged write as better only for a setting that decides its acknowledgement', () => {
+    expect(explain('mongodb; set x 1; partition a; set x 2 w=1; wait 1m; heal; settle', 4).summary).toContain('`w=1`');
+    expect(explain('postgresql; set x 1; promote c; set x 2 @c; read x @a').summary).not.toContain('not acknowledged');
   });
 
   it('do not repeat the timeouts of other operations', () => {

@@ -1,9 +1,11 @@
+import { isProblem } from '../../core/problem.ts';
+import { formatValue } from '../../lang/format.ts';
 import type { SessionInternals, TimelineEntry } from '../../session/command.ts';
-import { findOptionSpec } from '../../session/options.ts';
+import { parseSystemOptions } from '../../session/options.ts';
 import { formatUseCommand } from '../../session/script.ts';
 import type { Options } from '../../systems/index.ts';
-import type { Factor } from '../../why/index.ts';
-import { editStatement, type StatementEdit } from './edit-statement.ts';
+import type { Factor, Setting } from '../../why/index.ts';
+import { editStatement, parseCommands, type StatementEdit } from './edit-statement.ts';
 import { EVENTS_PER_COMMAND, ReplayBudget, replayEntries, tryCommandLine } from './trial-run.ts';
 
 /** The replays that find causes may take this many events, or as many as the run itself. */
@@ -15,12 +17,18 @@ export interface VariantRun {
   readonly numbers: ReadonlyMap<number, number>;
 }
 
+/** The options of a command, by their canonical names and values, and as they were typed. */
+export function listSettingsOf({ state: { system } }: SessionInternals, { statement }: TimelineEntry): readonly Setting[] {
+  return statement.options.map((option) => {
+    const parsed = parseSystemOptions(system, statement.verb, [option]);
+    const [name, value] = (isProblem(parsed) ? undefined : Object.entries(parsed)[0]) ?? [option.name.text, option.value.text];
+    return { name, value, text: `${option.written ?? option.name.text}=${formatValue(option.value.text)}` };
+  });
+}
+
 /** The settings on a `config` command or an operation, by their canonical names. */
-export function settingsOf({ state }: SessionInternals, { statement }: TimelineEntry): readonly (readonly [string, string])[] {
-  return statement.options.map(({ name, value }) => [
-    findOptionSpec(state.system, name.text, statement.verb)?.name ?? name.text,
-    value.text,
-  ]);
+export function settingsOf(session: SessionInternals, entry: TimelineEntry): readonly (readonly [string, string])[] {
+  return listSettingsOf(session, entry).map(({ name, value }) => [name, value]);
 }
 
 /** Replays variants of a run, within one budget of events. */
@@ -61,6 +69,17 @@ export class VariantRunner {
       this.path.findIndex((entry) => entry.n === n),
       (entry) => (entry.n === n ? this.edit(entry, options) : [entry]),
     );
+  }
+
+  /** Replays the run with a wait after some commands, given in microseconds by command number. */
+  *runWithWaits(waits: ReadonlyMap<number, number>): Generator<void, VariantRun | undefined> {
+    const waitAfter = (entry: TimelineEntry): readonly TimelineEntry[] =>
+      // An operation in the background does not hold up the next command.
+      !waits.has(entry.n) || entry.statement.background
+        ? []
+        : parseCommands(this.session, `wait ${waits.get(entry.n)}us`).map((statement) => ({ ...entry, n: 0, statement }));
+    const first = this.path.findIndex(({ n }) => waits.has(n));
+    return yield* this.replay(first, (entry) => [entry, ...waitAfter(entry)]);
   }
 
   private *replay(

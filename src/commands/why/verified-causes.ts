@@ -1,41 +1,17 @@
 import { compareNumbers } from '../../core/order.ts';
 import { isProblem } from '../../core/problem.ts';
-import { formatDuration } from '../../core/units.ts';
 import { formatValue } from '../../lang/format.ts';
 import type { SessionInternals, TimelineEntry } from '../../session/command.ts';
 import { findOptionSpec } from '../../session/options.ts';
+import { timelinePathTo } from '../../session/timeline.ts';
 import type { Options } from '../../systems/index.ts';
-import type { ResultRecord } from '../../view/view-model.ts';
-import {
-  type BlamedFault,
-  type Counterfactual,
-  type Factor,
-  type ReplayFindings,
-  type SaferSetting,
-  SLOW_OPERATION_US,
-} from '../../why/index.ts';
+import { type Counterfactual, type Factor, type ReplayFindings, type SaferSetting, SLOW_OPERATION_US } from '../../why/index.ts';
 import { parseCommands, repeatCommand } from './edit-statement.ts';
-import { checkLostWrite } from './lost-writes.ts';
-import { withStaleness } from './missed-writes.ts';
-import { entriesUntilResult, isFaster, ReplayBudget, tryCommandLine, tryStatements } from './trial-run.ts';
-import { settingsOf, type VariantRun, VariantRunner } from './variant-runs.ts';
+import { type Observation, VariantJudge, type Verdict } from './judge-variant.ts';
+import { entriesUntilResult, ReplayBudget, tryStatements } from './trial-run.ts';
+import { listSettingsOf, VariantRunner } from './variant-runs.ts';
 
 const MAX_SETTLE_EVENTS = 60_000;
-
-/** A result to explain, with what the trace and the history say about it. */
-export interface Observation {
-  /** For a pending operation, `tookUs` is how long it has waited so far. */
-  readonly result: ResultRecord;
-  /** The faults that the trace blames. */
-  readonly blamed: readonly BlamedFault[];
-  /** The write that a stale read missed. */
-  readonly missedWrite: number | undefined;
-  /** True if no node has the operation's write, or the write that it missed. */
-  readonly isLost: boolean;
-}
-
-/** A replay has the same bad result, another one that is as bad, or a better one. */
-type Verdict = { readonly kind: 'same' | 'as bad' | 'inconclusive' } | { readonly kind: 'better'; readonly effect: string };
 
 /**
  * Finds the faults, administrative commands and settings that caused a bad result, by replaying the
@@ -52,9 +28,8 @@ export function* verifyCauses(session: SessionInternals, observed: Observation):
 class CauseSearch {
   private readonly session: SessionInternals;
   private readonly observed: Observation;
-  /** True if the operation itself is the lost write. */
-  private readonly lostItsWrite: boolean;
   private readonly runner: VariantRunner;
+  private readonly variants: VariantJudge;
   /** In the order in which their removal is tried. */
   private factors: readonly Factor[];
   private readonly verdicts = new Map<string, Verdict>();
@@ -62,9 +37,10 @@ class CauseSearch {
   constructor(session: SessionInternals, observed: Observation) {
     this.session = session;
     this.observed = observed;
-    this.lostItsWrite = observed.isLost && observed.missedWrite === undefined;
-    const path = this.lostItsWrite ? session.path() : entriesUntilResult(session, observed.result.n);
-    this.runner = new VariantRunner(session, path, this.lostItsWrite ? undefined : observed.result.n);
+    const lostItsWrite = observed.isLost && observed.missedWrite === undefined;
+    const path = lostItsWrite ? session.path() : entriesUntilResult(session, observed.result.n);
+    this.runner = new VariantRunner(session, path, lostItsWrite ? undefined : observed.result.n);
+    this.variants = new VariantJudge(session, observed, this.runner);
     const commands = path.filter((entry) => entry.n !== observed.result.n && isIntervention(session, entry));
     const suspects = commands.map(({ n }): Factor => ({ commands: [n] }));
     const traced = suspects.filter((factor) => this.isTraced(factor));
@@ -86,6 +62,10 @@ class CauseSearch {
       if (found !== undefined && !counterfactuals.some(isKnown)) counterfactuals.push(found);
     }
     const confirmed = [...minimal.filter((factor) => this.isTraced(factor)), ...counterfactuals.flatMap(({ removed }) => removed)];
+    // A promotion is a cause if nothing but that allowed a second leader to acknowledge the write.
+    if (!confirmed.some((factor) => this.isFault(factor)))
+      for (const factor of minimal.filter((other) => this.isAdministrative(other)))
+        if ((yield* this.verdictWithout([factor])).kind === 'refused') confirmed.push(factor);
     if (result.stale === true && !isLost && confirmed.every(({ setting }) => setting === undefined)) safer = yield* this.findSaferSetting();
     let causes = commandsOf(confirmed);
     if (causes.length === 0 && (yield* this.blockedReplication())) causes = blamed;
@@ -107,8 +87,8 @@ class CauseSearch {
     const ofUse = timeouts.filter(({ commands }) => commands.length === 0);
     if (ofUse.length === 0) return;
     if (outcome !== 'ok' && !timeouts.some(({ commands }) => commands.includes(n))) {
-      const { kind } = yield* this.judge(yield* this.runner.runWithOptions(n, { timeout: '1h' }));
-      if (kind === 'better' || kind === 'inconclusive') return;
+      const { kind } = yield* this.variants.judge(yield* this.runner.runWithOptions(n, { timeout: '1h' }));
+      if (kind === 'better' || kind === 'refused' || kind === 'inconclusive') return;
     }
     this.factors = without(this.factors, ofUse);
   }
@@ -120,9 +100,9 @@ class CauseSearch {
   private *findDecisiveFactors(): Generator<void, readonly Factor[]> {
     const decisive: Factor[] = [];
     for (const factor of this.factors) {
-      const isAdministrative = factor.setting === undefined && !this.isFault(factor);
-      if (!isAdministrative && !this.isTraced(factor) && !factor.commands.includes(this.observed.result.n)) continue;
-      if ((yield* this.verdictWithout([factor])).kind === 'better') decisive.push(factor);
+      if (!this.isAdministrative(factor) && !this.isTraced(factor) && !factor.commands.includes(this.observed.result.n)) continue;
+      const { kind } = yield* this.verdictWithout([factor]);
+      if (kind === 'better' || kind === 'refused') decisive.push(factor);
     }
     return decisive;
   }
@@ -149,8 +129,8 @@ class CauseSearch {
     let removed: readonly Factor[] = [factor];
     for (;;) {
       const verdict = yield* this.verdictWithout(removed);
-      if (verdict.kind === 'better') return { removed, effect: verdict.effect };
-      if (verdict.kind === 'inconclusive' || (verdict.kind === 'as bad' && !this.isFault(factor))) return undefined;
+      if (verdict.kind === 'better' || (verdict.kind === 'refused' && this.isGuarantee(factor))) return { removed, effect: verdict.effect };
+      if (verdict.kind !== 'same' && !(verdict.kind === 'as bad' && this.isFault(factor))) return undefined;
       const substitute = without(yield* this.minimize(removed), minimal).findLast(
         ({ setting }) => (setting === undefined) === (factor.setting === undefined),
       );
@@ -178,14 +158,17 @@ class CauseSearch {
     for (const options of this.observed.isLost ? (session.state.system.durabilityOptions ?? []) : listConsistencyOptions(session)) {
       const wanted = Object.entries(options).map(([name, value]) => formatSetting(name, value));
       const overrides = this.factors.filter(({ setting }) => setting !== undefined && setting.name in options);
-      const explicit = overrides.flatMap(({ setting }) => setting?.text ?? []);
-      const replaced = [...new Set(without(explicit, wanted))];
+      const replaced = [
+        ...new Set(
+          overrides.flatMap(({ setting }) => (setting === undefined || setting.value === options[setting.name] ? [] : [setting.text])),
+        ),
+      ];
       const changed = Object.keys(options).filter(
         (name) => options[name] !== (session.state.setup.options[name] ?? defaultOf(session, name)),
       );
       if (changed.length + replaced.length === 0) continue;
-      const verdict = yield* this.judge(yield* this.runner.run(overrides, options));
-      if (verdict.kind !== 'better') continue;
+      const verdict = yield* this.variants.judge(yield* this.runner.run(overrides, options));
+      if (verdict.kind !== 'better' && verdict.kind !== 'refused') continue;
       const defaults = changed.map((name) => {
         const value = defaultOf(session, name);
         return value === undefined ? name : formatSetting(name, value);
@@ -203,65 +186,39 @@ class CauseSearch {
 
   private *verdictWithout(removed: readonly Factor[]): Generator<void, Verdict> {
     const key = this.factors.map((factor) => Number(removed.includes(factor))).join('');
-    const verdict = this.verdicts.get(key) ?? (yield* this.judge(yield* this.runner.run(removed)));
+    const verdict = this.verdicts.get(key) ?? (yield* this.variants.judge(yield* this.runner.run(removed)));
     this.verdicts.set(key, verdict);
     return verdict;
   }
 
-  /** Compares a replay with a run in which the operation is pending, after it has waited as long. */
-  private *judgePending({ branch, numbers }: VariantRun): Generator<void, Verdict> {
-    const { result } = this.observed;
-    const n = numbers.get(result.n) ?? result.n;
-    const open = branch.state.open.get(n);
-    const remainingUs = open === undefined ? 0 : open.sinceUs + result.tookUs - branch.state.world.nowUs;
-    if (remainingUs > 0 && (yield* tryCommandLine(branch, `wait ${remainingUs}us`, this.runner.budget)) === undefined)
-      return { kind: 'inconclusive' };
-    const replayed = branch.state.results.get(n);
-    if (replayed === undefined) return { kind: open === undefined ? 'inconclusive' : 'same' };
-    // A blocked operation would never finish by itself, however briefly it has waited so far.
-    const isBlocked = this.session.state.open.get(result.n)?.waitsFor !== undefined;
-    if (replayed.tookUs > result.tookUs && !isBlocked) return { kind: 'same' };
-    if (replayed.outcome === 'unknown') return { kind: 'as bad' };
-    return { kind: 'better', effect: replayed.outcome === 'ok' ? describeSuccess(replayed) : 'the operation fails instead' };
-  }
-
-  private *judge(run: VariantRun | undefined): Generator<void, Verdict> {
+  /**
+   * True for a setting that decides when the operation or its missed write is answered. Only such a
+   * setting is to blame for a success that could have been a refusal: a fault or a timeout is not.
+   */
+  private isGuarantee({ setting }: Factor): boolean {
+    const { system, results } = this.session.state;
     const { result, missedWrite } = this.observed;
-    if (run !== undefined && result.pending === true) return yield* this.judgePending(run);
-    const resultOf = (n: number): ResultRecord | undefined => run?.branch.state.results.get(run.numbers.get(n) ?? n);
-    const replayed = run === undefined ? undefined : withStaleness(run.branch.state, resultOf(result.n));
-    if (run === undefined || replayed === undefined) return { kind: 'inconclusive' };
-    const better = (effect: string): Verdict => ({ kind: 'better', effect });
-    const succeeded = replayed.outcome === 'ok';
-    if (this.lostItsWrite) {
-      if (!succeeded) return better('the write is not acknowledged');
-      return (yield* checkLostWrite(run.branch, replayed.n)) ? { kind: 'same' } : better('the write survives');
-    }
-    if (result.outcome !== 'ok') {
-      if (succeeded) return better(describeSuccess(replayed));
-      return { kind: errorKind(replayed) === errorKind(result) ? 'same' : 'as bad' };
-    }
-    if (result.stale === true) {
-      if (missedWrite !== undefined && resultOf(missedWrite)?.outcome !== 'ok') return better('the write is not acknowledged');
-      if (replayed.stale === true) return { kind: 'same' };
-      return better(succeeded ? 'the read is not stale' : 'the read fails instead');
-    }
-    if (!succeeded) return { kind: 'as bad' };
-    return !isFaster(replayed, result) ? { kind: 'same' } : better(`the operation takes ${formatDuration(replayed.tookUs)}`);
+    if (setting === undefined || (setting.name === 'timeout' && result.pending !== true)) return false;
+    const verbs = [result.kind, results.get(missedWrite ?? result.n)?.kind];
+    return (
+      system.durabilityOptions?.some((options) =>
+        Object.keys(options).some((name) => findOptionSpec(system, name, 'use')?.name === setting.name),
+      ) === true || system.options.some(({ name, on }) => name === setting.name && on.some((verb) => verbs.includes(verb)))
+    );
   }
 
   private isTraced(factor: Factor): boolean {
     return commandsOf([factor]).some((n) => this.observed.blamed.some(({ command }) => command === n));
   }
 
+  private isAdministrative(factor: Factor): boolean {
+    return factor.setting === undefined && !this.isFault(factor);
+  }
+
   private isFault(factor: Factor): boolean {
     const [command] = commandsOf([factor]);
     return this.session.path().some((entry) => entry.n === command && entry.command.group === 'faults');
   }
-}
-
-function describeSuccess({ stale }: ResultRecord): string {
-  return stale === true ? 'the read returns a stale value' : 'the operation succeeds';
 }
 
 function without<T>(items: readonly T[], removed: readonly T[]): readonly T[] {
@@ -298,17 +255,20 @@ function listSettings(session: SessionInternals, path: readonly TimelineEntry[],
     const isRead = system.operations.some(({ verb, kind, readOnly }) => verb === statement.verb && (kind === 'read' || readOnly === true));
     // Outside a transaction, another read can affect which value is returned, but not whether one is.
     const isOtherRead = n !== result.n && isRead && results.get(n)?.txn === undefined;
-    for (const [name, value] of settingsOf(session, entry)) {
+    for (const { name, value, text } of listSettingsOf(session, entry)) {
       if (isOtherRead && (result.outcome !== 'ok' || name === 'timeout')) continue;
       if (n !== result.n && !system.options.some((spec) => spec.name === name && spec.on.some(isClusterWide))) continue;
       const key = `${n === result.n || n === missedWrite ? n : ''} ${name}=${value}`;
-      factors.set(key, { setting: { name, text: formatSetting(name, value) }, commands: [...(factors.get(key)?.commands ?? []), n] });
+      factors.set(key, { setting: { name, value, text }, commands: [...(factors.get(key)?.commands ?? []), n] });
     }
   }
   const ofUse = Object.entries(setup.options).filter(
     ([name, value]) => value !== defaultOf(session, name) && findOptionSpec(system, name, 'use')?.selectsTopology !== true,
   );
-  return [...factors.values(), ...ofUse.map(([name, value]) => ({ setting: { name, text: formatSetting(name, value) }, commands: [] }))];
+  const { start } = timelinePathTo(session.head);
+  const typed = start === undefined ? [] : listSettingsOf(session, start);
+  const spell = (name: string, value: string): string => typed.find((setting) => setting.name === name)?.text ?? formatSetting(name, value);
+  return [...factors.values(), ...ofUse.map(([name, value]) => ({ setting: { name, value, text: spell(name, value) }, commands: [] }))];
 }
 
 /** The options that the system's guarantees require, if a client can choose them per operation. */
@@ -332,9 +292,4 @@ function formatSetting(name: string, value: string): string {
 
 function defaultOf({ state }: SessionInternals, name: string): string | undefined {
   return state.system.options.find((spec) => spec.name === name)?.default;
-}
-
-/** The outcome and error, without numbers such as terms and transaction ids. */
-function errorKind({ outcome, error = '' }: ResultRecord): string {
-  return `${outcome} ${error.replace(/\d+/g, '')}`;
 }

@@ -1,0 +1,144 @@
+import { formatDuration } from '../../core/units.ts';
+import type { SessionInternals } from '../../session/command.ts';
+import type { ResultRecord } from '../../view/view-model.ts';
+import { type BlamedFault, SLOW_OPERATION_US } from '../../why/index.ts';
+import { withStaleness } from './missed-writes.ts';
+import { checkLostWrite } from './lost-writes.ts';
+import { isFaster, tryCommandLine } from './trial-run.ts';
+import type { VariantRun, VariantRunner } from './variant-runs.ts';
+
+/** A result to explain, with what the trace and the history say about it. */
+export interface Observation {
+  /** For a pending operation, `tookUs` is how long it has waited so far. */
+  readonly result: ResultRecord;
+  /** The faults that the trace blames. */
+  readonly blamed: readonly BlamedFault[];
+  /** The write that a stale read missed. */
+  readonly missedWrite: number | undefined;
+  /** True if no node has the operation's write, or the write that it missed. */
+  readonly isLost: boolean;
+}
+
+/**
+ * How a replay compares with the run:
+ * - `same`: it has the same bad result.
+ * - `as bad`: it has another bad result.
+ * - `moved`: the operation does better, but another one absorbs the wait or the bad result.
+ * - `refused`: an operation does not succeed, and so cannot be stale, lost or pending.
+ */
+export type Verdict =
+  | { readonly kind: 'same' | 'as bad' | 'moved' | 'inconclusive' }
+  | { readonly kind: 'better' | 'refused'; readonly effect: string };
+
+const NOT_ACKNOWLEDGED: Verdict = { kind: 'refused', effect: 'the write is not acknowledged' };
+
+/** Compares variants of a run with the run itself. */
+export class VariantJudge {
+  private readonly session: SessionInternals;
+  private readonly observed: Observation;
+  private readonly runner: VariantRunner;
+
+  constructor(session: SessionInternals, observed: Observation, runner: VariantRunner) {
+    this.session = session;
+    this.observed = observed;
+    this.runner = runner;
+  }
+
+  *judge(run: VariantRun | undefined): Generator<void, Verdict> {
+    const verdict = yield* this.compareResult(run);
+    if (run === undefined || verdict.kind !== 'better') return verdict;
+    return this.movesResult(run) || (yield* this.movesWait(run)) ? { kind: 'moved' } : verdict;
+  }
+
+  /** True if another operation, which had a good result, now has the bad one. */
+  private movesResult(run: VariantRun): boolean {
+    const { result } = this.observed;
+    return this.otherOperations(run).some(([original, replayed]) => {
+      if (original.outcome !== 'ok') return false;
+      if (result.outcome !== 'ok') return errorKind(replayed) === errorKind(result);
+      return result.stale === true && original.stale !== true && replayed.stale === true;
+    });
+  }
+
+  /**
+   * True if the result is better only because other operations take longer, for example by sitting
+   * out an election. In that case, waiting as long in the original run has the same effect.
+   */
+  private *movesWait(run: VariantRun): Generator<void, boolean> {
+    const delays = this.otherOperations(run)
+      .filter(([original, replayed]) => isFaster(original, replayed) && replayed.tookUs - original.tookUs >= SLOW_OPERATION_US)
+      .map(([original, replayed]) => [original.n, replayed.tookUs - original.tookUs] as const);
+    return delays.length > 0 && (yield* this.compareResult(yield* this.runner.runWithWaits(new Map(delays)))).kind === 'better';
+  }
+
+  /**
+   * Pairs the results of the other operations in the run and in the replay. The missed write is
+   * left out, since waiting for its replication is a proper way to avoid a stale read.
+   */
+  private otherOperations(run: VariantRun): readonly (readonly [ResultRecord, ResultRecord])[] {
+    const { result, missedWrite } = this.observed;
+    return [...run.numbers.keys()].flatMap((n) => {
+      const original = this.session.state.results.get(n);
+      const replayed = resultIn(run, n);
+      return n === result.n || n === missedWrite || original === undefined || replayed === undefined ? [] : [[original, replayed] as const];
+    });
+  }
+
+  private *compareResult(run: VariantRun | undefined): Generator<void, Verdict> {
+    const { result, missedWrite, isLost } = this.observed;
+    if (run !== undefined && result.pending === true) return yield* this.comparePending(run);
+    const replayed = run === undefined ? undefined : withStaleness(run.branch.state, resultIn(run, result.n));
+    if (run === undefined || replayed === undefined) return { kind: 'inconclusive' };
+    const better = (effect: string): Verdict => ({ kind: 'better', effect });
+    const succeeded = replayed.outcome === 'ok';
+    if (isLost && missedWrite === undefined) {
+      if (!succeeded) return NOT_ACKNOWLEDGED;
+      return (yield* checkLostWrite(run.branch, replayed.n)) ? { kind: 'same' } : better('the write survives');
+    }
+    if (result.outcome !== 'ok') {
+      if (succeeded) return better(describeSuccess(replayed));
+      return { kind: errorKind(replayed) === errorKind(result) ? 'same' : 'as bad' };
+    }
+    if (result.stale === true) {
+      if (missedWrite !== undefined && resultIn(run, missedWrite)?.outcome !== 'ok') return NOT_ACKNOWLEDGED;
+      if (replayed.stale === true) return { kind: 'same' };
+      return succeeded ? better('the read is not stale') : { kind: 'refused', effect: 'the read fails instead' };
+    }
+    if (!succeeded) return { kind: 'as bad' };
+    if (!isFaster(replayed, result)) return { kind: 'same' };
+    const took = formatDuration(replayed.tookUs);
+    return better(replayed.stale === true ? `the read takes ${took} but is stale` : `the operation takes ${took}`);
+  }
+
+  /** Compares a replay with a run in which the operation is pending, after it has waited as long. */
+  private *comparePending({ branch, numbers }: VariantRun): Generator<void, Verdict> {
+    const { result } = this.observed;
+    const n = numbers.get(result.n) ?? result.n;
+    const open = branch.state.open.get(n);
+    const remainingUs = open === undefined ? 0 : open.sinceUs + result.tookUs - branch.state.world.nowUs;
+    if (remainingUs > 0 && (yield* tryCommandLine(branch, `wait ${remainingUs}us`, this.runner.budget)) === undefined)
+      return { kind: 'inconclusive' };
+    const replayed = branch.state.results.get(n);
+    if (replayed === undefined) return { kind: open === undefined ? 'inconclusive' : 'same' };
+    // A blocked operation would never finish by itself, however briefly it has waited so far.
+    const isBlocked = this.session.state.open.get(result.n)?.waitsFor !== undefined;
+    if (replayed.tookUs > result.tookUs && !isBlocked) return { kind: 'same' };
+    if (replayed.outcome === 'unknown') return { kind: 'as bad' };
+    return replayed.outcome === 'ok'
+      ? { kind: 'better', effect: describeSuccess(replayed) }
+      : { kind: 'refused', effect: 'the operation fails instead' };
+  }
+}
+
+function resultIn({ branch, numbers }: VariantRun, n: number): ResultRecord | undefined {
+  return branch.state.results.get(numbers.get(n) ?? n);
+}
+
+function describeSuccess({ stale }: ResultRecord): string {
+  return stale === true ? 'the read returns a stale value' : 'the operation succeeds';
+}
+
+/** The outcome and error, without numbers such as terms and transaction ids. */
+function errorKind({ outcome, error = '' }: ResultRecord): string {
+  return `${outcome} ${error.replace(/\d+/g, '')}`;
+}
