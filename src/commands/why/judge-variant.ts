@@ -24,13 +24,14 @@ export interface Observation {
  * - `same`: it has the same bad result.
  * - `as bad`: it has another bad result.
  * - `moved`: the operation does better, but another one absorbs the wait or the bad result.
- * - `refused`: an operation does not succeed, and so cannot be stale, lost or pending.
+ * - `refused`: the operation fails instead of being stale or pending.
+ * - `unacknowledged`: the write that was lost or missed does not succeed.
  */
 export type Verdict =
   | { readonly kind: 'same' | 'as bad' | 'moved' | 'inconclusive' }
-  | { readonly kind: 'better' | 'refused'; readonly effect: string };
+  | { readonly kind: 'better' | 'refused' | 'unacknowledged'; readonly effect: string };
 
-const NOT_ACKNOWLEDGED: Verdict = { kind: 'refused', effect: 'the write is not acknowledged' };
+const NOT_ACKNOWLEDGED: Verdict = { kind: 'unacknowledged', effect: 'the write is not acknowledged' };
 
 /** Compares variants of a run with the run itself. */
 export class VariantJudge {

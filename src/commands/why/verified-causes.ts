@@ -1,7 +1,7 @@
 import { compareNumbers } from '../../core/order.ts';
 import { isProblem } from '../../core/problem.ts';
 import { formatValue } from '../../lang/format.ts';
-import type { SessionInternals, TimelineEntry } from '../../session/command.ts';
+import type { Command, SessionInternals, TimelineEntry } from '../../session/command.ts';
 import { findOptionSpec } from '../../session/options.ts';
 import { timelinePathTo } from '../../session/timeline.ts';
 import type { Options } from '../../systems/index.ts';
@@ -65,7 +65,7 @@ class CauseSearch {
     // A promotion is a cause if nothing but that allowed a second leader to acknowledge the write.
     if (!confirmed.some((factor) => this.isFault(factor)))
       for (const factor of minimal.filter((other) => this.isAdministrative(other)))
-        if ((yield* this.verdictWithout([factor])).kind === 'refused') confirmed.push(factor);
+        if ((yield* this.verdictWithout([factor])).kind === 'unacknowledged') confirmed.push(factor);
     if (result.stale === true && !isLost && confirmed.every(({ setting }) => setting === undefined)) safer = yield* this.findSaferSetting();
     let causes = commandsOf(confirmed);
     if (causes.length === 0 && (yield* this.blockedReplication())) causes = blamed;
@@ -88,7 +88,7 @@ class CauseSearch {
     if (ofUse.length === 0) return;
     if (outcome !== 'ok' && !timeouts.some(({ commands }) => commands.includes(n))) {
       const { kind } = yield* this.variants.judge(yield* this.runner.runWithOptions(n, { timeout: '1h' }));
-      if (kind === 'better' || kind === 'refused' || kind === 'inconclusive') return;
+      if (kind === 'better' || kind === 'inconclusive') return;
     }
     this.factors = without(this.factors, ofUse);
   }
@@ -101,8 +101,7 @@ class CauseSearch {
     const decisive: Factor[] = [];
     for (const factor of this.factors) {
       if (!this.isAdministrative(factor) && !this.isTraced(factor) && !factor.commands.includes(this.observed.result.n)) continue;
-      const { kind } = yield* this.verdictWithout([factor]);
-      if (kind === 'better' || kind === 'refused') decisive.push(factor);
+      if ('effect' in (yield* this.verdictWithout([factor]))) decisive.push(factor);
     }
     return decisive;
   }
@@ -129,7 +128,7 @@ class CauseSearch {
     let removed: readonly Factor[] = [factor];
     for (;;) {
       const verdict = yield* this.verdictWithout(removed);
-      if (verdict.kind === 'better' || (verdict.kind === 'refused' && this.isGuarantee(factor))) return { removed, effect: verdict.effect };
+      if ('effect' in verdict && this.isToBlame(factor, verdict)) return { removed, effect: verdict.effect };
       if (verdict.kind !== 'same' && !(verdict.kind === 'as bad' && this.isFault(factor))) return undefined;
       const substitute = without(yield* this.minimize(removed), minimal).findLast(
         ({ setting }) => (setting === undefined) === (factor.setting === undefined),
@@ -168,7 +167,7 @@ class CauseSearch {
       );
       if (changed.length + replaced.length === 0) continue;
       const verdict = yield* this.variants.judge(yield* this.runner.run(overrides, options));
-      if (verdict.kind !== 'better' && verdict.kind !== 'refused') continue;
+      if (!('effect' in verdict)) continue;
       const defaults = changed.map((name) => {
         const value = defaultOf(session, name);
         return value === undefined ? name : formatSetting(name, value);
@@ -192,19 +191,15 @@ class CauseSearch {
   }
 
   /**
-   * True for a setting that decides when the operation or its missed write is answered. Only such a
-   * setting is to blame for a success that could have been a refusal: a fault or a timeout is not.
+   * True if a factor is to blame for the difference that its removal makes. A setting or `cancel`
+   * can acknowledge a write too early, whereas a fault only happens to let it through. A time limit
+   * trades no guarantee for an answer.
    */
-  private isGuarantee({ setting }: Factor): boolean {
-    const { system, results } = this.session.state;
-    const { result, missedWrite } = this.observed;
-    if (setting === undefined || (setting.name === 'timeout' && result.pending !== true)) return false;
-    const verbs = [result.kind, results.get(missedWrite ?? result.n)?.kind];
-    return (
-      system.durabilityOptions?.some((options) =>
-        Object.keys(options).some((name) => findOptionSpec(system, name, 'use')?.name === setting.name),
-      ) === true || system.options.some(({ name, on }) => name === setting.name && on.some((verb) => verbs.includes(verb)))
-    );
+  private isToBlame(factor: Factor, { kind }: Verdict): boolean {
+    const { setting } = factor;
+    if (kind === 'better') return true;
+    if (setting !== undefined) return !isTimeLimit(this.session, setting.name);
+    return kind === 'refused' || this.commandOf(factor)?.verb === 'cancel';
   }
 
   private isTraced(factor: Factor): boolean {
@@ -216,8 +211,12 @@ class CauseSearch {
   }
 
   private isFault(factor: Factor): boolean {
-    const [command] = commandsOf([factor]);
-    return this.session.path().some((entry) => entry.n === command && entry.command.group === 'faults');
+    return this.commandOf(factor)?.group === 'faults';
+  }
+
+  private commandOf(factor: Factor): Command | undefined {
+    const [n] = commandsOf([factor]);
+    return this.session.path().find((entry) => entry.n === n)?.command;
   }
 }
 
@@ -288,6 +287,10 @@ function listConsistencyOptions(session: SessionInternals): readonly Options[] {
 
 function formatSetting(name: string, value: string): string {
   return `${name}=${formatValue(value)}`;
+}
+
+function isTimeLimit({ state }: SessionInternals, name: string): boolean {
+  return name === 'timeout' || state.system.options.some((spec) => spec.name === name && spec.values === 'duration');
 }
 
 function defaultOf({ state }: SessionInternals, name: string): string | undefined {
