@@ -88,6 +88,13 @@ describe('the replays of why', () => {
     expect(events).toBeLessThan(4 * runEvents);
   });
 
+  it('do not wait out longer timeouts in a cluster that has settled', () => {
+    const { events, runEvents } = countEvents(
+      'kubernetes; apply db kind=StatefulSet; wait 10s; powerloss n1; wait 1h; delete pod db-0 wait=true wait-timeout=1m',
+    );
+    expect(events).toBeLessThan(2 * runEvents);
+  });
+
   it('stop trying remedies at the limit, and say so', () => {
     // With drift, no time can be skipped, so every retry that blocks is simulated for an hour.
     const { summary, events, runEvents } = countEvents('mongodb nodes=7; drift g 1.01x; crash b; set x 1 w=7');

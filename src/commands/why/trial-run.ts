@@ -3,6 +3,7 @@ import type { SessionInternals, TimelineEntry } from '../../session/command.ts';
 import { renumberCommandReference } from '../../session/renumber.ts';
 import { EVENTS_PER_SLICE } from '../../session/time-slice.ts';
 import type { CommandReply } from '../../session/types.ts';
+import { findPendingWork, findScheduledWork } from '../../sim/idle-skip.ts';
 import type { ResultRecord } from '../../view/view-model.ts';
 import { parseCommands } from './edit-statement.ts';
 import { withStaleness } from './missed-writes.ts';
@@ -122,4 +123,9 @@ export function entriesUntilResult(session: SessionInternals, n: number): readon
 /** True if one operation was so much faster than another that the difference is worth reporting. */
 export function isFaster(result: ResultRecord, other: ResultRecord): boolean {
   return result.tookUs * 1.5 <= other.tookUs;
+}
+
+/** True if nothing is left to happen in the cluster, so that more time would change nothing. */
+export function isSettled({ state: { world } }: SessionInternals): boolean {
+  return findPendingWork(world) === undefined && findScheduledWork(world) === undefined;
 }

@@ -6,10 +6,13 @@ import { formatUseCommand } from '../../session/script.ts';
 import type { Options } from '../../systems/index.ts';
 import type { Factor, Setting } from '../../why/index.ts';
 import { editStatement, parseCommands, type StatementEdit } from './edit-statement.ts';
-import { EVENTS_PER_COMMAND, ReplayBudget, replayEntries, tryCommandLine } from './trial-run.ts';
+import { EVENTS_PER_COMMAND, isSettled, ReplayBudget, replayEntries, tryCommandLine } from './trial-run.ts';
 
 /** The replays that find causes may take this many events, or as many as the run itself. */
 const MIN_EVENT_BUDGET = 100_000;
+
+/** How much longer than in the run an operation may keep waiting in a cluster that has settled. */
+const MAX_EXTRA_WAIT_EVENTS = 1500;
 
 /** A finished replay, with the numbers that the original commands have in it. */
 export interface VariantRun {
@@ -38,7 +41,7 @@ export class VariantRunner {
   private readonly path: readonly TimelineEntry[];
   /** The operation whose result ends a replay. If undefined, all commands are replayed. */
   private readonly until: number | undefined;
-  private readonly starts = new Map<number, SessionInternals>();
+  private readonly starts = new Map<TimelineEntry | undefined, SessionInternals>();
 
   constructor(session: SessionInternals, path: readonly TimelineEntry[], until: number | undefined) {
     this.session = session;
@@ -88,10 +91,26 @@ export class VariantRunner {
     use?: string,
   ): Generator<void, VariantRun | undefined> {
     if (!this.budget.allows(this.costFrom(from))) return undefined;
-    const branch = this.forkBefore(from);
+    const branch = this.forkAt(this.path[from]?.prev);
     if (use !== undefined && (yield* tryCommandLine(branch, use, this.budget)) === undefined) return undefined;
-    const numbers = yield* replayEntries(branch, this.path.slice(from).flatMap(edit), this.budget, this.until);
+    const budget =
+      use === undefined && this.waitedInVain(from)
+        ? new ReplayBudget(this.costFrom(from) + MAX_EXTRA_WAIT_EVENTS, this.budget)
+        : this.budget;
+    const numbers = yield* replayEntries(branch, this.path.slice(from).flatMap(edit), budget, this.until);
     return numbers === undefined ? undefined : { branch, numbers };
+  }
+
+  /**
+   * True if the replay consists of the explained operation alone, and the cluster had settled by
+   * the time it timed out. Without its time limit, it would merely wait for a longer one.
+   */
+  private waitedInVain(from: number): boolean {
+    const { session, path, until } = this;
+    const entry = path[from];
+    if (entry === undefined || entry !== path.at(-1) || entry.n !== until || session.state.results.get(until)?.outcome === 'ok')
+      return false;
+    return isSettled(entry === session.head ? session : this.forkAt(entry));
   }
 
   private costFrom(index: number): number {
@@ -99,9 +118,9 @@ export class VariantRunner {
   }
 
   /** Restoring a state may itself need a replay, so each starting point is restored only once. */
-  private forkBefore(index: number): SessionInternals {
-    const start = this.starts.get(index) ?? this.session.forkAt(this.path[index]?.prev);
-    this.starts.set(index, start);
+  private forkAt(entry: TimelineEntry | undefined): SessionInternals {
+    const start = this.starts.get(entry) ?? this.session.forkAt(entry);
+    this.starts.set(entry, start);
     return start.fork();
   }
 

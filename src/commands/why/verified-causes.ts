@@ -88,7 +88,7 @@ class CauseSearch {
     if (ofUse.length === 0) return;
     if (outcome !== 'ok' && !timeouts.some(({ commands }) => commands.includes(n))) {
       const { kind } = yield* this.variants.judge(yield* this.runner.runWithOptions(n, { timeout: '1h' }));
-      if (kind === 'better' || kind === 'inconclusive') return;
+      if (kind === 'better' || this.runner.budget.reachedLimit) return;
     }
     this.factors = without(this.factors, ofUse);
   }

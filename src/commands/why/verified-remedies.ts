@@ -7,7 +7,7 @@ import { parseCommands, repeatCommand } from './edit-statement.ts';
 import { withStaleness } from './missed-writes.ts';
 import { type ExplainedOperation, listPreventions, listRemedies, type Prevention, type Remedy } from './remedy-candidates.ts';
 import { describeCaveats, findWriteRisk, type RemedyTrial } from './remedy-caveats.ts';
-import { entriesUntilResult, isFaster, ReplayBudget, replayEntries, tryStatements } from './trial-run.ts';
+import { entriesUntilResult, isFaster, isSettled, ReplayBudget, replayEntries, tryStatements } from './trial-run.ts';
 
 const MAX_REMEDIES = 3;
 /** Event limit for all the trials of one explanation. */
@@ -78,10 +78,13 @@ function* tryCandidates(session: SessionInternals, operation: ExplainedOperation
   if (row?.outcome === 'ok' && row.stale !== true && row.tookUs < SLOW_OPERATION_US) return NO_SUGGESTIONS;
   if (row?.outcome === 'ok' && missedWrite === undefined && writeLost !== true && explanation.blamed.length === 0) return NO_SUGGESTIONS;
   const trials = new Trials(session);
-  const candidates = listRemedies(session, operation);
+  const hasSettled = isSettled(session);
+  const candidates = listRemedies(session, operation).filter(({ kind }) => kind !== 'wait' || !hasSettled);
   // Waiting for a retry to time out is the expensive part, so do it only if remedies are lacking.
+  // In a settled cluster, a retry that has to wait is unlikely to succeed.
   let verified = yield* selectRemedies(trials, operation, candidates, QUICK_RETRY_EVENTS);
-  if (verified !== undefined && verified.length < MAX_REMEDIES) verified = yield* selectRemedies(trials, operation, candidates, undefined);
+  if (verified !== undefined && verified.length < (hasSettled ? 1 : MAX_REMEDIES))
+    verified = yield* selectRemedies(trials, operation, candidates, undefined);
   if (verified === undefined) return NO_SUGGESTIONS;
   const prevention = verified.some(({ kind }) => kind === 'repair' || kind === 'wait')
     ? undefined
