@@ -3,6 +3,7 @@ import { availableParallelism, cpus } from 'node:os';
 import { join, resolve } from 'node:path';
 import { provideEmbeddedData } from '../harness/embedded-data.ts';
 import { compareCheckouts } from './compare-checkouts.ts';
+import { compareExplanations } from './compare-explanations.ts';
 import { type Benchmark, formatMetrics } from './measure.ts';
 import { causalCheckersBenchmark } from './suites/causal-checkers.ts';
 import { clusterSizeBenchmark } from './suites/cluster-size.ts';
@@ -44,6 +45,11 @@ const benchmarks: readonly Benchmark[] = [
   webPageBenchmark,
 ];
 
+const COMPARISONS = new Map([
+  ['play', measureEviction],
+  ['why', compareExplanations],
+]);
+
 type Task = Pick<Benchmark, 'name' | 'title' | 'run'>;
 
 const USAGE = `Usage: npm run bench                        headline ratios
@@ -51,6 +57,7 @@ const USAGE = `Usage: npm run bench                        headline ratios
        npm run bench -- --all               every suite in full
        npm run bench -- --against DIR       compare with another built checkout
        npm run bench -- --against DIR play  the same, for a Kubernetes eviction and its diagram
+       npm run bench -- --against DIR why   the same, for \`why\` and \`play\` with 500 keys
 
 Suites:
 ${benchmarks.map(({ name, title }) => `  ${name.padEnd(12)}${title}`).join('\n')}`;
@@ -76,11 +83,11 @@ function selectTasks(args: readonly string[]): readonly Task[] {
   const [first, directory, suite] = args;
   if (first === undefined) return benchmarks.flatMap(({ name, title, headline }) => (headline ? [{ name, title, run: headline }] : []));
   if (first === '--all' && args.length === 1) return benchmarks;
-  if (first === '--against' && directory !== undefined && args.length === (suite === 'play' ? 3 : 2)) {
+  const compare = suite === undefined ? compareCheckouts : COMPARISONS.get(suite);
+  if (first === '--against' && directory !== undefined && compare !== undefined && args.length <= 3) {
     // npm changes to the package root and records the caller's directory in INIT_CWD.
     const other = resolve(process.env['INIT_CWD'] ?? '.', directory);
     requireBuild(other);
-    const compare = suite === 'play' ? measureEviction : compareCheckouts;
     return [{ name: 'against', title: `This checkout (new) : ${other} (old)`, run: () => compare(process.cwd(), other) }];
   }
   return args.some((arg) => arg.startsWith('-')) ? fail(USAGE) : args.map(selectSuite);

@@ -2,8 +2,8 @@ import { formatDuration } from '../../core/units.ts';
 import type { SessionInternals } from '../../session/command.ts';
 import type { ResultRecord } from '../../view/view-model.ts';
 import { type BlamedFault, SLOW_OPERATION_US } from '../../why/index.ts';
-import { withStaleness } from './missed-writes.ts';
 import { checkLostWrite } from './lost-writes.ts';
+import { withStaleness } from './missed-writes.ts';
 import { isFaster, tryCommandLine } from './trial-run.ts';
 import type { VariantRun, VariantRunner } from './variant-runs.ts';
 
