@@ -71,10 +71,10 @@ describe('the replays of why', () => {
   it.each([
     ['a wait', 'hbase; set x 1; powerloss a; read x consistency=timeline; read x', 'timeline'],
     ['an outage', 'hbase; set x 1; powerloss a; set y 1 timeout=1s; set x 2 timeout=30s', '`timeout=1s`'],
-    ['a stale read', 'etcd; set x 1; slow c 2s; set x 2; set y 1 @c timeout=1ms; read x @c level=serializable', '`timeout=1ms`'],
+    ['a lag', 'etcd; set x 1; delay a -> c 2s; set x 2; set y 1 @c timeout=1ms; read x @c level=serializable', '`timeout=1ms`'],
   ])('do not blame an option without which another command would sit out %s', (_, script, setting) => {
     const { summary } = explain(script);
-    expect(summary).toContain('Cause');
+    expect(summary).toContain('(command 3)');
     expect(summary).not.toContain(setting);
   });
 
