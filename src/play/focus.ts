@@ -100,7 +100,7 @@ function foldTrials(moments: readonly Moment[]): readonly Moment[] {
     if (moment.sentences.some(({ rule }) => rule?.effect === 'elected')) election = { winner: node, answers: [], isTold: false };
     if (election === undefined || !(isTrial(moment) || moment.answersTrialOf !== undefined)) kept.push(moment);
     else if (!isTrial(moment)) {
-      if (!hasEffect(moment, 'refused')) election.answers.unshift(moment);
+      if (hasEffect(moment, 'noted')) election.answers.unshift(moment);
       else if (moment.sentences.some(({ rule }) => rule?.prominence === 'major')) kept.push(moment);
     } else if (node === election.winner && !election.isTold) {
       election.isTold = true;

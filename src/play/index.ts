@@ -150,9 +150,15 @@ function describeEnding(replay: Replay, index: TraceIndex, cluster: ClusterOverv
     return [clause('{events} followed in the remaining {remainingUs:time}, too many to show. Play a shorter wait to see them', facts)];
   }
   const open = state.open.get(entry.n);
+  // A background operation's replay stops at its result, when messages are still in flight as usual.
+  const isCutShort = open === undefined && cluster.nowUs > entry.endUs;
+  const undelivered = conclusion.length > 0 || isCutShort ? [] : describeUndelivered(index, entry.n, cluster);
+  if (open === undefined) return undelivered;
+  const isSent = index.rowsOfOperation(entry.n).length > 0;
+  const template = isSent ? '{client:node} kept waiting for a result' : '{client:node} started {command:code}, but no time has passed yet';
   return [
-    ...(open === undefined ? [] : [clause('{client:node} kept waiting for a result', { client: state.client(open.client).machineId })]),
-    ...(conclusion.length > 0 ? [] : describeUndelivered(index, entry.n, cluster)),
+    clause(template, { client: state.client(open.client).machineId, command: clipWords(replay.operationText(entry.n)) }),
+    ...undelivered,
   ];
 }
 
