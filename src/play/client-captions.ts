@@ -25,15 +25,15 @@ export function describeRequest(index: TraceIndex, op: OpId, command: string): C
 
 export const isRead = ({ kind }: ResultRecord): boolean => kind === 'read' || kind === 'get';
 
-/** `command` is given unless the result is that of the command being played. */
-export function describeResult(client: MachineId, row: ResultRecord, command: string | undefined): Clause {
+/** `command` is given unless the result is that of the command being played. A conclusion explains a stale read itself. */
+export function describeResult(client: MachineId, row: ResultRecord, command: string | undefined, isConcluded: boolean): Clause {
   const when = command === undefined ? ' after {took:time}' : ' for {command:code}, {took:time} after the request';
   const facts = { client, command: command ?? '', took: row.tookUs, error: row.error === undefined ? '' : ` "${clipWords(row.error)}"` };
   if (row.outcome === 'fail') return clause(`{client:node} received the error{error}${when}`, facts);
   if (row.outcome !== 'ok')
     return clause(`{client:node} got no result${when}, only the error{error}${isRead(row) ? '' : ', so the outcome is unknown'}`, facts);
   const latest = row.latest === undefined || row.latest === null ? 'a deletion' : `a write of ${displayValue(row.latest)}`;
-  const stale = row.stale === true ? ', which is stale: {latest} had already been acknowledged' : '';
+  const stale = row.stale === true && !isConcluded ? ', which is stale: {latest} had already been acknowledged' : '';
   return clause(`{client:node} received {answer}${when}${stale}`, { ...facts, answer: describeAnswer(row), latest });
 }
 

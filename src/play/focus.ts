@@ -73,10 +73,8 @@ function foldAftermath(moments: readonly Moment[], { op, isRead, isCausedBy, fit
   // The only consequence of a read is a repair.
   const isConsequence = (moment: Moment): boolean =>
     isRead ? moment.ops.includes(op) && moment.rank >= RANKS.decision : moment.ops.includes(op) || isCausedBy(moment, op);
-  const after = moments
-    .slice(end)
-    .filter((moment) => isConsequence(moment) || moment.result !== undefined || moment.rank === RANKS.essential);
-  const others = after.filter((moment) => !isConsequence(moment) && moment.result === undefined);
+  const after = moments.slice(end).filter((moment) => isConsequence(moment) || moment.rank === RANKS.essential);
+  const others = after.filter((moment) => !isConsequence(moment));
   const last = others.at(-1);
   if (last === undefined) return [...moments.slice(0, end), ...after];
   const told: Sentence[] = [];

@@ -25,6 +25,8 @@ const MAX_STEPS = 30;
 const KEPT_AT_END = 8;
 /** The sentences of a moment that do not fit in this many captions are left out. */
 const MAX_CAPTIONS_PER_MOMENT = 2;
+/** This many moments of other operations may lie between a client's retry and its arrival. */
+const RETRY_LOOKBACK = 8;
 const QUICK_OPERATION_US = 100_000;
 
 /** A finished replay of one command. */
@@ -61,7 +63,7 @@ export function buildPlay(replay: Replay): Play | undefined {
   const result = state.results.get(entry.n);
   const withRetries = recorder.moments.map((moment, i, all) => ({
     ...moment,
-    sentences: [...describeRetry(context, index, moment, all[i - 1]), ...moment.sentences],
+    sentences: [...describeRetry(context, index, moment, all.slice(Math.max(0, i - RETRY_LOOKBACK), i)), ...moment.sentences],
   }));
   const focus: Focus = {
     op: recorder.moments.some(({ request }) => request === entry.n) ? entry.n : NO_OP,
@@ -115,7 +117,7 @@ function describeMoments(replay: Replay, index: TraceIndex, moments: readonly Mo
 }
 
 function describeMoment(
-  { entry, state, operationText }: Replay,
+  { entry, state, operationText, conclusion }: Replay,
   index: TraceIndex,
   moment: Moment,
   previous: Moment | undefined,
@@ -127,7 +129,8 @@ function describeMoment(
   const client = state.clients.get(row.client ?? '')?.machineId ?? (machines[0] as MachineId);
   // The last attempt often fails as the ones before it did.
   const news = opening.filter((sentence) => !previous?.sentences.some((earlier) => isSameClause(earlier, sentence)));
-  return [...news, describeResult(client, row, row.n === entry.n ? undefined : clipWords(operationText(row.n)))];
+  const command = row.n === entry.n ? undefined : clipWords(operationText(row.n));
+  return [...news, describeResult(client, row, command, command === undefined && conclusion.length > 0)];
 }
 
 /** Adds what is left to say. The last step has the cluster as the replay left it. */

@@ -3,17 +3,17 @@ import { type MessageLoss, TRACE_AWAITS } from '../sim/trace.ts';
 import { type Clause, clause, type TraceContext, type TraceIndex } from '../why/index.ts';
 import { hasEffect, type Moment, SIMULTANEOUS_US } from './moment.ts';
 
-/** Says that the request which a node served was a retry, unless `previous` has just done so. */
+/** Says that the request which a node served was a retry, unless a `recent` moment has just done so. */
 export function describeRetry(
   { trace, describe }: TraceContext,
   index: TraceIndex,
   moment: Moment,
-  previous: Moment | undefined,
+  recent: readonly Moment[],
 ): readonly Clause[] {
   const message = trace.cause[moment.rows[0] ?? 0] as number;
   const [client, sentUs] = [trace.machine[message] as MachineId, trace.atUs[message] as number];
   if (moment.sentences.length === 0 || index.deliveryOf(message) !== moment.rows[0] || !isClient(client)) return [];
-  if (previous?.machines.includes(client) && sentUs - previous.atUs < SIMULTANEOUS_US && hasEffect(previous, 'noted')) return [];
+  if (recent.some((each) => each.machines.includes(client) && sentUs - each.atUs < SIMULTANEOUS_US && hasEffect(each, 'noted'))) return [];
   const label = describe(trace.data[message]);
   const isEarlierAttempt = (row: number): boolean =>
     (trace.atUs[row] as number) < sentUs && trace.machine[row] === client && index.isMessage(row) && describe(trace.data[row]) === label;
