@@ -71,8 +71,6 @@ export interface DecisionScope {
   readonly topic: string;
   /** Omitted for a decision that only ends the previous one. */
   readonly explains?: readonly Symptom[];
-  /** Limits the decision to commands whose text matches. */
-  readonly commands?: RegExp;
   /** Tracks the topic per node, for the operations in which that node took part. */
   readonly local?: true;
   /** Limits the decision to operations that recorded the same value for this fact. */

@@ -6,6 +6,7 @@ import type { Line, TreeNode } from '../view/block.ts';
 import { describeDefaults, describeDiskRecovery } from './causes/defaults-and-recovery.ts';
 import { describeLeaderChanges } from './causes/leader-changes.ts';
 import { describeCauses } from './causes/replay-findings.ts';
+import { describeChangedValues } from './conclusion/cluster-state.ts';
 import { concludeCommand } from './conclusion/conclude-command.ts';
 import { ExplanationBuilder } from './explanation-builder.ts';
 import { type Clause, clause } from './text/clause.ts';
@@ -36,12 +37,13 @@ export function explainCommand(input: CommandToExplain): Explanation {
     ...explainClusterEvents(builder, first, last, before.atUs),
     ...(fault === undefined ? listFinishedOperations(builder, input, first, last) : []),
   ];
-  const conclusion = concludeCommand(builder, input.isWait === true);
-  if (roots.length === 0 && input.isWait === true) roots.push(...conclusion.map((sentence) => tree(builder.format(sentence))));
+  const summary = summarizeCommand(builder, input, lost, first, last, concludeCommand(builder, input.isWait === true));
+  const sentences = summary.length === 0 && input.isWait === true ? describeChangedValues(builder) : summary;
+  if (roots.length === 0 && input.isWait === true) roots.push(...sentences.map((sentence) => tree(builder.format(sentence))));
   return {
     sentences: [
       ...describeDiskLoss(builder, input, faults),
-      ...summarizeCommand(builder, input, lost, first, last, conclusion),
+      ...sentences,
       ...describeDiskRecovery(builder, findWipesBehind(builder, input, faults)),
     ],
     blamed: builder.blamed,
@@ -76,7 +78,7 @@ function summarizeCommand(
   const losses = lost.length === 0 ? [] : [clause('{n:quote} has caused the loss of {messages} so far', { n: input.n, messages })];
   const repairs = summarizeReasons(builder, findRepairs(builder, first, last, ['repaired'])).slice(-1);
   const sentences = [...losses, ...events, ...repairs];
-  const causes = lost.length > 0 || events.length === 0 ? [] : describeCauses(builder, [...sentences, ...conclusion]);
+  const causes = lost.length > 0 || events.length === 0 ? [] : describeCauses(builder, sentences, conclusion);
   return [...sentences, ...describeDefaults(builder, [...sentences, ...conclusion]), ...causes, ...conclusion];
 }
 

@@ -4,19 +4,12 @@ import { compareNumbers } from '../core/order.ts';
 import { unreachable } from '../core/unreachable.ts';
 import { type MessageLoss, TRACE_INVOKED } from '../sim/trace.ts';
 import type { Line } from '../view/block.ts';
-import { type Fault, type FaultKind, FaultTimeline } from './facts/fault-timeline.ts';
+import { type Fault, FaultTimeline } from './facts/fault-timeline.ts';
 import type { Clause } from './text/clause.ts';
 import { formatNameList, line, quoteCommand, styledSpan } from './text/format.ts';
 import { formatClause } from './text/format-clause.ts';
 import type { TraceIndex } from './trace/trace-index.ts';
-import type { RunToExplain } from './types.ts';
-
-/** A fault that the explanation named as a cause. Remedies are derived from these. */
-export interface BlamedFault {
-  readonly why: MessageLoss['why'] | FaultKind | 'command';
-  readonly command: number;
-  readonly nodes: readonly MachineId[];
-}
+import type { BlamedFault, RunToExplain } from './types.ts';
 
 /** Messages lost on the same link for the same reason. */
 export interface LostMessageGroup {

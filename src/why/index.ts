@@ -2,9 +2,8 @@ export { buildSequenceDiagram } from './diagrams/sequence.ts';
 export { buildSpaceTimeDiagram } from './diagrams/space-time.ts';
 export { concludeCommandReplay, explainCommand } from './explain-command.ts';
 export { concludeOperationReplay, explainOperation } from './explain-operation.ts';
-export type { BlamedFault } from './explanation-builder.ts';
 export { FactRecorder } from './facts/fact-recorder.ts';
-export { lifeOf, type RunFacts, type Snapshot } from './facts/run-facts.ts';
+export { lifeOf, type RunFacts, type ShownValue, type Snapshot } from './facts/run-facts.ts';
 export type { Claim } from './text/claim.ts';
 export {
   type Clause,
@@ -22,6 +21,7 @@ export { formatClauseAsText, formatParagraph, type Naming } from './text/format-
 export { placeholdersOf } from './text/template.ts';
 export { TraceIndex } from './trace/trace-index.ts';
 export type {
+  BlamedFault,
   CommandToExplain,
   Counterfactual,
   DefaultInEffect,

@@ -1,4 +1,5 @@
 import type { MachineId, OpId } from '../core/ids.ts';
+import type { ExplanationRule } from '../sim/explanation-rules.ts';
 import { TRACE_CALL_CLOSED, TRACE_FINISHED, TRACE_MESSAGE, TRACE_REASON, TRACE_REQUEST, TRACE_TIMER } from '../sim/trace.ts';
 import { blameCausesOf, findDecidingReasons, symptomOf } from './causes/background-decisions.ts';
 import { criticalPathOf } from './causes/critical-path.ts';
@@ -7,6 +8,7 @@ import { describeCauses } from './causes/replay-findings.ts';
 import { concludeOperation } from './conclusion/conclude-operation.ts';
 import { findDiscardReasons } from './conclusion/copies.ts';
 import { nameWaiter } from './conclusion/obstacles.ts';
+import { isRemoved } from './conclusion/read-result.ts';
 import type { ExplanationBuilder } from './explanation-builder.ts';
 import { lifeOf } from './facts/run-facts.ts';
 import { type Clause, clause, isSameClause } from './text/clause.ts';
@@ -41,7 +43,7 @@ export function summarizeOperation(
   if (input.findings !== undefined) builder.blameOnly(input.findings.causes);
   const symptom = symptomOf(input);
   const isProblematic = decisions.length > 0 || symptom !== 'ok';
-  const causes = isProblematic ? describeCauses(builder, [...account, ...now]) : [];
+  const causes = isProblematic ? describeCauses(builder, account, now) : [];
   const situation = [
     symptom,
     ...(input.outcome === undefined ? (['pending'] as const) : []),
@@ -56,6 +58,10 @@ export function summarizeOperation(
   ];
 }
 
+const hasStaleSummary = ({ staleSummary, summary }: ExplanationRule): boolean => (staleSummary ?? summary) !== undefined;
+
+const later = (effect: Clause): Clause => clause('later, {effect:clause}', { effect });
+
 const isElection = ({ rule }: Clause): boolean => rule?.effect === 'elected';
 
 /** One decision can be worded in several forms. */
@@ -65,7 +71,7 @@ const isSameDecision = (first: Clause, second: Clause): boolean =>
 function lastSummary(
   builder: ExplanationBuilder,
   op: OpId,
-  effects: Parameters<typeof findOperationReasons>[2],
+  effects: readonly ExplanationRule['effect'][],
   form?: SummaryForm,
 ): readonly Clause[] {
   return summarizeReasons(builder, findOperationReasons(builder, op, effects), form).slice(-1);
@@ -107,21 +113,25 @@ function wasReceived({ index }: ExplanationBuilder, op: OpId): boolean {
 function describeStaleRead(builder: ExplanationBuilder, input: OperationToExplain): Mechanism {
   const { trace } = builder.index;
   const write = input.missedWrite?.op ?? input.vanishedWrite?.op ?? input.op;
-  const life = lifeOf(input.facts, write, input.key);
-  const isLost = input.missedWrite?.isLost === true;
-  const wasRemoved = life === undefined ? isLost : isLost && life.dropsBy(builder.index.lastRow).length > 0;
+  const wasRemoved = isRemoved(builder, input);
   const isEarly = (row: number): boolean =>
     builder.isClient(trace.machine[row] as MachineId) || trace.because(row).rule.weakensAcknowledgement === true;
   const acknowledgements = findOperationReasons(builder, write).filter(
     (row) => isEarly(row) && ['answered', 'stored'].includes(trace.because(row).rule.effect),
   );
+  // If no node had the write, it matters only how the client merged what it received.
+  const answers = findOperationReasons(builder, input.op, ['answered']);
+  const merges = answers.filter((row) => builder.isClient(trace.machine[row] as MachineId));
+  const readRules =
+    merges.length > 0 || wasRemoved || input.missedWrite?.isLost === true
+      ? merges
+      : answers.filter((row) => hasStaleSummary(trace.because(row).rule)).slice(0, 1);
   return {
     leading: [
       ...(wasRemoved ? lastSummary(builder, write, ['answered']) : summarizeReasons(builder, acknowledgements).slice(-1)),
       ...summarizeReasons(builder, findOperationReasons(builder, input.op, ['elected'])),
     ],
-    // A read is stale because of the rule by which it was served, unless no node had the write.
-    trailing: isLost ? [] : summarizeReasons(builder, findOperationReasons(builder, input.op, ['answered']), 'staleSummary').slice(0, 1),
+    trailing: summarizeReasons(builder, readRules, 'staleSummary').slice(-1),
   };
 }
 
@@ -130,7 +140,13 @@ function describeSuccess(builder: ExplanationBuilder, fullBuilder: ExplanationBu
   const { op, source } = input;
   if (source !== undefined) {
     const repair = source.isRepeated === true ? [] : lastSummary(fullBuilder, source.op, ['repaired']);
-    return { leading: repair.length > 0 ? repair : lastSummary(builder, op, ['answered']), trailing: [] };
+    // How the read was served matters if it merged versions, or saw a write that was still pending.
+    const { trace } = builder.index;
+    const isPending = builder.index.lastRowOfKind(source.op, TRACE_FINISHED) === 0;
+    const answers = findOperationReasons(builder, op, ['answered']).filter(
+      (row) => isPending || builder.isClient(trace.machine[row] as MachineId),
+    );
+    return { leading: [...repair, ...summarizeReasons(builder, answers).slice(-1)], trailing: [] };
   }
   const answered = lastSummary(builder, op, ['answered']);
   const result = answered.length > 0 ? answered : lastSummary(builder, op, ['stored', 'repaired', 'dropped']);
@@ -147,11 +163,13 @@ function describeSuccess(builder: ExplanationBuilder, fullBuilder: ExplanationBu
 function describeLaterOverwrite(fullBuilder: ExplanationBuilder, { op, facts }: OperationToExplain): readonly Clause[] {
   const { trace, reasons } = fullBuilder.index;
   const life = lifeOf(facts, op);
-  if (life === undefined || life.nodesWith(['visible']).length === facts.replicasOf(life.write.key).length) return [];
   const replacing = reasons.find((row) => trace.kind[row] === TRACE_REASON && [trace.because(row).facts['replaces']].flat().includes(op));
   if (replacing !== undefined)
     return [clause('this value was later replaced by {op:command}, whose client had seen it', { op: trace.op[replacing] as OpId })];
-  return life.dropsBy().length > 0 ? [] : summarizeReasons(fullBuilder, findDiscardReasons(fullBuilder, op, life)).slice(-1);
+  if (life === undefined || life.dropsBy().length > 0) return [];
+  return summarizeReasons(fullBuilder, findDiscardReasons(fullBuilder, op, life))
+    .slice(-1)
+    .map(later);
 }
 
 /**
@@ -180,15 +198,15 @@ function describeUnanswered(builder: ExplanationBuilder, fullBuilder: Explanatio
   // The conclusion tells the fate of a write that was followed.
   const laterRows =
     lifeOf(input.facts, op) === undefined ? findOperationReasons(fullBuilder, op, ['stored', 'answered', 'dropped', 'repaired']) : [];
-  const later = summarizeReasons(
+  const laterEffects = summarizeReasons(
     fullBuilder,
     laterRows.filter((row) => finished > 0 && row > finished),
   )
     .slice(-1)
-    .map((effect) => clause('later, {effect:clause}', { effect }));
+    .map(later);
   const lastEvent = path.find((row) => (trace.kind[row] as number) <= TRACE_CALL_CLOSED) ?? 0;
   if (trace.kind[lastEvent] === TRACE_CALL_CLOSED)
-    return { leading: lastSummary(builder, op, ['detected', 'stepped-down', 'refused']), trailing: later };
+    return { leading: lastSummary(builder, op, ['detected', 'stepped-down', 'refused']), trailing: laterEffects };
   const need = findOperationReasons(builder, op).findLast((row) => {
     const { rule } = trace.because(row);
     return rule.unansweredSummary !== undefined || (rule.effect === 'waited' && rule.summary !== undefined);
@@ -197,9 +215,18 @@ function describeUnanswered(builder: ExplanationBuilder, fullBuilder: Explanatio
     need === undefined
       ? lastSummary(builder, op, ['refused', 'stepped-down'])
       : [...summarizeReasons(builder, [need], 'unansweredSummary'), ...summarizeReasons(builder, [need])].slice(0, 1);
-  const timer = path.find((row) => trace.kind[row] === TRACE_TIMER && builder.timeUs(row) > callUs);
-  if (timer === undefined) return { leading, trailing: later };
+  // A periodic timer can end the operation too, as in a step-down, but that is no timeout.
+  const isTimeout = (row: number): boolean =>
+    trace.op[row] === op ||
+    findOperationReasons(builder, op, ['refused']).some(
+      (reason) => builder.index.handlerOf(reason) === row && !leading.some(({ rule }) => rule === trace.because(reason).rule),
+    );
+  const timer = path.find((row) => trace.kind[row] === TRACE_TIMER && builder.timeUs(row) > callUs && isTimeout(row));
+  if (timer === undefined) return { leading, trailing: laterEffects };
   const tookUs = returnUs - callUs;
   const facts = { subject: nameWaiter(builder, trace.machine[timer] as MachineId), tookUs };
-  return { leading, trailing: [clause('{subject:clause} gave up after {tookUs:time}', facts, { kind: 'time', op, tookUs }), ...later] };
+  return {
+    leading,
+    trailing: [clause('{subject:clause} gave up after {tookUs:time}', facts, { kind: 'time', op, tookUs }), ...laterEffects],
+  };
 }

@@ -1,10 +1,10 @@
 import type { MachineId, OpId } from '../core/ids.ts';
 import type { Outcome, TimerKind, Value } from '../sim/process.ts';
-import type { Trace, TracedFault } from '../sim/trace.ts';
+import type { MessageLoss, Trace, TracedFault } from '../sim/trace.ts';
 import type { NotableDefault } from '../systems/system.ts';
 import type { Line, TreeNode } from '../view/block.ts';
-import type { BlamedFault } from './explanation-builder.ts';
 import type { RunFacts } from './facts/run-facts.ts';
+import type { ObstacleKind } from './text/claim.ts';
 import type { Clause } from './text/clause.ts';
 
 /** A trace with the names, command texts and message labels needed to describe it. */
@@ -127,6 +127,8 @@ export function isSlowOperation({ callUs, returnUs = callUs }: OperationToExplai
 export interface SourceWrite {
   readonly op: OpId;
   readonly value: Value;
+  /** For a counter: the earlier increments with an unknown outcome that it includes too. */
+  readonly earlier?: readonly OpId[];
   /** True for an increment that was applied more than once. */
   readonly isRepeated?: boolean;
 }
@@ -149,6 +151,15 @@ export interface CommandToExplain extends RunToExplain {
   readonly text: string;
   /** True for a command that only lets time pass. */
   readonly isWait?: boolean;
+}
+
+export type FaultKind = ObstacleKind | 'skew' | 'drift';
+
+/** A fault that the explanation named as a cause. Remedies are derived from these. */
+export interface BlamedFault {
+  readonly why: MessageLoss['why'] | FaultKind | 'command';
+  readonly command: number;
+  readonly nodes: readonly MachineId[];
 }
 
 export interface Explanation {

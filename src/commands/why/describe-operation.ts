@@ -1,3 +1,4 @@
+import { sum } from '../../core/arrays.ts';
 import { deepEqual } from '../../core/copy.ts';
 import { isProblem } from '../../core/problem.ts';
 import { findRepeatedUpdate, isOverwrite } from '../../history/missing-updates.ts';
@@ -69,7 +70,7 @@ export function* describeOperation(
     key: call.key,
     missedWrite,
     vanishedWrite,
-    source,
+    source: source ?? (read === undefined ? undefined : findUnacknowledgedIncrements(writes, read, facts)),
     lostUpdate: findLostUpdate(state, n, history),
     writeLost: isLostWrite(session, n, facts),
     inTransaction: row?.txn !== undefined,
@@ -132,7 +133,7 @@ function findUnacknowledgedSource(operations: readonly Operation[], read: Operat
   if (read.effect !== 'read' || read.status !== 'ok' || read.value === null || read.siblings === true) return undefined;
   const writes = operations.filter((other) => other.key === read.key && other.effect !== 'read' && other.callRank < read.returnRank);
   const indeterminate = writes.filter(({ status, pending, effect }) => status === 'unknown' && pending !== true && effect !== 'remove');
-  if (typeof read.value === 'number') return findUnacknowledgedIncrement(writes, indeterminate, read.value);
+  if (typeof read.value === 'number') return undefined;
   const values: readonly Value[] = Array.isArray(read.value) ? read.value : [read.value];
   const source = indeterminate.findLast(
     ({ value }) =>
@@ -141,20 +142,17 @@ function findUnacknowledgedSource(operations: readonly Operation[], read: Operat
   return source === undefined ? undefined : { op: source.id, value: source.value };
 }
 
-/**
- * Finds the increment with an unknown outcome that a counter includes, if that is the only
- * explanation of its value.
- */
-function findUnacknowledgedIncrement(
-  writes: readonly Operation[],
-  indeterminate: readonly Operation[],
-  sum: number,
-): SourceWrite | undefined {
-  const known = writes.filter(({ status }) => status === 'ok').reduce((all, { value }) => all + Number(value), 0);
-  const [increment] = indeterminate;
-  return indeterminate.length === 1 && increment !== undefined && known + Number(increment.value) === sum && known !== sum
-    ? { op: increment.id, value: increment.value }
-    : undefined;
+/** Finds the increments with an unknown outcome that a counter includes, if they explain its value. */
+function findUnacknowledgedIncrements(writes: readonly Operation[], read: Operation, facts: RunFacts): SourceWrite | undefined {
+  if (typeof read.value !== 'number') return undefined;
+  const hasTakenEffect = ({ id }: Operation): boolean =>
+    (lifeOf(facts, id)?.firstEffect?.atUs ?? Number.POSITIVE_INFINITY) <= read.returnUs;
+  const applied = writes.filter((write) => write.status === 'unknown' && hasTakenEffect(write));
+  const onNode = applied.filter(({ id }) => lifeOf(facts, id)?.stateOn(read.node, facts.after.row) === 'visible');
+  const known = writes.filter(({ status }) => status === 'ok');
+  const included = [onNode, applied].find((some) => sum([...known, ...some].map(({ value }) => Number(value))) === read.value) ?? [];
+  const latest = included.at(-1);
+  return latest && { op: latest.id, value: latest.value, earlier: included.slice(0, -1).map(({ id }) => id) };
 }
 
 /** The call made by a timeline entry, if it was a client operation. */

@@ -4,12 +4,14 @@ import type { Operation } from '../../history/operation.ts';
 import { inspectNode } from '../../session/cluster-overview.ts';
 import type { SessionInternals, TimelineEntry, TraceOptions } from '../../session/command.ts';
 import type { SessionState } from '../../session/state.ts';
-import type { Value } from '../../sim/process.ts';
-import { FactRecorder, type RunToExplain, type Snapshot } from '../../why/index.ts';
+import { formatStoredValue } from '../../view/cluster/node-state.ts';
+import { FactRecorder, type RunToExplain, type ShownValue, type Snapshot } from '../../why/index.ts';
 import { type ReplayContext, traceSession } from '../inspect/trace-context.ts';
 
 /** Limit on the events traced for commands other than those being explained. */
 const SURROUNDING_EVENTS = 60_000;
+
+const MAX_VALUE_WIDTH = 40;
 
 export interface RunOptions extends Pick<TraceOptions, 'traceInFull' | 'last'> {
   /** The writes to follow. */
@@ -65,12 +67,18 @@ export function isAdministrative({ state }: SessionInternals, { command, stateme
 }
 
 function takeSnapshot(state: SessionState, row: number, readsAtOnce: boolean): Snapshot {
-  const values: ReadonlyMap<string, Value>[] = [];
-  const valuesOn = (node: MachineId): ReadonlyMap<string, Value> => {
-    const entries = values[node] !== undefined || node >= state.nodes.length ? [] : inspectNode(state, node).entries;
-    values[node] ??= new Map(entries.flatMap(({ key, value, hidden }) => (hidden === true ? [] : [[key, value]])));
-    return values[node];
+  const nodeCount = state.nodes.length;
+  const values = new Map<MachineId, ReadonlyMap<string, ShownValue>>();
+  const valuesOn = (node: MachineId): ReadonlyMap<string, ShownValue> => {
+    // A node that joins later has no values in an earlier snapshot.
+    if (!values.has(node) && node < nodeCount) values.set(node, listValues(state, node));
+    return values.get(node) ?? new Map();
   };
   if (readsAtOnce) for (const node of state.nodes.keys()) valuesOn(node);
   return { row, atUs: state.world.nowUs, valuesOn };
+}
+
+function listValues(state: SessionState, node: MachineId): ReadonlyMap<string, ShownValue> {
+  const entries = inspectNode(state, node).entries.filter(({ hidden }) => hidden !== true);
+  return new Map(entries.map((entry) => [entry.key, { value: entry.value, format: () => formatStoredValue(entry, MAX_VALUE_WIDTH) }]));
 }

@@ -1,5 +1,5 @@
 import type { MachineId } from '../../core/ids.ts';
-import type { DecisionScope, RuleFact, Symptom } from '../../sim/explanation-rules.ts';
+import type { RuleFact, Symptom } from '../../sim/explanation-rules.ts';
 import { TRACE_REASON } from '../../sim/trace.ts';
 import type { ExplanationBuilder } from '../explanation-builder.ts';
 import { isSlowOperation, type OperationToExplain } from '../types.ts';
@@ -29,7 +29,7 @@ export function findDecidingReasons(builder: ExplanationBuilder, input: Operatio
     if (sharedFact !== undefined && !hasFact(sharedFact, facts[sharedFact])) continue;
     const topic = decides.local === true ? `${decides.topic} ${trace.machine[row]}` : decides.topic;
     latest.delete(topic);
-    if (symptoms.some((seen) => applies(decides, seen, input.text))) latest.set(topic, row);
+    if (symptoms.some((seen) => decides.explains?.includes(seen))) latest.set(topic, row);
   }
   const rows = [...latest.values()].slice(-MAX_DECISIONS);
   for (const row of [...rows, ...(symptom === 'ok' ? [] : own)]) blameCausesOf(builder, row);
@@ -45,10 +45,6 @@ export function symptomOf(input: OperationToExplain): Symptom {
   if (input.writeLost === true) return 'lost';
   if (input.missedWrite !== undefined || input.vanishedWrite !== undefined) return 'stale';
   return isSlowOperation(input) ? 'slow' : 'ok';
-}
-
-function applies({ explains = [], commands }: DecisionScope, symptom: Symptom, text: string): boolean {
-  return explains.includes(symptom) && (commands?.test(text) ?? true);
 }
 
 /** Blames the commands that a reason identifies through its `causedBy` and `unreachable` facts. */

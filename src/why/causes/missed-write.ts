@@ -28,7 +28,13 @@ export function explainStaleRead(
   const agoUs = input.callUs - missedWrite.returnUs;
   const ago = agoUs < 1 ? 'just before' : `${formatDuration(agoUs)} earlier`;
   const head = line('the latest write, ', builder.citeCommand(missedWrite.op), `, was acknowledged ${ago}${where}${servedBy}`);
-  return [tree(head, losses.length > 0 ? losses : queried.map((node) => explainMissingWrite(builder, input, missedWrite.op, node)))];
+  if (losses.length > 0) return [tree(head, losses)];
+  // A wrong clock can invalidate a lease or a timestamp.
+  const clocks = builder.faults
+    .active(['skew', 'drift'])
+    .filter(({ nodes }) => nodes.some((node) => queried.includes(node) || holders?.includes(node)))
+    .map((fault) => tree(line(`the clock on ${builder.names(fault.nodes)} is wrong because of `, builder.citeFault(fault))));
+  return [tree(head, [...queried.map((node) => explainMissingWrite(builder, input, missedWrite.op, node)), ...clocks])];
 }
 
 /**

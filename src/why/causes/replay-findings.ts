@@ -6,12 +6,12 @@ import type { Factor, SaferSetting } from '../types.ts';
 const MAX_CAUSES = 4;
 
 /**
- * Names the blamed commands that `sentences` have not cited, and says how each cause mattered, as
+ * Names the blamed commands that the sentences around it do not cite, and says how each cause mattered, as
  * shown by the replays without it.
  */
-export function describeCauses(builder: ExplanationBuilder, sentences: readonly Clause[]): readonly Clause[] {
+export function describeCauses(builder: ExplanationBuilder, earlier: readonly Clause[], later: readonly Clause[]): readonly Clause[] {
   const { causes = [], counterfactuals = [], safer, reachedLimit = false } = builder.context.findings ?? {};
-  const cited = new Set(sentences.flatMap(commandsCitedBy));
+  const cited = new Set(earlier.flatMap(commandsCitedBy));
   // A command is quoted the first time, and after that only numbered.
   const cite = ({ setting, commands }: Factor): Clause => {
     const numbers = clause('{commands?command|commands} {list}', { commands, list: formatNameList(commands.map(String)) });
@@ -32,11 +32,11 @@ export function describeCauses(builder: ExplanationBuilder, sentences: readonly 
     clause('without {factors:clause}, {effect}', { factors: either(sort(factors).map(cite)), effect }),
   );
   for (const { removed, effect } of counterfactuals.filter((counterfactual) => counterfactual.removed.length > 1)) {
-    const facts = { factors: either(sort(removed).map(cite)), all: removed.length === 2 ? 'both' : 'all of them', effect };
-    redundant.push(clause('{factors:clause} alone would cause this: only without {all}, {effect}', facts));
+    const facts = { factors: either(sort(removed).map(cite)), none: removed.length === 2 ? 'neither' : 'none of them', effect };
+    redundant.push(clause('{factors:clause} alone causes this; with {none}, {effect}', facts));
   }
   const commands = builder.blamedCommands
-    .filter((n) => !cited.has(n))
+    .filter((n) => !cited.has(n) && !later.flatMap(commandsCitedBy).includes(n))
     .filter((n, i, all) => i >= all.length - MAX_CAUSES || causes.includes(n));
   return [
     ...(commands.length === 0 ? [] : [clause('{commands?cause|causes}: {commands:command}', { commands })]),

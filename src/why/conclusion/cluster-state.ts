@@ -1,11 +1,10 @@
 import { groupBy } from '../../core/arrays.ts';
+import { deepEqual } from '../../core/copy.ts';
 import type { MachineId } from '../../core/ids.ts';
-import { clipInput } from '../../core/text.ts';
-import type { Value } from '../../sim/process.ts';
 import type { ExplanationBuilder } from '../explanation-builder.ts';
 import type { LeaderPeriod } from '../facts/leadership.ts';
 import type { Snapshot } from '../facts/run-facts.ts';
-import { type Clause, clause } from '../text/clause.ts';
+import { type Clause, clause, condenseClauses } from '../text/clause.ts';
 
 // What is true of the cluster at a snapshot: the replicas' values, and who leads.
 
@@ -13,14 +12,9 @@ import { type Clause, clause } from '../text/clause.ts';
 const MAX_NAMED_NODES = 5;
 const MAX_NAMED_VALUES = 3;
 
-export function formatStoredValue(value: Value): string {
-  if (value === null) return 'absent';
-  return clipInput(typeof value === 'object' ? `[${value.join(', ')}]` : value === '' ? '""' : String(value));
-}
-
 /** The replicas of a key, grouped by their value. */
 function groupReplicas({ context }: ExplanationBuilder, key: string, snapshot: Snapshot): readonly (readonly MachineId[])[] {
-  return [...groupBy(context.facts.replicasOf(key), (node) => JSON.stringify(snapshot.valuesOn(node).get(key) ?? null)).values()];
+  return [...groupBy(context.facts.replicasOf(key), (node) => JSON.stringify(snapshot.valuesOn(node).get(key)?.value ?? null)).values()];
 }
 
 export function replicasDiffer(builder: ExplanationBuilder, key: string, snapshot: Snapshot): boolean {
@@ -32,10 +26,10 @@ export function describeValues(builder: ExplanationBuilder, key: string, snapsho
   const groups = groupReplicas(builder, key, snapshot);
   if (groups.length === 0 || groups.length > MAX_NAMED_VALUES) return [];
   const values = groups.map((nodes) => {
-    const value = snapshot.valuesOn(nodes[0] as MachineId).get(key) ?? null;
-    const claim = { kind: 'value', key, nodes, value, atUs: snapshot.atUs } as const;
+    const shown = snapshot.valuesOn(nodes[0] as MachineId).get(key);
+    const claim = { kind: 'value', key, nodes, value: shown?.value ?? null, atUs: snapshot.atUs } as const;
     const where = groups.length === 1 && nodes.length > 2 ? [clause('every replica')] : nameNodes(builder, nodes, snapshot);
-    return clause('{value:value} on {where:clause}', { value: formatStoredValue(value), where }, claim);
+    return clause('{value:value} on {where:clause}', { value: shown?.format() ?? 'absent', where }, claim);
   });
   const list = values.reduce((earlier, next, i) =>
     clause(i === values.length - 1 ? '{earlier:clause}, and {next:clause}' : '{earlier:clause}, {next:clause}', { earlier, next }),
@@ -57,6 +51,24 @@ function nameNodes(builder: ExplanationBuilder, nodes: readonly MachineId[], { r
     ...down.map((node) => clause('{node:node} (down)', { node })),
     ...nodes.filter((node) => !down.includes(node)).map((node) => clause('{node:node}', { node })),
   ];
+}
+
+/** The values that changed during the command, for systems and writes that are not followed. */
+export function describeChangedValues({ context }: ExplanationBuilder): readonly Clause[] {
+  const { before, after } = context.facts;
+  const changes: Clause[] = [];
+  for (let node = 0; node < context.machineCount; node++) {
+    const [old, current] = [before.valuesOn(node), after.valuesOn(node)];
+    for (const key of new Set([...old.keys(), ...current.keys()])) {
+      if (deepEqual(old.get(key)?.value, current.get(key)?.value)) continue;
+      const [from = '', to = ''] = [old, current].map((values) => values.get(key)?.format() ?? 'none');
+      changes.push(clause('{key} changed from {from:value} to {to:value} on {node:each}', { key, from, to, node }));
+    }
+  }
+  const keys = [...new Set(changes.map(({ facts }) => facts['key']))];
+  const named = keys.slice(0, MAX_NAMED_VALUES);
+  const shown = condenseClauses(changes.filter(({ facts }) => named.includes(facts['key']))).slice(0, MAX_NAMED_VALUES + 1);
+  return keys.length > named.length ? [...shown, clause('{count} keys changed in all', { count: keys.length })] : shown;
 }
 
 /** The nodes that lead the key's replicas after a row, with the latest to take over last. */

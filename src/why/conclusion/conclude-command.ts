@@ -1,15 +1,16 @@
-import type { MachineId } from '../../core/ids.ts';
+import { groupBy } from '../../core/arrays.ts';
+import type { MachineId, OpId } from '../../core/ids.ts';
 import { TRACE_FINISHED } from '../../sim/trace.ts';
 import type { ExplanationBuilder } from '../explanation-builder.ts';
 import type { CopyChange, WriteLife } from '../facts/write-life.ts';
-import { type Clause, claimsOf, clause, condenseClauses } from '../text/clause.ts';
+import { type Clause, claimsOf, clause } from '../text/clause.ts';
 import { summarizeReasons } from '../trace/protocol-decisions.ts';
-import { describeRivalLeaders, describeValues, formatStoredValue, leadersOf, replicasDiffer } from './cluster-state.ts';
+import { describeRivalLeaders, describeValues, leadersOf, replicasDiffer } from './cluster-state.ts';
 import { claimCopies, claimFate, describeDrops, describeLeaderWithout, findDiscardReasons, findReplicationObstacles } from './copies.ts';
 import { describeObstacles, withObstacles } from './obstacles.ts';
 
 const MAX_WRITES = 3;
-const MAX_CHANGES = 3;
+const CAUGHT_UP = '{nodes:nodes} caught up on {ops:command}';
 /** Replicas that differ after a shorter wait may simply not have had time. */
 const CONVERGENCE_US = 500_000;
 
@@ -23,21 +24,17 @@ export function concludeCommand(builder: ExplanationBuilder, isWait: boolean): r
   const changesOf = (life: WriteLife): readonly CopyChange[] => life.changes.filter(({ row }) => row > before.row && row <= after.row);
   const earlier = facts.writes.filter(({ attempts }) => attempts.some(({ row }) => row <= after.row));
   const losses = earlier.map((life) => describeLostDuring(builder, life, changesOf(life))).filter(({ length }) => length > 0);
-  const gains = earlier.map((life) => describeGains(builder, life, changesOf(life))).filter(({ length }) => length > 0);
   const stranded = losses.length > 0 ? [] : describeStrandedWrite(builder, earlier);
-  const events = [stranded, ...losses.slice(-MAX_WRITES), ...gains.slice(-MAX_WRITES)]
-    .filter(({ length }) => length > 0)
-    .slice(0, MAX_WRITES)
-    .flat();
+  const gains = mergeCatchUps(earlier.flatMap((life) => describeGains(builder, life, changesOf(life))));
+  const events = [...stranded, ...losses.slice(-MAX_WRITES).flat(), ...gains.slice(-MAX_WRITES)];
   const key = (earlier.findLast((life) => changesOf(life).length > 0) ?? earlier.at(-1))?.write.key;
-  const changes = events.length === 0 && isWait ? describeChangedValues(builder) : [];
-  if (key === undefined) return changes;
+  if (key === undefined) return [];
   const rivals = describeRivalLeaders(builder, key, after);
   const hasWaited = isWait && (after.atUs - before.atUs >= CONVERGENCE_US || after.atUs === before.atUs);
   const isDivergent = replicasDiffer(builder, key, after) && (hasWaited || rivals.length > 0 || events.length > 0);
   const values = isDivergent || losses.length > 0 ? describeValues(builder, key, after) : [];
-  const reason = isDivergent && hasWaited && rivals.length === 0 ? describeDivergence(builder, earlier, key) : [];
-  return [...events, ...changes, ...reason, ...rivals, ...values];
+  const reason = isDivergent && hasWaited && rivals.length + stranded.length === 0 ? describeDivergence(builder, earlier, key) : [];
+  return [...events, ...reason, ...rivals, ...values];
 }
 
 /** Reports a write whose last visible or stored copy went during the command. */
@@ -108,12 +105,25 @@ function describeGains(builder: ExplanationBuilder, life: WriteLife, changes: re
   );
   const obstacles = findReplicationObstacles(builder, life.origin, missed, changes[0]?.row ?? after.row);
   const commands = [...new Set(obstacles.map(({ fault }) => fault.command))];
-  const caughtUp = clause('{nodes:nodes} caught up on {op:command}', { nodes, op }, claim);
-  if (commands.length === 0 || obstacles.length < nodes.length) return [caughtUp];
+  if (commands.length === 0 || obstacles.length < nodes.length) return [clause(CAUGHT_UP, { nodes, ops: [op] }, claim)];
   const claims = describeObstacles(builder, obstacles).flatMap(claimsOf);
   return [
-    clause('{caughtUp:clause}, which {nodes?it|they} had missed because of {commands:command}', { caughtUp, nodes, commands }, ...claims),
+    clause(
+      `${CAUGHT_UP}, which {nodes?it|they} had missed because of {commands:command}`,
+      { nodes, ops: [op], commands },
+      claim,
+      ...claims,
+    ),
   ];
+}
+
+/** Tells the writes on which the same nodes caught up, for the same reason, in one clause. */
+function mergeCatchUps(gains: readonly Clause[]): readonly Clause[] {
+  return [...groupBy(gains, ({ template, facts: { ops: _, ...others } }) => JSON.stringify([template, others])).values()].map((same) => {
+    const ops = same.flatMap(({ facts }) => (facts['ops'] ?? []) as readonly OpId[]).slice(-MAX_WRITES);
+    const { template, facts } = same[0] as Clause;
+    return clause(template, { ...facts, ops }, ...same.flatMap(claimsOf));
+  });
 }
 
 /** Says why some replicas still lack the key's latest write after a wait. */
@@ -132,21 +142,4 @@ function describeDivergence(builder: ExplanationBuilder, lives: readonly WriteLi
   const obstacles = findReplicationObstacles(builder, { node: holder, row: after.row }, nodes, after.row, after.atUs);
   if (obstacles.length > 0) return [withObstacles(builder, lack, nodes, obstacles)];
   return [repairCommand === undefined ? lack : clause('{lack:clause}, which {repairCommand:code} would copy', { lack, repairCommand })];
-}
-
-/** The values that changed, for systems and writes that are not followed. */
-function describeChangedValues({ context }: ExplanationBuilder): readonly Clause[] {
-  const { before, after } = context.facts;
-  const changes: Clause[] = [];
-  for (let node = 0; node < context.machineCount; node++) {
-    const [old, current] = [before.valuesOn(node), after.valuesOn(node)];
-    for (const key of new Set([...old.keys(), ...current.keys()])) {
-      const [from, to] = [old, current].map((values) => formatStoredValue(values.get(key) ?? null));
-      if (from !== to)
-        changes.push(clause('{key} changed from {from:value} to {to:value} on {node:each}', { key, from: from ?? '', to: to ?? '', node }));
-    }
-  }
-  const keys = [...new Set(changes.map(({ facts }) => facts['key']))];
-  const shown = condenseClauses(changes.filter(({ facts }) => keys.indexOf(facts['key']) < MAX_CHANGES)).slice(0, MAX_CHANGES + 1);
-  return keys.length > MAX_CHANGES ? [...shown, clause('{count} keys changed in all', { count: keys.length })] : shown;
 }

@@ -34,6 +34,8 @@ export function describeAcknowledgement(builder: ExplanationBuilder, life: Write
     index.causalChain(finished).find((cause) => index.trace.kind[cause] === TRACE_REPLIED && index.trace.op[cause] === life.write.op) ??
     finished;
   const nodes = life.nodesWith(HELD, row);
+  // A node with a winning version need never have received this one.
+  if (life.nodesWith(['superseded'], row).length > 0) return clause('was acknowledged');
   if (nodes.length === 0) return clause('was acknowledged before any node had it');
   const others = context.facts.replicasOf(life.write.key).filter((node) => !nodes.includes(node));
   const atUs = builder.timeUs(row);
@@ -106,13 +108,15 @@ export function describeDrops(builder: ExplanationBuilder, life: WriteLife, drop
     const nodes = same.map(({ node }) => node).sort((a, b) => a - b);
     const claims = same.flatMap(({ node, atUs, isExact }) => (isExact ? [claimCopies(life, [node], 'missing', atUs)] : []));
     const fault = faultAt(same[0] as CopyChange);
-    if (fault !== undefined) {
-      builder.blame(fault.what === 'power loss' ? 'off' : 'down', fault.command, nodes);
-      return [clause(LOSSES_BY_FAULT[fault.what] ?? '', { nodes, command: fault.command }, ...claims)];
-    }
-    const rows = findDiscardReasons(builder, life.write.op, life).filter((row) => nodes.includes(trace.machine[row] as MachineId));
+    const isSameTime = (row: number): boolean => fault === undefined || same.some(({ atUs }) => atUs === builder.timeUs(row));
+    const rows = findDiscardReasons(builder, life.write.op, life).filter(
+      (row) => nodes.includes(trace.machine[row] as MachineId) && isSameTime(row),
+    );
     const stated = summarizeReasons(builder, rows).slice(-1);
-    return stated.length > 0 ? stated : [clause('{nodes:nodes} discarded the write', { nodes }, ...claims)];
+    if (stated.length > 0) return stated;
+    if (fault === undefined) return [clause('{nodes:nodes} discarded the write', { nodes }, ...claims)];
+    builder.blame(fault.what === 'power loss' ? 'off' : 'down', fault.command, nodes);
+    return [clause(LOSSES_BY_FAULT[fault.what] ?? '', { nodes, command: fault.command }, ...claims)];
   });
 }
 
@@ -131,7 +135,9 @@ export function describeLeaderWithout(builder: ExplanationBuilder, life: WriteLi
   const later = leadership.periods.find((period) => period.takeoverRow > origin.row && period.takeoverRow <= row && isRival(period));
   if (later !== undefined) {
     const claim = claimCopies(life, [later.node], 'missing', builder.timeUs(later.takeoverRow));
-    if (isIntroduced) return [clause('{node:node} did not have the write', { node: later.node }, claim)];
+    // The rule by which a node discarded the write says that the new leader lacked it.
+    const isDiscarded = life.dropsBy(row).some((drop) => drop.row > later.takeoverRow);
+    if (isIntroduced) return isDiscarded ? [] : [clause('{node:node} did not have the write', { node: later.node }, claim)];
     return [
       clause('{takeover:clause}, although it did not have the write', { takeover: describeTakeover(builder, later, 'became') }, claim),
     ];

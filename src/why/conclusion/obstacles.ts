@@ -16,7 +16,7 @@ const PREDICATES: Readonly<Record<ObstacleKind, string>> = {
   slow: '{nodes?was|were} slowed by {command:command}',
   'slow disk': 'had a slow disk because of {command:command}',
 };
-const PROCESS_DOWN = 'had lost {nodes?its|their} {process} process in {command:command}';
+const PROCESS_DOWN = 'had no {process} process running after {command:command}';
 
 /** The nodes that one fault held up, and a predicate that says how: "were paused by `pause a b`". */
 export interface HeldUpNodes {

@@ -5,11 +5,12 @@ import { findHintedHandoffEvents, findPurgeEvents, findUnappliedWriteEvents, que
 import type { ExplanationBuilder } from '../explanation-builder.ts';
 import { lifeOf } from '../facts/run-facts.ts';
 import type { WriteLife } from '../facts/write-life.ts';
-import { type Clause, clause } from '../text/clause.ts';
-import { formatNameList } from '../text/format.ts';
+import type { Claim } from '../text/claim.ts';
+import { type Clause, clause, nodesIn } from '../text/clause.ts';
+import { formatInlineValue, formatNameList } from '../text/format.ts';
 import { findOperationReasons, summarizeReasons } from '../trace/protocol-decisions.ts';
 import type { MissedWrite, OperationToExplain, SourceWrite } from '../types.ts';
-import { describeTakeover, formatStoredValue, leadersOf } from './cluster-state.ts';
+import { describeRivalLeaders, describeTakeover, leadersOf } from './cluster-state.ts';
 import type { Conclusion } from './conclusion.ts';
 import {
   claimCopies,
@@ -17,6 +18,7 @@ import {
   describeAcknowledgement,
   describeDrops,
   describeLeaderWithout,
+  findDiscardReasons,
   findReplicationObstacles,
 } from './copies.ts';
 import { describeObstacles, withObstacles } from './obstacles.ts';
@@ -29,7 +31,7 @@ const MAX_NAMED_UPDATES = 4;
 
 function describeResult({ outcome }: OperationToExplain): Clause {
   const value = outcome?.value ?? null;
-  return value === null ? clause('no value') : clause('{value:value}', { value: formatStoredValue(value) });
+  return value === null ? clause('no value') : clause('{value:value}', { value: formatInlineValue(value) });
 }
 
 export function concludeStaleRead(
@@ -47,23 +49,45 @@ export function concludeStaleRead(
       ? clause('{count} earlier updates', { count: earlier.length })
       : clause('the {earlier?update of command|updates of commands} {list}', { earlier, list: formatNameList(earlier.map(String)) });
   return {
-    told: [earlier.length === 0 ? stale : clause('{stale:clause}; it also lacks {others:clause}', { stale, others })],
+    told: [
+      earlier.length === 0 ? stale : clause('{stale:clause}; it also lacks {others:clause}', { stale, others }),
+      ...describeMissedFate(builder, input, op),
+    ],
     reasons: describeMissedWrite(builder, input, op, isIntroduced),
-    now: isMerelyLagging(fullBuilder, input, op) ? [] : describeKeyNow(fullBuilder, input.key),
+    now: hasNews(fullBuilder, input, op) ? describeKeyNow(fullBuilder, input.key) : [],
   };
 }
 
-/** True if the write is still on its way to the replicas that served the read, so that their values are no news. */
-function isMerelyLagging(fullBuilder: ExplanationBuilder, input: OperationToExplain, op: OpId): boolean {
+/** Says that the missed write is lost or, after a failover, how few nodes had it. */
+function describeMissedFate(builder: ExplanationBuilder, input: OperationToExplain, op: OpId): readonly Clause[] {
   const life = lifeOf(input.facts, op, input.key);
-  if (life === undefined) return true;
-  const { row } = input.facts.now;
+  const { lastRow } = builder.index;
+  if (isRemoved(builder, input))
+    return [clause('that write is lost', {}, ...(life === undefined ? [] : [claimFate(life, 'lost', input.facts.now.atUs)]))];
+  if (life === undefined || describeLeaderWithout(builder, life, lastRow, false).length === 0) return [];
+  return [clause('that write {acknowledged:clause}', { acknowledged: describeAcknowledgement(builder, life) })];
+}
+
+/** True if a fault or rollback removed the missed write, rather than a conflict or a purge. */
+export function isRemoved(builder: ExplanationBuilder, input: OperationToExplain): boolean {
+  const { missedWrite, facts, key } = input;
+  if (missedWrite === undefined || describePurgedTombstone(builder, input).length > 0) return false;
+  const life = lifeOf(facts, missedWrite.op, key);
+  if (life?.origin === undefined) return missedWrite.isLost === true || findDiscardReasons(builder, missedWrite.op, life).length > 0;
+  return missedWrite.isLost === true && life.dropsBy(builder.index.lastRow).length > 0;
+}
+
+/** False if the replicas' values follow from the rest: they all have the value read, or one merely lags. */
+function hasNews(fullBuilder: ExplanationBuilder, input: OperationToExplain, op: OpId): boolean {
+  const life = lifeOf(input.facts, op, input.key);
+  if (life === undefined) return false;
+  const { now, replicasOf } = input.facts;
+  const { key } = life.write;
+  if (replicasOf(key).every((node) => deepEqual(now.valuesOn(node).get(key)?.value ?? null, input.outcome?.value))) return false;
   const isLacking = (node: MachineId): boolean => life.stateOn(node) !== 'visible' && life.stateOn(node) !== 'superseded';
-  return (
-    life.dropsBy().length === 0 &&
-    queriedReplicasOf(fullBuilder, input).some(isLacking) &&
-    leadersOf(fullBuilder, life.write.key, row).every(({ node }) => life.stateOn(node) !== undefined)
-  );
+  const hasCaughtUp = !queriedReplicasOf(fullBuilder, input).some(isLacking);
+  const isLeaderBehind = leadersOf(fullBuilder, key, now.row).some(({ node }) => life.stateOn(node) === undefined);
+  return life.dropsBy().length > 0 || isLeaderBehind || (hasCaughtUp && input.missedWrite?.isLost !== true);
 }
 
 /** Concludes a read that lacks an unacknowledged write which an earlier read had returned. */
@@ -93,19 +117,14 @@ export function describeMissedWrite(
   const life = lifeOf(input.facts, op, input.key);
   const { lastRow } = builder.index;
   const failover = life === undefined ? [] : describeLeaderWithout(builder, life, lastRow, isIntroduced);
-  const purge = describePurgedTombstone(builder, input);
-  if (input.missedWrite?.isLost === true && purge.length === 0) {
-    const hasDrops = life !== undefined && life.dropsBy(lastRow).length > 0;
-    const loss = describeLoss(builder, op, life, lastRow);
-    if (life !== undefined && !hasDrops && loss.length > 0) return loss;
-    const claims = life === undefined ? [] : [claimFate(life, 'lost', input.facts.now.atUs)];
-    const acknowledged = describeAcknowledgement(builder, life);
-    const template = life === undefined ? 'that write has been lost' : 'that write {acknowledged:clause}, and has been lost';
-    if (hasDrops || life === undefined) return [clause(template, { acknowledged }, ...claims), ...failover, ...loss];
-  }
   const queried = queriedReplicasOf(builder, input);
-  if (life === undefined) return [...describeLoss(builder, op, life, lastRow), ...describeUnfollowedWrite(builder, op, queried)];
-  return [...purge, ...describeQueriedCopies(builder, input, life, queried, failover)];
+  if (isRemoved(builder, input)) return [...failover, ...describeLoss(builder, op, life, lastRow)];
+  if (life === undefined) return describeUnfollowedWrite(builder, op, queried);
+  const purge = describePurgedTombstone(builder, input);
+  if (purge.length > 0) return purge;
+  // An earlier sentence has named the new leader, and the next says that it lacks the write.
+  const isSaid = isIntroduced && failover.every((sentence) => nodesIn(sentence).some((node) => queried.includes(node)));
+  return describeQueriedCopies(builder, input, life, queried, isSaid ? [] : failover);
 }
 
 /** The row at which a replica read its data: its last handler for the read, or the read's end. */
@@ -130,15 +149,14 @@ function describeQueriedCopies(
   const rowOf = (node: MachineId): number => findReadingRow(builder, input.op, node);
   const inState = (...states: readonly (string | undefined)[]): readonly MachineId[] =>
     queried.filter((node) => states.includes(life.stateOn(node, rowOf(node))));
-  const claim = (nodes: readonly MachineId[], state: 'missing' | 'not visible' | 'held') =>
+  const claim = (nodes: readonly MachineId[], state: 'missing' | 'not visible'): readonly Claim[] =>
     nodes.map((node) => claimCopies(life, [node], state, builder.timeUs(rowOf(node))));
   const [lacking, stored, applied] = [inState(undefined, 'hinted'), inState('stored'), inState('visible', 'superseded')];
   if (applied.length > 0) {
     const overruled = describeLoss(builder, op, life, builder.index.lastRow);
     const reasons = overruled.length > 0 ? overruled : summarizeReasons(builder, findOperationReasons(builder, op), 'overriddenSummary');
     if (reasons.length > 0) return reasons;
-    const template = '{nodes:nodes} had received that write, but another version took precedence';
-    return [clause(template, { nodes: applied }, ...claim(applied, 'held'))];
+    return [clause('a concurrent write had undone it on {nodes:nodes}', { nodes: applied })];
   }
   if (stored.length > 0) {
     const stated = summarizeReasons(builder, findUnappliedWriteEvents(builder, op, stored)).slice(-1);
@@ -151,9 +169,7 @@ function describeQueriedCopies(
   if (first === undefined) return [];
   const missing = clause('{nodes:nodes} had not received that write', { nodes: lacking }, ...claim(lacking, 'missing'));
   const obstacles = findReplicationObstacles(builder, life.origin, lacking, rowOf(first));
-  const acknowledged = describeAcknowledgement(builder, life);
   return [
-    ...(failover.length > 0 && life.write.status === 'ok' ? [clause('that write {acknowledged:clause}', { acknowledged })] : []),
     withObstacles(builder, missing, lacking, obstacles),
     ...summarizeReasons(builder, findHintedHandoffEvents(builder, op, first)).slice(-1),
     ...(failover.length > 0 ? failover : describeDeposedLeader(builder, life, first, rowOf(first))),
@@ -165,6 +181,8 @@ function describeDeposedLeader(builder: ExplanationBuilder, { write }: WriteLife
   const leaders = leadersOf(builder, write.key, row);
   const latest = leaders.at(-1);
   if (latest === undefined || latest.node === node || leaders.every((leader) => leader.node !== node)) return [];
+  // If both still lead, the conclusion ends on that.
+  if (describeRivalLeaders(builder, write.key, builder.context.facts.now).length > 0) return [];
   const facts = { node, title: builder.context.facts.leaderTitle, takeover: describeTakeover(builder, latest, 'had become') };
   const claim = { kind: 'leaders', nodes: [node, latest.node], atUs: builder.timeUs(row) } as const;
   return [clause('{node:node} still acted as the {title}, although {takeover:clause}', facts, claim)];
@@ -192,7 +210,7 @@ function describePurgedTombstone(builder: ExplanationBuilder, input: OperationTo
 }
 
 /** Says that the value read comes from a write with an unknown outcome, or includes one twice. */
-export function describeSource(input: OperationToExplain, { op, value, isRepeated }: SourceWrite): readonly Clause[] {
+export function describeSource(input: OperationToExplain, { op, value, isRepeated, earlier = [] }: SourceWrite): readonly Clause[] {
   if (isRepeated === true)
     return [
       clause('the counter includes {op:command} more than once', { op }),
@@ -201,10 +219,17 @@ export function describeSource(input: OperationToExplain, { op, value, isRepeate
   const read = input.outcome?.value;
   const life = lifeOf(input.facts, op, input.key);
   const claims = life === undefined ? [] : [claimFate(life, 'took effect', input.returnUs ?? 0)];
-  const subject = clause(deepEqual(read, value) ? 'the value {value:value} comes from' : 'the result includes', {
-    value: formatStoredValue(value),
-  });
-  const source = clause('{subject:clause} {op:command}, which took effect although its outcome was unknown', { subject, op }, ...claims);
+  const subject = clause(
+    deepEqual(read, value) && typeof read !== 'number' ? 'the value {value:value} comes from' : 'the result includes',
+    {
+      value: formatInlineValue(value ?? ''),
+    },
+  );
+  const source = clause(
+    '{subject:clause} {ops:command}, which took effect although {ops?its outcome was|their outcomes were} unknown',
+    { subject, ops: [...earlier, op] },
+    ...claims,
+  );
   const isDuplicate = Array.isArray(read) && read.filter((element) => element === value).length > 1;
   if (!isDuplicate) return [source];
   return [source, clause('the same value was also sent as a separate operation, which the server cannot recognise as a duplicate')];

@@ -17,7 +17,7 @@ import {
   traceMissingReply,
 } from '../facts/waits.ts';
 import type { ObstacleKind } from '../text/claim.ts';
-import { type Clause, clause } from '../text/clause.ts';
+import { type Clause, clause, commandsCitedBy } from '../text/clause.ts';
 import { collectQuorumWaits, lastRowOfWait, type QuorumWait } from '../trace/quorum-waits.ts';
 import type { OperationToExplain } from '../types.ts';
 import { describeObstacles, describeWaitFor, groupObstacles } from './obstacles.ts';
@@ -30,9 +30,11 @@ const MAX_FAULTS = 3;
 const endOf = ({ returnUs, facts }: OperationToExplain): number => returnUs ?? facts.now.atUs;
 
 function findClientObstacles(builder: ExplanationBuilder, input: OperationToExplain, kinds: readonly ObstacleKind[]): readonly Obstacle[] {
-  return findClientAttempts(builder, input.op, endOf(input)).flatMap(
+  const obstacles = findClientAttempts(builder, input.op, endOf(input)).flatMap(
     ({ client, server, period }) => findObstacle(builder, client, server, period, input.op, kinds) ?? [],
   );
+  // A process that is down need not be the one that serves the client.
+  return obstacles.filter(({ fault }) => fault.process === undefined);
 }
 
 /** A wait that did not end, with the faults that affected the peers from which nothing came. */
@@ -82,7 +84,9 @@ export function describeBrokenConnection(builder: ExplanationBuilder, input: Ope
   const period = periodBetween(builder, builder.index.rowAt(input.callUs), row);
   const outage = findObstacle(builder, client, server, period, input.op, ['off', 'down']);
   const [cause] = groupObstacles(builder, outage === undefined ? [] : [outage]);
-  return [cause === undefined ? failure : clause('{failure:clause}, because {nodes:nodes} {predicate:clause}', { failure, ...cause })];
+  const template =
+    reason === 'refused' ? '{failure:clause}, because it {predicate:clause}' : '{failure:clause}, because {nodes:nodes} {predicate:clause}';
+  return [cause === undefined ? failure : clause(template, { failure, ...cause })];
 }
 
 /**
@@ -94,11 +98,11 @@ export function describeUnansweredWait(builder: ExplanationBuilder, input: Opera
   const attempts = findClientAttempts(builder, input.op, endOf(input));
   const ofClient = findClientObstacles(builder, input, MESSAGE_OBSTACLES);
   const isLastBlocked = ofClient.some(({ node }) => node === attempts.at(-1)?.server);
-  if (isLastBlocked && broken.length > 0) return broken;
+  if (broken.some((failure) => commandsCitedBy(failure).length > 0)) return broken;
   const blocked = findBlockedWait(builder, input);
   if (blocked !== undefined && blocked.obstacles.length > 0 && !isLastBlocked) return describeBlockedWait(builder, blocked, isIntroduced);
   const obstacles = ofClient.length > 0 ? ofClient : findClientObstacles(builder, input, ['slow disk']);
-  if (obstacles.length > 0) return describeWaitFor(builder, obstacles).slice(-MAX_FAULTS);
+  if (obstacles.length > 0) return (isIntroduced ? describeObstacles : describeWaitFor)(builder, obstacles).slice(-MAX_FAULTS);
   if (isIntroduced) return [];
   return blocked === undefined || broken.length > 0 ? broken : describeBlockedWait(builder, blocked, false);
 }

@@ -1,11 +1,11 @@
 import type { OpId } from '../../core/ids.ts';
 import type { ExplanationBuilder } from '../explanation-builder.ts';
 import { lifeOf } from '../facts/run-facts.ts';
-import { APPLIED, HELD, type WriteLife } from '../facts/write-life.ts';
+import { APPLIED, type CopyChange, HELD, type WriteLife } from '../facts/write-life.ts';
 import { type Clause, clause } from '../text/clause.ts';
 import { summarizeReasons } from '../trace/protocol-decisions.ts';
-import type { OperationToExplain } from '../types.ts';
-import { describeRivalLeaders, describeValues, replicasDiffer } from './cluster-state.ts';
+import { isSlowOperation, type OperationToExplain } from '../types.ts';
+import { describeRivalLeaders, describeValues } from './cluster-state.ts';
 import { type Conclusion, NO_CONCLUSION } from './conclusion.ts';
 import {
   claimCopies,
@@ -28,17 +28,15 @@ export function describeLoss(builder: ExplanationBuilder, op: OpId, life: WriteL
   if (life !== undefined && drops.length > 0) return describeDrops(builder, life, drops).slice(-MAX_LOSS_REASONS);
   const discards = findDiscardReasons(builder, op, life).filter((discard) => discard <= row);
   const stated = summarizeReasons(builder, discards).slice(-1);
-  if (stated.length > 0) return [...stated, ...describeClockFaults(builder)];
-  if (life?.origin !== undefined) return [];
   const outage = builder.faults.nodeFaults.findLast(
     ({ kind, command }) => (kind === 'down' || kind === 'off') && command > op && builder.context.findings?.causes.includes(command),
   );
-  if (outage === undefined) return [];
+  if (life?.origin !== undefined || outage === undefined) return stated.length > 0 ? [...stated, ...describeClockFaults(builder)] : [];
   const template =
     outage.kind === 'off'
       ? 'the write had not been flushed to disk before {command:command}'
       : 'the write did not survive {command:command}';
-  return [clause(template, { command: outage.command })];
+  return stated.length > 0 && outage.kind === 'down' ? stated : [clause(template, { command: outage.command }), ...stated];
 }
 
 /** Reports the clock faults that can have changed the winner under last-write-wins. */
@@ -91,10 +89,12 @@ export function concludeAcknowledgedWrite(builder: ExplanationBuilder, input: Op
     { nodes: lacking },
     claimCopies(life, lacking, 'missing', atUs),
   );
+  // A write that is merely on its way is no news.
+  const isBlocked = obstacles.some(({ fault }) => fault.delayUs === Number.POSITIVE_INFINITY);
   const now = [
     ...describeDrops(builder, life, drops),
     ...(drops.length > 0 ? describeValues(builder, key, facts.now) : []),
-    ...(drops.length === 0 && obstacles.length > 0 ? [withObstacles(builder, statement, lacking, obstacles)] : []),
+    ...(drops.length === 0 && isBlocked && !isSlowOperation(input) ? [withObstacles(builder, statement, lacking, obstacles)] : []),
   ];
   // These faults did not affect the result, so there is nothing to remedy.
   builder.blamed.length = blamed;
@@ -105,7 +105,7 @@ export function concludeAcknowledgedWrite(builder: ExplanationBuilder, input: Op
 export function describeUncertainWrite(builder: ExplanationBuilder, input: OperationToExplain, isIntroduced: boolean): readonly Clause[] {
   const { facts, op } = input;
   const life = lifeOf(facts, op);
-  if (life === undefined) return [];
+  if (life === undefined || (life.origin === undefined && input.outcome === undefined)) return [];
   const { row, atUs } = facts.now;
   const { key } = life.write;
   if (life.attempts.length === 0 && input.gaps === true)
@@ -121,21 +121,26 @@ export function describeUncertainWrite(builder: ExplanationBuilder, input: Opera
     return [...failover, ...describeLoss(builder, op, life, row), end];
   }
   if (effect !== undefined) {
-    const when = clause(effect.isExact ? 'on {node:node} after {us:time}' : 'on {node:node}', {
-      node: effect.node,
-      us: effect.atUs - input.callUs,
-    });
-    const template =
-      input.outcome === undefined
-        ? 'the write has already taken effect, first {when:clause}'
-        : 'the write took effect anyway, first {when:clause}';
-    const told = clause(template, { when }, claimFate(life, 'took effect', effect.atUs));
-    const isSettled = life.nodesWith(['visible']).length > 0 && !replicasDiffer(builder, key, facts.now);
-    return [told, ...failover, ...(isSettled ? [] : describeKeyNow(builder, key))];
+    const hasRival = failover.length > 0 || describeRivalLeaders(builder, key, facts.now).length > 0;
+    return [describeEffect(life, effect, input), ...failover, ...(hasRival ? describeKeyNow(builder, key) : [])];
   }
   if (life.nodesWith(APPLIED).length > 0) return [...describeLoss(builder, op, life, row), ...describeKeyNow(builder, key)];
   const nodes = life.nodesWith(HELD);
   const claims = [claimCopies(life, nodes, 'not visible', atUs), claimFate(life, 'undecided', atUs)];
   const stored = clause('{nodes:nodes} {nodes?has|have} stored the write, but no node has applied it', { nodes }, ...claims);
   return failover.length > 0 ? [stored, ...failover] : [clause('{stored:clause}, so it may still take effect', { stored })];
+}
+
+/** Says where a write that was not acknowledged has taken effect. */
+function describeEffect(life: WriteLife, effect: CopyChange, { facts, outcome, callUs }: OperationToExplain): Clause {
+  const claim = claimFate(life, 'took effect', effect.atUs);
+  const took = clause(outcome === undefined ? 'the write has already taken effect' : 'the write took effect anyway', {}, claim);
+  const nodes = life.nodesWith(APPLIED);
+  const others = facts.replicasOf(life.write.key).filter((node) => !nodes.includes(node));
+  if (life.nodesWith(['visible']).length === 0)
+    return nodes.length === 0 ? took : clause('{took:clause}, and has since been overwritten', { took });
+  if (others.length === 0) return effect.isExact ? clause('{took:clause}, after {us:time}', { took, us: effect.atUs - callUs }) : took;
+  const visible = life.nodesWith(['visible']);
+  const claims = [claimCopies(life, visible, 'visible', facts.now.atUs), claimCopies(life, others, 'not visible', facts.now.atUs)];
+  return clause('{took:clause}: it is visible on {visible:nodes}, but not on {others:any}', { took, visible, others }, ...claims);
 }

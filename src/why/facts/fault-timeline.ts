@@ -1,11 +1,8 @@
 import type { MachineId } from '../../core/ids.ts';
 import type { NetworkFaultRule } from '../../sim/network/network.ts';
 import type { TracedFault } from '../../sim/trace.ts';
-import type { ObstacleKind } from '../text/claim.ts';
 import type { TraceIndex } from '../trace/trace-index.ts';
-import type { TraceContext } from '../types.ts';
-
-export type FaultKind = ObstacleKind | 'skew' | 'drift';
+import type { FaultKind, TraceContext } from '../types.ts';
 
 /** The period during which one command's fault affected one node or link. */
 export interface Fault {

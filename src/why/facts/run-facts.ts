@@ -27,7 +27,13 @@ export interface Snapshot {
   readonly row: number;
   readonly atUs: number;
   /** The values that a node shows, by key. */
-  readonly valuesOn: (node: MachineId) => ReadonlyMap<string, Value>;
+  readonly valuesOn: (node: MachineId) => ReadonlyMap<string, ShownValue>;
+}
+
+export interface ShownValue {
+  readonly value: Value;
+  /** Formats it as `show` does. */
+  readonly format: () => string;
 }
 
 /** The life of an operation's write to a key or, without one, to the first key that it wrote. */

@@ -13,8 +13,8 @@ export function styledSpan(text: string, style: TextStyle): StyledSpan {
   return { text, style };
 }
 
-export function formatInlineValue(value: Value | undefined): string {
-  return value === null || value === undefined ? 'none' : Array.isArray(value) ? value.join(', ') : String(value);
+export function formatInlineValue(value: NonNullable<Value>): string {
+  return typeof value === 'object' ? `[${value.join(', ')}]` : String(value) || 'an empty value';
 }
 
 /** Formats a command for use in a sentence. The backticks delimit it when colour is off. */
