@@ -8,7 +8,7 @@ import type { NetworkFaultRule } from '../../../src/sim/network/network.ts';
 import { TRACE_FINISHED, TRACE_INVOKED } from '../../../src/sim/trace.ts';
 import type { Claim, ObstacleKind } from '../../../src/why/text/claim.ts';
 import { executeVerbatim } from '../../harness/session-scripts.ts';
-import { elementsOf, findWrite, inspectNode, type ObservedCopy, observeCopy, shownValue, type Write } from './observed-copies.ts';
+import { elementsOf, findWrite, inspectNode, type ObservedCopy, observeCopy, shownValue, type Write, writesTo } from './observed-copies.ts';
 import { type Replay, replayOf } from './replay.ts';
 
 /**
@@ -107,22 +107,26 @@ function checkCommit(replay: Replay, { write: op, key, fate, atUs }: ClaimOf<'co
   const write = findWrite(replay, op, key);
   if (write === undefined) return NO_EVIDENCE;
   const nodes = replay.session.state.servers.map((_, node) => node);
-  const copiesNow = (claimed: 'held' | 'missing', combine: typeof allOf): Verdict =>
-    anyOf(
-      replay
-        .statesAt(atUs)
-        .map((state) => combine(nodes.map((node) => compareCopy(observeCopy(replay, state, node, write), claimed, state.name(node))))),
-    );
+  const isStored = (state: SessionState, node: MachineId): Verdict =>
+    compareCopy(observeCopy(replay, state, node, write), 'held', state.name(node));
+  const isGone = (state: SessionState, node: MachineId, name: string): Verdict => {
+    const copy = observeCopy(replay, state, node, write);
+    // A MySQL replica keeps a local write in its log after an earlier one has overwritten it.
+    const shown = shownValue(inspectNode(state, node), key);
+    const isOverwritten =
+      state.system.name === 'mysql' && writesTo(replay, key).some((other) => other.op < write.op && other.value === shown);
+    return isOverwritten && copy.isVisible === false ? undefined : compareCopy(copy, 'missing', name);
+  };
   switch (fate) {
     case 'took effect':
       return compare(wasVisible(replay, write, atUs), true, 'no node had made the write visible');
     case 'undecided':
       return allOf([
         compare(wasVisible(replay, write, atUs - 1), false, 'a node had already made the write visible'),
-        copiesNow('held', anyOf),
+        anyOf(replay.statesAt(atUs).flatMap((state) => nodes.map((node) => isStored(state, node)))),
       ]);
     case 'lost':
-      return allOf([copiesNow('missing', allOf), checkStaysLost(replay, write, atUs)]);
+      return allOf([checkEachNode(replay, { nodes, atUs }, isGone), checkStaysLost(replay, write, atUs)]);
   }
 }
 

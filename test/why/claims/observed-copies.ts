@@ -72,7 +72,7 @@ export function observeCopy(replay: Replay, state: SessionState, node: MachineId
   const view = inspectNode(state, node);
   const issued = writesTo(replay, write.key).filter(({ callUs }) => callUs <= state.world.nowUs);
   if (!issued.some(({ op }) => op === write.op)) return { isHeld: false, isVisible: false };
-  const copy = write.kind === 'add' ? observeIncrement(view, write, issued) : observeValue(replay, view, write, issued);
+  const copy = write.kind === 'add' ? observeIncrement(replay, state, view, write, issued) : observeValue(replay, view, write, issued);
   // `inspect` shows neither Cassandra's Paxos proposals nor the writes that COPS has queued.
   const mayBeQueued = state.system.name === 'cops' || (state.system.name === 'cassandra' && write.kind === 'cas');
   const isUnsure =
@@ -81,12 +81,26 @@ export function observeCopy(replay: Replay, state: SessionState, node: MachineId
   return { isHeld: isUnsure ? undefined : copy.isHeld, isVisible: state.world.machines[node]?.up === true ? copy.isVisible : undefined };
 }
 
-/** A counter identifies its increments only if it has all of them. */
-function observeIncrement(view: NodeState, write: Write, issued: readonly Write[]): ObservedCopy {
+/** A counter identifies an increment only if it has them all, or all but the last. */
+function observeIncrement(replay: Replay, state: SessionState, view: NodeState, write: Write, issued: readonly Write[]): ObservedCopy {
   const total = issued.reduce((sum, { value }) => sum + Number(value), 0);
   const shown = shownValue(view, write.key);
   if (shown === null) return { isVisible: false };
-  return Number(shown) === total && issued.every(({ kind }) => kind === 'add') ? { isHeld: true, isVisible: true } : {};
+  if (issued.some(({ kind }) => kind !== 'add')) return {};
+  if (Number(shown) === total) return { isHeld: true, isVisible: true };
+  // A restart can lose an increment that every node had.
+  const hasRestarted = replay.session.path().some(({ statement, endUs }) => statement.verb === 'restart' && endUs <= state.world.nowUs);
+  const earlierTotal = String(total - Number(write.value));
+  if (hasRestarted || String(shown) !== earlierTotal || !wasShownEverywhere(replay, write, earlierTotal)) return {};
+  if (!REPLICATED_LOGS.includes(state.system.name)) return { isHeld: view.hints?.length ? undefined : false, isVisible: false };
+  const logged = view.log?.().rows.filter((row) => row.some((cell) => new RegExp(`\\b${write.key}\\b`).test(cell)));
+  return { isHeld: logged === undefined ? undefined : logged.length >= issued.length, isVisible: false };
+}
+
+/** True if every node had the value when the write was sent. */
+function wasShownEverywhere(replay: Replay, { op, key }: Write, value: string | undefined): boolean {
+  const before = replay.stateBefore(op) as SessionState;
+  return before.servers.every((_, node) => String(shownValue(inspectNode(before, node), key)) === value);
 }
 
 function observeValue(replay: Replay, view: NodeState, write: Write, issued: readonly Write[]): ObservedCopy {
@@ -125,12 +139,8 @@ function mayBeSuperseded(replay: Replay, shown: readonly string[], write: Write,
   const { session } = replay;
   const accumulates = write.kind === 'append' || write.kind === 'insert' || write.kind === 'merge';
   if (accumulates && session.state.options['allow_mult'] !== 'false') return false;
-  const isOlder = (other: Write): boolean => {
-    if (other.acknowledgedUs > write.callUs) return false;
-    if (!LOGICAL_WINNERS.includes(session.system)) return true;
-    const before = replay.stateBefore(write.op) as SessionState;
-    return before.servers.every((_, node) => shownValue(inspectNode(before, node), write.key) === other.value);
-  };
+  const isOlder = ({ acknowledgedUs, value }: Write): boolean =>
+    acknowledgedUs <= write.callUs && (!LOGICAL_WINNERS.includes(session.system) || wasShownEverywhere(replay, write, value));
   const sources = issued.filter(({ kind, value }) => (kind === 'delete' ? true : shown.includes(value ?? '')));
   const hasClockFault = session.state.world.machines.some(({ clockBy }) => clockBy !== 0);
   return sources.some((source) => source.op !== write.op && (hasClockFault || !isOlder(source)));

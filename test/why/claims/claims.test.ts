@@ -1,0 +1,41 @@
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import type { Claim } from '../../../src/why/text/claim.ts';
+import { memoize } from '../../harness/memoize.ts';
+import { isThoroughMode } from '../../harness/run-counts.ts';
+import { anySeed } from '../../harness/session-scripts.ts';
+import { systems } from '../../harness/systems.ts';
+import { isContradiction, NO_EVIDENCE } from './check-claim.ts';
+import { checkRandomIncident } from './explained-claims.ts';
+
+const SCENES_PER_SYSTEM = isThoroughMode ? 40 : 4;
+
+/** Keeps the property from passing only because claims are no longer made, or cannot be checked. */
+const MIN_CONFIRMED: Readonly<Record<Claim['kind'], number>> = {
+  copies: 50,
+  value: 40,
+  commit: 3,
+  obstacle: 80,
+  time: 25,
+  leaders: 3,
+  // Explanations say what a node has stored, so none makes this claim.
+  delivery: 0,
+};
+
+const NAMES = systems.map(({ name }) => name);
+const claimsOn = memoize((system: string) =>
+  fc.sample(fc.noBias(anySeed), SCENES_PER_SYSTEM).flatMap((seed) => checkRandomIncident(system, seed + NAMES.indexOf(system))),
+);
+
+describe('the claims of `why` in random scenes', () => {
+  it.each(NAMES)('are not contradicted on %s', (system) => {
+    expect(claimsOn(system).filter(({ verdict }) => isContradiction(verdict))).toEqual([]);
+  });
+
+  it.each(Object.entries(MIN_CONFIRMED))('of the kind %s are confirmed at least %i times', (kind, min) => {
+    const claims = NAMES.flatMap(claimsOn).filter(({ claim }) => claim.kind === kind);
+    const confirmed = claims.filter(({ verdict }) => verdict === undefined).length;
+    const unchecked = claims.filter(({ verdict }) => verdict === NO_EVIDENCE).length;
+    expect(confirmed, `${confirmed} confirmed, ${unchecked} without evidence`).toBeGreaterThanOrEqual(min);
+  });
+});

@@ -1,0 +1,42 @@
+import { explainEntry } from '../../../src/commands/why/explain-entry.ts';
+import { runToCompletion } from '../../../src/core/run-to-completion.ts';
+import type { TimelineEntry } from '../../../src/session/command.ts';
+import { ExecutionContext } from '../../../src/session/execution-context.ts';
+import type { Session } from '../../../src/session/session.ts';
+import type { Claim } from '../../../src/why/text/claim.ts';
+import { claimsOf } from '../../../src/why/text/clause.ts';
+import { formatClauseAsText, type Naming } from '../../../src/why/text/format-clause.ts';
+import { checkClaim, type Verdict } from './check-claim.ts';
+import { runRandomIncident } from './random-sessions.ts';
+
+export interface CheckedClaim {
+  /** Ends with the `why` that made the claim. */
+  readonly script: string;
+  readonly sentence: string;
+  readonly claim: Claim;
+  readonly verdict: Verdict;
+}
+
+function checkExplanation(session: Session, entry: TimelineEntry, script: string): readonly CheckedClaim[] {
+  const context = new ExecutionContext(session, session.state, session.commands + 1, entry.statement);
+  const { sentences } = runToCompletion(explainEntry(context, entry)).explanation;
+  const naming: Naming = { names: (machine) => session.state.name(machine), commandText: (n) => session.commandTexts.get(n) ?? '' };
+  return sentences.flatMap((sentence) =>
+    claimsOf(sentence).map((claim) => ({
+      script: `${script}; why ${entry.n}`,
+      sentence: formatClauseAsText(sentence, naming),
+      claim,
+      verdict: checkClaim(session, claim),
+    })),
+  );
+}
+
+/** Explains every command of a random incident at its end, and each operation also as soon as it has run. */
+export function checkRandomIncident(system: string, seed: number): readonly CheckedClaim[] {
+  const checked: CheckedClaim[] = [];
+  for (const { session, script, isLast } of runRandomIncident(system, seed)) {
+    const entries = session.path().filter((entry) => isLast || (entry === session.head && entry.statement.client !== undefined));
+    checked.push(...entries.flatMap((entry) => checkExplanation(session, entry, script)));
+  }
+  return checked;
+}
