@@ -21,7 +21,7 @@ export function recordLostConflicts(
   for (const { rule, op, winner, facts } of losses) {
     if (recorded.has(op)) continue;
     effects.serving(op);
-    effects.because?.(rule, { op, winner, held: winner, ...facts });
+    effects.because?.(rule, { op, winner, ...facts });
   }
   effects.serving(current);
 }

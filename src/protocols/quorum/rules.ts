@@ -58,7 +58,7 @@ export const quorumRules = defineRules({
   },
   quorumTimedOut: {
     template: 'the quorum is {need}, and {missing:nodes} did not respond within {limit:time}',
-    summary: 'the {kind} quorum was not met: {missing:nodes} did not respond, and {fallback}',
+    summary: 'the {kind} quorum was not met without {missing:nodes}, and {fallback}',
     effect: 'waited',
     caption: 'the {kind} quorum of {need} was not met: {missing:nodes} did not respond, and {fallback}',
   },
@@ -72,9 +72,7 @@ export const quorumRules = defineRules({
     template:
       'the quorum is {need}, and {missing:nodes} did not respond within {limit:time}; fallbacks replace only ' +
       'nodes already marked down when a request starts',
-    summary:
-      '{missing:nodes} did not respond, and no fallback took over: a node is marked down only after about ' +
-      '{silence:time} without a response',
+    summary: 'no fallback took over for {missing:nodes}: a node is marked down only after about {silence:time} without a response',
     effect: 'waited',
     caption:
       '{missing:nodes} did not respond, so the {kind} quorum of {need} was not met. No fallback took over, because {missing:nodes} had not been marked down when the request began',

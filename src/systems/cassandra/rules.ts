@@ -59,7 +59,7 @@ export const rules = defineRules({
       '{level} needs {need} acknowledgements and got {received} within {timeout:time}; {missing:nodes} did not ' +
       'respond. The write is not rolled back on {have:nodes}',
     summary:
-      '{level} needs {need} acknowledgements and got {received}, from {have:nodes}. The write is not rolled back; it was attempted because the failure detector had not marked {missing:nodes} down',
+      '{level} needs {need} acknowledgements and got {received}, from {have:nodes}; the failure detector had not marked {missing:nodes} down, so the write was attempted',
     effect: 'waited',
     caption:
       'after {timeout:time}, the coordinator had only {received} of the {need} acknowledgements that {level} needed. The write was not undone on {have:nodes}',
@@ -68,14 +68,14 @@ export const rules = defineRules({
   dataCentreTimedOut: {
     template: '{level} needs {need} in {dc} and got {received}; {missing:nodes} did not respond. The write stays on {have:nodes}',
     summary:
-      '{level} needs {need} of the replicas in {dc} and got {received}. The write is not rolled back; it was attempted because the failure detector had not marked {missing:nodes} down',
+      '{level} needs {need} of the replicas in {dc} and got {received}; the failure detector had not marked {missing:nodes} down, so the write was attempted',
     effect: 'waited',
     caption:
       'the coordinator gave up with {received} of the {need} acknowledgements that {level} needed in {dc}. The write was not undone on {have:nodes}',
   },
   writeUnanswered: {
     template: 'no replica acknowledged within {timeout:time} ({level} needs {need}); {missing:nodes} did not respond',
-    summary: 'no replica acknowledged the write, which was attempted because the failure detector had not marked {missing:nodes} down',
+    summary: 'no replica acknowledged the write; the failure detector had not marked {missing:nodes} down, so it was attempted',
     effect: 'waited',
     caption: 'no replica acknowledged the write within {timeout:time}',
   },
@@ -200,7 +200,7 @@ export const rules = defineRules({
   readTimedOut: {
     template: '{received} of the {need} responses required by {level} arrived within {timeout:time}; {missing:nodes} did not respond',
     summary:
-      'the read got {received} of the {need} responses required by {level}: {missing:nodes} did not respond, but had not been marked down by the failure detector',
+      'the read got {received} of the {need} responses required by {level}; the failure detector had not marked {missing:nodes} down',
     effect: 'waited',
     caption: 'after {timeout:time}, the coordinator had only {received} of the {need} responses that {level} needed',
   },
@@ -263,6 +263,12 @@ export const rules = defineRules({
     effect: 'refused',
     caption: '{node:each} rejected the proposal, having since promised a higher ballot (a newer round of Paxos)',
   },
+  proposalReplaced: {
+    template: '{node:each} dropped the uncommitted proposal of {replaced:command} for one with a higher ballot',
+    summary: '{node:each} replaced the uncommitted proposal of {replaced:quote} with one that had a higher ballot',
+    effect: 'dropped',
+    caption: null,
+  },
   finishesRound: {
     template: '{coordinator:node} found ballot {found} accepted but not committed, and finishes that round first',
     effect: 'noted',
@@ -309,7 +315,7 @@ export const rules = defineRules({
     template:
       'the {round} round of ballot {ballot} got {received} of {need} responses within {timeout:time}; {missing:nodes} did not respond',
     summary:
-      'the {round} phase of Paxos needed {need} replicas and got {received}: {missing:nodes} did not respond, but had not been marked down by the failure detector',
+      'the {round} phase of Paxos needed {need} replicas and got {received}; the failure detector had not marked {missing:nodes} down',
     effect: 'waited',
     caption: 'after {timeout:time}, the {round} phase of Paxos had only {received} of the {need} responses that it needed',
   },

@@ -141,8 +141,7 @@ export const rules = defineRules({
   failureUndetected: {
     effect: 'noted',
     template: '{node:node} stopped waiting for {peers:nodes}, which had not been marked down when the request began',
-    summary:
-      '{node:node} kept waiting for {peers:nodes}, because a node is marked down only after {limit:time} without a response (net_ticktime)',
+    summary: 'a silent node is marked down only after {limit:time} (net_ticktime)',
     caption: null,
   },
   pushed: {

@@ -1,5 +1,14 @@
+import { NO_OP } from '../../../core/ids.ts';
 import { isEmptyRow } from '../../../protocols/last-write-wins.ts';
-import { acceptProposal, type Ballot, commitProposal, INITIAL_ACCEPTOR, type Proposal, promiseBallot } from '../../../protocols/paxos.ts';
+import {
+  type Acceptor,
+  acceptProposal,
+  type Ballot,
+  commitProposal,
+  INITIAL_ACCEPTOR,
+  type Proposal,
+  promiseBallot,
+} from '../../../protocols/paxos.ts';
 import type { CassandraMessage } from '../messages.ts';
 import { rules } from '../rules.ts';
 import type { CassandraEffects, CassandraEnv, CassandraState } from '../state.ts';
@@ -42,6 +51,7 @@ export function onPropose(
   if (accepted) {
     state.paxos.set(key, after);
     env.disk.write({ kind: 'paxos', key, state: after });
+    if (effects.because !== undefined) explainReplacedProposal(env, effects, before, after, proposal);
     effects.because?.(rules.proposalAccepted, { node: env.self, ballot: proposal.ballot.ts });
   } else effects.because?.(rules.proposalRefused, { node: env.self, ballot: proposal.ballot.ts, promised: before.promised.ts });
   return { kind: 'accept', id, accepted, ballot: after.promised };
@@ -53,6 +63,17 @@ export function applyCommit(env: CassandraEnv, state: CassandraState, effects: C
   if (after !== before) {
     state.paxos.set(key, after);
     env.disk.write({ kind: 'paxos', key, state: after });
+    if (effects.because !== undefined) explainReplacedProposal(env, effects, before, after, proposal);
   }
   if (!isEmptyRow(proposal.row)) applyMutation(env, state, effects, key, proposal.row, { kind: 'mutate', key, row: proposal.row });
+}
+
+/** The replaced proposal may have been committed elsewhere, so this is not recorded as its loss. */
+function explainReplacedProposal(env: CassandraEnv, effects: CassandraEffects, before: Acceptor, after: Acceptor, next: Proposal): void {
+  const replaced = before.accepted.row.by;
+  if (replaced === NO_OP || replaced === next.row.by || after.accepted === before.accepted) return;
+  const { op } = effects;
+  effects.serving(NO_OP);
+  effects.because?.(rules.proposalReplaced, { node: env.self, replaced });
+  effects.serving(op);
 }
