@@ -84,7 +84,10 @@ function isKeyPresent({ context: { facts } }: ExplanationBuilder, { write: { key
 function describeGains(builder: ExplanationBuilder, life: WriteLife, changes: readonly CopyChange[]): readonly Clause[] {
   const { before, after, replicasOf } = builder.context.facts;
   const { op, key, status } = life.write;
-  const isNew = (node: MachineId): boolean => life.stateOn(node, before.row) !== 'visible' && life.stateOn(node, after.row) === 'visible';
+  const isNew = (node: MachineId): boolean => life.stateOn(node, after.row) === 'visible' && !hasShown(node);
+  // A node that was down may hide a write again without having lost it.
+  const hasShown = (node: MachineId): boolean =>
+    life.changes.findLast((change) => change.node === node && change.row <= before.row && change.after !== 'stored')?.after === 'visible';
   const nodes = replicasOf(key).filter(isNew);
   const finished = builder.index.lastRowOfKind(op, TRACE_FINISHED);
   const claim = claimCopies(life, nodes, 'visible', after.atUs);

@@ -4,7 +4,7 @@ import { isSlowOperation, type OperationToExplain } from '../types.ts';
 import { concludeCommand } from './conclude-command.ts';
 import { type Conclusion, NO_CONCLUSION, namesElection } from './conclusion.ts';
 import { concludeStaleRead, concludeVanishedValue, describeSource } from './read-result.ts';
-import { describeBrokenConnection, describeLatency, describeUnansweredWait } from './waiting.ts';
+import { describeLatency, describeUnansweredWait } from './waiting.ts';
 import { concludeAcknowledgedWrite, describeUncertainWrite } from './write-fate.ts';
 
 /**
@@ -21,22 +21,14 @@ export function concludeOperation(
   const hasElection = namesElection(stated);
   if (outcome?.status !== 'ok') {
     const isIntroduced = stated.some(({ rule }) => rule?.effect !== 'elected');
-    const hasWaited = outcome?.status !== 'fail' || isSlowOperation(input);
-    return {
-      told: [],
-      reasons: hasWaited
-        ? describeUnansweredWait(builder, input, isIntroduced)
-        : isIntroduced
-          ? []
-          : describeBrokenConnection(builder, input),
-      now: outcome?.status === 'fail' ? [] : describeUncertainWrite(fullBuilder, input, hasElection),
-    };
+    const now = outcome?.status === 'fail' ? [] : describeUncertainWrite(fullBuilder, input, hasElection);
+    return { told: [], reasons: describeUnansweredWait(builder, input, isIntroduced), now };
   }
   if (missedWrite !== undefined) return concludeStaleRead(builder, fullBuilder, input, missedWrite, hasElection);
   if (vanishedWrite !== undefined) return concludeVanishedValue(builder, fullBuilder, input, vanishedWrite, hasElection);
-  if (input.facts.adminCommands.includes(input.op)) return { ...NO_CONCLUSION, now: concludeCommand(fullBuilder, false) };
-  const fate =
-    source === undefined
+  const fate = input.facts.adminCommands.includes(input.op)
+    ? { ...NO_CONCLUSION, now: concludeCommand(fullBuilder, false) }
+    : source === undefined
       ? concludeAcknowledgedWrite(fullBuilder, input, hasElection)
       : { ...NO_CONCLUSION, told: describeSource(input, source) };
   return isSlowOperation(input) && input.writeLost !== true ? { ...fate, told: [...describeLatency(builder, input), ...fate.told] } : fate;

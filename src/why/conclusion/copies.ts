@@ -83,7 +83,12 @@ function replicatesByItself({ index, context }: ExplanationBuilder): boolean {
 /** The rows of the rules by which nodes discarded a write, or preferred another to it. */
 export function findDiscardReasons(builder: ExplanationBuilder, op: OpId, life: WriteLife | undefined): readonly number[] {
   const { trace, reasons } = builder.index;
-  const ends = life?.changes.filter(({ before, after }) => before !== undefined && (after === undefined || after === 'superseded')) ?? [];
+  // Under a leader, a write is superseded by a later one, not by the loss of a conflict.
+  const hasConflicts = builder.context.facts.leadership.periods.length === 0;
+  const ends =
+    life?.changes.filter(
+      ({ before, after }) => before !== undefined && (after === undefined || (after === 'superseded' && hasConflicts)),
+    ) ?? [];
   const discards = reasons.filter((row) => trace.kind[row] === TRACE_REASON && trace.because(row).rule.effect === 'dropped');
   const subjectOf = (row: number): OpId => {
     const named = trace.because(row).facts['op'];

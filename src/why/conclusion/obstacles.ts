@@ -13,7 +13,7 @@ const PREDICATES: Readonly<Record<ObstacleKind, string>> = {
   cut: '{nodes?was|were} cut off from {waiter:clause} by {command:command}',
   loss: 'had a lossy link to {waiter:clause} because of {command:command}',
   delay: 'had a slow link to {waiter:clause} because of {command:command}',
-  slow: '{nodes?was|were} slowed by {command:command}',
+  slow: 'handled every message late because of {command:command}',
   'slow disk': 'had a slow disk because of {command:command}',
 };
 const PROCESS_DOWN = 'had no {process} process running after {command:command}';
@@ -56,12 +56,18 @@ export function describeWaitFor(builder: ExplanationBuilder, obstacles: readonly
   if (first === undefined) return [];
   const groups = groupObstacles(builder, obstacles);
   const waiter = nameWaiter(builder, first.waiter);
-  if (obstacles.length === 1 && first.waiter === first.node) {
-    const { command, kind } = first.fault;
-    const claims = groups[0]?.predicate.claims ?? [];
-    if (kind !== 'slow disk') return describeObstacles(builder, obstacles);
-    return [clause('{waiter:clause} waited for its own disk, which was slowed by {command:command}', { waiter, command }, ...claims)];
+  if (obstacles.length === 1 && first.waiter === first.node && first.fault.kind === 'slow disk') {
+    const facts = { waiter, command: first.fault.command };
+    return [
+      clause(
+        '{waiter:clause} waited for its own disk, which was slowed by {command:command}',
+        facts,
+        ...(groups[0]?.predicate.claims ?? []),
+      ),
+    ];
   }
+  // A slow node holds up the replies to it as well, so it is not the one that is waited for.
+  if (first.waiter === first.node || first.fault.kind === 'slow') return describeObstacles(builder, obstacles);
   return groups.map((group, i) =>
     clause(`{waiter:clause}${i === 0 ? '' : ' also'} waited for {nodes:nodes}, which {predicate:clause}`, { ...group, waiter }),
   );

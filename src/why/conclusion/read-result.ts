@@ -169,8 +169,13 @@ function describeQueriedCopies(
   if (first === undefined) return [];
   const missing = clause('{nodes:nodes} had not received that write', { nodes: lacking }, ...claim(lacking, 'missing'));
   const obstacles = findReplicationObstacles(builder, life.origin, lacking, rowOf(first));
+  const cause = withObstacles(builder, missing, lacking, obstacles);
+  const hasEnded =
+    obstacles.length > 0 &&
+    failover.length === 0 &&
+    obstacles.every(({ node, fault }) => lacking.includes(node) && fault.endRow <= rowOf(first));
   return [
-    withObstacles(builder, missing, lacking, obstacles),
+    hasEnded ? clause('{cause:clause}, and had not caught up since', { cause }) : cause,
     ...summarizeReasons(builder, findHintedHandoffEvents(builder, op, first)).slice(-1),
     ...(failover.length > 0 ? failover : describeDeposedLeader(builder, life, first, rowOf(first))),
   ];

@@ -2,7 +2,7 @@ import { groupBy, sum } from '../../core/arrays.ts';
 import type { MachineId } from '../../core/ids.ts';
 import { CLOSE_REASONS } from '../../sim/network/calls.ts';
 import type { CloseReason } from '../../sim/process.ts';
-import { TRACE_CALL_CLOSED, TRACE_FINISHED } from '../../sim/trace.ts';
+import { TRACE_CALL_CLOSED, TRACE_FINISHED, TRACE_REPLIED } from '../../sim/trace.ts';
 import { criticalPathOf, latencyBreakdownOf, type SegmentTotal } from '../causes/critical-path.ts';
 import type { ExplanationBuilder } from '../explanation-builder.ts';
 import {
@@ -19,7 +19,7 @@ import {
 import type { ObstacleKind } from '../text/claim.ts';
 import { type Clause, clause, commandsCitedBy } from '../text/clause.ts';
 import { collectQuorumWaits, lastRowOfWait, type QuorumWait } from '../trace/quorum-waits.ts';
-import type { OperationToExplain } from '../types.ts';
+import { isSlowOperation, type OperationToExplain } from '../types.ts';
 import { describeObstacles, describeWaitFor, groupObstacles } from './obstacles.ts';
 
 // Who waited for whom during an operation, and which fault held them up. The builder's trace ends
@@ -71,7 +71,7 @@ const CONNECTION_FAILURES: Readonly<Record<CloseReason, string>> = {
 };
 
 /** Describes the failure of the connection that ended the operation, if one did. */
-export function describeBrokenConnection(builder: ExplanationBuilder, input: OperationToExplain): readonly Clause[] {
+function describeBrokenConnection(builder: ExplanationBuilder, input: OperationToExplain): readonly Clause[] {
   const { trace } = builder.index;
   const path = criticalPathOf(builder, builder.index.lastRowOfKind(input.op, TRACE_FINISHED), input.op);
   const row = path.find((candidate) => (trace.kind[candidate] as number) <= TRACE_CALL_CLOSED);
@@ -95,10 +95,19 @@ export function describeBrokenConnection(builder: ExplanationBuilder, input: Ope
  */
 export function describeUnansweredWait(builder: ExplanationBuilder, input: OperationToExplain, isIntroduced: boolean): readonly Clause[] {
   const broken = describeBrokenConnection(builder, input);
+  if (input.outcome?.status === 'fail' && !isSlowOperation(input)) return isIntroduced ? [] : broken;
   const attempts = findClientAttempts(builder, input.op, endOf(input));
   const ofClient = findClientObstacles(builder, input, MESSAGE_OBSTACLES);
   const isLastBlocked = ofClient.some(({ node }) => node === attempts.at(-1)?.server);
   if (broken.some((failure) => commandsCitedBy(failure).length > 0)) return broken;
+  // A refusal that was merely late has nothing to do with what delayed it.
+  if (
+    isLastBlocked &&
+    input.outcome?.status === 'fail' &&
+    builder.index.lastRowOfKind(input.op, TRACE_REPLIED) > 0 &&
+    attempts.length === 1
+  )
+    return describeLatency(builder, input);
   const blocked = findBlockedWait(builder, input);
   if (blocked !== undefined && blocked.obstacles.length > 0 && !isLastBlocked) return describeBlockedWait(builder, blocked, isIntroduced);
   const obstacles = ofClient.length > 0 ? ofClient : findClientObstacles(builder, input, ['slow disk']);
