@@ -19,9 +19,11 @@ function parseSuggestions(lines: readonly string[], label: string): readonly Sug
       .find((line) => line.startsWith(label))
       ?.slice(label.length)
       .split(' · ') ?? [];
+  let previous = '';
   return items.map((item) => {
     const [, commands = item, note = ''] = /^(.*?) \((.*)\)$/.exec(item) ?? [];
-    return { commands, note };
+    previous = note === 'same caveat' ? previous : note;
+    return { commands, note: previous };
   });
 }
 

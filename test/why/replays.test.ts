@@ -78,6 +78,18 @@ describe('the replays of why', () => {
     expect(summary).not.toContain(setting);
   });
 
+  it.each([
+    ['the value written', 'kubernetes; apply web; wait 10s; slow disk cp1 10s; apply web image=v2 @cp1', 5, 'Without `image'],
+    [
+      'a command that only let time pass',
+      'mysql rpl_semi_sync_source_enabled=ON rpl_semi_sync_source_timeout=86400000; partition a; set x 1; cancel 3; config rpl_semi_sync_source_enabled=OFF; wait',
+      3,
+      'command 4',
+    ],
+  ])('do not blame %s', (_, script, n, blamed) => {
+    expect(explain(script, n).summary).not.toContain(blamed);
+  });
+
   it('count an unacknowledged write as better only for a setting that decides its acknowledgement', () => {
     expect(explain('mongodb; set x 1; partition a; set x 2 w=1; wait 1m; heal; settle', 4).summary).toContain('`w=1`');
     expect(explain('postgresql; set x 1; promote c; set x 2 @c; read x @a').summary).not.toContain('not acknowledged');

@@ -41,7 +41,9 @@ class CauseSearch {
     const path = lostItsWrite ? session.path() : entriesUntilResult(session, observed.result.n);
     this.runner = new VariantRunner(session, path, lostItsWrite ? undefined : observed.result.n);
     this.variants = new VariantJudge(session, observed, this.runner);
-    const commands = path.filter((entry) => entry.n !== observed.result.n && isIntervention(session, entry));
+    const commands = path.filter(
+      (entry) => entry.n !== observed.result.n && isIntervention(session, entry) && !onlyPassedTime(entry, observed),
+    );
     const suspects = commands.map(({ n }): Factor => ({ commands: [n] }));
     const traced = suspects.filter((factor) => this.isTraced(factor));
     // Later commands go first, because they may depend on earlier ones, as `follow` does on `promote`.
@@ -239,9 +241,18 @@ function isIntervention({ state }: SessionInternals, { command, statement: { ver
 }
 
 /**
+ * True for a command that ran for most of a slow background operation. Without it, whatever ended
+ * the wait would merely come sooner.
+ */
+function onlyPassedTime({ n, prev, endUs }: TimelineEntry, { result, isLost }: Observation): boolean {
+  const isSlow = result.outcome === 'ok' && result.stale !== true && !isLost;
+  return isSlow && n > result.n && (endUs - (prev?.endUs ?? 0)) * 2 > result.tookUs;
+}
+
+/**
  * Lists the options of `use`, `config` and operations. A setting that is repeated counts once,
  * except on the explained operation and the write that it missed. On other operations, options that
- * the cluster cannot have are data, such as `replicas=3`. Options that select the topology define
+ * the cluster cannot have are left out, such as `ttl=5s`. Options that select the topology define
  * the system under study, so they are no causes.
  */
 function listSettings(session: SessionInternals, path: readonly TimelineEntry[], { result, missedWrite }: Observation): readonly Factor[] {
@@ -255,6 +266,7 @@ function listSettings(session: SessionInternals, path: readonly TimelineEntry[],
     // Outside a transaction, another read can affect which value is returned, but not whether one is.
     const isOtherRead = n !== result.n && isRead && results.get(n)?.txn === undefined;
     for (const { name, value, text } of listSettingsOf(session, entry)) {
+      if (findOptionSpec(system, name, statement.verb)?.isData === true) continue;
       if (isOtherRead && (result.outcome !== 'ok' || name === 'timeout')) continue;
       if (n !== result.n && !system.options.some((spec) => spec.name === name && spec.on.some(isClusterWide))) continue;
       const key = `${n === result.n || n === missedWrite ? n : ''} ${name}=${value}`;

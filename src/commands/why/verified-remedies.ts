@@ -214,7 +214,8 @@ function renderSuggestionList(label: string, suggestions: readonly SuggestionRec
   if (suggestions.length === 0) return [];
   const pieces: Line[number][] = [label];
   suggestions.forEach(([command, caveat], i) => {
-    pieces.push(i === 0 ? '' : ' · ', styled(command, 'command'), caveat === undefined ? '' : ` (${caveat})`);
+    const note = caveat === suggestions[i - 1]?.[1] ? 'same caveat' : caveat;
+    pieces.push(i === 0 ? '' : ' · ', styled(command, 'command'), caveat === undefined ? '' : ` (${note})`);
   });
   return [{ kind: 'text', lines: [pieces.filter((piece) => piece !== '')], hangingIndent: 2, isRemedies: true }];
 }

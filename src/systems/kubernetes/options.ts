@@ -61,9 +61,15 @@ export const options: readonly OptionSpec[] = [
     default: 'false',
     help: 'kubelets and other components start from a consistent list instead of a possibly stale one (client-go feature gate); no effect in 1.31 and 1.33, where the server gate WatchList is off',
   },
-  { name: 'replicas', on: ['apply', 'replace', 'scale'], values: 'text', help: 'desired number of pods' },
-  { name: 'image', on: ['apply', 'replace'], values: 'text', help: 'container image; nginx for a new workload unless given' },
-  { name: 'kind', on: ['apply', 'replace'], values: 'text', help: 'Deployment, or StatefulSet for pods with stable identities' },
+  { name: 'replicas', on: ['apply', 'replace', 'scale'], values: 'text', isData: true, help: 'desired number of pods' },
+  { name: 'image', on: ['apply', 'replace'], values: 'text', isData: true, help: 'container image; nginx for a new workload unless given' },
+  {
+    name: 'kind',
+    on: ['apply', 'replace'],
+    values: 'text',
+    isData: true,
+    help: 'Deployment, or StatefulSet for pods with stable identities',
+  },
   {
     name: 'resourceVersion',
     aliases: ['rv'],
