@@ -167,7 +167,8 @@ function handleReply<Q extends QuorumClientRequest, K, W, C>(
   const { request, session } = pending;
   const { key, merge } = request;
   const atUs = env.monotonicUs();
-  if (reply.kind === 'done' && because !== undefined) {
+  // An edit of a cart carries the earlier items forward, so it is not reported as a replacement.
+  if (reply.kind === 'done' && because !== undefined && dialect.cartAction(request) === undefined) {
     const before = session.get(key)?.copy;
     const parts = before === undefined ? [] : dialect.siblingsOf(before, env.config);
     if (parts.length > 0) because(quorumClientRules.replaced, { parts: describeSiblings(parts), replaces: parts.map(({ by }) => by) });

@@ -34,7 +34,6 @@ export const rules = defineRules({
   },
   merged: {
     template: '{node:each} merged the updates to {key} from {from:node}',
-    summary: '{node:each} received the write to {key} from {from:node}',
     effect: 'repaired',
     caption: null,
   },
