@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { toPlainText } from '../../src/view/block.ts';
 import { explainCommand } from '../../src/why/explain-command.ts';
 import { explainOperation } from '../../src/why/explain-operation.ts';
+import { formatParagraph } from '../../src/why/text/format-clause.ts';
 import type { Explanation } from '../../src/why/types.ts';
 import { leaderElectionProgram } from './toy-leader-election.ts';
 import { type RegisterRequest, registerProgram } from './toy-register.ts';
@@ -58,7 +59,7 @@ describe('a stale read', () => {
     ]);
     const explanation = explainOperation(cluster.input(read, { missedWrite }));
     expect(blamedFaults(explanation)).toEqual(['cut 2']);
-    expect(toPlainText(explanation.summary)).toMatch(
+    expect(toPlainText(formatParagraph(explanation.sentences, cluster.traceContext()))).toMatch(
       /^The read is stale: it returned init, although `set x apple` \(command 3\) had been acknowledged just before\. c had not received that write\. Cause: `partition a b` \(command 2\)\.$/,
     );
   });
@@ -192,9 +193,9 @@ describe('a fault or wait command', () => {
     const cluster = new TracedCluster(leaderElectionProgram);
     cluster.run('wait 300ms');
     cluster.run('partition a');
-    const fromUs = cluster.world.nowUs;
+    const before = cluster.snapshot();
     const n = cluster.run('wait 2000ms');
-    const lines = explanationLines(explainCommand({ ...cluster.traceContext(), n, text: 'wait 2s', fromUs, toUs: cluster.world.nowUs }));
+    const lines = explanationLines(explainCommand({ ...cluster.observedRun(before), n, text: 'wait 2s' }));
     expect(lines[0]).toBe('`wait 2s` advanced time by 2 s:');
     expect(joinLines(lines)).toMatch(/after \d+ ms: ([bc]) leads term 2\n {4}votes for \1: 2 of 2/);
     expect(joinLines(lines)).toMatch(/messages from a to b were lost on link a–b because of `partition a` \(command 2\)/);
@@ -204,9 +205,7 @@ describe('a fault or wait command', () => {
     const cluster = new TracedCluster(leaderElectionProgram);
     const n = cluster.run('partition a');
     cluster.run('wait 2000ms');
-    const lines = explanationLines(
-      explainCommand({ ...cluster.traceContext(), n, text: 'partition a', fromUs: 0, toUs: cluster.world.nowUs }),
-    );
+    const lines = explanationLines(explainCommand({ ...cluster.observedRun(cluster.snapshot(0)), n, text: 'partition a' }));
     expect(lines[1]).toMatch(/^ {2}\d+ messages lost on links a–b and a–c, \d+ of them periodic$/);
   });
 });

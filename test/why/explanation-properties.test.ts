@@ -96,11 +96,8 @@ function depth(trees: readonly TreeNode[]): number {
 }
 
 function explanations(cluster: TracedCluster, operations: readonly number[]): ReturnType<typeof explainOperation>[] {
-  const context = cluster.traceContext();
-  const toUs = cluster.world.nowUs;
-  const commands = cluster.commands.flatMap((text, n) =>
-    n === 0 || operations.includes(n) ? [] : [explainCommand({ ...context, n, text, fromUs: toUs / 2, toUs })],
-  );
+  const run = cluster.observedRun(cluster.snapshot(0));
+  const commands = cluster.commands.flatMap((text, n) => (n === 0 || operations.includes(n) ? [] : [explainCommand({ ...run, n, text })]));
   const missedWrite = { op: operations[0] ?? 1, value: 'nobody wrote this', returnUs: 0 };
   return [
     ...commands,

@@ -17,7 +17,9 @@ import { Trace } from '../../src/sim/trace.ts';
 import { World } from '../../src/sim/world.ts';
 import { type TreeNode, toPlainText } from '../../src/view/block.ts';
 import { explainOperation } from '../../src/why/explain-operation.ts';
-import type { Explanation, OperationToExplain, TraceContext } from '../../src/why/types.ts';
+import { Leadership } from '../../src/why/facts/leadership.ts';
+import type { Snapshot } from '../../src/why/facts/run-facts.ts';
+import type { Explanation, OperationToExplain, RunToExplain, TraceContext } from '../../src/why/types.ts';
 
 /**
  * A small simulated cluster with tracing enabled, driven by a minimal subset of the command
@@ -139,26 +141,40 @@ export class TracedCluster {
       commandText: (n) => this.commands[n] ?? `no command ${n}`,
       describe: (message) => this.world.program.describe(message),
       timers: timersOf(this.world.program),
-      initialFaults: [],
     };
+  }
+
+  /** The toy systems have no probes, so no write is followed. `before` is the start of the explained command. */
+  observedRun(before = this.snapshot()): RunToExplain {
+    const now = this.snapshot();
+    const replicasOf = () => this.world.machines.map(({ self }) => self);
+    const facts = {
+      writes: [],
+      leadership: new Leadership(),
+      leaderTitle: 'leader',
+      replicasOf,
+      adminCommands: [],
+      before,
+      after: now,
+      now,
+    };
+    return { ...this.traceContext(), facts };
+  }
+
+  snapshot(row = this.trace.length): Snapshot {
+    return { row, atUs: row === this.trace.length ? this.world.nowUs : this.trace.atUs[row], valuesOn: () => new Map() };
   }
 
   input(op: number, overrides: Partial<OperationToExplain> = {}): OperationToExplain {
     const done = this.finished(op);
     const text = this.commands[op] ?? '';
     return {
-      ...this.traceContext(),
+      ...this.observedRun(),
       op,
       text,
-      client: 'you',
       callUs: done?.callUs ?? this.world.open.get(op)?.callUs ?? 0,
       ...(done === undefined ? {} : { returnUs: done.returnUs, outcome: done.outcome }),
       key: 'x',
-      replicaValues: () =>
-        this.world.machines.map(({ self, processes }) => ({
-          node: self,
-          value: (processes[0]?.memory as { value?: string } | undefined)?.value ?? null,
-        })),
       ...overrides,
     };
   }

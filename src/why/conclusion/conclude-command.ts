@@ -54,9 +54,12 @@ function describeLostDuring(builder: ExplanationBuilder, life: WriteLife, change
       : summarizeReasons(builder, findDiscardReasons(builder, op, life).filter(isDuring)).slice(-1);
   // A purged tombstone is no lost write.
   if (reasons.length === 0 || (life.write.value === null && life.firstEffect !== undefined && !isKeyPresent(builder, life))) return [];
+  const verb = loss === undefined ? 'overwritten' : 'lost';
   const template =
-    status === 'ok' ? '{op:command} was lost, although it had been acknowledged' : '{op:command}, whose outcome was unknown, was discarded';
-  const told = clause(template, { op }, ...(status === 'ok' ? [claimFate(life, 'lost', after.atUs)] : []));
+    status === 'ok'
+      ? '{op:command} was {verb}, although it had been acknowledged'
+      : '{op:command}, whose outcome was unknown, was discarded';
+  const told = clause(template, { op, verb }, ...(status === 'ok' ? [claimFate(life, 'lost', after.atUs)] : []));
   return [told, ...(loss === undefined ? [] : describeLeaderWithout(builder, life, after.row, false)), ...reasons];
 }
 

@@ -167,7 +167,15 @@ function describeQueriedCopies(
   if (drops.length > 0) return [...failover, ...describeDrops(builder, life, drops)];
   const [first] = lacking;
   if (first === undefined) return [];
-  const missing = clause('{nodes:nodes} had not received that write', { nodes: lacking }, ...claim(lacking, 'missing'));
+  const { kind, machine } = builder.index.trace;
+  const isDelivery = (row: number): boolean => kind[row] === TRACE_REQUEST || kind[row] === TRACE_MESSAGE;
+  const wasContacted = builder.index.rowsOfOperation(op).some((row) => isDelivery(row) && lacking.includes(machine[row] as MachineId));
+  const undelivered = lacking.map(
+    (node): Claim => ({ kind: 'delivery', op, nodes: [node], isReceived: false, atUs: builder.timeUs(rowOf(node)) }),
+  );
+  const missing = wasContacted
+    ? clause('{nodes:nodes} did not have that write', { nodes: lacking }, ...claim(lacking, 'missing'))
+    : clause('{nodes:nodes} had not received that write', { nodes: lacking }, ...claim(lacking, 'missing'), ...undelivered);
   const obstacles = findReplicationObstacles(builder, life.origin, lacking, rowOf(first));
   const cause = withObstacles(builder, missing, lacking, obstacles);
   const hasEnded =

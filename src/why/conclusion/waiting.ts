@@ -134,7 +134,15 @@ export function describeLatency(builder: ExplanationBuilder, input: OperationToE
   const claim = { kind: 'time', op, tookUs } as const;
   const took = clause('the operation took {tookUs:time}', { tookUs }, claim);
   const [largest] = segments;
-  const isInTransit = largest?.kind === 'link' && largest.us * 2 > tookUs && (largest.obstacle?.fault.kind ?? 'delay') === 'delay';
+  const holdsMessages = (node: MachineId): boolean =>
+    builder.faults
+      .during(node, builder.index.rowAt(callUs), builder.index.lastRow)
+      .some(({ kind }) => kind === 'slow' || kind === 'paused');
+  const isInTransit =
+    largest?.kind === 'link' &&
+    largest.us * 2 > tookUs &&
+    (largest.obstacle?.fault.kind ?? 'delay') === 'delay' &&
+    ![largest.from, largest.to].some(holdsMessages);
   if (isInTransit) {
     const inTransit = [largest.from, largest.to] as const;
     const template = 'most of the {tookUs:time} was spent on messages between {ends:nodes}';
