@@ -147,7 +147,7 @@ export const REQUIRED_PLAYS: Readonly<Record<string, Readonly<Record<string, Reg
   '03-quorums-and-pacelc.md': { 'read-index': /ReadIndex/ },
   '04-replication.md': { night: /asynchronous replication/, 'both-standbys': /held back its reply/ },
   '05-consistency-models.md': { 'two-hours': /hinted handoff/, 'read-repair': /read repair/ },
-  '06-conflict-resolution.md': { 'fast-clock': /last write wins/, 'siblings-form': /as siblings/ },
+  '06-conflict-resolution.md': { 'fast-clock': /last-write-wins/, 'siblings-form': /as siblings/ },
   '07-kubernetes.md': { eviction: /for deletion/ },
   '08-consensus.md': {
     election: /became a candidate/,
@@ -160,7 +160,7 @@ export const REQUIRED_PLAYS: Readonly<Record<string, Readonly<Record<string, Reg
   'workshops/cap-60.md': {
     etcd: /was lost/,
     failover: /asynchronous replication/,
-    skew: /last write wins/,
+    skew: /last-write-wins/,
     siblings: /as siblings/,
     pods: /for deletion/,
   },

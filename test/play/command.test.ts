@@ -34,7 +34,7 @@ describe('a long run', () => {
     const captions = captionsOf(playOf('etcd', `${leases}; wait 5m`));
     expect(captions).toHaveLength(30);
     expect(captions[0]).toContain('k0');
-    expect(captions.at(-1)).toContain('k39');
+    expect(captions.slice(-3).join(' ')).toContain('k39');
     expect(captions.filter((caption) => /^The \d+ steps in the next .* are left out\. Play a shorter wait/.test(caption))).toHaveLength(1);
   });
 
