@@ -187,7 +187,7 @@ describe('a cap play block', () => {
   it('is printed with the answer of a handout, as a diagram and captions', async () => {
     const [questions, answers] = (await verifiedHandout([lesson])).split('## Hints and answers');
     expect(questions).not.toContain('RequestVote');
-    expect(answers).toMatch(/┌ b [\s\S]*─ RequestVote[\s\S]*wait 3s \(command 3\)\n ?1\. /);
+    expect(answers).toMatch(/┌ b [\s\S]*─ RequestVote[\s\S]*wait 3s \(command 3\): . was elected leader.*\n ?1\. /);
   });
 
   it('is recorded step by step', () => {
