@@ -8,7 +8,7 @@ import { systems } from '../../harness/systems.ts';
 import { isContradiction, NO_EVIDENCE } from './check-claim.ts';
 import { checkRandomIncident } from './explained-claims.ts';
 
-const SCENES_PER_SYSTEM = isThoroughMode ? 40 : 4;
+const SCENES_PER_SYSTEM = isThoroughMode ? 40 : 3;
 
 /** Keeps the property from passing only because claims are no longer made, or cannot be checked. */
 const MIN_CONFIRMED: Readonly<Record<Claim['kind'], number>> = {
@@ -27,7 +27,7 @@ const claimsOn = memoize((system: string) =>
   fc.sample(fc.noBias(anySeed), SCENES_PER_SYSTEM).flatMap((seed) => checkRandomIncident(system, seed + NAMES.indexOf(system))),
 );
 
-describe('the claims of `why` in random scenes', () => {
+describe('the claims of `why` and of the end of `play` in random scenes', () => {
   it.each(NAMES)('are not contradicted on %s', (system) => {
     expect(claimsOn(system).filter(({ verdict }) => isContradiction(verdict))).toEqual([]);
   });

@@ -1,4 +1,4 @@
-import { explainEntry } from '../../../src/commands/why/explain-entry.ts';
+import { concludeEntry, explainEntry } from '../../../src/commands/why/explain-entry.ts';
 import { runToCompletion } from '../../../src/core/run-to-completion.ts';
 import type { TimelineEntry } from '../../../src/session/command.ts';
 import { ExecutionContext } from '../../../src/session/execution-context.ts';
@@ -10,7 +10,7 @@ import { checkClaim, type Verdict } from './check-claim.ts';
 import { runRandomIncident } from './random-sessions.ts';
 
 export interface CheckedClaim {
-  /** Ends with the `why` that made the claim. */
+  /** Ends with the `why` or `play` that made the claim. */
   readonly script: string;
   readonly sentence: string;
   readonly claim: Claim;
@@ -19,11 +19,14 @@ export interface CheckedClaim {
 
 function checkExplanation(session: Session, entry: TimelineEntry, script: string): readonly CheckedClaim[] {
   const context = new ExecutionContext(session, session.state, session.commands + 1, entry.statement);
-  const { sentences } = runToCompletion(explainEntry(context, entry)).explanation;
+  const sentences = [
+    ...runToCompletion(explainEntry(context, entry)).explanation.sentences.map((sentence) => ({ sentence, verb: 'why' })),
+    ...runToCompletion(concludeEntry(context, entry)).map((sentence) => ({ sentence, verb: 'play' })),
+  ];
   const naming: Naming = { names: (machine) => session.state.name(machine), commandText: (n) => session.commandTexts.get(n) ?? '' };
-  return sentences.flatMap((sentence) =>
+  return sentences.flatMap(({ sentence, verb }) =>
     claimsOf(sentence).map((claim) => ({
-      script: `${script}; why ${entry.n}`,
+      script: `${script}; ${verb} ${entry.n}`,
       sentence: formatClauseAsText(sentence, naming),
       claim,
       verdict: checkClaim(session, claim),
