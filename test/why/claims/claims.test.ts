@@ -18,8 +18,7 @@ const MIN_CONFIRMED: Readonly<Record<Claim['kind'], number>> = {
   obstacle: 80,
   time: 25,
   leaders: 3,
-  // Explanations say what a node has stored, so none makes this claim.
-  delivery: 0,
+  delivery: 2,
 };
 
 const NAMES = systems.map(({ name }) => name);
