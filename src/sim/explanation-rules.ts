@@ -30,8 +30,6 @@ export interface ExplanationRule {
   readonly isCaptionOnly?: true;
   /** Replaces `summary` if the operation never received a response. */
   readonly unansweredSummary?: string;
-  /** Explains why a replica that has applied this write can still return a different result. */
-  readonly overriddenSummary?: string;
   /** Replaces `summary` if the read that the rule served was stale. */
   readonly staleSummary?: string;
   /** Replaces `summary` when the decision explains a later operation. See `decides`. */

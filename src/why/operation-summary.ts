@@ -58,8 +58,6 @@ export function summarizeOperation(
   ];
 }
 
-const hasStaleSummary = ({ staleSummary, summary }: ExplanationRule): boolean => (staleSummary ?? summary) !== undefined;
-
 const later = (effect: Clause): Clause => clause('later, {effect:clause}', { effect });
 
 const isElection = ({ rule }: Clause): boolean => rule?.effect === 'elected';
@@ -119,19 +117,17 @@ function describeStaleRead(builder: ExplanationBuilder, input: OperationToExplai
   const acknowledgements = findOperationReasons(builder, write).filter(
     (row) => isEarly(row) && ['answered', 'stored'].includes(trace.because(row).rule.effect),
   );
-  // If no node had the write, it matters only how the client merged what it received.
-  const answers = findOperationReasons(builder, input.op, ['answered']);
+  // How the read was served is beside the point if no node had the write, or if a rule discarded it.
+  const isDiscarded =
+    findDiscardReasons(builder, write, lifeOf(input.facts, write, input.key)).length > 0 && input.missedWrite?.isLost === true;
+  const answers = wasRemoved || isDiscarded ? [] : findOperationReasons(builder, input.op, ['answered']);
   const merges = answers.filter((row) => builder.isClient(trace.machine[row] as MachineId));
-  const readRules =
-    merges.length > 0 || wasRemoved || input.missedWrite?.isLost === true
-      ? merges
-      : answers.filter((row) => hasStaleSummary(trace.because(row).rule)).slice(0, 1);
   return {
     leading: [
       ...(wasRemoved ? lastSummary(builder, write, ['answered']) : summarizeReasons(builder, acknowledgements).slice(-1)),
       ...summarizeReasons(builder, findOperationReasons(builder, input.op, ['elected'])),
     ],
-    trailing: summarizeReasons(builder, readRules, 'staleSummary').slice(-1),
+    trailing: summarizeReasons(builder, merges.length > 0 ? merges.slice(-1) : answers, 'staleSummary').slice(0, 1),
   };
 }
 

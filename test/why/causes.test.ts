@@ -11,24 +11,38 @@ describe('why', () => {
     ['a promotion', 'postgresql; set x 1; wait 1s; promote b; set x 2 @a; settle; read x@b', [4]],
     ['delays that a partial heal left', 'etcd; delay a b 300ms; delay a c 300ms; heal b c; set x 1 @a', [2, 3]],
   ])('blames %s', (_, script, expected) => {
-    const causes = /Causes?: .*?\)\./.exec(why(script))?.[0] ?? '';
-    expect([...causes.matchAll(/command (\d+)/g)].map(([, n]) => Number(n))).toEqual(expected);
+    const commands = `use ${script}`.split('; ');
+    const isFault = (n) => !/^(set|read) /.test(commands[n - 1]);
+    const cited = [...why(script).matchAll(/[Cc]ommand (\d+)/g)].map(([, n]) => Number(n));
+    expect([...new Set(cited)].filter(isFault).sort()).toEqual(expected);
   });
 
   it.each([
-    ['an unflushed write', 'hbase; set x 1; powerloss a dn1 dn2 dn3; restart; read x', /is lost.* had not flushed/],
-    ['a write that one replica lost', 'cassandra; set x 1 cl=all; powerloss c; restart; read x@c', /was lost on c, .* Only a and b still/],
     [
-      'a value without capitalizing it',
-      'riak allow_mult=false; skew b +60s; ana@b: set x apple; ben@a: set x pear; read x',
-      /\. pear was superseded/,
+      'an unflushed write',
+      'hbase; set x 1; powerloss a dn1 dn2 dn3; restart; read x',
+      /is lost.* had not been flushed to disk before `powerloss/,
     ],
-    ['a delete that lost to a fast clock', 'cassandra; skew a +1m; set x@a 1; settle; delete x@b; read x@b', /comparing timestamps/],
-    ['a silent server', 'riak; pause a; read x@a', /^a did not respond/],
+    [
+      'a write that one replica lost',
+      'cassandra; set x 1 cl=all; powerloss c; restart; read x@c',
+      /c had not flushed .* x is now 1 on a and b, and absent on c/,
+    ],
+    [
+      'a write that lost to a fast clock',
+      'riak allow_mult=false; skew b +60s; ana@b: set x apple; ben@a: set x pear; read x',
+      /last-write-wins chose.*higher timestamp wins.*clock on b/,
+    ],
+    [
+      'a delete that lost to a fast clock',
+      'cassandra; skew a +1m; set x@a 1; settle; delete x@b; read x@b',
+      /kept `set x@a 1`.*last-write-wins.*clock on a/,
+    ],
+    ['a silent server', 'riak; pause a; read x@a', /^The client waited for a, which was paused by `pause a`/],
     [
       'a cancelled wait',
       'postgresql synchronous_standby_names=b; partition a; set x 1 & wait 1s; cancel 3',
-      /locally\. Cause: `partition a`/,
+      /a waited for b, which was cut off from a by `partition a`.*committed the write locally/,
     ],
   ])('describes %s', (_, script, expected) => {
     expect(why(script)).toMatch(expected);
@@ -45,7 +59,7 @@ describe('why', () => {
     `mongodb ${use}; set x 0; settle; partition a; set x 1 @a ${option}; wait 15s; heal; wait 10s; read x @b`;
 
   it.each([
-    ['a discarded compare-and-set', 'cassandra; skew a +400ms; set x first @a level=QUORUM; cas x first second @b', /then lost.*`skew a/],
+    ['a discarded compare-and-set', 'cassandra; skew a +400ms; set x first @a level=QUORUM; cas x first second @b', /now lost.*`skew a/],
     [
       'a second source',
       'mysql east west; set x old; settle; partition east; promote west; heal; set x new @west; wait 1m; read x @east',
@@ -65,16 +79,12 @@ describe('why', () => {
       /`synchronous_standby_names=b` \(command 2\)/,
     ],
     ['a default', 'cassandra; set x 1; delay a c 1s; set x 2 @a; read x@c', /default `level=LOCAL_ONE` allowed this: with `level=QUORUM`/],
-    ['redundant faults', 'etcd; partition c; cut c a; cut c b; read x@c', /Command 2 and command \d are redundant/],
-    [
-      'a write lost before it was overwritten',
-      'redis; set x 1; powerloss a b c; restart; set x 2; why 2 #',
-      /then lost.*`powerloss a b c`/,
-    ],
+    ['redundant faults', 'etcd; partition c; cut c a; cut c b; read x@c', /\(command 2\) or command \d alone causes this/],
+    ['a write lost before it was overwritten', 'redis; set x 1; powerloss a b c; restart; set x 2; why 2 #', /now lost.*`powerloss a b c`/],
     [
       'a lost commit',
       'postgresql a b; cut a b; wait 1s; begin; set x 1; commit; promote b; heal; follow a b; settle; why 6 #',
-      /then lost/,
+      /only a had it, but is now lost/,
     ],
     ['an overwriting transaction as no loss', 'postgresql; set x 1; begin; set x 2; commit; settle; why 2 #', /^a committed the write/],
     ['the rule behind a successful read', 'cassandra; set x 1; read x level=QUORUM', /read at QUORUM returns the newest value/],

@@ -10,7 +10,7 @@ describe('why, for a counter, set or list', () => {
   it.each([
     ['an increment lost in a failover', `${failover(5)}; read n`, /`ana@a: add n 5`.*That write is lost.*Sentinels chose b.*`partition a`/],
     ['the lost one among equal increments', `${failover(1)}; read n`, /although `ana@a: add n 1` \(command 5\).*That write is lost/],
-    ['the lost increment itself', `${failover(1)}; why 5 #`, /acknowledged and then lost/],
+    ['the lost increment itself', `${failover(1)}; why 5 #`, /acknowledged when only a had it, but is now lost/],
     [
       'a rolled-back increment',
       'mongodb w=1; add n 1; settle; partition a; add n 2 @a; wait 15s; heal; wait 10s; read n',
@@ -59,9 +59,9 @@ describe('why, for a counter, set or list', () => {
     [
       'a removal undone by a merge',
       `${cart('riak')}; read s`,
-      /`ana@a: remove s m` \(command 7\) was acknowledged, but a concurrent.*merge=union/,
+      /`ana@a: remove s m` \(command 7\) had been acknowledged.*concurrent sibling that still had m.*merge=union/,
     ],
-    ['the undone removal itself', `${cart('riak')}; why 7 #`, /removal was acknowledged and then lost/],
+    ['the undone removal itself', `${cart('riak')}; why 7 #`, /acknowledged, but is now lost.*concurrent sibling that still had m/],
     [
       'a lost record',
       'kafka acks=1; append log w; partition a; ana@a: append log x; wait 1m; heal; settle; read log',

@@ -10,6 +10,11 @@ import { rules } from './rules.ts';
 import { server } from './server.ts';
 import { type CouchConfig, couchTimers } from './types.ts';
 
+const SEPARATE_DATABASES = {
+  option: 'cluster',
+  consequence: 'each node is a separate database, which receives writes only through `replicate`',
+};
+
 /**
  * Apache CouchDB: every database accepts writes, keeps conflicting revisions and picks a
  * deterministic winner.
@@ -56,12 +61,8 @@ export const couchdb: System = {
     (config as CouchConfig).cluster ? replicasOf(key, config as CouchConfig, size) : Array.from({ length: size }, (_, i) => i),
   alternatives,
   notableDefaults: [
-    {
-      option: 'cluster',
-      rules: ['localRead'],
-      when: 'stale',
-      consequence: 'each node is a separate database, which receives writes only through `replicate`',
-    },
+    { ...SEPARATE_DATABASES, rules: ['localRead'], when: 'stale' },
+    { ...SEPARATE_DATABASES, rules: [], when: 'diverged' },
   ],
   configurations: [
     { with: '', usually: 'PA/EL', note: 'The databases are independent: nothing is replicated until you run replicate.' },

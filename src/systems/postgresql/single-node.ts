@@ -6,6 +6,8 @@ import { inspectSingleNode, probeCopy } from './inspect.ts';
 import { sqlOperations } from './operations.ts';
 import { configure, isolationOption, timeoutOption } from './options.ts';
 
+const options = [isolationOption, timeoutOption];
+
 /** A single PostgreSQL server without replicas: the "CA" system of the CAP triangle. */
 export const rdbms: System = {
   ...SYSTEM_CATALOG.rdbms,
@@ -16,18 +18,18 @@ export const rdbms: System = {
   ],
   hasLeader: false,
   nodes: ['a'],
-  options: [isolationOption, timeoutOption],
+  options,
   operations: sqlOperations,
   guarantees: [{ model: 'linearizable', with: '' }],
   rules: postgresql.rules,
   program: postgresql.program,
-  configure: (options, names) =>
+  configure: (given, names) =>
     names.length === 1
-      ? configure(options, names)
+      ? configure(given, names)
       : new Problem(`rdbms has exactly one node, not ${names.length}`, 'type use rdbms, or use postgresql a b for a server with a standby'),
   inspect: inspectSingleNode,
   probeCopy,
-  notableDefaults: postgresql.notableDefaults ?? [],
+  notableDefaults: (postgresql.notableDefaults ?? []).filter(({ option }) => options.some(({ name }) => name === option)),
   configurations: [
     {
       with: '',

@@ -27,7 +27,7 @@ export function describeDefaults(
     .map(describeDefault);
 }
 
-function describeDefault({ option, value, consequence, isDefault }: DefaultInEffect): Clause {
+export function describeDefault({ option, value, consequence, isDefault }: DefaultInEffect): Clause {
   if (value === undefined)
     return clause('{option:code} is not set by default, so {consequence}', { option, consequence: consequence ?? '' });
   const setting = `${option}=${value}`;

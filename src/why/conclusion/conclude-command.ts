@@ -1,6 +1,7 @@
 import { groupBy } from '../../core/arrays.ts';
 import type { MachineId, OpId } from '../../core/ids.ts';
 import { TRACE_FINISHED } from '../../sim/trace.ts';
+import { describeDefault } from '../causes/defaults-and-recovery.ts';
 import type { ExplanationBuilder } from '../explanation-builder.ts';
 import type { CopyChange, WriteLife } from '../facts/write-life.ts';
 import { type Clause, claimsOf, clause } from '../text/clause.ts';
@@ -145,6 +146,8 @@ function describeDivergence(builder: ExplanationBuilder, lives: readonly WriteLi
   const nodes = lackOf(life);
   const facts = { nodes, op: life.write.op };
   const lack = clause('{nodes:nodes} still lacked {op:command}', facts, claimCopies(life, nodes, 'missing', after.atUs));
+  const option = builder.context.defaults?.find(({ when }) => when === 'diverged');
+  if (option !== undefined) return [lack, describeDefault(option)];
   const obstacles = findReplicationObstacles(builder, { node: holder, row: after.row }, nodes, after.row, after.atUs);
   if (obstacles.length > 0) return [withObstacles(builder, lack, nodes, obstacles)];
   return [repairCommand === undefined ? lack : clause('{lack:clause}, which {repairCommand:code} would copy', { lack, repairCommand })];

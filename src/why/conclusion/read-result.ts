@@ -154,9 +154,7 @@ function describeQueriedCopies(
   const [lacking, stored, applied] = [inState(undefined, 'hinted'), inState('stored'), inState('visible', 'superseded')];
   if (applied.length > 0) {
     const overruled = describeLoss(builder, op, life, builder.index.lastRow);
-    const reasons = overruled.length > 0 ? overruled : summarizeReasons(builder, findOperationReasons(builder, op), 'overriddenSummary');
-    if (reasons.length > 0) return reasons;
-    return [clause('a concurrent write had undone it on {nodes:nodes}', { nodes: applied })];
+    return overruled.length > 0 ? overruled : [clause('a concurrent write had undone it on {nodes:nodes}', { nodes: applied })];
   }
   if (stored.length > 0) {
     const stated = summarizeReasons(builder, findUnappliedWriteEvents(builder, op, stored)).slice(-1);

@@ -1,5 +1,6 @@
-import { groupBy, sum } from '../../core/arrays.ts';
+import { groupBy, minOf, sum } from '../../core/arrays.ts';
 import type { MachineId } from '../../core/ids.ts';
+import { compareNumbers } from '../../core/order.ts';
 import { CLOSE_REASONS } from '../../sim/network/calls.ts';
 import type { CloseReason } from '../../sim/process.ts';
 import { TRACE_CALL_CLOSED, TRACE_FINISHED, TRACE_REPLIED } from '../../sim/trace.ts';
@@ -16,11 +17,11 @@ import {
   periodBetween,
   traceMissingReply,
 } from '../facts/waits.ts';
-import type { ObstacleKind } from '../text/claim.ts';
-import { type Clause, clause, commandsCitedBy } from '../text/clause.ts';
+import type { Claim, ObstacleKind } from '../text/claim.ts';
+import { type Clause, claimsOf, clause, commandsCitedBy } from '../text/clause.ts';
 import { collectQuorumWaits, lastRowOfWait, type QuorumWait } from '../trace/quorum-waits.ts';
 import { isSlowOperation, type OperationToExplain } from '../types.ts';
-import { describeObstacles, describeWaitFor, groupObstacles } from './obstacles.ts';
+import { describeObstacles, describeWaitFor, groupObstacles, nameWaiter } from './obstacles.ts';
 
 // Who waited for whom during an operation, and which fault held them up. The builder's trace ends
 // where the operation did.
@@ -134,27 +135,55 @@ export function describeLatency(builder: ExplanationBuilder, input: OperationToE
   const claim = { kind: 'time', op, tookUs } as const;
   const took = clause('the operation took {tookUs:time}', { tookUs }, claim);
   const [largest] = segments;
-  const holdsMessages = (node: MachineId): boolean =>
-    builder.faults
-      .during(node, builder.index.rowAt(callUs), builder.index.lastRow)
-      .some(({ kind }) => kind === 'slow' || kind === 'paused');
-  const isInTransit =
-    largest?.kind === 'link' &&
-    largest.us * 2 > tookUs &&
-    (largest.obstacle?.fault.kind ?? 'delay') === 'delay' &&
-    ![largest.from, largest.to].some(holdsMessages);
-  if (isInTransit) {
-    const inTransit = [largest.from, largest.to] as const;
-    const template = 'most of the {tookUs:time} was spent on messages between {ends:nodes}';
-    const transit = clause(template, { tookUs, ends: inTransit.toSorted((a, b) => a - b) }, { ...claim, inTransit });
-    const [delay] = groupObstacles(builder, largest.obstacle === undefined ? [] : [largest.obstacle]);
-    const facts = { transit, command: largest.obstacle?.fault.command ?? 0 };
-    return [
-      delay === undefined ? transit : clause('{transit:clause}, delayed by {command:command}', facts, ...(delay.predicate.claims ?? [])),
-    ];
+  if (largest?.kind === 'link' && largest.us * 2 > tookUs) {
+    const transit = describeTransit(builder, input, largest, claim);
+    if (transit !== undefined) return [transit];
   }
   const [cause, ...others] = describeWaitFor(builder, findSlowingObstacles(builder, input, segments, tookUs)).slice(0, MAX_FAULTS);
   return cause === undefined ? [took] : [clause('{took:clause}: {cause:clause}', { took, cause }), ...others];
+}
+
+/** A connection retransmits at least this often, so it has recovered this long after a partition. */
+const MAX_RETRANSMISSION_US = 120_000_000;
+
+/** Describes time spent on one link, unless the messages were really waiting at one of its ends. */
+function describeTransit(
+  builder: ExplanationBuilder,
+  input: OperationToExplain,
+  link: SegmentTotal,
+  claim: Extract<Claim, { kind: 'time' }>,
+): Clause | undefined {
+  const { faults, index } = builder;
+  const { from, to, obstacle } = link;
+  const first = index.rowAt(input.callUs);
+  const holdsMessages = (node: MachineId): boolean =>
+    faults.during(node, first, index.lastRow).some(({ kind }) => kind === 'slow' || kind === 'paused');
+  if ((obstacle?.fault.kind ?? 'delay') !== 'delay' || [from, to].some(holdsMessages)) return undefined;
+  const facts = { tookUs: claim.tookUs, ends: [from, to].sort(compareNumbers).map((end) => nameWaiter(builder, end)) };
+  const healed = faults
+    .onLink(builder.linkEndpoint(from, to, input.op), builder.linkEndpoint(to, from, input.op), 0, first)
+    .findLast(({ kind, toUs }) => kind === 'cut' && toUs + MAX_RETRANSMISSION_US > input.callUs);
+  if (obstacle === undefined && healed !== undefined && isStalled(builder, link)) {
+    builder.blame('cut', healed.command, healed.nodes);
+    const template = 'the operation took {tookUs:time}: the connection between {ends:clause} had not yet recovered from {command:command}';
+    return clause(template, { ...facts, command: healed.command }, claim);
+  }
+  const transit = clause('most of the {tookUs:time} was spent on messages between {ends:clause}', facts, {
+    ...claim,
+    inTransit: [from, to],
+  });
+  if (obstacle === undefined) return transit;
+  const claims = describeObstacles(builder, [obstacle]).flatMap(claimsOf);
+  return clause('{transit:clause}, delayed by {command:command}', { transit, command: obstacle.fault.command }, ...claims);
+}
+
+/** True if the messages took far longer than the link's fastest message. */
+function isStalled(builder: ExplanationBuilder, { from, to, us, times }: SegmentTotal): boolean {
+  const { index } = builder;
+  const messages = [...index.messagesBetween(from, to, 1), ...index.messagesBetween(to, from, 1)].filter(
+    (row) => index.deliveryOf(row) > 0,
+  );
+  return us / times > 2 * minOf(messages.map((row) => builder.timeUs(index.deliveryOf(row)) - builder.timeUs(row)));
 }
 
 /** The faults on the critical path or, if a timer took the time, those that made it run out. */

@@ -101,7 +101,7 @@ export function mergeReasonsAcrossNodes(builder: ExplanationBuilder, reasons: re
   });
 }
 
-export type SummaryForm = 'summary' | 'unansweredSummary' | 'overriddenSummary' | 'decisionSummary' | 'staleSummary';
+export type SummaryForm = 'summary' | 'unansweredSummary' | 'decisionSummary' | 'staleSummary';
 
 /**
  * The plain-language text of each reason that has one. A repeated reason takes the position of its
