@@ -6,7 +6,7 @@ import type { TimelineEntry } from '../session/command.ts';
 import type { SessionState } from '../session/state.ts';
 import type { Milestone } from '../sim/process.ts';
 import type { ClusterOverview, Play, PlayStep } from '../view/view-model.ts';
-import { type Clause, clause, isSameClause, type TraceContext, TraceIndex } from '../why/index.ts';
+import { type Clause, clause, isSameClause, type Naming, type TraceContext, TraceIndex } from '../why/index.ts';
 import { clipWords, describeRequest, describeResult, describeUndelivered, isRead } from './client-captions.ts';
 import { type Focus, focusMoments, markBackground } from './focus.ts';
 import { describeRetry, MessageCaptions } from './message-captions.ts';
@@ -32,7 +32,7 @@ const QUICK_OPERATION_US = 100_000;
 /** A finished replay of one command. */
 export interface Replay {
   readonly entry: TimelineEntry;
-  readonly context: TraceContext;
+  readonly context: TraceContext & Naming;
   readonly recorder: Recorder;
   readonly state: SessionState;
   readonly texts: ReadonlyMap<number, string>;
@@ -140,7 +140,9 @@ function close(replay: Replay, index: TraceIndex, steps: readonly DraftStep[], c
   const { roles, data } = describeChanges(recorder.moments.at(-1)?.cluster ?? recorder.before, cluster);
   const changes = packCaptions([...roles, ...data], context).slice(0, MAX_CAPTIONS_PER_MOMENT);
   const ending = describeEnding(replay, index, cluster, cluster.nowUs - (last?.atUs ?? recorder.before.nowUs));
-  const captions = packCaptions([...changes.flat(), ...ending, ...conclusion], context);
+  const told = new Set(steps.flatMap(({ sentences }) => sentences.flatMap(({ rule }) => rule ?? [])));
+  const news = conclusion.filter(({ rule }) => rule === undefined || !told.has(rule));
+  const captions = packCaptions([...changes.flat(), ...ending, ...news], context);
   if (captions.length === 0) return last === undefined ? [] : steps.with(-1, { ...last, cluster });
   return [...steps, ...captions.map((sentences) => ({ atUs: cluster.nowUs, sentences, messages: [], cluster }))];
 }

@@ -55,7 +55,8 @@ export function explainCommand(input: CommandToExplain): Explanation {
 
 /** The sentences with which a replay of the command ends. */
 export function concludeCommandReplay(input: CommandToExplain): readonly Clause[] {
-  return concludeCommand(new ExplanationBuilder(input, new TraceIndex(input.trace)), input.isWait === true);
+  const builder = new ExplanationBuilder(input, new TraceIndex(input.trace));
+  return concludeCommand(builder, input.isWait === true);
 }
 
 /**

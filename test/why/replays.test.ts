@@ -33,9 +33,9 @@ function countEvents(script: string): { summary: string; events: number; runEven
 
 describe('the replays of why', () => {
   it.each([
-    ['a fault that the request never met', 'hbase; set x 1; crash master; crash a; read x@b & wait 1m', 5, /`crash master`.*`crash a`/],
+    ['a fault that the request never met', 'hbase; set x 1; crash master; crash a; read x@b & wait 1m', 5, /`crash a`.*`crash master`/],
     ['a setting', 'postgresql synchronous_standby_names=b; crash b; set x 1', 3, /`crash b`.* Without `synchronous_standby_names=b`/],
-    ['both of two sufficient faults', 'cassandra; pause b; pause c; set x 1 @a cl=all & wait 1s', 4, /2 and command 3 are redundant/],
+    ['both of two sufficient faults', 'cassandra; pause b; pause c; set x 1 @a cl=all & wait 1s', 4, /2 or command 3 alone causes this/],
   ])('name %s for a pending operation', (_, script, n, expected) => {
     expect(explain(script, n).summary).toMatch(expected);
   });
@@ -48,9 +48,8 @@ describe('the replays of why', () => {
     const { summary } = explain(
       'postgresql timeout=3s; set x@a v1; crash a; promote b; promote c; set x@b v2; set x@c v3; follow c b; wait 8s; set x@b v4; wait 3s; read x@c',
     );
-    expect(summary).toContain('Causes: `promote b` (command 4) and `promote c` (command 5).');
+    expect(summary).toContain('Without `promote c` (command 5), the read is not stale. Another cause: `promote b` (command 4).');
     expect(summary).not.toContain('not acknowledged');
-    expect(summary).toContain('Without command 5, the read is not stale.');
   });
 
   it.each([
@@ -59,7 +58,7 @@ describe('the replays of why', () => {
     ['cassandra nodes=6 dc="a b c | d e f" rf=3; crash d e f; wait 1m; read x@a level=quorum', 'dc='],
   ])('do not blame the topology: %s', (script, setting) => {
     const { summary } = explain(script);
-    expect(summary).toContain('Cause');
+    expect(summary).toMatch(/`(partition|crash) [a-f ]+` \(command/);
     expect(summary).not.toContain(setting);
   });
 

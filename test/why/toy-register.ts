@@ -10,7 +10,7 @@ import { type Program, timerKinds } from '../../src/sim/program.ts';
  */
 export const registerRules = defineRules({
   asked: { template: '{node:node} asked {of:nodes} and waits for {need}', effect: 'waited' },
-  older: { template: '{node:node} ignored version {version}: it holds {held}', effect: 'dropped' },
+  older: { template: '{node:each} ignored version {version}: it holds {held}', effect: 'dropped' },
   tooMany: { template: '{node:node} refused: {need} answers cannot come from {size} nodes', effect: 'refused' },
   answered: { template: '{node:node} answered after {have:nodes} had', effect: 'answered' },
   timedOut: { template: '{node:node} gave up after {limit:time}', effect: 'waited' },

@@ -157,6 +157,7 @@ export class TracedCluster {
       before,
       after: now,
       now,
+      reachesPresent: true,
     };
     return { ...this.traceContext(), facts };
   }

@@ -11,11 +11,11 @@ import type { Play } from '../../view/view-model.ts';
 import { rejectExtraArguments } from '../arguments.ts';
 import { lastMilestones } from '../time/milestones.ts';
 import { concludeEntry } from '../why/explain-entry.ts';
+import { writesOfCommand } from '../why/missed-writes.ts';
+import { isAdministrative } from '../why/observe-run.ts';
 import { countEvents, MAX_TRACED_EVENTS } from './diagram.ts';
-import { buildTraceContext, traceSession } from './trace-context.ts';
+import { buildTraceContext } from './trace-context.ts';
 
-/** Earlier commands are traced only for the messages that they left in flight. */
-const MAX_EARLIER_EVENTS = 50_000;
 /** A bare `play` looks this far back for a command that did something. */
 const MAX_IDLE_COMMANDS = 8;
 
@@ -56,21 +56,30 @@ export const playCommand: Command<number | null> = {
   },
 };
 
+/** True if later commands have decided the operation's result, or may have decided the fate of its write. */
+function dependsOnLaterCommands({ session, state }: CommandContext, entry: TimelineEntry): boolean {
+  const result = state.results.get(entry.n);
+  if (entry === session.head) return false;
+  if (state.open.has(entry.n) || (result !== undefined && result.atUs + result.tookUs > entry.endUs)) return true;
+  const isDisturbed = session.path().some((other) => other.command.group === 'faults' || isAdministrative(session, other));
+  return (isDisturbed || result?.outcome === 'unknown') && writesOfCommand(state, entry.n).length > 0;
+}
+
 function* playEntry(context: CommandContext, entry: TimelineEntry): Generator<void, Play | undefined> {
   const texts = context.session.commandTexts;
   let started: Recorder | undefined;
   const beforeLast: TraceOptions['beforeLast'] = (state, trace) => {
     const recorder = new Recorder(state, trace, texts);
-    trace.observer = (process) => recorder.observe(process);
+    const observeFacts = trace.observer;
+    trace.observer = (process) => {
+      observeFacts?.(process);
+      recorder.observe(process);
+    };
     lastMilestones.delete(trace);
     started = recorder;
   };
-  const { traceContext: traced, state } = yield* traceSession(context, {
-    traceInFull: [entry],
-    last: entry,
-    maxEvents: MAX_EARLIER_EVENTS,
-    beforeLast,
-  });
+  const { run, sentences } = yield* concludeEntry(context, entry, { last: entry, beforeLast });
+  const { state, ...traced } = run;
   const recorder = assertDefined(started, 'the last command is always replayed');
   const milestones = lastMilestones.get(traced.trace);
   recorder.observe();
@@ -78,14 +87,15 @@ function* playEntry(context: CommandContext, entry: TimelineEntry): Generator<vo
   yield* followOperation(context, state, entry, path.slice(path.indexOf(entry) + 1));
   recorder.observe();
   // Later commands may have added clients and nodes.
-  const traceContext = { ...traced, ...buildTraceContext(context.session, state, traced.trace) };
+  const needsNumber = (n: number): boolean => path.some((other) => other.n !== n && texts.get(other.n) === texts.get(n));
+  const traceContext = { ...traced, ...buildTraceContext(context.session, state, traced.trace), needsNumber };
   const operationText = (op: number): string => {
     const statement = path.find(({ n }) => n === op)?.statement;
     if (statement?.client === undefined) return texts.get(op) ?? '';
     const { client: _, ...rest } = statement;
     return formatStatement({ ...rest, background: false });
   };
-  const conclusion = yield* concludeEntry(context, entry);
+  const conclusion = dependsOnLaterCommands(context, entry) ? (yield* concludeEntry(context, entry)).sentences : sentences;
   return buildPlay({ entry, context: traceContext, recorder, state, texts, operationText, milestones, conclusion });
 }
 

@@ -13,7 +13,7 @@ import { findOutcomeInTrace } from '../inspect/trace-context.ts';
 import { findLostUpdate } from './lost-update.ts';
 import { isLostWrite } from './lost-writes.ts';
 import { findUpdatesMissedBy, listWrites, writesOfCommand, writesTo } from './missed-writes.ts';
-import { observeRun } from './observe-run.ts';
+import { type ObservedRun, observeRun, type ReplayEnd } from './observe-run.ts';
 import { listDefaultsInEffect, listDiskRecoveries } from './system-facts.ts';
 
 /** How many of the latest earlier writes are followed. */
@@ -30,7 +30,8 @@ export function* describeOperation(
   context: CommandContext,
   entry: TimelineEntry,
   call: OperationCall,
-): Generator<void, OperationToExplain> {
+  end: ReplayEnd,
+): Generator<void, OperationToExplain & ObservedRun> {
   const { session, state } = context;
   const { n } = entry;
   const [row, open] = [state.results.get(n), state.open.get(n)];
@@ -43,6 +44,7 @@ export function* describeOperation(
   const related = [staleWrite?.id ?? findUpdatesMissedBy(state, n).at(-1)?.id, source?.op];
   const isAdministrative = call.kind === 'admin' && row?.txn === undefined && open?.txn === undefined;
   const run = yield* observeRun(context, entry, {
+    ...end,
     traceInFull: [entry, ...session.path().filter((other) => related.includes(other.n))],
     writes: isAdministrative
       ? recentWritesBefore(context, n)
@@ -59,14 +61,15 @@ export function* describeOperation(
   const missedWrite = latest &&
     read && { ...describeMissedWrite(writes, read, latest, missed), isLost: isLostWrite(session, latest.id, facts) };
   const vanishedWrite = read === undefined || latest !== undefined ? undefined : findVanishedWrite(history, writes, read, facts);
+  const outcome = findOutcomeInTrace(run.trace, n);
   const callUs = row?.atUs ?? open?.sinceUs ?? 0;
   return {
     ...run,
     op: n,
     text: session.commandTexts.get(n) ?? '',
     callUs,
-    returnUs: row === undefined ? undefined : callUs + row.tookUs,
-    outcome: findOutcomeInTrace(run.trace, n),
+    returnUs: row === undefined || outcome === undefined ? undefined : callUs + row.tookUs,
+    outcome,
     key: call.key,
     missedWrite,
     vanishedWrite,

@@ -16,7 +16,7 @@ import {
 } from '../../why/index.ts';
 import { callOfEntry, describeOperation, recentWritesBefore } from './describe-operation.ts';
 import { withStaleness } from './missed-writes.ts';
-import { observeRun } from './observe-run.ts';
+import { type ObservedRun, observeRun, type ReplayEnd } from './observe-run.ts';
 import { listDefaultsInEffect, listDiskRecoveries } from './system-facts.ts';
 import { verifyCauses } from './verified-causes.ts';
 import { renderSuggestions, suggestVerifiedRemedies } from './verified-remedies.ts';
@@ -66,11 +66,16 @@ function renderExplanation(
   ];
 }
 
-function* describeCommand(context: CommandContext, entry: TimelineEntry, last?: TimelineEntry): Generator<void, CommandToExplain> {
+function* describeCommand(context: CommandContext, entry: TimelineEntry, end: ReplayEnd): Generator<void, CommandToExplain & ObservedRun> {
   const { session } = context;
   const writes = recentWritesBefore(context, entry.n);
   return {
-    ...(yield* observeRun(context, entry, { traceInFull: [], last, writes, comparesValues: true })),
+    ...(yield* observeRun(context, entry, {
+      ...end,
+      traceInFull: end.beforeLast === undefined ? [] : [entry],
+      writes,
+      comparesValues: true,
+    })),
     n: entry.n,
     text: session.commandTexts.get(entry.n) ?? '',
     isWait: entry.command.group === 'time',
@@ -85,9 +90,12 @@ export function* explainEntry(context: CommandContext, entry: TimelineEntry): Ge
   const call = callOfEntry(context, entry);
   if (call === undefined) {
     const last = entry.command.group === 'time' ? entry : undefined;
-    return { explanation: explainCommand(yield* describeCommand(context, entry, last)), suggestions: { remedies: [], preventions: [] } };
+    return {
+      explanation: explainCommand(yield* describeCommand(context, entry, { last })),
+      suggestions: { remedies: [], preventions: [] },
+    };
   }
-  const input = yield* describeOperation(context, entry, call);
+  const input = yield* describeOperation(context, entry, call, {});
   const traced = explainOperation(input);
   const row = withStaleness(state, state.results.get(entry.n));
   const open = state.open.get(entry.n);
@@ -104,11 +112,19 @@ export function* explainEntry(context: CommandContext, entry: TimelineEntry): Ge
   return { explanation: { ...explanation, sentences: [...explanation.sentences, caveat] }, suggestions };
 }
 
-/** The sentences with which a replay of a command ends. Empty if nothing needs explaining. */
-export function* concludeEntry(context: CommandContext, entry: TimelineEntry): Generator<void, readonly Clause[]> {
+/** Returns the sentences with which `play` ends, if anything needs explaining, and the replay behind them. */
+export function* concludeEntry(
+  context: CommandContext,
+  entry: TimelineEntry,
+  end: ReplayEnd = {},
+): Generator<void, { readonly sentences: readonly Clause[]; readonly run: ObservedRun }> {
   const call = callOfEntry(context, entry);
-  if (call === undefined) return concludeCommandReplay(yield* describeCommand(context, entry, entry));
-  return concludeOperationReplay(yield* describeOperation(context, entry, call));
+  if (call === undefined) {
+    const run = yield* describeCommand(context, entry, { ...end, last: entry });
+    return { sentences: concludeCommandReplay(run), run };
+  }
+  const run = yield* describeOperation(context, entry, call, end);
+  return { sentences: concludeOperationReplay(run), run };
 }
 
 /** The timeline entry of an operation, or the latest entry if `op` is undefined. */

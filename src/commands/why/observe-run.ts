@@ -13,7 +13,15 @@ const SURROUNDING_EVENTS = 60_000;
 
 const MAX_VALUE_WIDTH = 40;
 
-export interface RunOptions extends Pick<TraceOptions, 'traceInFull' | 'last'> {
+/** Where a replay ends, and who else watches its last command. */
+export type ReplayEnd = Pick<TraceOptions, 'last' | 'beforeLast'>;
+
+export interface ObservedRun extends RunToExplain {
+  /** The state at the end of the replay. */
+  readonly state: SessionState;
+}
+
+interface RunOptions extends ReplayEnd, Pick<TraceOptions, 'traceInFull'> {
   /** The writes to follow. */
   readonly writes: readonly Operation[];
   /** Whether the nodes' values just before and after the command are needed. */
@@ -21,7 +29,7 @@ export interface RunOptions extends Pick<TraceOptions, 'traceInFull' | 'last'> {
 }
 
 /** Replays the run with tracing, and observes the facts that `why` and `play` share. */
-export function* observeRun(context: ReplayContext, entry: TimelineEntry, options: RunOptions): Generator<void, RunToExplain> {
+export function* observeRun(context: ReplayContext, entry: TimelineEntry, options: RunOptions): Generator<void, ObservedRun> {
   const { session } = context;
   const { system } = session.state;
   const recorder = new FactRecorder(
@@ -33,7 +41,7 @@ export function* observeRun(context: ReplayContext, entry: TimelineEntry, option
   let now: Snapshot | undefined;
   const betweenCommands: TraceOptions['betweenCommands'] = (state, trace, next) => {
     recorder.attach(state.world, trace, state.servers.length);
-    trace.observer = () => recorder.observe(trace);
+    trace.observer ??= () => recorder.observe(trace);
     // A later command changes the state, so earlier values must be read at once.
     const take = (): Snapshot => takeSnapshot(state, trace.length, next !== undefined && options.comparesValues === true);
     if (before !== undefined) after ??= take();
@@ -54,8 +62,9 @@ export function* observeRun(context: ReplayContext, entry: TimelineEntry, option
     before: before ?? end,
     after: after ?? end,
     now: end,
+    reachesPresent: (options.last ?? session.head) === session.head,
   };
-  return { ...traceContext, facts };
+  return { ...traceContext, facts, state };
 }
 
 /** True for a command by which an operator changes the cluster, such as `promote` or `repair`. */

@@ -79,7 +79,11 @@ function segmentOf(builder: ExplanationBuilder, row: number, cause: number, call
     case TRACE_MESSAGE:
     case TRACE_RESPONSE: {
       const obstacle = obstacleAt(to, from, ['off', 'down', 'cut', 'paused', 'delay', 'slow', 'loss']);
-      return { kind: 'link', from, to, name: '', us, row, obstacle };
+      // On a faulty link, the end that asked is the one that waited, whichever way the message went.
+      const rows = builder.index.rowsOfOperation(op);
+      const isReply = trace.machine[rows.find((other) => trace.machine[other] === from || trace.machine[other] === to) ?? cause] === to;
+      const isReversed = isReply && obstacle?.fault.nodes.length === 2;
+      return { kind: 'link', from, to, name: '', us, row, obstacle: isReversed ? { ...obstacle, waiter: to, node: from } : obstacle };
     }
     case TRACE_CALL_CLOSED: {
       const obstacle = obstacleAt(from, to, ['off', 'down', 'cut', 'paused', 'delay', 'loss']) ?? obstacleAt(to, from, ['paused', 'slow']);

@@ -38,10 +38,17 @@ export function describeCauses(builder: ExplanationBuilder, earlier: readonly Cl
   const commands = builder.blamedCommands
     .filter((n) => !cited.has(n) && !later.flatMap(commandsCitedBy).includes(n))
     .filter((n, i, all) => i >= all.length - MAX_CAUSES || causes.includes(n));
+  const hasOthers = builder.blamedCommands.some((n) => cited.has(n));
+  const list =
+    commands.length === 0
+      ? []
+      : [
+          clause(hasOthers ? '{commands?another cause|other causes}: {commands:command}' : '{commands?cause|causes}: {commands:command}', {
+            commands,
+          }),
+        ];
   return [
-    ...(commands.length === 0 ? [] : [clause('{commands?cause|causes}: {commands:command}', { commands })]),
-    ...alone,
-    ...redundant,
+    ...(hasOthers ? [...alone, ...redundant, ...list] : [...list, ...alone, ...redundant]),
     ...(safer === undefined || safer.replaced !== '' ? [] : [describeUnsafeDefault(safer)]),
     ...(reachedLimit ? [clause('the replay limit was reached, so the causes may be incomplete')] : []),
   ];

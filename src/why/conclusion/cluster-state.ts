@@ -38,7 +38,7 @@ export function describeValues(builder: ExplanationBuilder, key: string, snapsho
 }
 
 function isNow({ context }: ExplanationBuilder, { row, atUs }: Snapshot): boolean {
-  return row === context.facts.now.row && atUs === context.facts.now.atUs;
+  return context.facts.reachesPresent && row === context.facts.now.row && atUs === context.facts.now.atUs;
 }
 
 function nameNodes(builder: ExplanationBuilder, nodes: readonly MachineId[], { row }: Snapshot): readonly Clause[] {
@@ -54,21 +54,37 @@ function nameNodes(builder: ExplanationBuilder, nodes: readonly MachineId[], { r
 }
 
 /** The values that changed during the command, for systems and writes that are not followed. */
-export function describeChangedValues({ context }: ExplanationBuilder): readonly Clause[] {
-  const { before, after } = context.facts;
+export function describeChangedValues(builder: ExplanationBuilder): readonly Clause[] {
+  const { before, after, replicasOf } = builder.context.facts;
   const changes: Clause[] = [];
-  for (let node = 0; node < context.machineCount; node++) {
+  for (let node = 0; node < builder.context.machineCount; node++) {
     const [old, current] = [before.valuesOn(node), after.valuesOn(node)];
     for (const key of new Set([...old.keys(), ...current.keys()])) {
-      if (deepEqual(old.get(key)?.value, current.get(key)?.value)) continue;
+      const value = current.get(key)?.value;
+      if (deepEqual(old.get(key)?.value, value) || !replicasOf(key).includes(node)) continue;
       const [from = '', to = ''] = [old, current].map((values) => values.get(key)?.format() ?? 'none');
-      changes.push(clause('{key} changed from {from:value} to {to:value} on {node:each}', { key, from, to, node }));
+      const source =
+        value === undefined ? undefined : replicasOf(key).find((other) => deepEqual(before.valuesOn(other).get(key)?.value, value));
+      const change = clause('{key} changed from {from:value} to {to:value} on {node:each}', { key, from, to, node });
+      changes.push(source === undefined ? change : describeCatchUp(builder, change, node, source));
     }
   }
   const keys = [...new Set(changes.map(({ facts }) => facts['key']))];
   const named = keys.slice(0, MAX_NAMED_VALUES);
   const shown = condenseClauses(changes.filter(({ facts }) => named.includes(facts['key']))).slice(0, MAX_NAMED_VALUES + 1);
   return keys.length > named.length ? [...shown, clause('{count} keys changed in all', { count: keys.length })] : shown;
+}
+
+/** Adds the last fault that had separated a node from the one whose value it has now taken. */
+function describeCatchUp({ faults, context }: ExplanationBuilder, change: Clause, node: MachineId, source: MachineId): Clause {
+  const { row } = context.facts.before;
+  const outages = faults.during(node, 0, row).filter(({ kind }) => kind === 'down' || kind === 'off' || kind === 'paused');
+  const fault = [...outages, ...faults.onLink(node, source, 0, row)].sort((a, b) => a.endRow - b.endRow || a.row - b.row).at(-1);
+  const template = '{node:each} caught up{cause:clause}: {key} changed from {from:value} to {to:value} there';
+  return clause(template, {
+    ...change.facts,
+    cause: fault === undefined ? clause('') : clause(' after {command:command}', { command: fault.command }),
+  });
 }
 
 /** The nodes that lead the key's replicas after a row, with the latest to take over last. */

@@ -67,7 +67,9 @@ export function describeWaitFor(builder: ExplanationBuilder, obstacles: readonly
     ];
   }
   // A slow node holds up the replies to it as well, so it is not the one that is waited for.
-  if (first.waiter === first.node || first.fault.kind === 'slow') return describeObstacles(builder, obstacles);
+  // Nor is a crashed one, which refuses a client's connection at once.
+  const isRefused = first.fault.kind === 'down' && builder.isClient(first.waiter);
+  if (first.waiter === first.node || first.fault.kind === 'slow' || isRefused) return describeObstacles(builder, obstacles);
   return groups.map((group, i) =>
     clause(`{waiter:clause}${i === 0 ? '' : ' also'} waited for {nodes:nodes}, which {predicate:clause}`, { ...group, waiter }),
   );

@@ -58,9 +58,16 @@ function findBlockedWait(builder: ExplanationBuilder, input: OperationToExplain)
       missing.flatMap((peer) => findObstacle(builder, current.proc, peer, period, input.op, kinds) ?? []);
     const replies = obstaclesOf(MESSAGE_OBSTACLES).length > 0 ? [] : missing.map((peer) => traceMissingReply(builder, current, peer, seen));
     wait = replies.find((reply) => reply.stage === 'waiting')?.inner;
-    if (wait === undefined) return { wait: current, obstacles: obstaclesOf(OBSTACLES) };
+    if (wait !== undefined) continue;
+    const obstacles = obstaclesOf(OBSTACLES);
+    return { wait: current, obstacles: preventQuorum(current, obstacles) ? obstacles : [] };
   }
   return undefined;
+}
+
+/** False if the other peers were enough. */
+function preventQuorum({ need }: QuorumWait, obstacles: readonly Obstacle[]): boolean {
+  return obstacles.length > 0 && need.of.length - obstacles.length < need.need;
 }
 
 const CONNECTION_FAILURES: Readonly<Record<CloseReason, string>> = {
@@ -200,11 +207,11 @@ function findSlowingObstacles(
   }
   const ofClient = findClientObstacles(builder, input, MESSAGE_OBSTACLES);
   if (ofClient.length > 0) return ofClient;
-  for (const { proc, need, rows } of collectQuorumWaits(builder, builder.index.rowsOfOperation(input.op))) {
+  for (const wait of collectQuorumWaits(builder, builder.index.rowsOfOperation(input.op))) {
+    const { proc, need, rows } = wait;
     const period = periodBetween(builder, rows[0] ?? 0, builder.index.lastRow);
     const obstacles = need.of.flatMap((peer) => findObstacle(builder, proc, peer, period, input.op) ?? []);
-    const isNeeded = need.of.length - obstacles.length < need.need;
-    if (isNeeded && obstacles.length > 0 && (period.toUs - period.fromUs) * 2 > tookUs) return obstacles;
+    if (preventQuorum(wait, obstacles) && (period.toUs - period.fromUs) * 2 > tookUs) return obstacles;
   }
   return [];
 }

@@ -2,10 +2,10 @@ import type { OpId } from '../../core/ids.ts';
 import type { ExplanationBuilder } from '../explanation-builder.ts';
 import { lifeOf } from '../facts/run-facts.ts';
 import { APPLIED, type CopyChange, HELD, type WriteLife } from '../facts/write-life.ts';
-import { type Clause, clause } from '../text/clause.ts';
+import { type Clause, clause, condenseClauses } from '../text/clause.ts';
 import { summarizeReasons } from '../trace/protocol-decisions.ts';
 import { isSlowOperation, type OperationToExplain } from '../types.ts';
-import { describeRivalLeaders, describeValues } from './cluster-state.ts';
+import { describeRivalLeaders, describeValues, leadersOf } from './cluster-state.ts';
 import { type Conclusion, NO_CONCLUSION } from './conclusion.ts';
 import {
   claimCopies,
@@ -27,7 +27,8 @@ export function describeLoss(builder: ExplanationBuilder, op: OpId, life: WriteL
   const drops = life?.dropsBy(row) ?? [];
   if (life !== undefined && drops.length > 0) return describeDrops(builder, life, drops).slice(-MAX_LOSS_REASONS);
   const discards = findDiscardReasons(builder, op, life).filter((discard) => discard <= row);
-  const stated = summarizeReasons(builder, discards).slice(-1);
+  const summaries = summarizeReasons(builder, discards);
+  const stated = (summaries.length > 0 ? summaries : condenseClauses(discards.map((discard) => builder.reasonAt(discard)))).slice(-1);
   const outage = builder.faults.nodeFaults.findLast(
     ({ kind, command }) => (kind === 'down' || kind === 'off') && command > op && builder.context.findings?.causes.includes(command),
   );
@@ -122,7 +123,7 @@ export function describeUncertainWrite(builder: ExplanationBuilder, input: Opera
   }
   if (effect !== undefined) {
     const hasRival = failover.length > 0 || describeRivalLeaders(builder, key, facts.now).length > 0;
-    return [describeEffect(life, effect, input), ...failover, ...(hasRival ? describeKeyNow(builder, key) : [])];
+    return [describeEffect(builder, life, effect, input), ...failover, ...(hasRival ? describeKeyNow(builder, key) : [])];
   }
   if (life.nodesWith(APPLIED).length > 0) return [...describeLoss(builder, op, life, row), ...describeKeyNow(builder, key)];
   const nodes = life.nodesWith(HELD);
@@ -132,15 +133,29 @@ export function describeUncertainWrite(builder: ExplanationBuilder, input: Opera
 }
 
 /** Says where a write that was not acknowledged has taken effect. */
-function describeEffect(life: WriteLife, effect: CopyChange, { facts, outcome, callUs }: OperationToExplain): Clause {
+function describeEffect(
+  builder: ExplanationBuilder,
+  life: WriteLife,
+  effect: CopyChange,
+  { facts, outcome, callUs }: OperationToExplain,
+): Clause {
+  const { key } = life.write;
+  const { row, atUs } = facts.now;
   const claim = claimFate(life, 'took effect', effect.atUs);
   const took = clause(outcome === undefined ? 'the write has already taken effect' : 'the write took effect anyway', {}, claim);
-  const nodes = life.nodesWith(APPLIED);
-  const others = facts.replicasOf(life.write.key).filter((node) => !nodes.includes(node));
-  if (life.nodesWith(['visible']).length === 0)
-    return nodes.length === 0 ? took : clause('{took:clause}, and has since been overwritten', { took });
+  const [applied, visible] = [life.nodesWith(APPLIED), life.nodesWith(['visible'])];
+  const others = facts.replicasOf(key).filter((node) => !applied.includes(node));
+  if (visible.length === 0) return applied.length === 0 ? took : clause('{took:clause}, and has since been overwritten', { took });
   if (others.length === 0) return effect.isExact ? clause('{took:clause}, after {us:time}', { took, us: effect.atUs - callUs }) : took;
-  const visible = life.nodesWith(['visible']);
-  const claims = [claimCopies(life, visible, 'visible', facts.now.atUs), claimCopies(life, others, 'not visible', facts.now.atUs)];
-  return clause('{took:clause}: it is visible on {visible:nodes}, but not on {others:any}', { took, visible, others }, ...claims);
+  const claims = [
+    claimCopies(life, visible, 'visible', atUs),
+    ...others.map((node) => claimCopies(life, [node], life.stateOn(node) === 'stored' ? 'not visible' : 'missing', atUs)),
+  ];
+  // Under a leader, a copy on a minority can still be rolled back.
+  const hasLeaders = facts.leadership.periods.length > 0;
+  const isCommitted = leadersOf(builder, key, row).some(({ node }) => applied.includes(node)) && applied.length > others.length;
+  const where = { took, visible, others };
+  if (hasLeaders && !isCommitted)
+    return clause('{visible:nodes} {visible?has|have} applied the write, but {others:nodes} {others?has|have} not', where, ...claims);
+  return clause('{took:clause} on {visible:nodes}, but not on {others:any}', where, ...claims);
 }

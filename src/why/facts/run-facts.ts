@@ -20,6 +20,8 @@ export interface RunFacts {
   readonly before: Snapshot;
   readonly after: Snapshot;
   readonly now: Snapshot;
+  /** False if the trace ends before the latest command. */
+  readonly reachesPresent: boolean;
 }
 
 export interface Snapshot {

@@ -11,6 +11,8 @@ import { type Placeholder, parseTemplate } from './template.ts';
 export interface Naming {
   readonly names: (machine: MachineId) => string;
   readonly commandText?: (n: number) => string;
+  /** False for a command that its text alone identifies. By default, a citation has the number too. */
+  readonly needsNumber?: (n: number) => boolean;
 }
 
 const MAX_NAMED_ITEMS = 3;
@@ -98,8 +100,9 @@ function joinLines(lines: readonly Line[]): Line {
 }
 
 /** Formats "`remove cart milk` (command 6)", without nesting parentheses. */
-function citeCommand(n: number, { commandText }: Naming, isInParentheses: boolean): Line {
+function citeCommand(n: number, { commandText, needsNumber }: Naming, isInParentheses: boolean): Line {
   if (commandText === undefined) return [`command ${n}`];
+  if (needsNumber?.(n) === false) return quoteCommand(commandText(n));
   return line(quoteCommand(commandText(n)), isInParentheses ? `, command ${n}` : ` (command ${n})`);
 }
 
