@@ -6,11 +6,12 @@ import { criticalPathOf } from './causes/critical-path.ts';
 import { describeDefaults, describeDiskRecovery, describeLostUpdate } from './causes/defaults-and-recovery.ts';
 import { describeCauses } from './causes/replay-findings.ts';
 import { concludeOperation } from './conclusion/conclude-operation.ts';
-import { findDiscardReasons } from './conclusion/copies.ts';
+import { describeLeaderWithout, findDiscardReasons } from './conclusion/copies.ts';
 import { nameWaiter } from './conclusion/obstacles.ts';
 import { isRemoved } from './conclusion/read-result.ts';
 import type { ExplanationBuilder } from './explanation-builder.ts';
 import { lifeOf } from './facts/run-facts.ts';
+import { findClientAttempts, findObstacle } from './facts/waits.ts';
 import { type Clause, clause, isSameClause } from './text/clause.ts';
 import { findBackgroundReasons, findOperationReasons, type SummaryForm, summarizeReasons } from './trace/protocol-decisions.ts';
 import { isSlowOperation, type OperationToExplain } from './types.ts';
@@ -117,10 +118,11 @@ function describeStaleRead(builder: ExplanationBuilder, input: OperationToExplai
   const acknowledgements = findOperationReasons(builder, write).filter(
     (row) => isEarly(row) && ['answered', 'stored'].includes(trace.because(row).rule.effect),
   );
-  // How the read was served is beside the point if no node had the write, or if a rule discarded it.
-  const isDiscarded =
-    findDiscardReasons(builder, write, lifeOf(input.facts, write, input.key)).length > 0 && input.missedWrite?.isLost === true;
-  const answers = wasRemoved || isDiscarded ? [] : findOperationReasons(builder, input.op, ['answered']);
+  // How the read was served is beside the point if the write was removed, or if a new leader lacks it.
+  const life = lifeOf(input.facts, write, input.key);
+  const isDiscarded = findDiscardReasons(builder, write, life).length > 0 && input.missedWrite?.isLost === true;
+  const isFailover = life !== undefined && describeLeaderWithout(builder, life, builder.index.lastRow, false).length > 0;
+  const answers = wasRemoved || isDiscarded || isFailover ? [] : findOperationReasons(builder, input.op, ['answered']);
   const merges = answers.filter((row) => builder.isClient(trace.machine[row] as MachineId));
   return {
     leading: [
@@ -152,7 +154,13 @@ function describeSuccess(builder: ExplanationBuilder, fullBuilder: ExplanationBu
   const leaderChanges = findLeaderChanges(builder, input);
   for (const row of leaderChanges) blameCausesOf(builder, row);
   const events = summarizeReasons(builder, [...leaderChanges, ...findOperationReasons(builder, op, ['noted'])]);
-  return { leading: [...events.slice(0, 2), ...result], trailing };
+  // How the server answered is beside the point if the time went before it had the request.
+  const isHeldUp =
+    events.length === 0 &&
+    findClientAttempts(builder, op, input.returnUs ?? 0).some(
+      ({ client, server, period }) => findObstacle(builder, client, server, period, op, ['paused', 'slow']) !== undefined,
+    );
+  return { leading: isHeldUp ? [] : [...events.slice(0, 2), ...result], trailing };
 }
 
 /** Reports if a client that had seen the write replaced it, or if it lost a conflict. */

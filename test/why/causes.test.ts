@@ -42,7 +42,7 @@ describe('why', () => {
     [
       'a cancelled wait',
       'postgresql synchronous_standby_names=b; partition a; set x 1 & wait 1s; cancel 3',
-      /a waited for b, which was cut off from a by `partition a`.*committed the write locally/,
+      /a waited 1 s for b, which was cut off from a by `partition a`.*committed the write locally/,
     ],
   ])('describes %s', (_, script, expected) => {
     expect(why(script)).toMatch(expected);

@@ -35,7 +35,7 @@ describe('the replays of why', () => {
   it.each([
     ['a fault that the request never met', 'hbase; set x 1; crash master; crash a; read x@b & wait 1m', 5, /`crash a`.*`crash master`/],
     ['a setting', 'postgresql synchronous_standby_names=b; crash b; set x 1', 3, /`crash b`.* Without `synchronous_standby_names=b`/],
-    ['both of two sufficient faults', 'cassandra; pause b; pause c; set x 1 @a cl=all & wait 1s', 4, /2 or command 3 alone causes this/],
+    ['both of two sufficient faults', 'cassandra; pause b; pause c; set x 1 @a cl=all & wait 1s', 4, /`pause b`.*`pause c`/],
   ])('name %s for a pending operation', (_, script, n, expected) => {
     expect(explain(script, n).summary).toMatch(expected);
   });

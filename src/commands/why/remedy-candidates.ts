@@ -30,6 +30,8 @@ export interface Remedy {
   readonly steps: readonly Statement[];
   readonly retry: readonly Statement[];
   readonly caveat?: string | undefined;
+  /** Equal for the alternatives that differ only in their node. One of them is enough to show. */
+  readonly change?: string;
 }
 
 /** Commands that would have prevented the outcome if run just before or after command `op`. */
@@ -172,6 +174,7 @@ function listAlternatives(session: SessionInternals, operation: ExplainedOperati
         steps: [],
         retry: [...prepareAlternative(session, entry, alternative), ...repeatCommand(session, entry.n, alternative)],
         caveat: alternative.caveat,
+        change: JSON.stringify({ ...alternative, node: undefined }),
       }),
     ),
   ];

@@ -90,9 +90,10 @@ function* tryCandidates(session: SessionInternals, operation: ExplainedOperation
     ? undefined
     : yield* findPrevention(trials, operation);
   const recovery = yield* findManualRecovery(trials, operation);
-  if (recovery !== undefined) verified = [...verified.slice(0, MAX_REMEDIES - 1), recovery];
+  const distinct = verified.filter(({ change }, i, all) => change === undefined || all.findIndex((other) => other.change === change) === i);
+  const shown = recovery === undefined ? distinct : [...distinct.slice(0, MAX_REMEDIES - 1), recovery];
   return {
-    remedies: verified.map(({ steps, retry, caveat }) => [formatCommands([...steps, ...retry]), caveat]),
+    remedies: shown.map(({ steps, retry, caveat }) => [formatCommands([...steps, ...retry]), caveat]),
     preventions: prevention === undefined ? [] : [[formatCommands(prevention.steps), `${prevention.when} command ${prevention.op}`]],
     reachedLimit: trials.reachedLimit && verified.length < MAX_REMEDIES,
   };

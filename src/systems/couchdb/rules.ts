@@ -25,8 +25,7 @@ export const rules = defineRules({
   revisionRequired: {
     effect: 'refused',
     template: '{node:each} rejected the update of {key}: it had no _rev, and {node:each} already {node?has|have} {has}',
-    summary:
-      '409 Conflict means that the update did not name the revision that it replaces: {node:each} {node?has|have} {current}, which this client has not read',
+    summary: 'an update must name the revision that it replaces, and this client had not read {current} on {node:each}',
     caption:
       '{node:each} rejected the update with 409 Conflict, because {key} already existed and the client had not named the revision to replace',
   },

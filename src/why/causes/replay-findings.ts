@@ -23,15 +23,15 @@ export function describeCauses(builder: ExplanationBuilder, earlier: readonly Cl
   };
   const decisive = new Map<string, Factor[]>();
   const redundant: Clause[] = [];
-  for (const { removed, effect } of counterfactuals) {
-    // The rest of the summary describes the effect of a single command.
-    const isEvident = builder.blamedCommands.length === 1 && removed[0]?.setting === undefined;
-    if (removed.length === 1 && !isEvident) decisive.set(effect, [...(decisive.get(effect) ?? []), ...removed]);
-  }
+  // The other sentences have already shown how the commands that they cite mattered.
+  const isEvident = ({ setting, commands }: Factor): boolean =>
+    setting === undefined && (builder.blamedCommands.length === 1 || commands.every((n) => cited.has(n)));
+  const telling = counterfactuals.filter(({ removed }) => !removed.every(isEvident));
+  for (const { removed, effect } of telling) if (removed.length === 1) decisive.set(effect, [...(decisive.get(effect) ?? []), ...removed]);
   const alone = [...decisive].map(([effect, factors]) =>
     clause('without {factors:clause}, {effect}', { factors: either(sort(factors).map(cite)), effect }),
   );
-  for (const { removed, effect } of counterfactuals.filter((counterfactual) => counterfactual.removed.length > 1)) {
+  for (const { removed, effect } of telling.filter((counterfactual) => counterfactual.removed.length > 1)) {
     const facts = { factors: either(sort(removed).map(cite)), none: removed.length === 2 ? 'neither' : 'none of them', effect };
     redundant.push(clause('{factors:clause} alone causes this; with {none}, {effect}', facts));
   }

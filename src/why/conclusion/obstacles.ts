@@ -13,7 +13,7 @@ const PREDICATES: Readonly<Record<ObstacleKind, string>> = {
   cut: '{nodes?was|were} cut off from {waiter:clause} by {command:command}',
   loss: 'had a lossy link to {waiter:clause} because of {command:command}',
   delay: 'had a slow link to {waiter:clause} because of {command:command}',
-  slow: 'handled every message late because of {command:command}',
+  slow: '{nodes?was|were} slowed by {command:command}',
   'slow disk': 'had a slow disk because of {command:command}',
 };
 const PROCESS_DOWN = 'had no {process} process running after {command:command}';
@@ -50,28 +50,38 @@ export function describeObstacles(builder: ExplanationBuilder, obstacles: readon
   return groupObstacles(builder, obstacles).map((group) => clause('{nodes:nodes} {predicate:clause}', { ...group }));
 }
 
-/** "the client waited for a, which was paused by `pause a` (command 3)". */
-export function describeWaitFor(builder: ExplanationBuilder, obstacles: readonly Obstacle[]): readonly Clause[] {
+/** "the client waited 20 s for a, which was paused by `pause a` (command 3)". `took` is the duration. */
+export function describeWaitFor(builder: ExplanationBuilder, obstacles: readonly Obstacle[], took?: Clause): readonly Clause[] {
   const [first] = obstacles;
   if (first === undefined) return [];
   const groups = groupObstacles(builder, obstacles);
   const waiter = nameWaiter(builder, first.waiter);
+  const waited = took === undefined ? clause('waited') : clause('waited {took:clause}', { took });
   if (obstacles.length === 1 && first.waiter === first.node && first.fault.kind === 'slow disk') {
-    const facts = { waiter, command: first.fault.command };
+    const facts = { waiter, waited, command: first.fault.command };
     return [
       clause(
-        '{waiter:clause} waited for its own disk, which was slowed by {command:command}',
+        '{waiter:clause} {waited:clause} for its own disk, slowed by {command:command}',
         facts,
         ...(groups[0]?.predicate.claims ?? []),
       ),
     ];
   }
-  // A slow node holds up the replies to it as well, so it is not the one that is waited for.
-  // Nor is a crashed one, which refuses a client's connection at once.
+  // A slow node holds up the replies to it as well, and a crashed one refuses a client at once, so
+  // neither is waited for.
   const isRefused = first.fault.kind === 'down' && builder.isClient(first.waiter);
-  if (first.waiter === first.node || first.fault.kind === 'slow' || isRefused) return describeObstacles(builder, obstacles);
+  if (first.waiter === first.node || first.fault.kind === 'slow' || isRefused) {
+    const causes = describeObstacles(builder, obstacles);
+    return causes.map((cause, i) =>
+      i > 0 || took === undefined ? cause : clause('the operation took {took:clause}: {cause:clause}', { took, cause }),
+    );
+  }
   return groups.map((group, i) =>
-    clause(`{waiter:clause}${i === 0 ? '' : ' also'} waited for {nodes:nodes}, which {predicate:clause}`, { ...group, waiter }),
+    clause('{waiter:clause} {waited:clause} for {nodes:nodes}, which {predicate:clause}', {
+      ...group,
+      waiter,
+      waited: i === 0 ? waited : clause('also waited'),
+    }),
   );
 }
 

@@ -27,6 +27,8 @@ import { describeObstacles, describeWaitFor, groupObstacles, nameWaiter } from '
 // where the operation did.
 
 const MAX_FAULTS = 3;
+/** A wait that took this share of an operation's time is given its whole duration. */
+const NEARLY_ALL = 0.99;
 
 const endOf = ({ returnUs, facts }: OperationToExplain): number => returnUs ?? facts.now.atUs;
 
@@ -140,14 +142,18 @@ export function describeLatency(builder: ExplanationBuilder, input: OperationToE
   const path = criticalPathOf(builder, builder.index.lastRowOfKind(op, TRACE_FINISHED), op);
   const segments = latencyBreakdownOf(builder, path, callUs);
   const claim = { kind: 'time', op, tookUs } as const;
-  const took = clause('the operation took {tookUs:time}', { tookUs }, claim);
   const [largest] = segments;
   if (largest?.kind === 'link' && largest.us * 2 > tookUs) {
     const transit = describeTransit(builder, input, largest, claim);
     if (transit !== undefined) return [transit];
   }
-  const [cause, ...others] = describeWaitFor(builder, findSlowingObstacles(builder, input, segments, tookUs)).slice(0, MAX_FAULTS);
-  return cause === undefined ? [took] : [clause('{took:clause}: {cause:clause}', { took, cause }), ...others];
+  const obstacles = findSlowingObstacles(builder, input, segments, tookUs);
+  const duration = clause('{tookUs:time}', { tookUs }, claim);
+  const took = clause('the operation took {duration:clause}', { duration });
+  const isWhole = obstacles.every(({ period, fault }) => fault.kind === 'slow' || period.toUs - period.fromUs >= tookUs * NEARLY_ALL);
+  const [cause, ...others] = describeWaitFor(builder, obstacles, isWhole ? duration : undefined).slice(0, MAX_FAULTS);
+  if (cause === undefined) return [took];
+  return [isWhole ? cause : clause('{took:clause}: {cause:clause}', { took, cause }), ...others];
 }
 
 /** A connection retransmits at least this often, so it has recovered this long after a partition. */

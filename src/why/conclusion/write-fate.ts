@@ -111,8 +111,7 @@ export function describeUncertainWrite(builder: ExplanationBuilder, input: Opera
   const { key } = life.write;
   if (life.attempts.length === 0 && input.gaps === true)
     return [clause('what became of the write is unknown, because the run is too long to trace')];
-  if (life.origin === undefined)
-    return [clause('no node has stored the write so far', {}, claimCopies(life, facts.replicasOf(key), 'missing', atUs))];
+  if (life.origin === undefined) return [clause('no node has the write', {}, claimCopies(life, facts.replicasOf(key), 'missing', atUs))];
   const failover = describeLeaderWithout(builder, life, row, isIntroduced);
   const effect = life.firstEffect;
   if (life.lossBy() !== undefined) {
