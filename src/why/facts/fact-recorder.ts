@@ -27,7 +27,7 @@ export class FactRecorder {
 
   constructor(probes: Probes, writes: readonly ClientWrite[]) {
     this.probes = probes;
-    this.lives = probes.probeCopy === undefined ? [] : writes.map((write) => new WriteLife(write));
+    this.lives = probes.probeCopy === undefined ? [] : writes.map((write) => new WriteLife(write, probes.leaderProbe !== undefined));
   }
 
   /** Call between commands. It catches up with the events that were not traced. */

@@ -37,8 +37,12 @@ export class WriteLife {
   readonly attempts: TracedWrite[] = [];
   readonly changes: CopyChange[] = [];
 
-  constructor(write: ClientWrite) {
+  /** True if nodes apply a log in order, so that a stored write takes effect before a later one does. */
+  private readonly isLogged: boolean;
+
+  constructor(write: ClientWrite, isLogged: boolean) {
     this.write = write;
+    this.isLogged = isLogged;
   }
 
   /** The first copy. */
@@ -58,7 +62,7 @@ export class WriteLife {
 
   /** The first time that a node applied the write. One that has only a later version never did. */
   get firstEffect(): CopyChange | undefined {
-    return this.changes.find(({ before, after }) => after === 'visible' || (before === 'stored' && after === 'superseded'));
+    return this.changes.find(({ before, after }) => after === 'visible' || (this.isLogged && before === 'stored' && after === 'superseded'));
   }
 
   /** The change after which no node had the write, unless one has stored it again since. */
