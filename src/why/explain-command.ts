@@ -3,13 +3,14 @@ import { formatDuration } from '../core/units.ts';
 import type { ExplanationRule } from '../sim/explanation-rules.ts';
 import { TRACE_FINISHED, TRACE_HEARTBEAT, TRACE_REASON } from '../sim/trace.ts';
 import type { Line, TreeNode } from '../view/block.ts';
-import { describeDefaults, describeDiskRecovery } from './causes/defaults-and-recovery.ts';
+import { describeDiskRecovery, findDecidingOptions, withOptions } from './causes/defaults-and-recovery.ts';
 import { describeLeaderChanges } from './causes/leader-changes.ts';
 import { describeCauses } from './causes/replay-findings.ts';
 import { describeChangedValues } from './conclusion/cluster-state.ts';
 import { concludeCommand } from './conclusion/conclude-command.ts';
+import { findRepairsBehind } from './conclusion/copies.ts';
 import { ExplanationBuilder } from './explanation-builder.ts';
-import { type Clause, clause } from './text/clause.ts';
+import { type Clause, clause, nodesIn } from './text/clause.ts';
 import { count, formatNameList, line, quoteCommand, styledSpan, tree } from './text/format.ts';
 import { truncateTrees } from './text/truncate-tree.ts';
 import { findBackgroundReasons, groupRepeatedReasons, mergeReasonsAcrossNodes, summarizeReasons } from './trace/protocol-decisions.ts';
@@ -38,7 +39,9 @@ export function explainCommand(input: CommandToExplain): Explanation {
     ...(fault === undefined ? listFinishedOperations(builder, input, first, last) : []),
   ];
   const summary = summarizeCommand(builder, input, lost, first, last, concludeCommand(builder, input.isWait === true));
-  const sentences = summary.length === 0 && input.isWait === true ? describeChangedValues(builder) : summary;
+  const isFollowed = input.facts.writes.length > 0;
+  const sentences =
+    input.isWait === true && (summary.length === 0 || !isFollowed) ? [...summary, ...describeChangedValues(builder)] : summary;
   if (roots.length === 0 && input.isWait === true) roots.push(...sentences.map((sentence) => tree(builder.format(sentence))));
   return {
     sentences: [
@@ -71,16 +74,38 @@ function summarizeCommand(
   last: number,
   conclusion: readonly Clause[],
 ): readonly Clause[] {
-  const summarize = (...effects: readonly ExplanationRule['effect'][]): readonly Clause[] =>
-    summarizeReasons(builder, findBackgroundReasons(builder, undefined, first, last, effects));
-  const leaderChanges = summarize('elected', 'stepped-down');
-  const events = (leaderChanges.length > 0 ? leaderChanges : summarize('detected')).slice(-MAX_EVENTS);
+  const find = (...effects: readonly ExplanationRule['effect'][]): readonly number[] =>
+    findBackgroundReasons(builder, undefined, first, last, effects).filter(
+      (row) => builder.index.trace.because(row).rule.summary !== undefined,
+    );
+  const leaderChanges = find('elected', 'stepped-down');
+  const rows = leaderChanges.length > 0 ? leaderChanges : find('detected');
+  const events = summarizeReasons(builder, rows).slice(-MAX_EVENTS);
+  if (events.length > 0) blameFaultsInEffect(builder, rows[0] ?? first, events.flatMap(nodesIn));
   const messages = `${input.gaps === true ? 'at least ' : ''}${count(lost.length, 'message')}`;
   const losses = lost.length === 0 ? [] : [clause('{n:quote} has caused the loss of {messages} so far', { n: input.n, messages })];
-  const repairs = summarizeReasons(builder, findRepairs(builder, first, last, ['repaired'])).slice(-1);
+  // A repair that copied nothing must not be taken for the way in which a replica caught up.
+  const gains = input.facts.writes
+    .flatMap(({ changes }) => changes)
+    .filter(({ row, after }) => row >= first && row <= last && after === 'visible');
+  const repairs = summarizeReasons(
+    builder,
+    gains.length > 0 ? findRepairsBehind(builder, gains) : findRepairs(builder, first, last, ['repaired']),
+  ).slice(-1);
   const sentences = [...losses, ...events, ...repairs];
   const causes = lost.length > 0 || events.length === 0 ? [] : describeCauses(builder, sentences, conclusion);
-  return [...sentences, ...describeDefaults(builder, [...sentences, ...conclusion]), ...causes, ...conclusion];
+  return [...withOptions(sentences, findDecidingOptions(builder, [...sentences, ...conclusion])), ...causes, ...conclusion];
+}
+
+/** Lost messages can point to a fault that has ended. One that still affects the nodes is the likelier cause. */
+function blameFaultsInEffect(builder: ExplanationBuilder, row: number, named: readonly MachineId[]): void {
+  const leaders = builder.context.facts.leadership.leadersAt(row).map(({ node }) => node);
+  const stalls = builder.faults
+    .active(['paused', 'slow', 'slow disk'], row)
+    .filter(({ nodes }) => [...named, ...leaders].some((node) => nodes.includes(node)));
+  const lasting = builder.blamedCommands.filter((command) => builder.faults.isInEffect(command, row));
+  const causes = lasting.length > 0 ? lasting : stalls.map(({ command }) => command);
+  if (causes.length > 0) builder.blameOnly(causes);
 }
 
 function describeDiskLoss({ index }: ExplanationBuilder, { n }: CommandToExplain, faults: readonly number[]): readonly Clause[] {

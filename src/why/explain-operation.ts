@@ -5,11 +5,10 @@ import { TRACE_FINISHED, TRACE_SENT } from '../sim/trace.ts';
 import type { Line, TreeNode } from '../view/block.ts';
 import { explainStaleRead, findPurgingCommand } from './causes/missed-write.ts';
 import { explainFailure, explainSuccess, explainUnknownOutcome } from './causes/operation-outcomes.ts';
-import { concludeOperation } from './conclusion/conclude-operation.ts';
 import { describeLoss } from './conclusion/write-fate.ts';
 import { ExplanationBuilder } from './explanation-builder.ts';
 import { lifeOf } from './facts/run-facts.ts';
-import { summarizeOperation } from './operation-summary.ts';
+import { summarizeEnding, summarizeOperation } from './operation-summary.ts';
 import type { Clause } from './text/clause.ts';
 import { describeOutcome, line, quoteCommand, styledSpan, tree } from './text/format.ts';
 import { truncateTrees } from './text/truncate-tree.ts';
@@ -49,8 +48,7 @@ export function explainOperation(input: OperationToExplain): Explanation {
 /** The sentences with which a replay of the operation ends. */
 export function concludeOperationReplay(input: OperationToExplain): readonly Clause[] {
   const { builder, fullBuilder } = createBuilders(input);
-  const { told, reasons, now } = concludeOperation(builder, fullBuilder, input, []);
-  return [...told, ...reasons, ...now];
+  return summarizeEnding(builder, fullBuilder, input);
 }
 
 function createBuilders(input: OperationToExplain): { builder: ExplanationBuilder; fullBuilder: ExplanationBuilder; finished: number } {

@@ -3,10 +3,11 @@ import type { ExplanationRule } from '../sim/explanation-rules.ts';
 import { TRACE_CALL_CLOSED, TRACE_FINISHED, TRACE_MESSAGE, TRACE_REASON, TRACE_REQUEST, TRACE_TIMER } from '../sim/trace.ts';
 import { blameCausesOf, findDecidingReasons, symptomOf } from './causes/background-decisions.ts';
 import { criticalPathOf } from './causes/critical-path.ts';
-import { describeDefaults, describeDiskRecovery, describeLostUpdate } from './causes/defaults-and-recovery.ts';
+import { describeDiskRecovery, describeLostUpdate, findDecidingOptions, withOptions } from './causes/defaults-and-recovery.ts';
+import { queriedReplicasOf } from './causes/missed-write.ts';
 import { describeCauses } from './causes/replay-findings.ts';
 import { concludeOperation } from './conclusion/conclude-operation.ts';
-import { describeLeaderWithout, findDiscardReasons } from './conclusion/copies.ts';
+import { describeLeaderWithout, findDiscardReasons, findRepairsBehind } from './conclusion/copies.ts';
 import { nameWaiter } from './conclusion/obstacles.ts';
 import { isRemoved } from './conclusion/read-result.ts';
 import type { ExplanationBuilder } from './explanation-builder.ts';
@@ -32,31 +33,56 @@ export function summarizeOperation(
   fullBuilder: ExplanationBuilder,
   input: OperationToExplain,
 ): readonly Clause[] {
-  const { leading, trailing } = describeMechanism(builder, fullBuilder, input);
+  const { account, causes, now } = giveAccount(builder, fullBuilder, input, describeMechanism(builder, fullBuilder, input));
+  if (account.length === 0) account.push(describeWithoutSummary(builder, input));
+  const situation = [
+    symptomOf(input),
+    ...(input.outcome === undefined ? (['pending'] as const) : []),
+    ...(input.inTransaction === true ? (['transaction'] as const) : []),
+  ];
+  return [
+    ...withOptions(
+      account,
+      findDecidingOptions(builder, [...account, ...causes, ...now], findOperationReasons(builder, input.op), situation),
+    ),
+    ...causes,
+    ...now,
+    ...describeDiskRecovery(builder, symptomOf(input) === 'ok' ? [] : builder.blamedCommands),
+  ];
+}
+
+/** The same without the operation's own rules and without advice, for a replay that has shown its steps. */
+export function summarizeEnding(
+  builder: ExplanationBuilder,
+  fullBuilder: ExplanationBuilder,
+  input: OperationToExplain,
+): readonly Clause[] {
+  const { account, causes, now } = giveAccount(builder, fullBuilder, input, { leading: [], trailing: [] });
+  if (symptomOf(input) !== 'stale') return [...account, ...causes, ...now];
+  // An option can keep a write from replicating, which no step shows.
+  const options = findDecidingOptions(builder, [], findOperationReasons(builder, input.op), ['stale']).filter(
+    ({ when }) => when === 'stale',
+  );
+  return [...withOptions(account, options), ...causes, ...now];
+}
+
+/** Puts the rules and background decisions into the conclusion, and finds the causes that it leaves to be named. */
+function giveAccount(
+  builder: ExplanationBuilder,
+  fullBuilder: ExplanationBuilder,
+  input: OperationToExplain,
+  { leading, trailing }: Mechanism,
+): { readonly account: Clause[]; readonly causes: readonly Clause[]; readonly now: readonly Clause[] } {
   const decisions = summarizeReasons(builder, findDecidingReasons(builder, input), 'decisionSummary');
   const [elections, others] = [decisions.filter(isElection), decisions.filter((decision) => !isElection(decision))];
   const { told, reasons, now } = concludeOperation(builder, fullBuilder, input, [...leading, ...elections]);
   const all = [...told, ...leading, ...elections, ...reasons, ...others, ...trailing];
   const account = all.filter((sentence, i) => all.findIndex((earlier) => isSameDecision(earlier, sentence)) === i);
-  if (account.length === 0) account.push(describeWithoutSummary(builder, input));
   if (input.lostUpdate !== undefined) account.push(...describeLostUpdate(builder, input.lostUpdate));
   for (const { why, command, nodes } of fullBuilder.blamed) builder.blame(why, command, nodes);
   if (input.findings !== undefined) builder.blameOnly(input.findings.causes);
-  const symptom = symptomOf(input);
-  const isProblematic = decisions.length > 0 || symptom !== 'ok';
-  const causes = isProblematic ? describeCauses(builder, account, now) : [];
-  const situation = [
-    symptom,
-    ...(input.outcome === undefined ? (['pending'] as const) : []),
-    ...(input.inTransaction === true ? (['transaction'] as const) : []),
-  ];
-  return [
-    ...account,
-    ...describeDefaults(builder, [...account, ...causes, ...now], findOperationReasons(builder, input.op), situation),
-    ...causes,
-    ...now,
-    ...describeDiskRecovery(builder, isProblematic ? builder.blamedCommands : []),
-  ];
+  const isProblematic = decisions.length > 0 || symptomOf(input) !== 'ok';
+  return { account, causes: isProblematic ? describeCauses(builder, account, now) : [], now };
 }
 
 const later = (effect: Clause): Clause => clause('later, {effect:clause}', { effect });
@@ -137,7 +163,10 @@ function describeStaleRead(builder: ExplanationBuilder, input: OperationToExplai
 function describeSuccess(builder: ExplanationBuilder, fullBuilder: ExplanationBuilder, input: OperationToExplain): Mechanism {
   const { op, source } = input;
   if (source !== undefined) {
-    const repair = source.isRepeated === true ? [] : lastSummary(fullBuilder, source.op, ['repaired']);
+    const life = source.isRepeated === true ? undefined : lifeOf(input.facts, source.op, input.key);
+    const queried = queriedReplicasOf(builder, input);
+    const gains = life?.changes.filter(({ node, row }) => queried.includes(node) && row <= builder.index.lastRow) ?? [];
+    const repair = summarizeReasons(builder, findRepairsBehind(builder, gains)).slice(-1);
     // How the read was served matters if it merged versions, or saw a write that was still pending.
     const { trace } = builder.index;
     const isPending = builder.index.lastRowOfKind(source.op, TRACE_FINISHED) === 0;
@@ -154,9 +183,10 @@ function describeSuccess(builder: ExplanationBuilder, fullBuilder: ExplanationBu
   const leaderChanges = findLeaderChanges(builder, input);
   for (const row of leaderChanges) blameCausesOf(builder, row);
   const events = summarizeReasons(builder, [...leaderChanges, ...findOperationReasons(builder, op, ['noted'])]);
-  // How the server answered is beside the point if the time went before it had the request.
+  // How the server answered is beside the point if the time went before it had the request, unless it hid a write.
   const isHeldUp =
     events.length === 0 &&
+    !input.facts.writes.some((life) => life.write.op !== op && life.nodesWith(['stored'], builder.index.lastRow).length > 0) &&
     findClientAttempts(builder, op, input.returnUs ?? 0).some(
       ({ client, server, period }) => findObstacle(builder, client, server, period, op, ['paused', 'slow']) !== undefined,
     );

@@ -127,7 +127,7 @@ export function isSlowOperation({ callUs, returnUs = callUs }: OperationToExplai
 export interface SourceWrite {
   readonly op: OpId;
   readonly value: Value;
-  /** For a counter: the earlier increments with an unknown outcome that it includes too. */
+  /** For a counter, set or list: the earlier updates with an unknown outcome that it includes too. */
   readonly earlier?: readonly OpId[];
   /** True for an increment that was applied more than once. */
   readonly isRepeated?: boolean;

@@ -10,7 +10,7 @@ import { playBlock } from '../../view/play/captions.ts';
 import type { Play } from '../../view/view-model.ts';
 import { rejectExtraArguments } from '../arguments.ts';
 import { lastMilestones } from '../time/milestones.ts';
-import { concludeEntry } from '../why/explain-entry.ts';
+import { concludeEntry, observeEntry } from '../why/explain-entry.ts';
 import { writesOfCommand } from '../why/missed-writes.ts';
 import { isAdministrative } from '../why/observe-run.ts';
 import { countEvents, MAX_TRACED_EVENTS } from './diagram.ts';
@@ -78,8 +78,9 @@ function* playEntry(context: CommandContext, entry: TimelineEntry): Generator<vo
     lastMilestones.delete(trace);
     started = recorder;
   };
-  const { run, sentences } = yield* concludeEntry(context, entry, { last: entry, beforeLast });
-  const { state, ...traced } = run;
+  const observed = yield* observeEntry(context, entry, { last: entry, beforeLast });
+  const conclusion = yield* concludeEntry(context, dependsOnLaterCommands(context, entry) ? yield* observeEntry(context, entry) : observed);
+  const { state, ...traced } = observed;
   const recorder = assertDefined(started, 'the last command is always replayed');
   const milestones = lastMilestones.get(traced.trace);
   recorder.observe();
@@ -95,7 +96,6 @@ function* playEntry(context: CommandContext, entry: TimelineEntry): Generator<vo
     const { client: _, ...rest } = statement;
     return formatStatement({ ...rest, background: false });
   };
-  const conclusion = dependsOnLaterCommands(context, entry) ? (yield* concludeEntry(context, entry)).sentences : sentences;
   return buildPlay({ entry, context: traceContext, recorder, state, texts, operationText, milestones, conclusion });
 }
 

@@ -43,15 +43,13 @@ export function* describeOperation(
   const source = read === undefined ? undefined : findUnexpectedSource(writes, read);
   const related = [staleWrite?.id ?? findUpdatesMissedBy(state, n).at(-1)?.id, source?.op];
   const isAdministrative = call.kind === 'admin' && row?.txn === undefined && open?.txn === undefined;
+  const own = writesOfCommand(state, n, history);
+  const rivals = own[0] === undefined ? writes : writesTo(state, own[0].key, history).filter(({ id }) => id < n);
+  const recent = rivals.filter(({ id }, i) => i >= rivals.length - FOLLOWED_WRITES || related.includes(id));
   const run = yield* observeRun(context, entry, {
     ...end,
     traceInFull: [entry, ...session.path().filter((other) => related.includes(other.n))],
-    writes: isAdministrative
-      ? recentWritesBefore(context, n)
-      : [
-          ...writesOfCommand(state, n, history),
-          ...writes.filter(({ id }, i) => i >= writes.length - FOLLOWED_WRITES || related.includes(id)),
-        ],
+    writes: isAdministrative ? recentWritesBefore(context, n) : [...recent, ...own],
     comparesValues: isAdministrative,
   });
   const { facts } = run;
@@ -138,11 +136,13 @@ function findUnacknowledgedSource(operations: readonly Operation[], read: Operat
   const indeterminate = writes.filter(({ status, pending, effect }) => status === 'unknown' && pending !== true && effect !== 'remove');
   if (typeof read.value === 'number') return undefined;
   const values: readonly Value[] = Array.isArray(read.value) ? read.value : [read.value];
-  const source = indeterminate.findLast(
+  const sources = indeterminate.filter(
     ({ value }) =>
       values.filter((found) => found === value).length > writes.filter((other) => other.status === 'ok' && other.value === value).length,
   );
-  return source === undefined ? undefined : { op: source.id, value: source.value };
+  const source = sources.at(-1);
+  const earlier = sources.filter(({ value }) => value !== source?.value).map(({ id }) => id);
+  return source && { op: source.id, value: source.value, earlier };
 }
 
 /** Finds the increments with an unknown outcome that a counter includes, if they explain its value. */

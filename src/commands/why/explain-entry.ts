@@ -13,13 +13,19 @@ import {
   explainCommand,
   explainOperation,
   formatParagraph,
+  type OperationToExplain,
+  type ReplayFindings,
 } from '../../why/index.ts';
 import { callOfEntry, describeOperation, recentWritesBefore } from './describe-operation.ts';
 import { withStaleness } from './missed-writes.ts';
 import { type ObservedRun, observeRun, type ReplayEnd } from './observe-run.ts';
 import { listDefaultsInEffect, listDiskRecoveries } from './system-facts.ts';
+import { EVENTS_PER_COMMAND } from './trial-run.ts';
 import { verifyCauses } from './verified-causes.ts';
 import { renderSuggestions, suggestVerifiedRemedies } from './verified-remedies.ts';
+
+/** `play` must open at once, so it confirms causes by replay only in a run of this size. */
+const MAX_VERIFIED_EVENTS = 20_000;
 
 interface ExplainedEntry {
   readonly explanation: Explanation;
@@ -98,11 +104,7 @@ export function* explainEntry(context: CommandContext, entry: TimelineEntry): Ge
   const input = yield* describeOperation(context, entry, call, {});
   const traced = explainOperation(input);
   const row = withStaleness(state, state.results.get(entry.n));
-  const open = state.open.get(entry.n);
-  const result = open === undefined ? row : pendingOperationRecord(state, open);
-  const { missedWrite, writeLost } = input;
-  const observed = { blamed: traced.blamed, missedWrite: missedWrite?.op, isLost: writeLost === true || missedWrite?.isLost === true };
-  const findings = result === undefined ? undefined : yield* verifyCauses(session, { result, ...observed });
+  const findings = yield* findCauses(context, input, traced, true);
   const explanation = findings === undefined ? traced : explainOperation({ ...input, findings });
   const { reachedLimit, ...suggestions } = yield* suggestVerifiedRemedies(session, { ...input, entry, call, row, explanation, findings });
   if (!reachedLimit) return { explanation, suggestions };
@@ -112,19 +114,37 @@ export function* explainEntry(context: CommandContext, entry: TimelineEntry): Ge
   return { explanation: { ...explanation, sentences: [...explanation.sentences, caveat] }, suggestions };
 }
 
-/** Returns the sentences with which `play` ends, if anything needs explaining, and the replay behind them. */
-export function* concludeEntry(
-  context: CommandContext,
-  entry: TimelineEntry,
-  end: ReplayEnd = {},
-): Generator<void, { readonly sentences: readonly Clause[]; readonly run: ObservedRun }> {
+function* findCauses(
+  { session, state }: CommandContext,
+  { op, missedWrite, writeLost }: OperationToExplain,
+  { blamed }: Explanation,
+  triesSettings: boolean,
+): Generator<void, ReplayFindings | undefined> {
+  const open = state.open.get(op);
+  const result = open === undefined ? withStaleness(state, state.results.get(op)) : pendingOperationRecord(state, open);
+  const isLost = writeLost === true || missedWrite?.isLost === true;
+  return result && (yield* verifyCauses(session, { result, blamed, missedWrite: missedWrite?.op, isLost }, triesSettings));
+}
+
+export type ObservedEntry = (CommandToExplain | OperationToExplain) & ObservedRun;
+
+/** Replays the run for `play`. Only an operation's replay may go on after the command. */
+export function* observeEntry(context: CommandContext, entry: TimelineEntry, end: ReplayEnd = {}): Generator<void, ObservedEntry> {
   const call = callOfEntry(context, entry);
-  if (call === undefined) {
-    const run = yield* describeCommand(context, entry, { ...end, last: entry });
-    return { sentences: concludeCommandReplay(run), run };
-  }
-  const run = yield* describeOperation(context, entry, call, end);
-  return { sentences: concludeOperationReplay(run), run };
+  return yield* call === undefined
+    ? describeCommand(context, entry, { ...end, last: entry })
+    : describeOperation(context, entry, call, end);
+}
+
+/** The sentences with which `play` ends. Empty if nothing needs explaining. */
+export function* concludeEntry(context: CommandContext, input: ObservedEntry): Generator<void, readonly Clause[]> {
+  if (!('op' in input)) return concludeCommandReplay(input);
+  const path = context.session.path();
+  const isShort = (path.at(-1)?.events ?? 0) + path.length * EVENTS_PER_COMMAND <= MAX_VERIFIED_EVENTS;
+  const findings = isShort ? yield* findCauses(context, input, explainOperation(input), false) : undefined;
+  return concludeOperationReplay(
+    findings === undefined ? input : { ...input, findings: { ...findings, counterfactuals: [], reachedLimit: false } },
+  );
 }
 
 /** The timeline entry of an operation, or the latest entry if `op` is undefined. */

@@ -8,6 +8,7 @@ import type { Options } from '../../systems/index.ts';
 import { type Counterfactual, type Factor, type ReplayFindings, type SaferSetting, SLOW_OPERATION_US } from '../../why/index.ts';
 import { parseCommands, repeatCommand } from './edit-statement.ts';
 import { type Observation, VariantJudge, type Verdict } from './judge-variant.ts';
+import { isAdministrative } from './observe-run.ts';
 import { entriesUntilResult, ReplayBudget, tryStatements } from './trial-run.ts';
 import { listSettingsOf, VariantRunner } from './variant-runs.ts';
 
@@ -19,22 +20,28 @@ const MAX_SETTLE_EVENTS = 60_000;
  * result, or decide it without touching the operation's messages. Returns undefined for a good
  * result.
  */
-export function* verifyCauses(session: SessionInternals, observed: Observation): Generator<void, ReplayFindings | undefined> {
+export function* verifyCauses(
+  session: SessionInternals,
+  observed: Observation,
+  triesSettings: boolean,
+): Generator<void, ReplayFindings | undefined> {
   const { outcome, stale, tookUs } = observed.result;
   if (outcome === 'ok' && stale !== true && !observed.isLost && tookUs < SLOW_OPERATION_US) return undefined;
-  return yield* new CauseSearch(session, observed).run();
+  return yield* new CauseSearch(session, observed, triesSettings).run();
 }
 
 class CauseSearch {
   private readonly session: SessionInternals;
   private readonly observed: Observation;
+  private readonly triesSettings: boolean;
   private readonly runner: VariantRunner;
   private readonly variants: VariantJudge;
   /** In the order in which their removal is tried. */
   private factors: readonly Factor[];
   private readonly verdicts = new Map<string, Verdict>();
 
-  constructor(session: SessionInternals, observed: Observation) {
+  constructor(session: SessionInternals, observed: Observation, triesSettings: boolean) {
+    this.triesSettings = triesSettings;
     this.session = session;
     this.observed = observed;
     const lostItsWrite = observed.isLost && observed.missedWrite === undefined;
@@ -47,7 +54,7 @@ class CauseSearch {
     const suspects = commands.map(({ n }): Factor => ({ commands: [n] }));
     const traced = suspects.filter((factor) => this.isTraced(factor));
     // Later commands go first, because they may depend on earlier ones, as `follow` does on `promote`.
-    this.factors = [...without(suspects, traced).toReversed(), ...traced, ...listSettings(session, path, observed)];
+    this.factors = [...without(suspects, traced).toReversed(), ...traced, ...(triesSettings ? listSettings(session, path, observed) : [])];
   }
 
   *run(): Generator<void, ReplayFindings> {
@@ -155,6 +162,7 @@ class CauseSearch {
 
   /** Finds the first of the system's stricter settings under which the result is better. */
   private *findSaferSetting(): Generator<void, SaferSetting | undefined> {
+    if (!this.triesSettings) return undefined;
     const { session } = this;
     for (const options of this.observed.isLost ? (session.state.system.durabilityOptions ?? []) : listConsistencyOptions(session)) {
       const wanted = Object.entries(options).map(([name, value]) => formatSetting(name, value));
@@ -232,12 +240,9 @@ function commandsOf(factors: readonly Factor[]): readonly number[] {
 }
 
 /** True for a fault or an administrative command. */
-function isIntervention({ state }: SessionInternals, { command, statement: { verb } }: TimelineEntry): boolean {
-  if (command.verb === 'cancel' || command.verb === 'member') return true;
-  if (command.group === 'faults') return command.repairs !== true;
-  return state.system.operations.some(
-    (spec) => spec.verb === verb && spec.kind === 'admin' && spec.transaction === undefined && spec.readOnly !== true,
-  );
+function isIntervention(session: SessionInternals, entry: TimelineEntry): boolean {
+  const { verb, group, repairs } = entry.command;
+  return verb === 'cancel' || isAdministrative(session, entry) || (group === 'faults' && repairs !== true);
 }
 
 /**

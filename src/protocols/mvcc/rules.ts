@@ -16,7 +16,7 @@ export const sqlRules = defineRules({
   uncommitted: {
     effect: 'answered',
     template: 'the transaction wrote {key} and holds the row lock until it ends',
-    summary: 'the write is not committed yet, and {key} stays locked until the transaction ends',
+    summary: 'the transaction locks {key}, and hides the write until it commits',
     caption: 'the transaction locked and wrote {key}, but the write was not committed yet',
   },
   commitPending: {

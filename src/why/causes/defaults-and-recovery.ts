@@ -5,26 +5,37 @@ import type { DefaultInEffect, LostUpdate } from '../types.ts';
 const MAX_DEFAULTS = 2;
 
 /**
- * Names the options behind the rules that `sentences` cite or that the trace rows `own` record,
+ * Finds the options behind the rules that `sentences` cite or that the trace rows `own` record,
  * unless the sentences have already quoted them.
  */
-export function describeDefaults(
+export function findDecidingOptions(
   builder: ExplanationBuilder,
   sentences: readonly Clause[],
   own: readonly number[] = [],
   situation: readonly DefaultInEffect['when'][] = [],
-): readonly Clause[] {
-  const cited = sentences.flatMap(withNestedClauses).flatMap(({ rule }) => rule ?? []);
+): readonly DefaultInEffect[] {
   const recorded = own.map((row) => builder.index.trace.because(row).rule);
   const quoted = sentences.flatMap(codeQuotedBy).flatMap((settings) => settings.split(' ').map((setting) => setting.split('=')[0]));
   // A bare limit makes sense only after the sentence that mentions it.
-  const applies = ({ rules, consequence }: DefaultInEffect): boolean =>
-    [...cited, ...(consequence === undefined ? [] : recorded)].some(({ id }) => rules.includes(id));
+  const applies = (option: DefaultInEffect): boolean =>
+    sentences.some((sentence) => citesRuleOf(sentence, option)) ||
+    (option.consequence !== undefined && recorded.some(({ id }) => option.rules.includes(id)));
   return (builder.context.defaults ?? [])
-    .filter((notable) => applies(notable) && (notable.when === undefined || situation.includes(notable.when)))
+    .filter((option) => applies(option) && (option.when === undefined || situation.includes(option.when)))
     .filter(({ option }) => !quoted.includes(option))
-    .slice(0, MAX_DEFAULTS)
-    .map(describeDefault);
+    .slice(0, MAX_DEFAULTS);
+}
+
+function citesRuleOf(sentence: Clause, { rules }: DefaultInEffect): boolean {
+  return withNestedClauses(sentence).some(({ rule }) => rule !== undefined && rules.includes(rule.id));
+}
+
+/** Names a bare limit after the last sentence that mentions it, and other options at the end. */
+export function withOptions(sentences: readonly Clause[], options: readonly DefaultInEffect[]): readonly Clause[] {
+  const placeOf = (option: DefaultInEffect): number =>
+    option.consequence === undefined ? sentences.findLastIndex((sentence) => citesRuleOf(sentence, option)) : -1;
+  const at = (place: number): readonly Clause[] => options.filter((option) => placeOf(option) === place).map(describeDefault);
+  return [...sentences.flatMap((sentence, i) => [sentence, ...at(i)]), ...at(-1)];
 }
 
 export function describeDefault({ option, value, consequence, isDefault }: DefaultInEffect): Clause {

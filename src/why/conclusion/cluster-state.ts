@@ -5,6 +5,7 @@ import type { ExplanationBuilder } from '../explanation-builder.ts';
 import type { LeaderPeriod } from '../facts/leadership.ts';
 import type { Snapshot } from '../facts/run-facts.ts';
 import { type Clause, clause, condenseClauses } from '../text/clause.ts';
+import type { OperationToExplain } from '../types.ts';
 
 // What is true of the cluster at a snapshot: the replicas' values, and who leads.
 
@@ -99,6 +100,22 @@ export function describeTakeover({ context, index }: ExplanationBuilder, { node,
   const facts = { node, verb, title: context.facts.leaderTitle, command };
   const isOrdered = context.facts.adminCommands.includes(command);
   return clause(isOrdered ? '{node:node} {verb} {title} through {command:command}' : '{node:node} {verb} {title}', facts);
+}
+
+/** Reports that a running node to which a request went had ceased to be the leader. */
+export function describeFormerLeader(builder: ExplanationBuilder, { outcome, key, callUs, op }: OperationToExplain): readonly Clause[] {
+  const { leadership, leaderTitle: title, replicasOf } = builder.context.facts;
+  const node = outcome?.node;
+  const row = builder.index.rowsOfOperation(op)[0] ?? builder.index.rowAt(callUs);
+  const former = leadership.periods.findLast((period) => period.node === node && period.row <= row);
+  if (node === undefined || former === undefined || former.endRow > row || builder.faults.on(node, ['down', 'off']) !== undefined)
+    return [];
+  const successor = leadership.leadersAt(row).findLast((period) => key === undefined || replicasOf(key).includes(period.node));
+  if (successor === undefined) return [clause('{node:node} had stepped down as {title}', { node, title })];
+  const claim = { kind: 'leaders', nodes: [successor.node], atUs: callUs } as const;
+  return [
+    clause('{takeover:clause} in place of {node:node}', { node, takeover: describeTakeover(builder, successor, 'had become') }, claim),
+  ];
 }
 
 /** Reports a split brain. A paused node is left out, because it serves nobody. */

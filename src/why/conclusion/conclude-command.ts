@@ -1,17 +1,26 @@
 import { groupBy } from '../../core/arrays.ts';
-import type { MachineId, OpId } from '../../core/ids.ts';
-import { TRACE_FINISHED } from '../../sim/trace.ts';
+import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
+import { compareNumbers } from '../../core/order.ts';
+import { TRACE_FAULT, TRACE_FINISHED } from '../../sim/trace.ts';
 import { describeDefault } from '../causes/defaults-and-recovery.ts';
 import type { ExplanationBuilder } from '../explanation-builder.ts';
+import { findObstacle, MESSAGE_OBSTACLES, periodBetween } from '../facts/waits.ts';
 import type { CopyChange, WriteLife } from '../facts/write-life.ts';
 import { type Clause, claimsOf, clause } from '../text/clause.ts';
 import { summarizeReasons } from '../trace/protocol-decisions.ts';
-import { describeRivalLeaders, describeValues, leadersOf, replicasDiffer } from './cluster-state.ts';
-import { claimCopies, claimFate, describeDrops, describeLeaderWithout, findDiscardReasons, findReplicationObstacles } from './copies.ts';
+import { describeRivalLeaders, describeTakeover, describeValues, leadersOf, replicasDiffer } from './cluster-state.ts';
+import {
+  claimCopies,
+  claimFate,
+  describeDrops,
+  describeLateOverwrite,
+  findDiscardReasons,
+  findLeaderWithout,
+  findReplicationObstacles,
+} from './copies.ts';
 import { describeObstacles, withObstacles } from './obstacles.ts';
 
 const MAX_WRITES = 3;
-const CAUGHT_UP = '{nodes:nodes} caught up on {ops:command}';
 /** Replicas that differ after a shorter wait may simply not have had time. */
 const CONVERGENCE_US = 500_000;
 
@@ -24,10 +33,13 @@ export function concludeCommand(builder: ExplanationBuilder, isWait: boolean): r
   const { before, after } = facts;
   const changesOf = (life: WriteLife): readonly CopyChange[] => life.changes.filter(({ row }) => row > before.row && row <= after.row);
   const earlier = facts.writes.filter(({ attempts }) => attempts.some(({ row }) => row <= after.row));
-  const losses = earlier.map((life) => describeLostDuring(builder, life, changesOf(life))).filter(({ length }) => length > 0);
+  const losses = describeLosses(
+    builder,
+    earlier.filter((life) => changesOf(life).length > 0),
+  );
   const stranded = losses.length > 0 ? [] : describeStrandedWrite(builder, earlier);
   const gains = mergeCatchUps(earlier.flatMap((life) => describeGains(builder, life, changesOf(life))));
-  const events = [...stranded, ...losses.slice(-MAX_WRITES).flat(), ...gains.slice(-MAX_WRITES)];
+  const events = [...stranded, ...losses, ...gains.slice(-MAX_WRITES)];
   const key = (earlier.findLast((life) => changesOf(life).length > 0) ?? earlier.at(-1))?.write.key;
   if (key === undefined) return [];
   const rivals = describeRivalLeaders(builder, key, after);
@@ -38,30 +50,55 @@ export function concludeCommand(builder: ExplanationBuilder, isWait: boolean): r
   return [...events, ...reason, ...rivals, ...values];
 }
 
-/** Reports a write whose last visible or stored copy went during the command. */
-function describeLostDuring(builder: ExplanationBuilder, life: WriteLife, changes: readonly CopyChange[]): readonly Clause[] {
+/** Reports the writes whose last visible or stored copy went during the command. */
+function describeLosses(builder: ExplanationBuilder, lives: readonly WriteLife[]): readonly Clause[] {
   const { before, after } = builder.context.facts;
-  const { op, status } = life.write;
-  if (changes.length === 0 || life.nodesWith(['visible', 'stored', 'hinted'], after.row).length > 0) return [];
-  const loss = life.lossBy(after.row);
   const isDuring = (row: number): boolean => row > before.row && row <= after.row;
-  const reasons =
-    loss !== undefined && isDuring(loss.row)
-      ? describeDrops(
-          builder,
-          life,
-          life.dropsBy(after.row).filter(({ row }) => isDuring(row)),
-        )
-      : summarizeReasons(builder, findDiscardReasons(builder, op, life).filter(isDuring)).slice(-1);
-  // A purged tombstone is no lost write.
-  if (reasons.length === 0 || (life.write.value === null && life.firstEffect !== undefined && !isKeyPresent(builder, life))) return [];
-  const verb = loss === undefined ? 'overwritten' : 'lost';
-  const template =
-    status === 'ok'
-      ? '{op:command} was {verb}, although it had been acknowledged'
-      : '{op:command}, whose outcome was unknown, was discarded';
-  const told = clause(template, { op, verb }, ...(status === 'ok' ? [claimFate(life, 'lost', after.atUs)] : []));
-  return [told, ...(loss === undefined ? [] : describeLeaderWithout(builder, life, after.row, false)), ...reasons];
+  const gone = lives
+    .filter((life) => life.nodesWith(['visible', 'stored', 'hinted'], after.row).length === 0)
+    // A purged tombstone is no lost write.
+    .filter((life) => life.write.value !== null || life.firstEffect === undefined || isKeyPresent(builder, life));
+  const removed = gone.filter((life) => isDuring(life.lossBy(after.row)?.row ?? 0)).slice(-MAX_WRITES);
+  const overruled = gone
+    .filter((life) => life.lossBy(after.row) === undefined)
+    .flatMap((life) => {
+      const reasons = summarizeReasons(builder, findDiscardReasons(builder, life.write.op, life).filter(isDuring)).slice(-1);
+      if (reasons.length === 0) return [describeLateOverwrite(builder, life, before.row, after.row)].filter(({ length }) => length > 0);
+      return [[...describeEnds([life], 'overwritten', after.atUs), ...reasons]];
+    });
+  const last = removed.at(-1);
+  if (last === undefined) return overruled.slice(-MAX_WRITES).flat();
+  const drops = last.dropsBy(after.row).filter(({ row }) => isDuring(row));
+  const nodes = drops.map(({ node }) => node).sort(compareNumbers);
+  const failover = describeFailover(builder, last);
+  const causes =
+    removed.length > 1 && failover.length > 0
+      ? [clause('{nodes:nodes} discarded them on rejoining', { nodes })]
+      : describeDrops(builder, last, drops);
+  return [...describeEnds(removed, 'lost', after.atUs), ...failover, ...causes];
+}
+
+/** Says that writes are gone, and what their clients had been told. */
+function describeEnds(lives: readonly WriteLife[], verb: 'lost' | 'overwritten', atUs: number): readonly Clause[] {
+  return [...groupBy(lives, ({ write }) => write.status)].map(([status, same]) => {
+    const ops = same.map(({ write }) => write.op);
+    if (status !== 'ok') return clause('{ops:command}, whose {ops?outcome was|outcomes were} unknown, {ops?was|were} discarded', { ops });
+    const claims = same.map((life) => claimFate(life, 'lost', atUs));
+    return clause('{ops:command} {ops?was|were} {verb}, although {ops?it|they} had been acknowledged', { ops, verb }, ...claims);
+  });
+}
+
+/** Names the node that took over without a write, and the fault that kept the write from it. */
+function describeFailover(builder: ExplanationBuilder, life: WriteLife): readonly Clause[] {
+  const { after } = builder.context.facts;
+  const leader = findLeaderWithout(builder, life, after.row);
+  if (leader === undefined || life.origin === undefined) return [];
+  const { node, row } = life.origin;
+  const period = periodBetween(builder, Math.min(row, leader.takeoverRow), Math.max(row, leader.takeoverRow));
+  const obstacle = findObstacle(builder, leader.node, node, period, NO_OP, MESSAGE_OBSTACLES);
+  const takeover = describeTakeover(builder, leader, 'had become');
+  const [cause] = describeObstacles(builder, obstacle === undefined ? [] : [obstacle]);
+  return [cause === undefined ? takeover : clause('{takeover:clause} while {cause:clause}', { takeover, cause })];
 }
 
 /** Reports an acknowledged write that a node lacked when it took over during the command. */
@@ -99,7 +136,13 @@ function describeGains(builder: ExplanationBuilder, life: WriteLife, changes: re
     const tookUs = builder.timeUs(finished) - builder.timeUs(builder.index.rowsOfOperation(op)[0] ?? finished);
     return [clause('{op:command} was acknowledged after {tookUs:time}', { op, tookUs }, { kind: 'time', op, tookUs })];
   }
-  if (nodes.length === 0) return [];
+  if (nodes.length === 0) {
+    const again = changes
+      .filter(({ before: old, node }) => old === 'stored' && hasShown(node) && life.stateOn(node, after.row) === 'visible')
+      .map(({ node }) => node);
+    const template = '{nodes:nodes} had kept {ops:command} on disk, and showed {ops?it|them} again after rejoining';
+    return again.length === 0 ? [] : [clause(template, { nodes: again, ops: [op] }, claimCopies(life, again, 'visible', after.atUs))];
+  }
   if (status !== 'ok' && (life.firstEffect?.row ?? 0) > before.row) {
     const template =
       finished === 0 || finished > after.row
@@ -107,21 +150,24 @@ function describeGains(builder: ExplanationBuilder, life: WriteLife, changes: re
         : '{op:command} took effect on {nodes:nodes}, although its outcome was unknown';
     return [clause(template, { op, nodes }, claim)];
   }
-  const missed = nodes.filter(
-    (node) => life.changes.find((change) => change.node === node) === changes.find((change) => change.node === node),
-  );
+  const isAcknowledged = status === 'ok';
+  const caughtUp = isAcknowledged
+    ? '{nodes:nodes} caught up on {ops:command}'
+    : '{ops:command}, whose {ops?outcome was|outcomes were} unknown, reached {nodes:nodes}';
+  const which = (verb: string): string => (isAcknowledged ? `which {nodes?it|they} had ${verb}` : `which had ${verb} {ops?it|them}`);
+  const erasures = life
+    .dropsBy(before.row)
+    .filter(({ node, row }) => nodes.includes(node) && builder.index.trace.kind[row] === TRACE_FAULT);
+  if (erasures.length === nodes.length) {
+    const commands = [...new Set(erasures.map(({ row }) => builder.index.trace.fault(row).command))];
+    return [clause(`${caughtUp}, ${which('lost')} in {commands:command}`, { nodes, ops: [op], commands }, claim)];
+  }
+  const missed = nodes.filter((node) => life.changes.every((change) => change.node !== node || change.row > before.row));
   const obstacles = findReplicationObstacles(builder, life.origin, missed, changes[0]?.row ?? after.row);
   const commands = [...new Set(obstacles.map(({ fault }) => fault.command))];
-  if (commands.length === 0 || obstacles.length < nodes.length) return [clause(CAUGHT_UP, { nodes, ops: [op] }, claim)];
+  if (commands.length === 0 || obstacles.length < nodes.length) return [clause(caughtUp, { nodes, ops: [op] }, claim)];
   const claims = describeObstacles(builder, obstacles).flatMap(claimsOf);
-  return [
-    clause(
-      `${CAUGHT_UP}, which {nodes?it|they} had missed because of {commands:command}`,
-      { nodes, ops: [op], commands },
-      claim,
-      ...claims,
-    ),
-  ];
+  return [clause(`${caughtUp}, ${which('missed')} because of {commands:command}`, { nodes, ops: [op], commands }, claim, ...claims)];
 }
 
 /** Tells the writes on which the same nodes caught up, for the same reason, in one clause. */

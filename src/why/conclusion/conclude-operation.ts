@@ -1,8 +1,10 @@
 import type { ExplanationBuilder } from '../explanation-builder.ts';
 import type { Clause } from '../text/clause.ts';
 import { isSlowOperation, type OperationToExplain } from '../types.ts';
+import { describeFormerLeader } from './cluster-state.ts';
 import { concludeCommand } from './conclude-command.ts';
 import { type Conclusion, NO_CONCLUSION, namesElection } from './conclusion.ts';
+import { describeRefusedStart } from './obstacles.ts';
 import { concludeStaleRead, concludeVanishedValue, describeSource } from './read-result.ts';
 import { describeLatency, describeUnansweredWait } from './waiting.ts';
 import { concludeAcknowledgedWrite, describeUncertainWrite } from './write-fate.ts';
@@ -22,7 +24,9 @@ export function concludeOperation(
   if (outcome?.status !== 'ok') {
     const isIntroduced = stated.some(({ rule }) => rule?.effect !== 'elected');
     const now = outcome?.status === 'fail' ? [] : describeUncertainWrite(fullBuilder, input, hasElection);
-    return { told: [], reasons: describeUnansweredWait(builder, input, isIntroduced), now };
+    const waits = describeUnansweredWait(builder, input, isIntroduced);
+    const deposition = outcome?.status === 'fail' && !hasElection ? describeFormerLeader(builder, input) : [];
+    return { told: [], reasons: [...deposition, ...waits, ...describeRefusedStart(builder)], now };
   }
   if (missedWrite !== undefined) return concludeStaleRead(builder, fullBuilder, input, missedWrite, hasElection);
   if (vanishedWrite !== undefined) return concludeVanishedValue(builder, fullBuilder, input, vanishedWrite, hasElection);

@@ -2,6 +2,7 @@ import { groupBy } from '../../core/arrays.ts';
 import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
 import { TRACE_FAULT, TRACE_FINISHED, TRACE_REASON, TRACE_REPLIED, type TracedFault } from '../../sim/trace.ts';
 import type { ExplanationBuilder } from '../explanation-builder.ts';
+import type { LeaderPeriod } from '../facts/leadership.ts';
 import { findObstacle, MESSAGE_OBSTACLES, OBSTACLES, type Obstacle, periodBetween } from '../facts/waits.ts';
 import { type CopyChange, HELD, type WriteLife } from '../facts/write-life.ts';
 import type { Claim } from '../text/claim.ts';
@@ -98,6 +99,36 @@ export function findDiscardReasons(builder: ExplanationBuilder, op: OpId, life: 
   return own.length > 0 ? own : discards.filter((row) => ends.some((end) => end.row === builder.index.handlerOf(row)));
 }
 
+/** How many trace rows back a repair can be from the copy that it made. */
+const MAX_REPAIR_DISTANCE = 6;
+
+/** The rows of the repairs, such as hinted handoff, that made these changes. */
+export function findRepairsBehind({ index }: ExplanationBuilder, changes: readonly CopyChange[]): readonly number[] {
+  const { trace } = index;
+  const gains = changes.filter(({ after, isExact, row }) => after === 'visible' && isExact && row <= index.lastRow);
+  const handlers = new Set(gains.flatMap(({ row }) => index.causalChain(row).slice(0, MAX_REPAIR_DISTANCE)));
+  return index.reasons.filter(
+    (row) => trace.kind[row] === TRACE_REASON && trace.because(row).rule.effect === 'repaired' && handlers.has(index.handlerOf(row)),
+  );
+}
+
+/** Reports an acknowledged write that an earlier one overwrote, because that was applied after it. */
+export function describeLateOverwrite(
+  { context: { facts } }: ExplanationBuilder,
+  life: WriteLife,
+  first: number,
+  last: number,
+): readonly Clause[] {
+  const { op, key, status } = life.write;
+  const end = life.changes.findLast(({ before, row }) => before === 'visible' && row > first && row <= last);
+  if (status !== 'ok' || end === undefined || life.nodesWith(['visible'], last).length > 0) return [];
+  const isAppliedThen = ({ node, row, after }: CopyChange): boolean => node === end.node && row === end.row && after === 'visible';
+  const earlier = facts.writes.findLast(({ write, changes }) => write.key === key && write.op < op && changes.some(isAppliedThen));
+  if (earlier === undefined) return [];
+  const template = '{op:command} had been acknowledged, but {node:node} applied the earlier {earlier:command} after it, which overwrote it';
+  return [clause(template, { op, node: end.node, earlier: earlier.write.op }, claimCopies(earlier, [end.node], 'visible', end.atUs))];
+}
+
 const LOSSES_BY_FAULT: Readonly<Partial<Record<TracedFault['what'], string>>> = {
   'power loss': '{nodes:nodes} had not flushed the write to disk before {command:command}',
   crash: '{nodes:nodes} had the write only in memory, and lost it in {command:command}',
@@ -125,31 +156,34 @@ export function describeDrops(builder: ExplanationBuilder, life: WriteLife, drop
   });
 }
 
-/**
- * Reports that a node which lacked the write took over after it was made, or had already done so.
- * If `isIntroduced`, an earlier sentence has named the new leader.
- */
-export function describeLeaderWithout(builder: ExplanationBuilder, life: WriteLife, row: number, isIntroduced: boolean): readonly Clause[] {
+/** Finds a node that lacked the write and took over after it was made, or had already done so. */
+export function findLeaderWithout(builder: ExplanationBuilder, life: WriteLife, row: number): LeaderPeriod | undefined {
   const { origin, write } = life;
-  if (origin === undefined) return [];
+  if (origin === undefined) return undefined;
   const { leadership, replicasOf } = builder.context.facts;
-  const isRival = ({ node }: { node: MachineId }): boolean =>
+  const isRival = ({ node }: LeaderPeriod): boolean =>
     node !== origin.node &&
     replicasOf(write.key).includes(node) &&
     life.changes.every((change) => change.node !== node || change.row > row || change.after === 'superseded');
   const later = leadership.periods.find((period) => period.takeoverRow > origin.row && period.takeoverRow <= row && isRival(period));
-  if (later !== undefined) {
-    const claim = claimCopies(life, [later.node], 'missing', builder.timeUs(later.takeoverRow));
-    // The rule by which a node discarded the write says that the new leader lacked it.
-    const isDiscarded = life.dropsBy(row).some((drop) => drop.row > later.takeoverRow);
-    if (isIntroduced) return isDiscarded ? [] : [clause('{node:node} did not have the write', { node: later.node }, claim)];
-    return [
-      clause('{takeover:clause}, although it did not have the write', { takeover: describeTakeover(builder, later, 'became') }, claim),
-    ];
-  }
   const [old, current] = leadersOf(builder, write.key, origin.row).slice(-2);
-  if (old?.node !== origin.node || current === undefined || !isRival(current)) return [];
-  const takeover = describeTakeover(builder, current, 'had already become');
-  const claim = { kind: 'leaders', nodes: [old.node, current.node], atUs: origin.atUs } as const;
-  return [clause('{node:node} accepted the write although {takeover:clause}', { node: old.node, takeover }, claim)];
+  return later ?? (old?.node === origin.node && current !== undefined && isRival(current) ? current : undefined);
+}
+
+/** Reports that leader. If `isIntroduced`, an earlier sentence has named it. */
+export function describeLeaderWithout(builder: ExplanationBuilder, life: WriteLife, row: number, isIntroduced: boolean): readonly Clause[] {
+  const { origin } = life;
+  const leader = findLeaderWithout(builder, life, row);
+  if (origin === undefined || leader === undefined) return [];
+  if (leader.takeoverRow <= origin.row) {
+    const takeover = describeTakeover(builder, leader, 'had already become');
+    const claim = { kind: 'leaders', nodes: [origin.node, leader.node], atUs: origin.atUs } as const;
+    return [clause('{node:node} accepted the write although {takeover:clause}', { node: origin.node, takeover }, claim)];
+  }
+  const claim = claimCopies(life, [leader.node], 'missing', builder.timeUs(leader.takeoverRow));
+  if (!isIntroduced)
+    return [clause('{takeover:clause} without the write', { takeover: describeTakeover(builder, leader, 'became') }, claim)];
+  // The rule by which a node discarded the write says that the new leader lacked it.
+  const isDiscarded = life.dropsBy(row).some((drop) => drop.row > leader.takeoverRow);
+  return isDiscarded ? [] : [clause('{node:node} did not have the write', { node: leader.node }, claim)];
 }

@@ -1,10 +1,12 @@
 import { groupBy } from '../../core/arrays.ts';
 import type { MachineId } from '../../core/ids.ts';
 import { compareNumbers } from '../../core/order.ts';
+import { TRACE_REASON } from '../../sim/trace.ts';
 import type { ExplanationBuilder } from '../explanation-builder.ts';
 import type { Obstacle } from '../facts/waits.ts';
 import type { ObstacleKind } from '../text/claim.ts';
 import { type Clause, clause } from '../text/clause.ts';
+import { summarizeReasons } from '../trace/protocol-decisions.ts';
 
 const PREDICATES: Readonly<Record<ObstacleKind, string>> = {
   down: '{nodes?was|were} down after {command:command}',
@@ -100,6 +102,23 @@ export function withObstacles(
     clause(isSameSubject ? '{nodes?it|they} {predicate:clause}' : '{nodes:nodes} {predicate:clause}', { ...group }),
   );
   return clause('{statement:clause}: {causes:clause}', { statement, causes });
+}
+
+/** Reports that a blamed node is still down because it refused to start. */
+export function describeRefusedStart(builder: ExplanationBuilder): readonly Clause[] {
+  const { index, blamed, faults } = builder;
+  const row = index.faults.findLast((candidate) => {
+    const node = index.trace.machine[candidate] as MachineId;
+    const outage = faults.on(node, ['down', 'off']);
+    const isBlamed = blamed.some(({ why, nodes }) => (why === 'down' || why === 'off') && nodes.includes(node));
+    return index.trace.fault(candidate).what === 'refused start' && outage !== undefined && outage.row < candidate && isBlamed;
+  });
+  return row === undefined
+    ? []
+    : summarizeReasons(
+        builder,
+        index.effectsOf(row).filter((effect) => index.trace.kind[effect] === TRACE_REASON),
+      );
 }
 
 export function nameWaiter(builder: ExplanationBuilder, machine: MachineId): Clause {

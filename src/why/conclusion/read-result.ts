@@ -9,7 +9,7 @@ import type { Claim } from '../text/claim.ts';
 import { type Clause, clause, nodesIn } from '../text/clause.ts';
 import { formatInlineValue, formatNameList } from '../text/format.ts';
 import { findOperationReasons, summarizeReasons } from '../trace/protocol-decisions.ts';
-import type { MissedWrite, OperationToExplain, SourceWrite } from '../types.ts';
+import { isSlowOperation, type MissedWrite, type OperationToExplain, type SourceWrite } from '../types.ts';
 import { describeRivalLeaders, describeTakeover, leadersOf } from './cluster-state.ts';
 import type { Conclusion } from './conclusion.ts';
 import {
@@ -42,7 +42,11 @@ export function concludeStaleRead(
   isIntroduced: boolean,
 ): Conclusion {
   const agoUs = input.callUs - returnUs;
-  const facts = { found: describeResult(input), op, ago: agoUs < 1000 ? clause('just before') : clause('{agoUs:time} earlier', { agoUs }) };
+  const ago =
+    agoUs < 1000
+      ? clause('just before')
+      : clause(isSlowOperation(input) ? '{agoUs:time} before it began' : '{agoUs:time} earlier', { agoUs });
+  const facts = { found: describeResult(input), op, ago };
   const stale = clause('the read is stale: it returned {found:clause}, although {op:command} had been acknowledged {ago:clause}', facts);
   const others =
     earlier.length > MAX_NAMED_UPDATES

@@ -152,7 +152,15 @@ export function describeLatency(builder: ExplanationBuilder, input: OperationToE
   const took = clause('the operation took {duration:clause}', { duration });
   const isWhole = obstacles.every(({ period, fault }) => fault.kind === 'slow' || period.toUs - period.fromUs >= tookUs * NEARLY_ALL);
   const [cause, ...others] = describeWaitFor(builder, obstacles, isWhole ? duration : undefined).slice(0, MAX_FAULTS);
-  if (cause === undefined) return [took];
+  if (cause === undefined) {
+    // A node that waits only for itself is blocked on a local resource, such as a lock.
+    const local = findUnmetWaits(builder, op).findLast(({ proc, need }) => need.of.length === 1 && need.of[0] === proc);
+    return [
+      local === undefined
+        ? took
+        : clause('{took:clause}: it waited for {what:clause}', { took, what: clause(local.need.what, local.need.facts) }),
+    ];
+  }
   return [isWhole ? cause : clause('{took:clause}: {cause:clause}', { took, cause }), ...others];
 }
 

@@ -12,6 +12,7 @@ import {
   claimFate,
   describeAcknowledgement,
   describeDrops,
+  describeLateOverwrite,
   describeLeaderWithout,
   findDiscardReasons,
   findReplicationObstacles,
@@ -40,15 +41,21 @@ export function describeLoss(builder: ExplanationBuilder, op: OpId, life: WriteL
   return stated.length > 0 && outage.kind === 'down' ? stated : [clause(template, { command: outage.command }), ...stated];
 }
 
-/** Reports the clock faults that can have changed the winner under last-write-wins. */
+/** Reports the clock faults that, as replays have confirmed, changed the winner under last-write-wins. */
 function describeClockFaults(builder: ExplanationBuilder): readonly Clause[] {
   const causes = builder.context.findings?.causes;
+  // Suspect them all, so that the replays try each.
+  for (const { kind, command, nodes } of builder.faults.active(['skew', 'drift'])) builder.blame(kind, command, nodes);
   const faults = builder.faults.nodeFaults.filter(
-    ({ kind, command }) => (kind === 'skew' || kind === 'drift') && (causes?.includes(command) ?? true),
+    ({ kind, command }) => (kind === 'skew' || kind === 'drift') && causes?.includes(command) === true,
   );
-  return faults.slice(-2).map(({ kind, command, nodes }) => {
+  return faults.slice(-2).map(({ kind, command, nodes, amount = 0 }) => {
     builder.blame(kind, command, nodes);
-    return clause('the clock on {nodes:nodes} was wrong because of {command:command}', { nodes, command });
+    return clause('the clock on {nodes:nodes} was {error} because of {command:command}', {
+      nodes,
+      command,
+      error: amount > 0 ? 'ahead' : 'behind',
+    });
   });
 }
 
@@ -77,6 +84,8 @@ export function concludeAcknowledgedWrite(builder: ExplanationBuilder, input: Op
     return { told: [told], reasons: [...failover, ...loss], now: describeKeyNow(builder, key) };
   }
   if (life?.origin === undefined || key === undefined) return NO_CONCLUSION;
+  const overwrite = findDiscardReasons(builder, op, life).length > 0 ? [] : describeLateOverwrite(builder, life, 0, row);
+  if (overwrite.length > 0) return { ...NO_CONCLUSION, now: [...overwrite, ...describeKeyNow(builder, key)] };
   const lacking = facts.replicasOf(key).filter((node) => life.stateOn(node) === undefined || life.stateOn(node) === 'hinted');
   if (lacking.length === 0) return NO_CONCLUSION;
   if (failover.length > 0)

@@ -18,6 +18,8 @@ export interface Fault {
   toUs: number;
   /** How long a delay, or a slow node or disk, holds up one round trip. Otherwise infinite. */
   readonly delayUs: number;
+  /** For a clock: positive if it is ahead or fast. */
+  readonly amount?: number;
   /** Set if only one process is down. */
   readonly process?: string | undefined;
 }
@@ -80,7 +82,7 @@ export class FaultTimeline {
       const toUs = kind === 'paused' ? atUs + amount : FOREVER;
       const endRow = toUs > (this.index.trace.atUs[this.index.lastRow] as number) ? FOREVER : this.index.rowAt(toUs);
       const delayUs = kind === 'slow' || kind === 'slow disk' ? amount : FOREVER;
-      this.nodeFaults.push({ kind, command, nodes: [node], row, fromUs: atUs, endRow, toUs, delayUs, process });
+      this.nodeFaults.push({ kind, command, nodes: [node], row, fromUs: atUs, endRow, toUs, delayUs, amount, process });
     }
   }
 
@@ -117,6 +119,12 @@ export class FaultTimeline {
   isPlacedByPartition(client: MachineId, row: number): boolean {
     const rules = this.network.findLast((period) => period.row <= row)?.rules ?? [];
     return rules.some((rule) => rule.kind === 'partition' && rule.group.has(client));
+  }
+
+  /** True if a command's fault is in effect at a row. */
+  isInEffect(command: number, row: number): boolean {
+    const rules = this.network.findLast((period) => period.row <= row)?.rules ?? [];
+    return [...rules, ...this.nodeFaults.filter((fault) => overlaps(fault, row, row))].some((fault) => fault.command === command);
   }
 
   /** The kind of fault that a command injected, with the nodes that it affected. */

@@ -62,7 +62,9 @@ export class WriteLife {
 
   /** The first time that a node applied the write. One that has only a later version never did. */
   get firstEffect(): CopyChange | undefined {
-    return this.changes.find(({ before, after }) => after === 'visible' || (this.isLogged && before === 'stored' && after === 'superseded'));
+    return this.changes.find(
+      ({ before, after }) => after === 'visible' || (this.isLogged && before === 'stored' && after === 'superseded'),
+    );
   }
 
   /** The change after which no node had the write, unless one has stored it again since. */

@@ -1,4 +1,4 @@
-import { concludeEntry, explainEntry } from '../../../src/commands/why/explain-entry.ts';
+import { concludeEntry, explainEntry, observeEntry } from '../../../src/commands/why/explain-entry.ts';
 import { runToCompletion } from '../../../src/core/run-to-completion.ts';
 import type { TimelineEntry } from '../../../src/session/command.ts';
 import { ExecutionContext } from '../../../src/session/execution-context.ts';
@@ -21,7 +21,10 @@ function checkExplanation(session: Session, entry: TimelineEntry, script: string
   const context = new ExecutionContext(session, session.state, session.commands + 1, entry.statement);
   const sentences = [
     ...runToCompletion(explainEntry(context, entry)).explanation.sentences.map((sentence) => ({ sentence, verb: 'why' })),
-    ...runToCompletion(concludeEntry(context, entry)).sentences.map((sentence) => ({ sentence, verb: 'play' })),
+    ...runToCompletion(concludeEntry(context, runToCompletion(observeEntry(context, entry)))).map((sentence) => ({
+      sentence,
+      verb: 'play',
+    })),
   ];
   const naming: Naming = { names: (machine) => session.state.name(machine), commandText: (n) => session.commandTexts.get(n) ?? '' };
   return sentences.flatMap(({ sentence, verb }) =>
