@@ -80,7 +80,10 @@ function summarizeCommand(
     );
   const leaderChanges = find('elected', 'stepped-down');
   const rows = leaderChanges.length > 0 ? leaderChanges : find('detected');
-  const events = summarizeReasons(builder, rows).slice(-MAX_EVENTS);
+  const all = summarizeReasons(builder, rows);
+  // Before a conclusion, the decisions that have lasting effects are enough.
+  const lasting = all.filter(({ rule }) => rule?.decides !== undefined);
+  const events = conclusion.length === 0 ? all.slice(-MAX_EVENTS) : (lasting.length > 0 ? lasting : all).slice(-MAX_EVENTS / 2);
   if (events.length > 0) blameFaultsInEffect(builder, rows[0] ?? first, events.flatMap(nodesIn));
   const messages = `${input.gaps === true ? 'at least ' : ''}${count(lost.length, 'message')}`;
   const losses = lost.length === 0 ? [] : [clause('{n:quote} has caused the loss of {messages} so far', { n: input.n, messages })];

@@ -38,10 +38,11 @@ export function concludeCommand(builder: ExplanationBuilder, isWait: boolean): r
     earlier.filter((life) => changesOf(life).length > 0),
   );
   const stranded = losses.length > 0 ? [] : describeStrandedWrite(builder, earlier);
-  const gains = mergeCatchUps(earlier.flatMap((life) => describeGains(builder, life, changesOf(life))));
-  const events = [...stranded, ...losses, ...gains.slice(-MAX_WRITES)];
   const key = (earlier.findLast((life) => changesOf(life).length > 0) ?? earlier.at(-1))?.write.key;
   if (key === undefined) return [];
+  // After a loss, the replicas' values show what took its place.
+  const gains = losses.length > 0 ? [] : mergeCatchUps(earlier.flatMap((life) => describeGains(builder, life, changesOf(life))));
+  const events = [...stranded, ...losses, ...gains.slice(-MAX_WRITES)];
   const rivals = describeRivalLeaders(builder, key, after);
   const hasWaited = isWait && (after.atUs - before.atUs >= CONVERGENCE_US || after.atUs === before.atUs);
   const isDivergent = replicasDiffer(builder, key, after) && (hasWaited || rivals.length > 0 || events.length > 0);
@@ -60,7 +61,7 @@ function describeLosses(builder: ExplanationBuilder, lives: readonly WriteLife[]
     .filter((life) => life.write.value !== null || life.firstEffect === undefined || isKeyPresent(builder, life));
   const removed = gone.filter((life) => isDuring(life.lossBy(after.row)?.row ?? 0)).slice(-MAX_WRITES);
   const overruled = gone
-    .filter((life) => life.lossBy(after.row) === undefined)
+    .filter((life) => life.lossBy(after.row) === undefined && !wasSeenBySuccessor(life, builder.context.facts.writes))
     .flatMap((life) => {
       const reasons = summarizeReasons(builder, findDiscardReasons(builder, life.write.op, life).filter(isDuring)).slice(-1);
       if (reasons.length === 0) return [describeLateOverwrite(builder, life, before.row, after.row)].filter(({ length }) => length > 0);
@@ -76,6 +77,18 @@ function describeLosses(builder: ExplanationBuilder, lives: readonly WriteLife[]
       ? [clause('{nodes:nodes} discarded them on rejoining', { nodes })]
       : describeDrops(builder, last, drops);
   return [...describeEnds(removed, 'lost', after.atUs), ...failover, ...causes];
+}
+
+/** True if a later write began on a node that had this one, which makes it an ordinary overwrite. */
+function wasSeenBySuccessor(life: WriteLife, lives: readonly WriteLife[]): boolean {
+  return lives.some(
+    (other) =>
+      other.write.key === life.write.key &&
+      other.write.op > life.write.op &&
+      other.origin !== undefined &&
+      other.nodesWith(['visible']).length > 0 &&
+      life.stateOn(other.origin.node, other.origin.row - 1) === 'visible',
+  );
 }
 
 /** Says that writes are gone, and what their clients had been told. */
@@ -127,8 +140,10 @@ function describeGains(builder: ExplanationBuilder, life: WriteLife, changes: re
   const { op, key, status } = life.write;
   const isNew = (node: MachineId): boolean => life.stateOn(node, after.row) === 'visible' && !hasShown(node);
   // A node that was down may hide a write again without having lost it.
-  const hasShown = (node: MachineId): boolean =>
-    life.changes.findLast((change) => change.node === node && change.row <= before.row && change.after !== 'stored')?.after === 'visible';
+  const hasShown = (node: MachineId): boolean => {
+    const last = life.changes.findLast((change) => change.node === node && change.row <= before.row && change.after !== 'stored');
+    return last?.after === 'visible' || last?.after === 'superseded';
+  };
   const nodes = replicasOf(key).filter(isNew);
   const finished = builder.index.lastRowOfKind(op, TRACE_FINISHED);
   const claim = claimCopies(life, nodes, 'visible', after.atUs);

@@ -1,4 +1,5 @@
 import type { ExplanationBuilder } from '../explanation-builder.ts';
+import { findLocalWait } from '../facts/waits.ts';
 import type { Clause } from '../text/clause.ts';
 import { isSlowOperation, type OperationToExplain } from '../types.ts';
 import { describeFormerLeader } from './cluster-state.ts';
@@ -23,7 +24,8 @@ export function concludeOperation(
   const hasElection = namesElection(stated);
   if (outcome?.status !== 'ok') {
     const isIntroduced = stated.some(({ rule }) => rule?.effect !== 'elected');
-    const now = outcome?.status === 'fail' ? [] : describeUncertainWrite(fullBuilder, input, hasElection);
+    const isQueued = outcome === undefined && findLocalWait(builder, input.op) !== undefined;
+    const now = outcome?.status === 'fail' || isQueued ? [] : describeUncertainWrite(fullBuilder, input, hasElection);
     const waits = describeUnansweredWait(builder, input, isIntroduced);
     const deposition = outcome?.status === 'fail' && !hasElection ? describeFormerLeader(builder, input) : [];
     return { told: [], reasons: [...deposition, ...waits, ...describeRefusedStart(builder)], now };
@@ -33,7 +35,7 @@ export function concludeOperation(
   const fate = input.facts.adminCommands.includes(input.op)
     ? { ...NO_CONCLUSION, now: concludeCommand(fullBuilder, false) }
     : source === undefined
-      ? concludeAcknowledgedWrite(fullBuilder, input, hasElection)
+      ? concludeAcknowledgedWrite(fullBuilder, input, stated)
       : { ...NO_CONCLUSION, told: describeSource(input, source) };
   return isSlowOperation(input) && input.writeLost !== true ? { ...fate, told: [...describeLatency(builder, input), ...fate.told] } : fate;
 }

@@ -159,7 +159,8 @@ export function describeDrops(builder: ExplanationBuilder, life: WriteLife, drop
 /** Finds a node that lacked the write and took over after it was made, or had already done so. */
 export function findLeaderWithout(builder: ExplanationBuilder, life: WriteLife, row: number): LeaderPeriod | undefined {
   const { origin, write } = life;
-  if (origin === undefined) return undefined;
+  // A write that a replica accepted would not have reached a new leader anyway.
+  if (origin === undefined || !leadersOf(builder, write.key, origin.row).some(({ node }) => node === origin.node)) return undefined;
   const { leadership, replicasOf } = builder.context.facts;
   const isRival = ({ node }: LeaderPeriod): boolean =>
     node !== origin.node &&

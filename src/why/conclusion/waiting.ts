@@ -8,6 +8,7 @@ import { criticalPathOf, latencyBreakdownOf, type SegmentTotal } from '../causes
 import type { ExplanationBuilder } from '../explanation-builder.ts';
 import {
   findClientAttempts,
+  findLocalWait,
   findObstacle,
   findUnmetWaits,
   MESSAGE_OBSTACLES,
@@ -111,13 +112,8 @@ export function describeUnansweredWait(builder: ExplanationBuilder, input: Opera
   const isLastBlocked = ofClient.some(({ node }) => node === attempts.at(-1)?.server);
   if (broken.some((failure) => commandsCitedBy(failure).length > 0)) return broken;
   // A refusal that was merely late has nothing to do with what delayed it.
-  if (
-    isLastBlocked &&
-    input.outcome?.status === 'fail' &&
-    builder.index.lastRowOfKind(input.op, TRACE_REPLIED) > 0 &&
-    attempts.length === 1
-  )
-    return describeLatency(builder, input);
+  const wasAnswered = attempts.length === 1 && builder.index.lastRowOfKind(input.op, TRACE_REPLIED) > 0;
+  if (isLastBlocked && wasAnswered && input.outcome?.status === 'fail') return [];
   const blocked = findBlockedWait(builder, input);
   if (blocked !== undefined && blocked.obstacles.length > 0 && !isLastBlocked) return describeBlockedWait(builder, blocked, isIntroduced);
   const obstacles = ofClient.length > 0 ? ofClient : findClientObstacles(builder, input, ['slow disk']);
@@ -153,8 +149,7 @@ export function describeLatency(builder: ExplanationBuilder, input: OperationToE
   const isWhole = obstacles.every(({ period, fault }) => fault.kind === 'slow' || period.toUs - period.fromUs >= tookUs * NEARLY_ALL);
   const [cause, ...others] = describeWaitFor(builder, obstacles, isWhole ? duration : undefined).slice(0, MAX_FAULTS);
   if (cause === undefined) {
-    // A node that waits only for itself is blocked on a local resource, such as a lock.
-    const local = findUnmetWaits(builder, op).findLast(({ proc, need }) => need.of.length === 1 && need.of[0] === proc);
+    const local = findLocalWait(builder, op);
     return [
       local === undefined
         ? took

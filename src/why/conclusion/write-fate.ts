@@ -6,7 +6,7 @@ import { type Clause, clause, condenseClauses } from '../text/clause.ts';
 import { summarizeReasons } from '../trace/protocol-decisions.ts';
 import { isSlowOperation, type OperationToExplain } from '../types.ts';
 import { describeRivalLeaders, describeValues, leadersOf } from './cluster-state.ts';
-import { type Conclusion, NO_CONCLUSION } from './conclusion.ts';
+import { type Conclusion, NO_CONCLUSION, namesElection } from './conclusion.ts';
 import {
   claimCopies,
   claimFate,
@@ -66,15 +66,16 @@ export function describeKeyNow(builder: ExplanationBuilder, key: string | undefi
 }
 
 /** Concludes an acknowledged write that was lost, or that a fault or failover has kept from a replica. */
-export function concludeAcknowledgedWrite(builder: ExplanationBuilder, input: OperationToExplain, isIntroduced: boolean): Conclusion {
+export function concludeAcknowledgedWrite(builder: ExplanationBuilder, input: OperationToExplain, stated: readonly Clause[]): Conclusion {
   const { facts, op } = input;
   const life = lifeOf(facts, op);
   const { row, atUs } = facts.now;
   const acknowledged = describeAcknowledgement(builder, life);
-  const failover = life === undefined ? [] : describeLeaderWithout(builder, life, row, isIntroduced);
+  const failover = life === undefined ? [] : describeLeaderWithout(builder, life, row, namesElection(stated));
   const key = life?.write.key ?? input.key;
   if (input.writeLost === true) {
-    const loss = describeLoss(builder, op, life, row);
+    const causes = describeLoss(builder, op, life, row);
+    const loss = causes.length > 0 || life === undefined ? causes : describeLateOverwrite(builder, life, 0, row);
     const claims = life === undefined ? [] : [claimFate(life, 'lost', atUs)];
     const template =
       life?.attempts.length === 0
@@ -88,8 +89,12 @@ export function concludeAcknowledgedWrite(builder: ExplanationBuilder, input: Op
   if (overwrite.length > 0) return { ...NO_CONCLUSION, now: [...overwrite, ...describeKeyNow(builder, key)] };
   const lacking = facts.replicasOf(key).filter((node) => life.stateOn(node) === undefined || life.stateOn(node) === 'hinted');
   if (lacking.length === 0) return NO_CONCLUSION;
-  if (failover.length > 0)
-    return { told: [clause('the write {acknowledged:clause}', { acknowledged })], reasons: failover, now: describeKeyNow(builder, key) };
+  if (failover.length > 0) {
+    const told = stated.some(({ rule }) => rule?.effect === 'answered')
+      ? []
+      : [clause('the write {acknowledged:clause}', { acknowledged })];
+    return { told, reasons: failover, now: describeKeyNow(builder, key) };
+  }
   const drops = life.dropsBy().filter(({ node }) => lacking.includes(node));
   const missed = lacking.filter((node) => drops.every((drop) => drop.node !== node));
   const blamed = builder.blamed.length;

@@ -99,6 +99,11 @@ export function findUnmetWaits(builder: ExplanationBuilder, op: OpId): readonly 
   return [...unmet.filter((wait) => wait.proc === coordinator), ...unmet.filter((wait) => wait.proc !== coordinator)];
 }
 
+/** A node that waits only for itself is blocked on a local resource, such as a lock. */
+export function findLocalWait(builder: ExplanationBuilder, op: OpId): QuorumWait | undefined {
+  return findUnmetWaits(builder, op).findLast(({ proc, need }) => need.of.length === 1 && need.of[0] === proc);
+}
+
 export function missingPeersOf({ need }: QuorumWait): readonly MachineId[] {
   return need.of.filter((peer) => !need.have.includes(peer));
 }
