@@ -1,4 +1,4 @@
-import type { MachineId, OpId } from '../core/ids.ts';
+import { isClient, type MachineId, type OpId } from '../core/ids.ts';
 import { clipInput, formatCount } from '../core/text.ts';
 import { TRACE_HEARTBEAT, TRACE_INVOKED } from '../sim/trace.ts';
 import { displayValue } from '../view/operation-result.ts';
@@ -15,12 +15,26 @@ export function clipWords(text: string, length: number = MAX_QUOTE_LENGTH): stri
   return end > 0 ? `${clipInput(text.slice(0, end), length)} …` : clipInput(text, length);
 }
 
-export function describeRequest(index: TraceIndex, op: OpId, command: string): Clause {
+/** The messages that an operation's client sent. */
+export function requestsOf(index: TraceIndex, op: OpId): readonly number[] {
+  const { machine } = index.trace;
+  return index.rowsOfOperation(op).filter((row) => index.isMessage(row) && isClient(machine[row] as MachineId));
+}
+
+/** A driver may begin with a lookup. That is told only if the request itself then went elsewhere, or nowhere. */
+export function describeRequest(index: TraceIndex, op: OpId, command: string, isLookup: (message: number) => boolean): Clause {
   const { machine, peer } = index.trace;
   const invoked = index.lastRowOfKind(op, TRACE_INVOKED);
-  const to = [...new Set(index.effectsOf(invoked).flatMap((row) => (index.isMessage(row) ? [peer[row] as MachineId] : [])))];
-  const template = to.length === 0 ? '{client:node} started {command:code}' : '{client:node} sent {command:code} to {to:nodes}';
-  return clause(template, { client: machine[invoked] as MachineId, command, to });
+  const sent = index.effectsOf(invoked).filter((row) => index.isMessage(row));
+  const to = [...new Set(sent.map((row) => peer[row] as MachineId))];
+  const facts = { client: machine[invoked] as MachineId, command, to };
+  if (to.length === 0) return clause('{client:node} started {command:code}', facts);
+  const request = requestsOf(index, op).find((row) => !isLookup(row));
+  const isSent = request !== undefined && to.includes(peer[request] as MachineId);
+  return clause(
+    isSent ? '{client:node} sent {command:code} to {to:nodes}' : 'to find a server for {command:code}, {client:node} asked {to:nodes}',
+    facts,
+  );
 }
 
 export const isRead = ({ kind }: ResultRecord): boolean => kind === 'read' || kind === 'get';
@@ -29,9 +43,8 @@ export const isRead = ({ kind }: ResultRecord): boolean => kind === 'read' || ki
 export function describeResult(client: MachineId, row: ResultRecord, command: string | undefined, isConcluded: boolean): Clause {
   const when = command === undefined ? ' after {took:time}' : ' for {command:code}, {took:time} after the request';
   const facts = { client, command: command ?? '', took: row.tookUs, error: row.error === undefined ? '' : ` "${clipWords(row.error)}"` };
-  if (row.outcome === 'fail') return clause(`{client:node} received the error{error}${when}`, facts);
-  if (row.outcome !== 'ok')
-    return clause(`{client:node} got no result${when}, only the error{error}${isRead(row) ? '' : ', so the outcome is unknown'}`, facts);
+  const doubt = row.outcome === 'fail' || isRead(row) ? '' : ', so the outcome is unknown';
+  if (row.outcome !== 'ok') return clause(`{client:node} received the error{error}${when}${doubt}`, facts);
   const latest = row.latest === undefined || row.latest === null ? 'a deletion' : `a write of ${displayValue(row.latest)}`;
   const stale = row.stale === true && !isConcluded ? ', which is stale: {latest} had already been acknowledged' : '';
   return clause(`{client:node} received {answer}${when}${stale}`, { ...facts, answer: describeAnswer(row), latest });

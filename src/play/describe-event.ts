@@ -64,7 +64,7 @@ const RANK_BY_EFFECT: Readonly<Record<ExplanationRule['effect'], number>> = {
   noted: RANKS.detail,
 };
 
-const RANK_BY_PROMINENCE = { major: RANKS.decision, minor: RANKS.detail } as const;
+const RANK_BY_PROMINENCE = { major: RANKS.decision, background: RANKS.decision, minor: RANKS.detail } as const;
 
 /** A caption has room for this many kinds of decision. */
 const MAX_RULES = 2;
@@ -173,7 +173,7 @@ function describeDecision({ rule, facts }: TracedReason, op: OpId, context: Even
     rule,
     op,
     rank: rule.prominence === undefined ? usualRank : RANK_BY_PROMINENCE[rule.prominence],
-    sentence: { template, facts: change === undefined ? facts : { ...facts, change }, rule, ...layer },
+    sentence: { template, facts: change === undefined ? facts : { ...facts, change }, rule, op, ...layer },
     namesChange: change !== undefined && change.length > 0,
   };
 }

@@ -1,5 +1,5 @@
-import { type MachineId, NO_OP, type OpId } from '../core/ids.ts';
-import { type Clause, clause } from '../why/index.ts';
+import { isClient, type MachineId, NO_OP, type OpId } from '../core/ids.ts';
+import { type Clause, clause, nodesIn } from '../why/index.ts';
 import { combine, hasEffect, isAboutClient, type Moment, RANKS, SIMULTANEOUS_US } from './moment.ts';
 import { condense, type Sentence } from './sentence.ts';
 
@@ -11,6 +11,11 @@ export interface Focus {
   /** True if the operation ended before any background work could matter to it. */
   readonly isQuick: boolean;
   readonly isRead: boolean;
+  /** True for an operation such as `stepdown`, whose story is what the cluster did. */
+  readonly isAdministrative: boolean;
+  readonly isAcknowledged: boolean;
+  /** True if the client only ever addressed one node. */
+  readonly hasOneServer: boolean;
   /** Whether the moment's chain of causes leads back to the operation. */
   readonly isCausedBy: (moment: Moment, op: OpId) => boolean;
   readonly operationText: (op: OpId) => string;
@@ -18,14 +23,35 @@ export interface Focus {
 }
 
 export function focusMoments(moments: readonly Moment[], focus: Focus): readonly Moment[] {
-  const marked = foldTrials(moments).map((moment) => withOpening({ ...moment, rank: rankOf(moment, focus) }, openingOf(moment, focus)));
+  const story = focus.op === NO_OP || focus.isAdministrative ? moments : omitContext(moments, focus);
+  const marked = foldTrials(story).map((moment) => withOpening({ ...moment, rank: rankOf(moment, focus) }, openingOf(moment, focus)));
   return focus.op === NO_OP ? marked : foldAftermath(marked, focus);
 }
 
-/** Beside an operation, other operations show their results, and their details only if these led to a change. */
-function rankOf(moment: Moment, { op, isQuick }: Focus): number {
+/**
+ * Beside a read or write, an election is told by its outcome alone, and background decisions are left
+ * out. So is all that the cluster decided, if the one node that the client addressed never acted.
+ */
+function omitContext(moments: readonly Moment[], { op, hasOneServer }: Focus): readonly Moment[] {
+  const rules = moments.flatMap(({ sentences }) => sentences.flatMap(({ rule }) => rule ?? []));
+  const replaced = new Set(rules.flatMap(({ effect, replaces = [] }) => (effect === 'elected' ? replaces : [])));
+  const isTold = ({ rule }: Sentence): boolean => rule === undefined || !(replaced.has(rule.id) || rule.prominence === 'background');
+  const isUnheard =
+    hasOneServer &&
+    moments.every(({ ops, machines, sentences }) => !ops.includes(op) || sentences.length === 0 || machines.every(isClient));
+  return moments.flatMap((moment) => {
+    if (moment.isFault || isAboutClient(moment) || moment.sentences.length === 0) return [moment];
+    if (isUnheard && moment.changes === 0 && !moment.ops.includes(op)) return [];
+    const sentences = moment.sentences.filter(isTold);
+    return sentences.length === 0 ? [] : [{ ...moment, sentences }];
+  });
+}
+
+/** Beside an operation, other operations are shown only where they led to a change. */
+function rankOf(moment: Moment, { op, isQuick, isAdministrative, isCausedBy }: Focus): number {
   if (op === NO_OP || moment.ops.includes(op)) return moment.rank;
-  if (isAboutClient(moment)) return moment.result === undefined ? RANKS.detail : RANKS.decision;
+  if (isAboutClient(moment)) return RANKS.detail;
+  if (isAdministrative && moment.rank === RANKS.decision && isCausedBy(moment, op)) return moment.rank;
   const isAside = moment.ops.length === 0 ? isQuick : !moment.sentences.some(concernsCluster);
   return isAside && moment.rank < RANKS.essential ? RANKS.detail : moment.rank;
 }
@@ -37,7 +63,7 @@ function withOpening(moment: Moment, opening: Clause | undefined): Moment {
   const decisions = moment.sentences.filter(({ rule }) => rule !== undefined);
   if (opening === undefined || isAboutClient(moment) || (decisions.length > 0 && decisions.every(concernsCluster))) return moment;
   const mark = (sentence: Sentence): Sentence =>
-    sentence.opening !== undefined || concernsCluster(sentence) ? sentence : { ...sentence, opening };
+    sentence.opening !== undefined || concernsCluster(sentence) || nodesIn(sentence).some(isClient) ? sentence : { ...sentence, opening };
   return { ...moment, sentences: moment.sentences.map(mark) };
 }
 
@@ -67,13 +93,16 @@ function openingOf(moment: Moment, { op: played, operationText }: Focus): Clause
 }
 
 /** After the result, only the operation's own consequences get steps. Other changes share one. */
-function foldAftermath(moments: readonly Moment[], { op, isRead, isCausedBy, fits }: Focus): readonly Moment[] {
+function foldAftermath(moments: readonly Moment[], focus: Focus): readonly Moment[] {
+  const { op, isRead, isCausedBy, fits } = focus;
   const end = moments.findIndex(({ result }) => result === op) + 1;
   if (end === 0) return moments;
   // The only consequence of a read is a repair.
   const isConsequence = (moment: Moment): boolean =>
     isRead ? moment.ops.includes(op) && moment.rank >= RANKS.decision : moment.ops.includes(op) || isCausedBy(moment, op);
-  const after = moments.slice(end).filter((moment) => isConsequence(moment) || moment.rank === RANKS.essential);
+  const after = moments
+    .slice(end)
+    .filter((moment) => (isConsequence(moment) ? !isRoutineReplication(moment, focus) : isNotable(moment, focus)));
   const others = after.filter((moment) => !isConsequence(moment));
   const last = others.at(-1);
   if (last === undefined) return [...moments.slice(0, end), ...after];
@@ -83,6 +112,16 @@ function foldAftermath(moments: readonly Moment[], { op, isRead, isCausedBy, fit
   const joined = others.reduce((first, second) => combine(first, second, told));
   return [...moments.slice(0, end), ...after.flatMap((moment) => (moment === last ? [joined] : others.includes(moment) ? [] : [moment]))];
 }
+
+const isNotable = ({ rank, changes, isFault }: Moment, { isAdministrative }: Focus): boolean =>
+  rank === RANKS.essential && (changes > 0 || isFault || isAdministrative);
+
+/** The story of a slow write is the delay, and not how the other replicas followed afterwards. */
+const isRoutineReplication = ({ changes, sentences }: Moment, { isAcknowledged, isQuick, isRead, isAdministrative }: Focus): boolean =>
+  isAcknowledged &&
+  !(isQuick || isRead || isAdministrative) &&
+  changes > 0 &&
+  sentences.every(({ rule }) => rule === undefined || (rule.effect === 'stored' && rule.prominence !== 'major'));
 
 const isTrial = ({ sentences }: Moment): boolean => sentences.some(({ rule }) => rule?.isTrial);
 

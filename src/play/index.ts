@@ -7,7 +7,7 @@ import type { SessionState } from '../session/state.ts';
 import type { Milestone } from '../sim/process.ts';
 import type { ClusterOverview, Play, PlayStep } from '../view/view-model.ts';
 import { type Clause, clause, isSameClause, type Naming, type TraceContext, TraceIndex } from '../why/index.ts';
-import { clipWords, describeRequest, describeResult, describeUndelivered, isRead } from './client-captions.ts';
+import { clipWords, describeRequest, describeResult, describeUndelivered, isRead, requestsOf } from './client-captions.ts';
 import { type Focus, focusMoments, markBackground } from './focus.ts';
 import { describeRetry, MessageCaptions } from './message-captions.ts';
 import type { Moment } from './moment.ts';
@@ -38,6 +38,7 @@ export interface Replay {
   readonly texts: ReadonlyMap<number, string>;
   /** An operation's command without its client. */
   readonly operationText: (op: OpId) => string;
+  readonly isAdministrative: boolean;
   /** Set if the command only let time pass, and so needs a title. */
   readonly milestones?: readonly Milestone[] | undefined;
   /** The replay ends with these sentences. */
@@ -69,6 +70,9 @@ export function buildPlay(replay: Replay): Play | undefined {
     op: recorder.moments.some(({ request }) => request === entry.n) ? entry.n : NO_OP,
     isQuick: result !== undefined && result.tookUs < QUICK_OPERATION_US,
     isRead: result !== undefined && isRead(result),
+    isAdministrative: replay.isAdministrative,
+    isAcknowledged: result?.outcome === 'ok',
+    hasOneServer: new Set(requestsOf(index, entry.n).map((row) => context.trace.peer[row])).size === 1,
     isCausedBy: ({ rows }, op) => index.causalChain(rows[0] ?? 0).some((row) => context.trace.op[row] === op),
     operationText: (op) => clipWords(replay.operationText(op)),
     fits,
@@ -89,15 +93,24 @@ export function buildPlay(replay: Replay): Play | undefined {
 }
 
 function describeMoments(replay: Replay, index: TraceIndex, moments: readonly Moment[], messages: StepMessages): readonly DraftStep[] {
-  const { context } = replay;
+  const { context, entry, state, operationText } = replay;
+  const isLookup = (row: number): boolean =>
+    state.system.program.compactLabels?.[(context.trace.data[row] as { readonly kind?: string } | undefined)?.kind ?? ''] === null;
+  // Beside an operation, a lost background message is news only in a step of that operation.
+  const isOperation = moments.some(({ request }) => request === entry.n);
   const rows = messages.assign(moments);
   const notes = new MessageCaptions(context, index);
   return moments.flatMap((moment, i) => {
-    const { atUs, cluster, times } = moment;
+    const { atUs, cluster, times, request, ops } = moment;
     const shown = rows[i] ?? [];
-    const told = [...describeMoment(replay, index, moment, moments[i - 1])];
+    const told = [...describeMoment(replay, moment, moments[i - 1])];
+    if (request !== undefined)
+      told.unshift(notes.withObstacle(describeRequest(index, request, clipWords(operationText(request)), isLookup), moment, shown));
     told.push(...notes.describePaused(moment, shown));
-    const [loss] = notes.describeLosses(shown, (sentence) => fitsCaption([...told, sentence], context));
+    const [loss] = notes.describeLosses(
+      shown,
+      (sentence) => (!isOperation || ops.includes(entry.n)) && fitsCaption([...told, sentence], context),
+    );
     if (loss !== undefined) told.push(loss);
     // Skipped idle time hides some repetitions, so their number is not known.
     const repeats = clause(times > 2 ? 'this happened repeatedly' : 'this happened again later');
@@ -118,17 +131,15 @@ function describeMoments(replay: Replay, index: TraceIndex, moments: readonly Mo
 
 function describeMoment(
   { entry, state, operationText, conclusion }: Replay,
-  index: TraceIndex,
   moment: Moment,
   previous: Moment | undefined,
 ): readonly Sentence[] {
-  const { request, result, sentences, machines } = moment;
-  const opening = request === undefined ? sentences : [describeRequest(index, request, clipWords(operationText(request))), ...sentences];
+  const { result, sentences, machines } = moment;
   const row = result === undefined ? undefined : state.results.get(result);
-  if (row === undefined) return opening;
+  if (row === undefined) return sentences;
   const client = state.clients.get(row.client ?? '')?.machineId ?? (machines[0] as MachineId);
   // The last attempt often fails as the ones before it did.
-  const news = opening.filter((sentence) => !previous?.sentences.some((earlier) => isSameClause(earlier, sentence)));
+  const news = sentences.filter((sentence) => !previous?.sentences.some((earlier) => isSameClause(earlier, sentence)));
   const command = row.n === entry.n ? undefined : clipWords(operationText(row.n));
   return [...news, describeResult(client, row, command, command === undefined && conclusion.length > 0)];
 }
@@ -157,7 +168,8 @@ function describeEnding(replay: Replay, index: TraceIndex, cluster: ClusterOverv
   const open = state.open.get(entry.n);
   // A background operation's replay stops at its result, when messages are still in flight as usual.
   const isCutShort = open === undefined && cluster.nowUs > entry.endUs;
-  const undelivered = conclusion.length > 0 || isCutShort ? [] : describeUndelivered(index, entry.n, cluster);
+  const isSettled = conclusion.length > 0 || state.results.get(entry.n)?.outcome === 'ok';
+  const undelivered = isSettled || isCutShort ? [] : describeUndelivered(index, entry.n, cluster);
   if (open === undefined) return undelivered;
   const isSent = index.rowsOfOperation(entry.n).length > 0;
   const template = isSent ? '{client:node} kept waiting for a result' : '{client:node} started {command:code}, but no time has passed yet';

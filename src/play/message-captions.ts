@@ -31,13 +31,30 @@ export class MessageCaptions {
   private readonly index: TraceIndex;
   private readonly mentioned = new Set<string>();
 
+  private readonly lossOf = (row: number): MessageLoss => this.context.trace.loss(-this.index.deliveryOf(row));
+  private readonly keyOf = (row: number): string => `${this.context.trace.peer[row]} ${this.lossOf(row).command}`;
+
   constructor(context: TraceContext, index: TraceIndex) {
     this.context = context;
     this.index = index;
   }
 
+  /** Ends the sentence about a request with what stopped its only message, if anything did. */
+  withObstacle(request: Clause, { cluster }: Moment, messages: readonly number[]): Clause {
+    const [message] = messages;
+    if (message === undefined || messages.length > 1) return request;
+    const { template, facts } = request;
+    if (this.index.deliveryOf(message) >= 0)
+      return this.describePaused({ cluster }, messages).length === 0 ? request : clause(`${template}, which was paused`, facts);
+    const { command: fault, why } = this.lossOf(message);
+    if (fault === 0) return request;
+    this.mentioned.add(this.keyOf(message));
+    const fate = why === 'down' ? 'could not connect' : 'the message was lost';
+    return clause(`${template}, but ${fate} because of {fault:quote}`, { ...facts, fault });
+  }
+
   /** Names the paused nodes to which a step sent messages for a client. */
-  describePaused({ cluster }: Moment, messages: readonly number[]): readonly Clause[] {
+  describePaused({ cluster }: Pick<Moment, 'cluster'>, messages: readonly number[]): readonly Clause[] {
     const { op, peer } = this.context.trace;
     return messages.flatMap((row) => {
       const node = peer[row] as MachineId;
@@ -50,13 +67,12 @@ export class MessageCaptions {
 
   /**
    * One sentence, about the first lost message and the others like it. A background message is
-   * mentioned only if there is room, and not if its receiver was down.
+   * mentioned only if `isWanted` agrees, and not if its receiver was down.
    */
-  describeLosses(messages: readonly number[], hasRoom: (loss: Clause) => boolean): readonly Clause[] {
+  describeLosses(messages: readonly number[], isWanted: (loss: Clause) => boolean): readonly Clause[] {
     const { trace } = this.context;
     const lost = messages.filter((row) => this.index.deliveryOf(row) < 0);
-    const lossOf = (row: number): MessageLoss => trace.loss(-this.index.deliveryOf(row));
-    const keyOf = (row: number): string => `${trace.peer[row]} ${lossOf(row).command}`;
+    const { lossOf, keyOf } = this;
     const isNews = (row: number): boolean =>
       lossOf(row).why === 'cut' || lossOf(row).why === 'loss' || (trace.op[row] !== NO_OP && lossOf(row).command !== 0);
     const first = lost.find((row) => isNews(row) && !this.mentioned.has(keyOf(row)));
@@ -71,7 +87,7 @@ export class MessageCaptions {
         ? '{from:node} could not connect to {to:nodes}'
         : 'the {to?message|messages} from {from:node} to {to:nodes} {to?was|were} lost';
     const sentence = clause(command === 0 ? fate : `${fate} because of {command:quote}`, { from, to, command });
-    if (trace.op[first] === NO_OP && !hasRoom(sentence)) return [];
+    if (trace.op[first] === NO_OP && !isWanted(sentence)) return [];
     for (const row of alike) this.mentioned.add(keyOf(row));
     return [sentence];
   }

@@ -61,7 +61,24 @@ export function selectMoments(trace: Trace, moments: readonly Moment[], { fits, 
     if (shorter.length < selected.length) i = -1;
     selected = shorter;
   }
-  return joinRepetitions(mergeSimilar(trace, selected, SIMULTANEOUS_US), fits);
+  return joinRepetitions(joinRollout(mergeSimilar(trace, selected, SIMULTANEOUS_US), canJoin), fits);
+}
+
+const isRolloutStep = ({ cluster, sentences }: Moment): boolean =>
+  cluster.nodes.some(({ pods }) => pods !== undefined) &&
+  sentences.length > 0 &&
+  sentences.every(({ rule }) => rule === undefined || (rule.effect === 'repaired' && rule.isCaptionOnly));
+
+/** A pod is created, scheduled and started within moments, and again for each replica. */
+function joinRollout(moments: readonly Moment[], canJoin: (first: Moment, second: Moment) => boolean): readonly Moment[] {
+  const result: Moment[] = [];
+  for (const moment of moments) {
+    const last = result.at(-1);
+    if (last !== undefined && moment.atUs - last.atUs <= SIMULTANEOUS_US && [last, moment].every(isRolloutStep) && canJoin(last, moment))
+      result.splice(-1, 1, combine(last, moment, [...last.sentences, ...moment.sentences]));
+    else result.push(moment);
+  }
+  return result;
 }
 
 /** Makes one step of the neighbours that are closest in time, if one caption has room for both. */

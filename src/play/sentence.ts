@@ -1,4 +1,4 @@
-import type { MachineId } from '../core/ids.ts';
+import type { MachineId, OpId } from '../core/ids.ts';
 import { escapeForTerminal, toPlainText } from '../core/text.ts';
 import { formatDuration } from '../core/units.ts';
 import { type Clause, clause, formatParagraph, isSameClause, mergeClauses, type Naming, nodesIn, placeholdersOf } from '../why/index.ts';
@@ -6,6 +6,8 @@ import { type Clause, clause, formatParagraph, isSameClause, mergeClauses, type 
 export interface Sentence extends Clause {
   /** Sets the scene, as in "in etcd". Of several sentences in a row, only the first prints it. */
   readonly opening?: Clause | undefined;
+  /** The operation that a decision concerned. */
+  readonly op?: OpId;
 }
 
 /** Three lines of an 80-column terminal, with room for wrapping. */

@@ -1,9 +1,10 @@
+import { NO_OP } from '../core/ids.ts';
 import { expandNodeReferences } from '../core/references.ts';
 import { escapeForTerminal } from '../core/text.ts';
 import type { ExplanationRule } from '../sim/explanation-rules.ts';
 import type { Milestone } from '../sim/process.ts';
 import type { ClusterOverview } from '../view/view-model.ts';
-import { clause, formatClauseAsText, type Naming, placeholdersOf } from '../why/index.ts';
+import { clause, formatClauseAsText, type Naming, nodesIn, placeholdersOf } from '../why/index.ts';
 import { clipWords } from './client-captions.ts';
 import type { Moment } from './moment.ts';
 import { describeChanges } from './picture-changes.ts';
@@ -29,7 +30,7 @@ export function findTitle({ milestones, moments, before, after }: Events, naming
   if (milestone !== undefined) return expandNodeReferences(milestone.text, naming.names);
   const changed = moments.filter(({ changes }) => changes > 0);
   const candidates = [
-    ...findDecisions(changed, 'dropped'),
+    ...findDecisions(changed, 'dropped').flatMap(nameDiscardedWrite),
     ...condense(describeChanges(before, after).data),
     ...moments.flatMap(({ result }) => (result === undefined ? [] : [clause('{result:quote} ended', { result })])),
     ...(['elected', 'stepped-down', 'detected'] as const).flatMap((effect) => findDecisions(moments, effect)),
@@ -38,6 +39,13 @@ export function findTitle({ milestones, moments, before, after }: Events, naming
   const titles = candidates.slice(0, MAX_CANDIDATES).map((candidate) => escapeForTerminal(formatClauseAsText(candidate, naming)));
   const title = titles.find(({ length }) => length <= MAX_TITLE_LENGTH) ?? titles[0];
   return title && clipWords(title, MAX_TITLE_LENGTH);
+}
+
+/** A title has no context, so "the write" will not do for a sentence that names nothing but nodes. */
+function nameDiscardedWrite(sentence: Sentence): readonly Sentence[] {
+  if (placeholdersOf(sentence.template).some(({ kind }) => kind !== 'node' && kind !== 'each')) return [sentence];
+  const { op = NO_OP, facts } = sentence;
+  return op === NO_OP ? [] : [clause('{node:each} discarded {op:quote}', { node: facts['node'] ?? nodesIn(sentence).slice(0, 1), op })];
 }
 
 /** Prefers a rule's summary, which is shorter, unless it has no plural for the nodes of a merged caption. */

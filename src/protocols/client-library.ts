@@ -23,7 +23,11 @@ export const clientRules = defineRules({
     effect: 'refused',
     template: '{server:node} did not respond for {limit:time}, even to keepalives, so the client closed the connection',
   },
-  timedOut: { effect: 'refused', template: 'the client reached its {limit:time} timeout without a response from {server:node}' },
+  timedOut: {
+    effect: 'refused',
+    template: 'the client reached its {limit:time} timeout without a response from {server:node}',
+    caption: 'the client timed out waiting for {server:node}',
+  },
   retried: { effect: 'noted', template: 'the client retried the request after an error: {error}' },
 });
 

@@ -27,6 +27,7 @@ export const meshRules = defineRules({
     effect: 'detected',
     template: 'the connection from {peer:node} to {node:node} broke and is being reopened',
     caption: '{node:each} lost the replication {peer?connection|connections} to {peer:each}, and kept trying to reconnect',
+    prominence: 'background',
   },
 });
 

@@ -16,6 +16,7 @@ export const ownerClientRules = defineRules({
     template: 'the client was directed to {server:node}, which {why}',
     summary: 'the client was directed to {server:node}, which {why}',
     unansweredSummary: 'the client was directed to {server:node}, which {why}',
+    caption: "the cluster's metadata directed the client to {server:node}, which {why}",
   },
   sentWithoutAck: {
     effect: 'answered',

@@ -20,9 +20,15 @@ export interface ExplanationRule {
    * `template` is used, and a caption-only rule is left out.
    */
   readonly caption?: string | null;
-  /** `play` keeps a major decision if there is room, and a minor one only if it led to a change. */
-  readonly prominence?: 'major' | 'minor';
-  /** The ids of rules whose captions add nothing when the same handler records this one. */
+  /**
+   * `play` keeps a major decision if there is room, and a minor one only if it led to a change. A
+   * background decision is major in the replay of a wait, and left out beside a read or write.
+   */
+  readonly prominence?: 'major' | 'minor' | 'background';
+  /**
+   * The ids of rules whose captions add nothing when the same handler records this one. Beside a
+   * read or write, an `elected` rule replaces them throughout the replay.
+   */
   readonly replaces?: readonly string[];
   /** Set if the node only asks whether an attempt would succeed. `play` tells the answers only if no attempt follows. */
   readonly isTrial?: true;

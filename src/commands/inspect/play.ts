@@ -94,9 +94,20 @@ function* playEntry(context: CommandContext, entry: TimelineEntry): Generator<vo
     const statement = path.find(({ n }) => n === op)?.statement;
     if (statement?.client === undefined) return texts.get(op) ?? '';
     const { client: _, ...rest } = statement;
-    return formatStatement({ ...rest, background: false });
+    const options = rest.options.map((option) => ({ ...option, name: { ...option.name, text: option.written ?? option.name.text } }));
+    return formatStatement({ ...rest, options, background: false });
   };
-  return buildPlay({ entry, context: traceContext, recorder, state, texts, operationText, milestones, conclusion });
+  return buildPlay({
+    entry,
+    context: traceContext,
+    recorder,
+    state,
+    texts,
+    operationText,
+    milestones,
+    conclusion,
+    isAdministrative: isAdministrative(context.session, entry),
+  });
 }
 
 /** Replays the later commands for as long as the entry's operation is open, within the limit on events. */

@@ -134,7 +134,7 @@ export const etcdRules = defineRules({
   writeTimedOut: {
     effect: 'refused',
     template: '{node:node} reached its {limit:time} request timeout (5 s + 2 × election timeout) without confirming the write: {why}',
-    caption: '{node:node} gave up after its {limit:time} request timeout, without confirming the write',
+    caption: '{node:node} could not confirm the write within its {limit:time} request timeout',
   },
   writeNeverProposed: {
     effect: 'refused',
@@ -147,7 +147,7 @@ export const etcdRules = defineRules({
     effect: 'answered',
     template: '{node:node} served the read from its local state at revision {rev}, without checking that it is up to date',
     summary: '{node:node} served the read locally, without checking that its data was up to date',
-    caption: '{node:node} answered from its own data, without checking that the data was up to date',
+    caption: '{node:node} answered from its own data, without checking that it was up to date',
   },
   readQueued: {
     effect: 'waited',

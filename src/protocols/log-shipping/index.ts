@@ -1,5 +1,4 @@
 import { type MachineId, NO_MACHINE, NO_OP, type OpId } from '../../core/ids.ts';
-import { compareNumbers } from '../../core/order.ts';
 import type { CloseReason, Env } from '../../sim/process.ts';
 import { commonPrefixLength, type ReplicationLogEntry, termStartsOf } from './log.ts';
 import {
@@ -427,9 +426,8 @@ export class LogShipping<C, S extends LogShippingState<C>, G, M> {
     // The log may have been truncated during the flush.
     memory.flushed = Math.max(memory.flushed, Math.min(length, memory.log.length));
     if (effects.because !== undefined && memory.source === env.self) {
-      const replicas = [...memory.replicas.values()].flatMap(({ at, sent }) => (sent < memory.flushed ? [at] : []));
-      if (replicas.length > 0)
-        effects.because(logShippingRules.entriesShipped, { node: env.self, replicas: replicas.sort(compareNumbers) });
+      const hasNews = [...memory.replicas.values()].some(({ sent }) => sent < memory.flushed);
+      if (hasNews) effects.because(logShippingRules.entriesShipped, { node: env.self });
     }
     // A replica may have downstream replicas (cascading replication).
     this.ship(memory, effects, memory.flushed);

@@ -51,7 +51,7 @@ export const logShippingRules = defineRules({
     summary: '{node:node} replied after {have:nodes} had acknowledged {subject}',
     holders: 'have',
     replaces: ['waits', 'waitsForMore'],
-    caption: '{node:node} received the acknowledgement from {have:nodes}, and so could reply to the client',
+    caption: '{node:node} received the acknowledgement from {have:nodes}, and so could reply',
   },
   confirmedBySome: {
     effect: 'answered',
@@ -72,17 +72,20 @@ export const logShippingRules = defineRules({
     prominence: 'minor',
     caption: null,
   },
-  sourceLost: captionOnly('{node:each} lost the replication connection to {source:node}, which {state}', 'detected'),
+  sourceLost: {
+    ...captionOnly('{node:each} lost the replication connection to {source:node}, which {state}', 'detected'),
+    prominence: 'background',
+  },
   noFailoverYet: {
     effect: 'detected',
     template: '{node:each} lost the replication connection to {unreachable:node}, but {condition}',
     summary: '{node:each} lost the replication connection to {unreachable:node}, but {condition}',
     caption: null,
   },
-  catchUpRequested: captionOnly(
-    '{node:each} connected to {source:node}, and asked for the log entries that {node?it|they} lacked',
-    'repaired',
-  ),
+  catchUpRequested: {
+    ...captionOnly('{node:each} connected to {source:node}, and asked for the log entries that {node?it|they} lacked', 'repaired'),
+    prominence: 'minor',
+  },
   divergenceFound: captionOnly('{node:each} connected to {source:node}, and found that their logs had diverged', 'detected'),
   entriesApplied: captionOnly('{node:each} received {change} from {source:node}'),
   forked: {
@@ -97,6 +100,7 @@ export const logShippingRules = defineRules({
     template: '{node:node} executed {at}, but its new source, {source:node}, did not: it remains as an errant transaction',
     caption: '{node:each} kept a transaction that {node?its|their} source, {source:node}, did not have (an errant transaction)',
     replaces: ['streamingStarted'],
+    prominence: 'major',
   },
   fullResyncStarted: {
     effect: 'noted',
@@ -111,8 +115,8 @@ export const logShippingRules = defineRules({
     caption: '{node:each} discarded the writes that {node?its|their} source, {source:node}, did not have',
     replaces: ['streamingStarted'],
   },
-  entriesReplayed: captionOnly('{node:each} received the new log entries from {source:node}, flushed them and replayed {change}'),
-  entriesShipped: captionOnly('{node:node} flushed its log to disk and sent the new entries to {replicas:nodes}'),
+  entriesReplayed: captionOnly('{node:each} received the log from {source:node}, flushed it and replayed {change}'),
+  entriesShipped: captionOnly('{node:node} flushed its log to disk and began to replicate it'),
 });
 
 /** Records the same reason in the trace of each operation. */

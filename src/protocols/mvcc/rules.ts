@@ -51,6 +51,6 @@ export const sqlRules = defineRules({
   began: captionOnly('{node:node} opened a transaction at the isolation level {isolation}'),
   rolledBack: captionOnly('{node:node} rolled the transaction back, which discarded its writes and released its locks'),
   lockGranted: captionOnly('the lock was released, so the statement that {owner:node} had sent could continue'),
-  logged: captionOnly('{node:node} wrote {change} to its {log}, where reads could not see it yet'),
-  committed: captionOnly('{node:node} completed the commit, which made {change} visible to reads'),
+  logged: captionOnly('{node:node} wrote {change} to its {log}, not yet visible to reads'),
+  committed: captionOnly('{node:node} completed the commit, which made {change} visible'),
 });

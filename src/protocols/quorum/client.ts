@@ -50,7 +50,7 @@ export const quorumClientRules = defineRules({
     effect: 'noted',
     caption: null,
   },
-  readFirst: captionOnly('having read {key} first, the client sent the write with the causal context from that read'),
+  readFirst: captionOnly('the client sent the write, with the causal context from its read of {key}'),
 });
 
 export interface QuorumClientRequest {

@@ -34,7 +34,7 @@ export const quorumRules = defineRules({
     template: '{have:nodes} responded ({need} required)',
     summary: 'the read needed a quorum of {need}, and returned the latest versions known to {have:nodes}',
     effect: 'answered',
-    caption: '{have:nodes} had answered, which met the read quorum of {need}',
+    caption: '{have:nodes} answered, which met the read quorum of {need}',
   },
   sloppyRead: {
     template: '{have:nodes} responded ({need} required), with fallbacks for {replaced:nodes}',
@@ -88,6 +88,7 @@ export const quorumRules = defineRules({
     effect: 'detected',
     caption: '{node:each} marked {peer:each} down after {silence:time} without a response',
     summary: '{node:each} marked {peer:each} down after at least {limit:time} without a response',
+    prominence: 'background',
   },
   markedUp: {
     template: '{node:each} marked {peer:each} up again after {down:time}',
@@ -151,19 +152,21 @@ export const quorumRules = defineRules({
     effect: 'noted',
     caption: '{node:each} loaded {node?its|their} data from disk',
   },
-  readSent: captionOnly(
-    'as the coordinator, {node:node} asked the replicas of {key} on {places:nodes} for their versions, and waited for {need} of them',
-  ),
-  writeSent: captionOnly('{node:node} sent the write to the replicas on {places:nodes}, and waited for {need} of them'),
+  readSent: captionOnly('the coordinator, {node:node}, asked replicas {places:nodes} for {key}, and waited for {need} of them'),
+  writeSent: captionOnly('{node:node} sent the write to replicas {places:nodes}, and waited for {need} of them'),
   versioned: captionOnly('{node:node} coordinated the write, and stored {change} with the version vector {vector}'),
   replicaStored: captionOnly('{node:each} stored {change} and acknowledged the write'),
   hintStored: captionOnly('{node:each} stored {change} as a hint for {homes:nodes}, and acknowledged the write'),
   readRepaired: captionOnly('{node:each} caught up by storing {change} (read repair)'),
   caughtUp: captionOnly('{node:each} caught up by storing {change}'),
-  siblingsKept: captionOnly('{node:each} kept {change} as siblings, because the version vectors did not order the writes'),
-  blindSiblingsKept: captionOnly(
-    '{node:each} kept {change} as siblings, because a write without the causal context of a read replaces nothing',
-  ),
+  siblingsKept: {
+    ...captionOnly('{node:each} kept {change} as siblings, because the version vectors did not order the writes'),
+    prominence: 'major',
+  },
+  blindSiblingsKept: {
+    ...captionOnly('{node:each} kept {change} as siblings, because a write without the causal context of a read replaces nothing'),
+    prominence: 'major',
+  },
   siblingsReplaced: captionOnly('{node:each} replaced the siblings with {change}, because the new version descended from them all'),
   latestKept: captionOnly(
     '{node:each} had writes to {key} that had not seen each other, and chose the one with the later timestamp (last write wins)',

@@ -67,6 +67,7 @@ export const zkRules = defineRules({
     effect: 'elected',
     template: '{node:node} was elected by {votes:nodes}; its last zxid is {zxid}',
     caption: '{node:node} had the votes of {votes:nodes}, a majority, and no better vote arrived within 200 ms, so it won the election',
+    replaces: ['electionJoined', 'voteChanged', 'winnerFollowed', 'historyReceived', 'established'],
   },
   isolatedLeaderRead: {
     effect: 'elected',
@@ -135,7 +136,7 @@ export const zkRules = defineRules({
     effect: 'answered',
     template: '{node:node} served the read from its local state at zxid {zxid}, without checking that it is up to date',
     summary: '{node:node} served the read locally, without checking that its data was up to date',
-    caption: '{node:node} answered from its own data, without checking that the data was up to date',
+    caption: '{node:node} answered from its own data, without checking that it was up to date',
   },
   synced: {
     effect: 'answered',

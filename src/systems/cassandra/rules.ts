@@ -215,12 +215,14 @@ export const rules = defineRules({
     summary: '{node:each} marked {peer:each} down after too many missed heartbeats',
     effect: 'detected',
     caption: 'the failure detector on {node:each} marked {peer:each} down, because gossip had brought no new heartbeat for {silence:time}',
+    prominence: 'background',
   },
   markedUp: {
     template: '{node:each} marked {peer:each} up again after {down:time}',
     summary: '{node:each} marked {peer:each} up again',
     effect: 'detected',
     caption: '{node:each} marked {peer:each} up again, because the heartbeats had resumed',
+    prominence: 'background',
   },
   // Explanations of storage events, such as commit log replay.
   replayed: {

@@ -136,6 +136,7 @@ export const rules = defineRules({
     effect: 'detected',
     template: '{node:each} marked {peer:each} down after {for:time} without a response',
     summary: '{node:each} marked {peer:each} down after at least {limit:time} without a response (net_ticktime)',
+    prominence: 'background',
   },
   failureUndetected: {
     effect: 'noted',

@@ -37,7 +37,7 @@ export const rules = defineRules({
     template: '{node:node} routed the request to the leader, {leader:node}, which {why}',
     summary: 'only the leader, {leader:node}, can serve this request, and it {why}',
     unansweredSummary: 'only the leader, {leader:node}, can serve this request, and it {why}',
-    caption: 'the leader, {leader:node}, {why}, and no other replica could serve this request',
+    caption: '{node:node} got no response from the leader, {leader:node}, and no other replica could serve the request',
   },
   leadershipLost: {
     effect: 'refused',

@@ -117,8 +117,7 @@ export const rules = defineRules({
     effect: 'stepped-down',
     template: 'the controllers fenced {broker:each}: no heartbeat for {limit:time}',
     summary: 'the controllers excluded {broker:each} from the in-sync replicas after {limit:time} without a heartbeat',
-    caption:
-      'the controller had no heartbeat from {broker:each} for {limit:time}, and fenced {broker:each}: a fenced broker cannot lead or be in sync',
+    caption: 'the controller fenced {broker:each} after {limit:time} without a heartbeat: a fenced broker cannot lead or be in sync',
   },
   lagged: {
     effect: 'stepped-down',
@@ -145,6 +144,7 @@ export const rules = defineRules({
     summary: 'the controllers made {leader:node}, {standing}, the leader',
     decides: LEADER_CHANGE,
     caption: '{leader:node}, {standing}, was made the leader for epoch {epoch}',
+    replaces: ['leadershipTaken', 'followerStarted', 'streamingStarted'],
   },
   noEligibleLeader: {
     effect: 'stepped-down',

@@ -84,19 +84,18 @@ export const rules = defineRules({
     template: '{node:node} acquired {lease} and now runs the active instance',
     caption:
       '{node:node} acquired the leader {component?lease|leases} of {component:item}, and started the active {component?instance|instances}',
+    prominence: 'background',
   },
   leaseLost: {
     effect: 'stepped-down',
     template: '{node:node} could not renew {lease} for {limit:time} and stepped down',
     caption:
       '{node:each} could not renew the leader {component?lease|leases} of {component:item} for {limit:time}, and stopped acting as leader',
+    prominence: 'background',
   },
-  podCreated: captionOnly(
-    'the controller {node?manager|managers} on {node:each} saw that {name} needed more pods, and created {pod?pod|pods} {pod:item}',
-    'repaired',
-  ),
+  podCreated: captionOnly('the controller {node?manager|managers} on {node:each} created {pod?pod|pods} {pod:item}', 'repaired'),
   podDeleted: captionOnly(
-    'the controller {node?manager|managers} on {node:each} deleted {pod?pod|pods} {pod:item}, which {name} no longer needed',
+    'the controller {node?manager|managers} on {node:each} deleted the surplus {pod?pod|pods} {pod:item}',
     'repaired',
   ),
   replacementBlocked: captionOnly(
@@ -163,14 +162,14 @@ export const rules = defineRules({
     template: 'the API server on {unreachable:node} could not store a heartbeat from {node:node}',
     summary: 'the kubelet on {node:node} stayed connected to the API server on {unreachable:node}, which could not store its heartbeats',
     caption: 'the API server on {unreachable:node} could not store the heartbeats of {node:each}',
-    prominence: 'major',
+    prominence: 'background',
   },
   heartbeatResumed: {
     effect: 'noted',
     decides: { topic: 'heartbeats' },
     template: 'the kubelet on {node:node} renewed its lease again',
     caption: 'the heartbeats of {node:each} were stored again',
-    prominence: 'major',
+    prominence: 'background',
   },
   kubeletReconnected: {
     effect: 'noted',

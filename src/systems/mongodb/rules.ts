@@ -117,6 +117,7 @@ export const rules = defineRules({
     summary: '{node:node} was elected primary by {votes:nodes}',
     decides: { topic: 'primary', explains: ['lost'] },
     caption: '{node:node} was elected primary for term {term} with the votes of {votes:nodes}, a majority',
+    replaces: ['dryRun', 'candidacy', 'voteGranted', 'voteDenied', 'streamingStarted'],
   },
   tooFewVoters: {
     effect: 'detected',

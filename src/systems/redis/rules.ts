@@ -11,7 +11,7 @@ export const rules = defineRules({
     effect: 'answered',
     template: '{node:node} served the read from its own memory',
     summary: '{node:node} served the read locally, without checking that its data was up to date',
-    caption: '{node:node} answered from its own memory, without checking that the data was up to date',
+    caption: '{node:node} answered from its own memory, without checking that it was up to date',
   },
   wrote: {
     effect: 'answered',
@@ -92,6 +92,7 @@ export const rules = defineRules({
     template: '{node:node} became a master with a new replication ID',
     summary: '{node:node} became the master',
     caption: '{node:node} became a master, and began to accept writes',
+    replaces: ['sdown', 'voted', 'elected', 'selected', 'switched', 'demoted', 'streamingStarted'],
   },
   demoted: {
     effect: 'stepped-down',
