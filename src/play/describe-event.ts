@@ -123,8 +123,10 @@ export function describeEvent(trace: Trace, first: number, context: EventContext
 }
 
 function isWorthTelling(trace: Trace, row: number, op: OpId, { lowerLayer, isOverdue, describedWaits }: EventContext): boolean {
-  const { caption, effect, prominence, isCaptionOnly } = trace.because(row).rule;
-  if (caption === null) return false;
+  const { rule, facts } = trace.because(row);
+  const { caption, effect, prominence, isCaptionOnly } = rule;
+  // An overdue vote would read as a new election. If it does count, the winner's caption names the voter.
+  if (caption === null || (isOverdue && effect === 'noted' && 'candidate' in facts && !isCaptionOnly)) return false;
   // Components also serve each other's requests, and turn down those that have become obsolete.
   const isChore = op === NO_OP && (effect === 'answered' || effect === 'waited' || (effect === 'refused' && isOverdue));
   if (isChore && !isCaptionOnly) return false;
@@ -206,9 +208,23 @@ const FAULT_PREDICATES: Readonly<Partial<Record<TracedFault['what'], string>>> =
   resume: 'resumed',
 };
 
-function describeFault({ command, what, nodes, process }: TracedFault, { lastNode }: EventContext): Sentence {
+/** What a command did that leaves every node running. */
+function describeCondition({ command, what, nodes, amount, rules }: TracedFault): Sentence {
+  const predicates: Partial<Record<TracedFault['what'], string>> = {
+    network: rules?.length === 0 ? 'restored every link' : 'changed the network',
+    slow: amount === 0 ? 'restored the speed of {nodes:each}' : 'slowed {nodes:each} down',
+    'slow disk': `${amount === 0 ? 'restored' : 'slowed'} the {nodes?disk|disks} of {nodes:each}`,
+    skew: 'set the {nodes?clock|clocks} of {nodes:each}',
+    drift: 'set the clock rate of {nodes:each}',
+    config: 'changed the configuration',
+  };
+  return clause(`{command:quote} ${predicates[what] ?? 'took effect'}`, { command, nodes });
+}
+
+function describeFault(fault: TracedFault, { lastNode }: EventContext): Sentence {
+  const { what, nodes, process } = fault;
   const predicate = nodes.some((node) => node > lastNode && !isClient(node)) ? 'started' : FAULT_PREDICATES[what];
-  if (predicate === undefined || nodes.length === 0) return clause('{command:quote} took effect', { command });
+  if (predicate === undefined || nodes.length === 0) return describeCondition(fault);
   if (process === undefined) return clause(`{nodes:each} ${predicate}`, { nodes });
   return clause(`the {process} {nodes?process|processes} on {nodes:each} ${predicate}`, { process, nodes });
 }

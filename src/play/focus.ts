@@ -14,10 +14,13 @@ export interface Focus {
   /** True for an operation such as `stepdown`, whose story is what the cluster did. */
   readonly isAdministrative: boolean;
   readonly isAcknowledged: boolean;
+  /** True if the replay ends with a conclusion, as it does if anything went wrong. */
+  readonly isConcluded: boolean;
   /** True if the client only ever addressed one node. */
   readonly hasOneServer: boolean;
   /** Whether the moment's chain of causes leads back to the operation. */
   readonly isCausedBy: (moment: Moment, op: OpId) => boolean;
+  readonly wasRead: (op: OpId) => boolean;
   readonly operationText: (op: OpId) => string;
   readonly fits: (sentences: readonly Sentence[]) => boolean;
 }
@@ -32,17 +35,20 @@ export function focusMoments(moments: readonly Moment[], focus: Focus): readonly
  * Beside a read or write, an election is told by its outcome alone, and background decisions are left
  * out. So is all that the cluster decided, if the one node that the client addressed never acted.
  */
-function omitContext(moments: readonly Moment[], { op, hasOneServer }: Focus): readonly Moment[] {
+function omitContext(moments: readonly Moment[], { op, isQuick, isConcluded, hasOneServer }: Focus): readonly Moment[] {
   const rules = moments.flatMap(({ sentences }) => sentences.flatMap(({ rule }) => rule ?? []));
   const replaced = new Set(rules.flatMap(({ effect, replaces = [] }) => (effect === 'elected' ? replaces : [])));
-  const isTold = ({ rule }: Sentence): boolean => rule === undefined || !(replaced.has(rule.id) || rule.prominence === 'background');
+  const refusesOther = ({ rule, op: about = NO_OP }: Sentence): boolean => rule?.effect === 'refused' && about !== NO_OP && about !== op;
+  const isContext = ({ rule }: Sentence): boolean => rule !== undefined && (replaced.has(rule.id) || rule.prominence === 'background');
   const isUnheard =
     hasOneServer &&
     moments.every(({ ops, machines, sentences }) => !ops.includes(op) || sentences.length === 0 || machines.every(isClient));
   return moments.flatMap((moment) => {
-    if (moment.isFault || isAboutClient(moment) || moment.sentences.length === 0) return [moment];
+    // If a command such as `cut` did affect a quick operation, the caption of the lost message cites it.
+    if (moment.isFault) return isQuick && !isConcluded && moment.sentences.every(({ facts }) => 'command' in facts) ? [] : [moment];
+    if (isAboutClient(moment) || moment.sentences.length === 0) return [moment];
     if (isUnheard && moment.changes === 0 && !moment.ops.includes(op)) return [];
-    const sentences = moment.sentences.filter(isTold);
+    const sentences = moment.sentences.filter((sentence) => !isContext(sentence) && !(refusesOther(sentence) && moment.ops.includes(op)));
     return sentences.length === 0 ? [] : [{ ...moment, sentences }];
   });
 }
@@ -81,14 +87,15 @@ export function markBackground(moments: readonly Moment[], { op, isRead, fits }:
   });
 }
 
-function openingOf(moment: Moment, { op: played, operationText }: Focus): Clause | undefined {
+function openingOf(moment: Moment, { op: played, wasRead, operationText }: Focus): Clause | undefined {
   const { ops, changes } = moment;
   const [op] = ops;
   // Several values that arrive together belong to several operations.
   if (op === undefined || ops.includes(played) || changes > 1) return undefined;
   const command = operationText(op);
   if (played !== NO_OP) return clause(op < played ? 'for the earlier {command:code}' : 'for the later {command:code}', { command });
-  // During a wait, only "the request" and "the client" need an antecedent.
+  // During a wait, only a read's repair, "the request" and "the client" need an antecedent.
+  if (wasRead(op) && hasEffect(moment, 'repaired')) return clause('for the earlier {command:code}', { command });
   return changes === 0 && hasEffect(moment, 'answered', 'waited', 'refused') ? clause('for {command:code}', { command }) : undefined;
 }
 

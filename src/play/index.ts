@@ -1,5 +1,6 @@
 import { type MachineId, NO_OP, type OpId } from '../core/ids.ts';
 import { formatCount } from '../core/text.ts';
+import { formatDuration } from '../core/units.ts';
 import { assertDefined } from '../core/unreachable.ts';
 import { buildClusterOverview } from '../session/cluster-overview.ts';
 import type { TimelineEntry } from '../session/command.ts';
@@ -10,7 +11,7 @@ import { type Clause, clause, isSameClause, type Naming, type TraceContext, Trac
 import { clipWords, describeRequest, describeResult, describeUndelivered, isRead, requestsOf } from './client-captions.ts';
 import { type Focus, focusMoments, markBackground } from './focus.ts';
 import { describeRetry, MessageCaptions } from './message-captions.ts';
-import type { Moment } from './moment.ts';
+import { type Moment, SIMULTANEOUS_US } from './moment.ts';
 import { describeChanges } from './picture-changes.ts';
 import type { Recorder } from './recorder.ts';
 import { selectMoments } from './select-moments.ts';
@@ -72,8 +73,13 @@ export function buildPlay(replay: Replay): Play | undefined {
     isRead: result !== undefined && isRead(result),
     isAdministrative: replay.isAdministrative,
     isAcknowledged: result?.outcome === 'ok',
+    isConcluded: replay.conclusion.length > 0,
     hasOneServer: new Set(requestsOf(index, entry.n).map((row) => context.trace.peer[row])).size === 1,
     isCausedBy: ({ rows }, op) => index.causalChain(rows[0] ?? 0).some((row) => context.trace.op[row] === op),
+    wasRead: (op) => {
+      const row = state.results.get(op);
+      return row !== undefined && isRead(row);
+    },
     operationText: (op) => clipWords(replay.operationText(op)),
     fits,
   };
@@ -112,6 +118,7 @@ function describeMoments(replay: Replay, index: TraceIndex, moments: readonly Mo
       (sentence) => (!isOperation || ops.includes(entry.n)) && fitsCaption([...told, sentence], context),
     );
     if (loss !== undefined) told.push(loss);
+    told.push(...describeStart(moment, replay.recorder.before.nowUs));
     // Skipped idle time hides some repetitions, so their number is not known.
     const repeats = clause(times > 2 ? 'this happened repeatedly' : 'this happened again later');
     if (told.length > 0 && times > 1 && fitsCaption([...told, repeats], context)) told.push(repeats);
@@ -127,6 +134,13 @@ function describeMoments(replay: Replay, index: TraceIndex, moments: readonly Mo
       cluster,
     }));
   });
+}
+
+/** A merged step has the time of its last event, so it says when the first was, if that reads differently. */
+function describeStart({ atUs, sinceUs = atUs, sentences }: Moment, originUs: number): readonly Clause[] {
+  const us = sinceUs - originUs;
+  const isSameTime = atUs - sinceUs <= SIMULTANEOUS_US || formatDuration(us) === formatDuration(atUs - originUs);
+  return isSameTime || sentences.length === 0 ? [] : [clause('this began at +{us:time}', { us })];
 }
 
 function describeMoment(

@@ -18,6 +18,8 @@ export interface Moment {
   readonly rows: readonly number[];
   readonly machines: readonly MachineId[];
   readonly atUs: number;
+  /** The time of the first event, once moments have been merged. */
+  readonly sinceUs?: number;
   readonly rank: number;
   /** Empty if the moment is a result, or only lost a message. Those are worded later. */
   readonly sentences: readonly Sentence[];
@@ -45,6 +47,7 @@ export const hasEffect = ({ sentences }: Moment, ...effects: readonly Explanatio
 export const combine = (first: Moment, second: Moment, sentences: readonly Sentence[]): Moment => ({
   ...second,
   sentences,
+  sinceUs: Math.min(first.sinceUs ?? first.atUs, second.sinceUs ?? second.atUs),
   rows: [...first.rows, ...second.rows],
   machines: [...first.machines, ...second.machines],
   rank: Math.max(first.rank, second.rank),

@@ -57,7 +57,7 @@ function describePods(machine: MachineId, before: readonly Pod[] = [], after: re
   return describeItems(machine, [
     ['{node:each} started {items?pod|pods} {items:item}', changedTo('starting')],
     ['{items?pod|pods} {items:item} became ready', changedTo('running')],
-    ['{node:each} began to shut down {items?pod|pods} {items:item}', changedTo('terminating')],
+    ['{node:each} began to shut down the deleted {items?pod|pods} {items:item}', changedTo('terminating')],
     ['{items?pod|pods} {items:item} stopped', [...oldStatuses.keys()].filter((name) => !names.has(name))],
   ]);
 }
@@ -97,7 +97,7 @@ function describeData(machine: MachineId, old: NodeOverview, node: NodeOverview,
   return describeItems(machine, [
     [`{node:each} ${storedVerb} {items:item}`, stored.map(textOf)],
     ['{node:each} made {items:item} visible to reads', addedEntries(stored, added).map(textOf)],
-    [isRollback ? '{node:each} no longer had {items:item}' : '{node:each} removed {items:item}', removed],
+    [isRollback ? '{node:each} {node?was|were} left with no copy of {items:item}' : '{node:each} removed {items:item}', removed],
     ['{node:each} wrote {items:item} to disk, not yet visible to reads', addedEntries(old.unread, node.unread).map(textOf)],
     ['{node:each} no longer had {items:item}', discarded.map(textOf)],
     ['{node:each} stored a hint with {items:item}', held.map(textOf)],

@@ -19,7 +19,7 @@ export const crdtMergeExplanations = defineRules({
     template: 'the set contains every element with an add that no remove has observed: {parts}',
     summary: 'a remove cancels only the adds that it has seen (add wins), so the set contains {parts}',
     effect: 'answered',
-    caption: 'the set held every element whose add had not been seen by a remove',
+    caption: null,
   },
   fields: {
     template: 'each field of the map is merged according to its type, and a remove cancels only the updates it has seen: {parts}',

@@ -118,7 +118,8 @@ function* followOperation(
   later: readonly TimelineEntry[],
 ): Generator<void, void> {
   const result = context.state.results.get(n);
-  const endUs = result === undefined ? Number.POSITIVE_INFINITY : result.atUs + result.tookUs;
+  // A command stops as soon as it reaches its time limit, which may be before other events of that instant.
+  const endUs = result === undefined ? Number.POSITIVE_INFINITY : result.atUs + result.tookUs + 1;
   const maxEvents = state.world.events + MAX_TRACED_EVENTS;
   for (const next of later) {
     if (!state.open.has(n) || (next.endUs < endUs && next.events > maxEvents)) return;

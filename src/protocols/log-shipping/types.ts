@@ -115,7 +115,7 @@ export const logShippingRules = defineRules({
     caption: '{node:each} discarded the writes that {node?its|their} source, {source:node}, did not have',
     replaces: ['streamingStarted'],
   },
-  entriesReplayed: captionOnly('{node:each} received the log from {source:node}, flushed it and replayed {change}'),
+  entriesReplayed: captionOnly('{node:each} had received and flushed the log from {source:node}, and replayed {change}'),
   entriesShipped: captionOnly('{node:node} flushed its log to disk and began to replicate it'),
 });
 

@@ -66,7 +66,7 @@ export const zkRules = defineRules({
   elected: {
     effect: 'elected',
     template: '{node:node} was elected by {votes:nodes}; its last zxid is {zxid}',
-    caption: '{node:node} had the votes of {votes:nodes}, a majority, and no better vote arrived within 200 ms, so it won the election',
+    caption: '{node:node} won the election with the votes of {votes:nodes}, a majority, after 200 ms without a better vote',
     replaces: ['electionJoined', 'voteChanged', 'winnerFollowed', 'historyReceived', 'established'],
   },
   isolatedLeaderRead: {

@@ -136,6 +136,6 @@ export const rules = defineRules({
   unassigned: captionOnly('the master knew of no other region server to take over the region', 'detected'),
   recovering: captionOnly('{server:node} could not open the region until it had recovered the old WAL from HDFS', 'detected'),
   fenced: captionOnly('{node:each} closed the old WAL file, so that the previous owner could no longer write to it (fencing)', 'detected'),
-  restarted: captionOnly('{server:each} aborted and {server?was|were} restarted with empty memory, because {why}', 'dropped'),
+  restarted: captionOnly('{server:each} aborted, dropped the region and {server?was|were} restarted, because {why}', 'dropped'),
   regionUpdated: captionOnly('{server:node} applied {change} to the region'),
 });

@@ -175,7 +175,7 @@ export const rules = defineRules({
     effect: 'noted',
     template: 'the kubelet on {node:node} reconnects because its connection to the API server on {server:node} failed',
     caption:
-      'the {node?kubelet|kubelets} on {node:each} lost the connection to the API server on {server:node}, and reconnected through the load balancer',
+      'the {node?kubelet|kubelets} on {node:each} noticed only now that the connection to the API server on {server:node} had failed, and reconnected',
   },
   started: { effect: 'noted', template: 'the kubelet on {node:node} started {pod}', caption: null },
   endpointChosen: {
