@@ -43,15 +43,19 @@ function omitContext(moments: readonly Moment[], { op, isQuick, isConcluded, has
   const isUnheard =
     hasOneServer &&
     moments.every(({ ops, machines, sentences }) => !ops.includes(op) || sentences.length === 0 || machines.every(isClient));
-  return moments.flatMap((moment) => {
+  return moments.flatMap((moment, i) => {
     // If a command such as `cut` did affect a quick operation, the caption of the lost message cites it.
-    if (moment.isFault) return isQuick && !isConcluded && moment.sentences.every(({ facts }) => 'command' in facts) ? [] : [moment];
+    const isIdle = (): boolean => (isQuick && !isConcluded) || conditionsAt(moments[i - 1]) === conditionsAt(moment);
+    if (moment.isFault) return moment.sentences.every(({ facts }) => 'command' in facts) && isIdle() ? [] : [moment];
     if (isAboutClient(moment) || moment.sentences.length === 0) return [moment];
     if (isUnheard && moment.changes === 0 && !moment.ops.includes(op)) return [];
     const sentences = moment.sentences.filter((sentence) => !isContext(sentence) && !(refusesOther(sentence) && moment.ops.includes(op)));
     return sentences.length === 0 ? [] : [{ ...moment, sentences }];
   });
 }
+
+const conditionsAt = (moment: Moment | undefined): string =>
+  JSON.stringify([moment?.cluster.faults, moment?.cluster.sides, moment?.cluster.settings]);
 
 /** Beside an operation, other operations are shown only where they led to a change. */
 function rankOf(moment: Moment, { op, isQuick, isAdministrative, isCausedBy }: Focus): number {

@@ -84,7 +84,8 @@ export function buildPlay(replay: Replay): Play | undefined {
     fits,
   };
   const wordingOf = (sentences: readonly Sentence[]): string => formatCaption(sentences, context);
-  const tests = { fits, wordingOf, losesRequest: messages.losesRequest };
+  const startOf = (moment: Moment): readonly Sentence[] => describeStart(moment, before.nowUs);
+  const tests = { fits, wordingOf, startOf, losesRequest: messages.losesRequest };
   const moments = markBackground(selectMoments(context.trace, focusMoments(withRetries, focus), tests), focus);
   const after = buildClusterOverview(state, texts);
   const drafts = summarise(close(replay, index, describeMoments(replay, index, moments, messages), after));
@@ -118,7 +119,8 @@ function describeMoments(replay: Replay, index: TraceIndex, moments: readonly Mo
       (sentence) => (!isOperation || ops.includes(entry.n)) && fitsCaption([...told, sentence], context),
     );
     if (loss !== undefined) told.push(loss);
-    told.push(...describeStart(moment, replay.recorder.before.nowUs));
+    const start = describeStart(moment, replay.recorder.before.nowUs);
+    if (fitsCaption([...told, ...start], context)) told.push(...start);
     // Skipped idle time hides some repetitions, so their number is not known.
     const repeats = clause(times > 2 ? 'this happened repeatedly' : 'this happened again later');
     if (told.length > 0 && times > 1 && fitsCaption([...told, repeats], context)) told.push(repeats);

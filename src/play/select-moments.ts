@@ -15,6 +15,8 @@ interface MomentTests {
   /** Whether one caption has room for the sentences. */
   readonly fits: (sentences: readonly Sentence[]) => boolean;
   readonly wordingOf: (sentences: readonly Sentence[]) => string;
+  /** What a merged moment has to add about the time of its first event. */
+  readonly startOf: (moment: Moment) => readonly Sentence[];
   /** Whether the moment sent a message for a client that was lost. The first to do so stays a step. */
   readonly losesRequest: (moment: Moment) => boolean;
 }
@@ -23,14 +25,18 @@ interface MomentTests {
  * Chooses the moments that tell the story: what changed, and the decisions that led to it. While
  * there are too many, it shortens the list in ways that lose more and more.
  */
-export function selectMoments(trace: Trace, moments: readonly Moment[], { fits, wordingOf, losesRequest }: MomentTests): readonly Moment[] {
+export function selectMoments(
+  trace: Trace,
+  moments: readonly Moment[],
+  { fits, wordingOf, startOf, losesRequest }: MomentTests,
+): readonly Moment[] {
   const firstLoss = moments.find(losesRequest)?.rows[0];
   const isFirstLoss = ({ rows }: Moment): boolean => rows.some((row) => row === firstLoss);
   const canJoin = (first: Moment, second: Moment): boolean =>
     first.times === second.times &&
     first.isFault === second.isFault &&
     ![first, second].some((moment) => isAboutClient(moment) || isFirstLoss(moment)) &&
-    fits([...first.sentences, ...second.sentences]);
+    fits([...first.sentences, ...second.sentences, ...startOf(combine(first, second, second.sentences))]);
   const causes = findCauses(
     trace,
     moments.filter(({ rank }) => rank === RANKS.essential).flatMap(({ rows }) => rows),

@@ -136,3 +136,25 @@ it("a wait's title is in the text, but not in the JSON", async () => {
   expect(row.text).toMatch(/^wait 3s \(command \d\): [bc] was elected leader/);
   expect(row).not.toHaveProperty('title');
 });
+
+describe('beside an operation', () => {
+  const textOf = (system: string, script: string, command?: string) => captionsOf(playOf(system, script, command)).join(' ');
+
+  it('an election is told by its outcome, unless the operation never reached a node', () => {
+    const text = textOf('etcd', 'partition a; set x 2 @a');
+    expect(text).toContain('became the leader of term 3');
+    expect(text).not.toContain('candidate');
+    expect(textOf('etcd', 'powerloss a; set x 2 @a')).not.toContain('leader');
+  });
+
+  it("a driver's lookup is not told as the request, whose options keep their spelling", () => {
+    expect(textOf('mongodb', 'ana: read x readPreference=secondary')).toContain(
+      'server for `read x readPreference=secondary`, ana asked a',
+    );
+  });
+
+  it('a result in the last instant of a later command is told', () => {
+    const text = textOf('rdbms', 'ana: begin; ben: begin; ana: set x 2; ben: set x 3; wait 15s; ana: commit; wait 1s', 'play 4');
+    expect(text).toContain('ben received the acknowledgement');
+  });
+});
