@@ -51,6 +51,7 @@ export function selectMoments(
   };
   const shortenings: readonly ((list: readonly Moment[]) => readonly Moment[])[] = [
     (list) => mergeSimilar(trace, list, SOON_AFTER_US),
+    (list) => joinRollout(list, canJoin),
     (list) => dropLightest(list, (moment) => moment.rank < RANKS.decision && !isCause(moment) && !isFirstLoss(moment)),
     (list) => joinClosest(list, SIMULTANEOUS_US, canJoin),
     (list) => dropLightest(list, (moment) => weightOf(moment) < RANKS.decision && !isFirstLoss(moment)),

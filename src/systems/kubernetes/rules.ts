@@ -83,7 +83,7 @@ export const rules = defineRules({
     effect: 'elected',
     template: '{node:node} acquired {lease} and now runs the active instance',
     caption:
-      '{node:node} acquired the leader {component?lease|leases} of {component:item}, and started the active {component?instance|instances}',
+      '{node:each} {node?acquired|each acquired} the leader {component?lease|leases} of {component:item}, and started the active {component?instance|instances}',
     prominence: 'background',
   },
   leaseLost: {
