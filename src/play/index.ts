@@ -7,7 +7,17 @@ import type { TimelineEntry } from '../session/command.ts';
 import type { SessionState } from '../session/state.ts';
 import type { Milestone } from '../sim/process.ts';
 import type { ClusterOverview, Play, PlayStep } from '../view/view-model.ts';
-import { type Clause, clause, isSameClause, type Naming, type TraceContext, TraceIndex } from '../why/index.ts';
+import {
+  type Clause,
+  clause,
+  commandsCitedBy,
+  isSameClause,
+  type Naming,
+  nodesIn,
+  type TraceContext,
+  TraceIndex,
+  withNestedClauses,
+} from '../why/index.ts';
 import { clipWords, describeRequest, describeResult, describeUndelivered, isRead, requestsOf } from './client-captions.ts';
 import { type Focus, focusMoments, markBackground } from './focus.ts';
 import { describeRetry, MessageCaptions } from './message-captions.ts';
@@ -168,7 +178,14 @@ function close(replay: Replay, index: TraceIndex, steps: readonly DraftStep[], c
   const changes = packCaptions([...roles, ...data], context).slice(0, MAX_CAPTIONS_PER_MOMENT);
   const ending = describeEnding(replay, index, cluster, cluster.nowUs - (last?.atUs ?? recorder.before.nowUs));
   const told = new Set(steps.flatMap(({ sentences }) => sentences.flatMap(({ rule }) => rule ?? [])));
-  const news = conclusion.filter(({ rule }) => rule === undefined || !told.has(rule));
+  const cited = new Set(steps.flatMap(({ sentences }) => sentences.flatMap(commandsCitedBy)));
+  // On its own, a duration or a cause that the steps have given is no conclusion.
+  const isBare = (only: Clause): boolean =>
+    conclusion.length === 1 &&
+    only.rule === undefined &&
+    withNestedClauses(only).flatMap(nodesIn).length === 0 &&
+    commandsCitedBy(only).every((n) => cited.has(n));
+  const news = conclusion.filter((sentence) => !isBare(sentence) && (sentence.rule === undefined || !told.has(sentence.rule)));
   const captions = packCaptions([...changes.flat(), ...ending, ...news], context);
   if (captions.length === 0) return last === undefined ? [] : steps.with(-1, { ...last, cluster });
   return [...steps, ...captions.map((sentences) => ({ atUs: cluster.nowUs, sentences, messages: [], cluster }))];

@@ -7,7 +7,7 @@ import { describeDiskRecovery, findDecidingOptions, withOptions } from './causes
 import { describeLeaderChanges } from './causes/leader-changes.ts';
 import { describeCauses } from './causes/replay-findings.ts';
 import { describeChangedValues } from './conclusion/cluster-state.ts';
-import { concludeCommand } from './conclusion/conclude-command.ts';
+import { concludeCommand, describeAcknowledgedDuring } from './conclusion/conclude-command.ts';
 import { findRepairsBehind } from './conclusion/copies.ts';
 import { ExplanationBuilder } from './explanation-builder.ts';
 import { type Clause, clause, nodesIn } from './text/clause.ts';
@@ -38,7 +38,8 @@ export function explainCommand(input: CommandToExplain): Explanation {
     ...explainClusterEvents(builder, first, last, before.atUs),
     ...(fault === undefined ? listFinishedOperations(builder, input, first, last) : []),
   ];
-  const summary = summarizeCommand(builder, input, lost, first, last, concludeCommand(builder, input.isWait === true));
+  const conclusion = [...describeAcknowledgedDuring(builder), ...concludeCommand(builder, input.isWait === true)];
+  const summary = summarizeCommand(builder, input, lost, first, last, conclusion);
   const isFollowed = input.facts.writes.length > 0;
   const sentences =
     input.isWait === true && (summary.length === 0 || !isFollowed) ? [...summary, ...describeChangedValues(builder)] : summary;
@@ -84,7 +85,8 @@ function summarizeCommand(
   // Before a conclusion, the decisions that have lasting effects are enough.
   const lasting = all.filter(({ rule }) => rule?.decides !== undefined);
   const events = conclusion.length === 0 ? all.slice(-MAX_EVENTS) : (lasting.length > 0 ? lasting : all).slice(-MAX_EVENTS / 2);
-  if (events.length > 0) blameFaultsInEffect(builder, rows[0] ?? first, events.flatMap(nodesIn));
+  const suspects = leaderChanges.length > 0 ? events.flatMap(nodesIn) : [];
+  const hasCause = events.length > 0 && (blameFaultsInEffect(builder, rows[0] ?? first, suspects) || conclusion.length === 0);
   const messages = `${input.gaps === true ? 'at least ' : ''}${count(lost.length, 'message')}`;
   const losses = lost.length === 0 ? [] : [clause('{n:quote} has caused the loss of {messages} so far', { n: input.n, messages })];
   // A repair that copied nothing must not be taken for the way in which a replica caught up.
@@ -96,19 +98,20 @@ function summarizeCommand(
     gains.length > 0 ? findRepairsBehind(builder, gains) : findRepairs(builder, first, last, ['repaired']),
   ).slice(-1);
   const sentences = [...losses, ...events, ...repairs];
-  const causes = lost.length > 0 || events.length === 0 ? [] : describeCauses(builder, sentences, conclusion);
+  const causes = lost.length > 0 || !hasCause ? [] : describeCauses(builder, sentences, conclusion);
   return [...withOptions(sentences, findDecidingOptions(builder, [...sentences, ...conclusion])), ...causes, ...conclusion];
 }
 
-/** Lost messages can point to a fault that has ended. One that still affects the nodes is the likelier cause. */
-function blameFaultsInEffect(builder: ExplanationBuilder, row: number, named: readonly MachineId[]): void {
-  const leaders = builder.context.facts.leadership.leadersAt(row).map(({ node }) => node);
+/** Lost messages can point to a fault that has ended. One that still affects the nodes is the likelier cause. Returns false if there is none. */
+function blameFaultsInEffect(builder: ExplanationBuilder, row: number, named: readonly MachineId[]): boolean {
+  const leaders = named.length === 0 ? [] : builder.context.facts.leadership.leadersAt(row).map(({ node }) => node);
   const stalls = builder.faults
     .active(['paused', 'slow', 'slow disk'], row)
     .filter(({ nodes }) => [...named, ...leaders].some((node) => nodes.includes(node)));
   const lasting = builder.blamedCommands.filter((command) => builder.faults.isInEffect(command, row));
   const causes = lasting.length > 0 ? lasting : stalls.map(({ command }) => command);
   if (causes.length > 0) builder.blameOnly(causes);
+  return causes.length > 0;
 }
 
 function describeDiskLoss({ index }: ExplanationBuilder, { n }: CommandToExplain, faults: readonly number[]): readonly Clause[] {

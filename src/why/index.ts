@@ -9,11 +9,13 @@ export {
   type Clause,
   type ClauseFacts,
   clause,
+  commandsCitedBy,
   condenseClauses,
   individualNodesIn,
   isSameClause,
   mergeClauses,
   nodesIn,
+  withNestedClauses,
 } from './text/clause.ts';
 export { describeSimulationStep } from './text/event-descriptions.ts';
 export { formatNameList } from './text/format.ts';

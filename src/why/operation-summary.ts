@@ -180,17 +180,20 @@ function describeSuccess(builder: ExplanationBuilder, fullBuilder: ExplanationBu
   if (input.writeLost === true) return { leading: result, trailing: [] };
   const trailing = describeLaterOverwrite(fullBuilder, input);
   if (!isSlowOperation(input)) return { leading: result, trailing };
-  const leaderChanges = findLeaderChanges(builder, input);
+  const [attempt, ...retries] = findClientAttempts(builder, op, input.returnUs ?? 0);
+  const isStalled =
+    attempt !== undefined &&
+    retries.length === 0 &&
+    findObstacle(builder, attempt.client, attempt.server, attempt.period, op, ['paused', 'slow']) !== undefined;
+  // Elections are beside the point if a read only waited for the node that then served it.
+  const leaderChanges = isStalled && lifeOf(input.facts, op) === undefined ? [] : findLeaderChanges(builder, input);
   for (const row of leaderChanges) blameCausesOf(builder, row);
   const events = summarizeReasons(builder, [...leaderChanges, ...findOperationReasons(builder, op, ['noted'])]);
-  // How the server answered is beside the point if the time went before it had the request, unless it hid a write.
-  const isHeldUp =
-    events.length === 0 &&
-    !input.facts.writes.some((life) => life.write.op !== op && life.nodesWith(['stored'], builder.index.lastRow).length > 0) &&
-    findClientAttempts(builder, op, input.returnUs ?? 0).some(
-      ({ client, server, period }) => findObstacle(builder, client, server, period, op, ['paused', 'slow']) !== undefined,
-    );
-  return { leading: isHeldUp ? [] : [...events.slice(0, 2), ...result], trailing };
+  // So is the way in which that node answered, unless it hid a write.
+  const hidesWrite = input.facts.writes.some(
+    (life) => life.write.op !== op && life.nodesWith(['stored'], builder.index.lastRow).length > 0,
+  );
+  return { leading: isStalled && events.length === 0 && !hidesWrite ? [] : [...events.slice(0, 2), ...result], trailing };
 }
 
 /** Reports if a client that had seen the write replaced it, or if it lost a conflict. */

@@ -49,6 +49,11 @@ export function listRemedies(session: SessionInternals, operation: ExplainedOper
   const { entry, missedWrite } = operation;
   const transaction = findFailedTransaction(session, operation);
   const retry = transaction?.rollback.length === 0 ? transaction.commands : repeatCommand(session, entry.n);
+  // A commit whose outcome is open cannot be repeated: its transaction is over.
+  const endsTransaction = session.state.system.operations.some(
+    ({ verb, transaction }) => verb === entry.statement.verb && transaction === 'ends',
+  );
+  if (endsTransaction && transaction === undefined) return [];
   const settle = parseCommands(session, 'settle');
   const repairs = listRepairs(session, operation);
   const after = (steps: readonly Statement[]): Remedy => ({ kind: 'repair', steps, retry });

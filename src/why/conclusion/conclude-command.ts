@@ -1,7 +1,7 @@
 import { groupBy } from '../../core/arrays.ts';
 import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
 import { compareNumbers } from '../../core/order.ts';
-import { TRACE_FAULT, TRACE_FINISHED } from '../../sim/trace.ts';
+import { TRACE_FAULT, TRACE_FINISHED, TRACE_INVOKED } from '../../sim/trace.ts';
 import { describeDefault } from '../causes/defaults-and-recovery.ts';
 import type { ExplanationBuilder } from '../explanation-builder.ts';
 import { findObstacle, MESSAGE_OBSTACLES, periodBetween } from '../facts/waits.ts';
@@ -49,6 +49,22 @@ export function concludeCommand(builder: ExplanationBuilder, isWait: boolean): r
   const values = isDivergent || losses.length > 0 ? describeValues(builder, key, after) : [];
   const reason = isDivergent && hasWaited && rivals.length + stranded.length === 0 ? describeDivergence(builder, earlier, key) : [];
   return [...events, ...reason, ...rivals, ...values];
+}
+
+/** Reports the pending writes that were acknowledged during the command. */
+export function describeAcknowledgedDuring(builder: ExplanationBuilder): readonly Clause[] {
+  const { index, context } = builder;
+  const { before, after, writes } = context.facts;
+  const ops = new Set(writes.flatMap(({ write }) => (write.status === 'ok' ? [write.op] : [])));
+  return [...ops]
+    .flatMap((op) => {
+      const finished = index.lastRowOfKind(op, TRACE_FINISHED);
+      const invoked = index.lastRowOfKind(op, TRACE_INVOKED);
+      if (invoked === 0 || finished <= before.row || finished > after.row) return [];
+      const tookUs = builder.timeUs(finished) - builder.timeUs(invoked);
+      return [clause('{op:command} was acknowledged after {tookUs:time}', { op, tookUs }, { kind: 'time', op, tookUs })];
+    })
+    .slice(-MAX_WRITES);
 }
 
 /** Reports the writes whose last visible or stored copy went during the command. */
@@ -147,10 +163,7 @@ function describeGains(builder: ExplanationBuilder, life: WriteLife, changes: re
   const nodes = replicasOf(key).filter(isNew);
   const finished = builder.index.lastRowOfKind(op, TRACE_FINISHED);
   const claim = claimCopies(life, nodes, 'visible', after.atUs);
-  if (finished > before.row && finished <= after.row && status === 'ok') {
-    const tookUs = builder.timeUs(finished) - builder.timeUs(builder.index.rowsOfOperation(op)[0] ?? finished);
-    return [clause('{op:command} was acknowledged after {tookUs:time}', { op, tookUs }, { kind: 'time', op, tookUs })];
-  }
+  if (finished > before.row && finished <= after.row && status === 'ok') return [];
   if (nodes.length === 0) {
     const again = changes
       .filter(({ before: old, node }) => old === 'stored' && hasShown(node) && life.stateOn(node, after.row) === 'visible')
@@ -165,6 +178,16 @@ function describeGains(builder: ExplanationBuilder, life: WriteLife, changes: re
         : '{op:command} took effect on {nodes:nodes}, although its outcome was unknown';
     return [clause(template, { op, nodes }, claim)];
   }
+  const lacked = nodes.filter((node) => life.stateOn(node, before.row) !== 'stored');
+  if (lacked.length === 0) return [clause('{ops:command} became visible on {nodes:nodes}', { nodes, ops: [op] }, claim)];
+  return [describeCatchUp(builder, life, lacked, changes[0]?.row ?? after.row)];
+}
+
+/** Says that nodes have received a write at a row, and what had kept it from them. */
+function describeCatchUp(builder: ExplanationBuilder, life: WriteLife, nodes: readonly MachineId[], row: number): Clause {
+  const { before, after } = builder.context.facts;
+  const { op, status } = life.write;
+  const claim = claimCopies(life, nodes, 'visible', after.atUs);
   const isAcknowledged = status === 'ok';
   const caughtUp = isAcknowledged
     ? '{nodes:nodes} caught up on {ops:command}'
@@ -172,17 +195,17 @@ function describeGains(builder: ExplanationBuilder, life: WriteLife, changes: re
   const which = (verb: string): string => (isAcknowledged ? `which {nodes?it|they} had ${verb}` : `which had ${verb} {ops?it|them}`);
   const erasures = life
     .dropsBy(before.row)
-    .filter(({ node, row }) => nodes.includes(node) && builder.index.trace.kind[row] === TRACE_FAULT);
+    .filter((drop) => nodes.includes(drop.node) && builder.index.trace.kind[drop.row] === TRACE_FAULT);
   if (erasures.length === nodes.length) {
-    const commands = [...new Set(erasures.map(({ row }) => builder.index.trace.fault(row).command))];
-    return [clause(`${caughtUp}, ${which('lost')} in {commands:command}`, { nodes, ops: [op], commands }, claim)];
+    const commands = [...new Set(erasures.map((drop) => builder.index.trace.fault(drop.row).command))];
+    return clause(`${caughtUp}, ${which('lost')} in {commands:command}`, { nodes, ops: [op], commands }, claim);
   }
   const missed = nodes.filter((node) => life.changes.every((change) => change.node !== node || change.row > before.row));
-  const obstacles = findReplicationObstacles(builder, life.origin, missed, changes[0]?.row ?? after.row);
+  const obstacles = findReplicationObstacles(builder, life.origin, missed, row);
   const commands = [...new Set(obstacles.map(({ fault }) => fault.command))];
-  if (commands.length === 0 || obstacles.length < nodes.length) return [clause(caughtUp, { nodes, ops: [op] }, claim)];
+  if (commands.length === 0 || obstacles.length < nodes.length) return clause(caughtUp, { nodes, ops: [op] }, claim);
   const claims = describeObstacles(builder, obstacles).flatMap(claimsOf);
-  return [clause(`${caughtUp}, ${which('missed')} because of {commands:command}`, { nodes, ops: [op], commands }, claim, ...claims)];
+  return clause(`${caughtUp}, ${which('missed')} because of {commands:command}`, { nodes, ops: [op], commands }, claim, ...claims);
 }
 
 /** Tells the writes on which the same nodes caught up, for the same reason, in one clause. */

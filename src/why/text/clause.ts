@@ -53,7 +53,7 @@ export function durationsIn(text: Pick<Clause, 'template' | 'facts'>): readonly 
 /** The numbers of the commands that a clause cites. */
 export function commandsCitedBy(outer: Clause): readonly number[] {
   return withNestedClauses(outer).flatMap((inner) => [
-    ...(valuesOf(inner, ['command']) as readonly number[]),
+    ...(valuesOf(inner, ['command', 'quote']) as readonly number[]),
     ...valuesOf(inner, ['text']).flatMap((fact) => [...String(fact).matchAll(COMMAND_REFERENCE)].map(([, n]) => Number(n))),
   ]);
 }
