@@ -57,6 +57,7 @@ const RANK_BY_EFFECT: Readonly<Record<ExplanationRule['effect'], number>> = {
   detected: RANKS.decision,
   dropped: RANKS.decision,
   repaired: RANKS.decision,
+  progressed: RANKS.decision,
   answered: RANKS.setback,
   refused: RANKS.setback,
   waited: RANKS.detail,

@@ -40,7 +40,10 @@ export interface ExplanationRule {
   readonly staleSummary?: string;
   /** Replaces `summary` when the decision explains a later operation. See `decides`. */
   readonly decisionSummary?: string;
-  /** The decision's effect on the operation, which determines what the `why` command emphasises. */
+  /**
+   * The decision's effect, which determines what `why` emphasises. `repaired` copies data to a
+   * replica; `progressed` is a stage of other background work, such as a rollout or an eviction.
+   */
   readonly effect:
     | 'refused'
     | 'waited'
@@ -50,6 +53,7 @@ export interface ExplanationRule {
     | 'stored'
     | 'dropped'
     | 'repaired'
+    | 'progressed'
     | 'detected'
     | 'noted';
   /** The fact that lists the nodes which, according to the text, have stored the write. */

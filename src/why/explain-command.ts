@@ -1,23 +1,18 @@
 import type { MachineId, OpId } from '../core/ids.ts';
 import { formatDuration } from '../core/units.ts';
-import type { ExplanationRule } from '../sim/explanation-rules.ts';
-import { TRACE_FINISHED, TRACE_HEARTBEAT, TRACE_REASON } from '../sim/trace.ts';
+import { TRACE_FINISHED, TRACE_HEARTBEAT } from '../sim/trace.ts';
 import type { Line, TreeNode } from '../view/block.ts';
-import { describeDiskRecovery, findDecidingOptions, withOptions } from './causes/defaults-and-recovery.ts';
+import { describeDiskRecovery } from './causes/defaults-and-recovery.ts';
 import { describeLeaderChanges } from './causes/leader-changes.ts';
-import { describeCauses } from './causes/replay-findings.ts';
-import { describeChangedValues } from './conclusion/cluster-state.ts';
-import { concludeCommand, describeAcknowledgedDuring } from './conclusion/conclude-command.ts';
-import { findRepairsBehind } from './conclusion/copies.ts';
+import { summarizeCommand } from './command-summary.ts';
+import { concludeCommand } from './conclusion/conclude-command.ts';
 import { ExplanationBuilder } from './explanation-builder.ts';
-import { type Clause, clause, nodesIn } from './text/clause.ts';
+import { type Clause, clause } from './text/clause.ts';
 import { count, formatNameList, line, quoteCommand, styledSpan, tree } from './text/format.ts';
 import { truncateTrees } from './text/truncate-tree.ts';
-import { findBackgroundReasons, groupRepeatedReasons, mergeReasonsAcrossNodes, summarizeReasons } from './trace/protocol-decisions.ts';
+import { findReasons, groupRepeatedReasons, mergeReasonsAcrossNodes } from './trace/protocol-decisions.ts';
 import { TraceIndex } from './trace/trace-index.ts';
 import type { CommandToExplain, Explanation } from './types.ts';
-
-const MAX_EVENTS = 4;
 
 /**
  * Explains a fault or wait command: the messages it has caused to be lost, and the failure
@@ -38,11 +33,7 @@ export function explainCommand(input: CommandToExplain): Explanation {
     ...explainClusterEvents(builder, first, last, before.atUs),
     ...(fault === undefined ? listFinishedOperations(builder, input, first, last) : []),
   ];
-  const conclusion = [...describeAcknowledgedDuring(builder), ...concludeCommand(builder, input.isWait === true)];
-  const summary = summarizeCommand(builder, input, lost, first, last, conclusion);
-  const isFollowed = input.facts.writes.length > 0;
-  const sentences =
-    input.isWait === true && (summary.length === 0 || !isFollowed) ? [...summary, ...describeChangedValues(builder)] : summary;
+  const sentences = summarizeCommand(builder, input, lost, first, last);
   if (roots.length === 0 && input.isWait === true) roots.push(...sentences.map((sentence) => tree(builder.format(sentence))));
   return {
     sentences: [
@@ -61,57 +52,6 @@ export function explainCommand(input: CommandToExplain): Explanation {
 export function concludeCommandReplay(input: CommandToExplain): readonly Clause[] {
   const builder = new ExplanationBuilder(input, new TraceIndex(input.trace));
   return concludeCommand(builder, input.isWait === true);
-}
-
-/**
- * Summarizes a command's effects: lost messages, leader changes or failure detections, repairs, and
- * its conclusion.
- */
-function summarizeCommand(
-  builder: ExplanationBuilder,
-  input: CommandToExplain,
-  lost: readonly number[],
-  first: number,
-  last: number,
-  conclusion: readonly Clause[],
-): readonly Clause[] {
-  const find = (...effects: readonly ExplanationRule['effect'][]): readonly number[] =>
-    findBackgroundReasons(builder, undefined, first, last, effects).filter(
-      (row) => builder.index.trace.because(row).rule.summary !== undefined,
-    );
-  const leaderChanges = find('elected', 'stepped-down');
-  const rows = leaderChanges.length > 0 ? leaderChanges : find('detected');
-  const all = summarizeReasons(builder, rows);
-  // Before a conclusion, the decisions that have lasting effects are enough.
-  const lasting = all.filter(({ rule }) => rule?.decides !== undefined);
-  const events = conclusion.length === 0 ? all.slice(-MAX_EVENTS) : (lasting.length > 0 ? lasting : all).slice(-MAX_EVENTS / 2);
-  const suspects = leaderChanges.length > 0 ? events.flatMap(nodesIn) : [];
-  const hasCause = events.length > 0 && (blameFaultsInEffect(builder, rows[0] ?? first, suspects) || conclusion.length === 0);
-  const messages = `${input.gaps === true ? 'at least ' : ''}${count(lost.length, 'message')}`;
-  const losses = lost.length === 0 ? [] : [clause('{n:quote} has caused the loss of {messages} so far', { n: input.n, messages })];
-  // A repair that copied nothing must not be taken for the way in which a replica caught up.
-  const gains = input.facts.writes
-    .flatMap(({ changes }) => changes)
-    .filter(({ row, after }) => row >= first && row <= last && after === 'visible');
-  const repairs = summarizeReasons(
-    builder,
-    gains.length > 0 ? findRepairsBehind(builder, gains) : findRepairs(builder, first, last, ['repaired']),
-  ).slice(-1);
-  const sentences = [...losses, ...events, ...repairs];
-  const causes = lost.length > 0 || !hasCause ? [] : describeCauses(builder, sentences, conclusion);
-  return [...withOptions(sentences, findDecidingOptions(builder, [...sentences, ...conclusion])), ...causes, ...conclusion];
-}
-
-/** Lost messages can point to a fault that has ended. One that still affects the nodes is the likelier cause. Returns false if there is none. */
-function blameFaultsInEffect(builder: ExplanationBuilder, row: number, named: readonly MachineId[]): boolean {
-  const leaders = named.length === 0 ? [] : builder.context.facts.leadership.leadersAt(row).map(({ node }) => node);
-  const stalls = builder.faults
-    .active(['paused', 'slow', 'slow disk'], row)
-    .filter(({ nodes }) => [...named, ...leaders].some((node) => nodes.includes(node)));
-  const lasting = builder.blamedCommands.filter((command) => builder.faults.isInEffect(command, row));
-  const causes = lasting.length > 0 ? lasting : stalls.map(({ command }) => command);
-  if (causes.length > 0) builder.blameOnly(causes);
-  return causes.length > 0;
 }
 
 function describeDiskLoss({ index }: ExplanationBuilder, { n }: CommandToExplain, faults: readonly number[]): readonly Clause[] {
@@ -176,25 +116,9 @@ function explainLostMessages(builder: ExplanationBuilder, lost: readonly number[
 function explainClusterEvents(builder: ExplanationBuilder, first: number, last: number, fromUs: number): readonly TreeNode[] {
   const repairs = mergeReasonsAcrossNodes(
     builder,
-    groupRepeatedReasons(builder, findRepairs(builder, first, last, ['repaired', 'dropped'])),
+    groupRepeatedReasons(builder, findReasons(builder, first, last, ['repaired', 'progressed', 'dropped'])),
   ).slice(0, 4);
   return [...describeLeaderChanges(builder, undefined, first, last, fromUs), ...repairs.map((repair) => tree(repair))];
-}
-
-/**
- * Finds data repaired or dropped in a range of rows, for any operation: hints can be delivered long
- * after their write.
- */
-function findRepairs(
-  builder: ExplanationBuilder,
-  first: number,
-  last: number,
-  effects: readonly ExplanationRule['effect'][],
-): readonly number[] {
-  const { trace, reasons } = builder.index;
-  return reasons.filter(
-    (row) => row >= first && row <= last && trace.kind[row] === TRACE_REASON && effects.includes(trace.because(row).rule.effect),
-  );
 }
 
 /** Lists the other operations that finished during the command. */

@@ -7,7 +7,7 @@ import { describeDiskRecovery, describeLostUpdate, findDecidingOptions, withOpti
 import { queriedReplicasOf } from './causes/missed-write.ts';
 import { describeCauses } from './causes/replay-findings.ts';
 import { concludeOperation } from './conclusion/conclude-operation.ts';
-import { describeLeaderWithout, findDiscardReasons, findRepairsBehind } from './conclusion/copies.ts';
+import { describeLeaderWithout, findDiscardReasons, findLeaderWithout, findRepairsBehind } from './conclusion/copies.ts';
 import { nameWaiter } from './conclusion/obstacles.ts';
 import { isRemoved } from './conclusion/read-result.ts';
 import type { ExplanationBuilder } from './explanation-builder.ts';
@@ -73,7 +73,7 @@ function giveAccount(
   input: OperationToExplain,
   { leading, trailing }: Mechanism,
 ): { readonly account: Clause[]; readonly causes: readonly Clause[]; readonly now: readonly Clause[] } {
-  const decisions = summarizeReasons(builder, findDecidingReasons(builder, input), 'decisionSummary');
+  const decisions = summarizeReasons(builder, findDecidingReasons(builder, input, findDecidingRow(builder, input)), 'decisionSummary');
   const [elections, others] = [decisions.filter(isElection), decisions.filter((decision) => !isElection(decision))];
   const { told, reasons, now } = concludeOperation(builder, fullBuilder, input, [...leading, ...elections]);
   const all = [...told, ...leading, ...elections, ...reasons, ...others, ...trailing];
@@ -83,6 +83,16 @@ function giveAccount(
   if (input.findings !== undefined) builder.blameOnly(input.findings.causes);
   const isProblematic = decisions.length > 0 || symptomOf(input) !== 'ok';
   return { account, causes: isProblematic ? describeCauses(builder, account, now) : [], now };
+}
+
+/** Later failovers have nothing to do with a write that was already lost. */
+function findDecidingRow(builder: ExplanationBuilder, { facts, op, writeLost }: OperationToExplain): number {
+  const { lastRow } = builder.index;
+  const life = writeLost === true ? lifeOf(facts, op) : undefined;
+  const loss = life?.lossBy();
+  if (life === undefined || loss === undefined) return lastRow;
+  const handler = Math.max(loss.row, findLeaderWithout(builder, life, lastRow)?.takeoverRow ?? 0);
+  return builder.index.effectsOf(handler).at(-1) ?? handler;
 }
 
 const later = (effect: Clause): Clause => clause('later, {effect:clause}', { effect });

@@ -1,10 +1,12 @@
 import type { MachineId } from '../../core/ids.ts';
+import { joinWithAnd } from '../../core/text.ts';
 import { assertDefined } from '../../core/unreachable.ts';
 import type { Operation } from '../../history/operation.ts';
 import { inspectNode } from '../../session/cluster-overview.ts';
 import type { SessionInternals, TimelineEntry, TraceOptions } from '../../session/command.ts';
 import type { SessionState } from '../../session/state.ts';
-import { formatStoredValue } from '../../view/cluster/node-state.ts';
+import type { StoredEntry } from '../../systems/system.ts';
+import { displayValue } from '../../view/operation-result.ts';
 import { FactRecorder, type RunToExplain, type ShownValue, type Snapshot } from '../../why/index.ts';
 import { type ReplayContext, traceSession } from '../inspect/trace-context.ts';
 
@@ -89,5 +91,10 @@ function takeSnapshot(state: SessionState, row: number, readsAtOnce: boolean): S
 
 function listValues(state: SessionState, node: MachineId): ReadonlyMap<string, ShownValue> {
   const entries = inspectNode(state, node).entries.filter(({ hidden }) => hidden !== true);
-  return new Map(entries.map((entry) => [entry.key, { value: entry.value, format: () => formatStoredValue(entry, MAX_VALUE_WIDTH) }]));
+  return new Map(entries.map((entry) => [entry.key, { value: entry.value, format: () => formatEntry(entry) }]));
+}
+
+function formatEntry({ value, siblings }: StoredEntry): string {
+  if (siblings !== true || value === null || typeof value !== 'object') return displayValue(value, MAX_VALUE_WIDTH);
+  return `the siblings ${joinWithAnd(value.map((sibling) => displayValue(sibling, MAX_VALUE_WIDTH)))}`;
 }

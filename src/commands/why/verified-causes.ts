@@ -307,7 +307,10 @@ function formatSetting(name: string, value: string): string {
 }
 
 function isTimeLimit({ state }: SessionInternals, name: string): boolean {
-  return name === 'timeout' || state.system.options.some((spec) => spec.name === name && spec.values === 'duration');
+  return (
+    name === 'timeout' ||
+    state.system.options.some((spec) => spec.name === name && (spec.values === 'duration' || spec.isTimeLimit === true))
+  );
 }
 
 function defaultOf({ state }: SessionInternals, name: string): string | undefined {

@@ -1,5 +1,5 @@
 import type { MachineId } from '../../core/ids.ts';
-import type { RuleFact, Symptom } from '../../sim/explanation-rules.ts';
+import type { DecisionScope, RuleFacts, Symptom } from '../../sim/explanation-rules.ts';
 import { TRACE_REASON } from '../../sim/trace.ts';
 import type { ExplanationBuilder } from '../explanation-builder.ts';
 import { isSlowOperation, type OperationToExplain } from '../types.ts';
@@ -8,32 +8,43 @@ const MAX_DECISIONS = 2;
 
 /**
  * Finds the trace rows of the decisions that determined an operation's result, such as a failed
- * election, and blames the commands behind them. Only the latest decision on each topic counts.
+ * election, and blames the commands behind them. Only the latest decision on each topic up to
+ * `lastRow` counts.
  */
-export function findDecidingReasons(builder: ExplanationBuilder, input: OperationToExplain): readonly number[] {
-  const { trace, reasons } = builder.index;
+export function findDecidingReasons(builder: ExplanationBuilder, input: OperationToExplain, lastRow: number): readonly number[] {
+  const { trace } = builder.index;
   const involved = new Set(builder.index.rowsOfOperation(input.op).map((row) => trace.machine[row]));
   const symptom = symptomOf(input);
   const symptoms: readonly Symptom[] = input.missedWrite?.isLost === true ? [symptom, 'lost'] : [symptom];
   const own = findOwnReasons(builder, input);
-  const hasFact = (name: string, value: RuleFact | undefined): boolean =>
-    value !== undefined && own.some((row) => trace.because(row).facts[name] === value);
-  const latest = new Map<string, number>();
-  for (const row of reasons) {
-    if (trace.kind[row] !== TRACE_REASON) continue;
-    const { rule, facts } = trace.because(row);
-    const { decides } = rule;
-    if (decides === undefined || (facts['key'] !== undefined && facts['key'] !== input.key)) continue;
-    if (decides.local === true && !involved.has(trace.machine[row])) continue;
-    const { sharedFact } = decides;
-    if (sharedFact !== undefined && !hasFact(sharedFact, facts[sharedFact])) continue;
-    const topic = decides.local === true ? `${decides.topic} ${trace.machine[row]}` : decides.topic;
-    latest.delete(topic);
-    if (symptoms.some((seen) => decides.explains?.includes(seen))) latest.set(topic, row);
-  }
-  const rows = [...latest.values()].slice(-MAX_DECISIONS);
+  const concerns = (row: number, { local, sharedFact }: DecisionScope, facts: RuleFacts): boolean =>
+    (facts['key'] ?? input.key) === input.key &&
+    (local !== true || involved.has(trace.machine[row])) &&
+    (sharedFact === undefined ||
+      (facts[sharedFact] !== undefined && own.some((other) => trace.because(other).facts[sharedFact] === facts[sharedFact])));
+  const rows = findStandingDecisions(builder, lastRow, concerns)
+    .filter((row) => symptoms.some((seen) => trace.because(row).rule.decides?.explains?.includes(seen)))
+    .slice(-MAX_DECISIONS);
   for (const row of [...rows, ...(symptom === 'ok' ? [] : own)]) blameCausesOf(builder, row);
   return rows;
+}
+
+/** The rows of the latest decision on each topic up to a row, among those that `concerns` accepts. */
+export function findStandingDecisions(
+  { index: { trace, reasons } }: ExplanationBuilder,
+  lastRow: number,
+  concerns: (row: number, scope: DecisionScope, facts: RuleFacts) => boolean = () => true,
+): readonly number[] {
+  const latest = new Map<string, number>();
+  for (const row of reasons) {
+    if (row > lastRow || trace.kind[row] !== TRACE_REASON) continue;
+    const { rule, facts } = trace.because(row);
+    if (rule.decides === undefined || !concerns(row, rule.decides, facts)) continue;
+    const topic = rule.decides.local === true ? `${rule.decides.topic} ${trace.machine[row]}` : rule.decides.topic;
+    latest.delete(topic);
+    latest.set(topic, row);
+  }
+  return [...latest.values()];
 }
 
 function findOwnReasons({ index }: ExplanationBuilder, { op }: OperationToExplain): readonly number[] {

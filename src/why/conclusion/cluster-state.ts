@@ -13,9 +13,17 @@ import type { OperationToExplain } from '../types.ts';
 const MAX_NAMED_NODES = 5;
 const MAX_NAMED_VALUES = 3;
 
-/** The replicas of a key, grouped by their value. */
-function groupReplicas({ context }: ExplanationBuilder, key: string, snapshot: Snapshot): readonly (readonly MachineId[])[] {
-  return [...groupBy(context.facts.replicasOf(key), (node) => JSON.stringify(snapshot.valuesOn(node).get(key)?.value ?? null)).values()];
+/** The replicas of a key, except those that are down and keep nothing on a disk of their own. */
+export function listComparedReplicas({ context, faults }: ExplanationBuilder, key: string, snapshot: Snapshot): readonly MachineId[] {
+  const isBlank = (node: MachineId): boolean =>
+    faults.on(node, ['down', 'off'], snapshot.row) !== undefined && snapshot.valuesOn(node).size === 0;
+  return context.facts.replicasOf(key).filter((node) => !isBlank(node));
+}
+
+/** Those replicas, grouped by their value. */
+function groupReplicas(builder: ExplanationBuilder, key: string, snapshot: Snapshot): readonly (readonly MachineId[])[] {
+  const valueOn = (node: MachineId): string => JSON.stringify(snapshot.valuesOn(node).get(key)?.value ?? null);
+  return [...groupBy(listComparedReplicas(builder, key, snapshot), valueOn).values()];
 }
 
 export function replicasDiffer(builder: ExplanationBuilder, key: string, snapshot: Snapshot): boolean {
@@ -29,7 +37,10 @@ export function describeValues(builder: ExplanationBuilder, key: string, snapsho
   const values = groups.map((nodes) => {
     const shown = snapshot.valuesOn(nodes[0] as MachineId).get(key);
     const claim = { kind: 'value', key, nodes, value: shown?.value ?? null, atUs: snapshot.atUs } as const;
-    const where = groups.length === 1 && nodes.length > 2 ? [clause('every replica')] : nameNodes(builder, nodes, snapshot);
+    const where =
+      nodes.length > 2 && nodes.length === builder.context.facts.replicasOf(key).length
+        ? [clause('every replica')]
+        : nameNodes(builder, nodes, snapshot);
     return clause('{value:value} on {where:clause}', { value: shown?.format() ?? 'absent', where }, claim);
   });
   const list = values.reduce((earlier, next, i) =>

@@ -2,13 +2,21 @@ import { groupBy } from '../../core/arrays.ts';
 import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
 import { compareNumbers } from '../../core/order.ts';
 import { TRACE_FAULT, TRACE_FINISHED, TRACE_INVOKED } from '../../sim/trace.ts';
+import { findStandingDecisions } from '../causes/background-decisions.ts';
 import { describeDefault } from '../causes/defaults-and-recovery.ts';
 import type { ExplanationBuilder } from '../explanation-builder.ts';
 import { findObstacle, MESSAGE_OBSTACLES, periodBetween } from '../facts/waits.ts';
 import type { CopyChange, WriteLife } from '../facts/write-life.ts';
 import { type Clause, claimsOf, clause } from '../text/clause.ts';
 import { summarizeReasons } from '../trace/protocol-decisions.ts';
-import { describeRivalLeaders, describeTakeover, describeValues, leadersOf, replicasDiffer } from './cluster-state.ts';
+import {
+  describeRivalLeaders,
+  describeTakeover,
+  describeValues,
+  leadersOf,
+  listComparedReplicas,
+  replicasDiffer,
+} from './cluster-state.ts';
 import {
   claimCopies,
   claimFate,
@@ -219,9 +227,9 @@ function mergeCatchUps(gains: readonly Clause[]): readonly Clause[] {
 
 /** Says why some replicas still lack the key's latest write after a wait. */
 function describeDivergence(builder: ExplanationBuilder, lives: readonly WriteLife[], key: string): readonly Clause[] {
-  const { after, replicasOf, repairCommand } = builder.context.facts;
+  const { after, repairCommand } = builder.context.facts;
   const lackOf = (life: WriteLife): readonly MachineId[] =>
-    replicasOf(key).filter((node) => (life.stateOn(node, after.row) ?? 'hinted') === 'hinted');
+    listComparedReplicas(builder, key, after).filter((node) => (life.stateOn(node, after.row) ?? 'hinted') === 'hinted');
   const life = lives.findLast(
     (each) => each.write.key === key && each.nodesWith(['visible'], after.row).length > 0 && lackOf(each).length > 0,
   );
@@ -232,7 +240,14 @@ function describeDivergence(builder: ExplanationBuilder, lives: readonly WriteLi
   const lack = clause('{nodes:nodes} still lacked {op:command}', facts, claimCopies(life, nodes, 'missing', after.atUs));
   const option = builder.context.defaults?.find(({ when }) => when === 'diverged');
   if (option !== undefined) return [lack, describeDefault(option)];
+  const { trace } = builder.index;
+  const decisions = findStandingDecisions(
+    builder,
+    after.row,
+    (row, { local }) => local === true && nodes.includes(trace.machine[row] as MachineId),
+  ).filter((row) => trace.because(row).rule.decides?.explains?.includes('stale'));
   const obstacles = findReplicationObstacles(builder, { node: holder, row: after.row }, nodes, after.row, after.atUs);
   if (obstacles.length > 0) return [withObstacles(builder, lack, nodes, obstacles)];
+  if (decisions.length > 0) return [lack, ...summarizeReasons(builder, decisions, 'decisionSummary').slice(-1)];
   return [repairCommand === undefined ? lack : clause('{lack:clause}, which {repairCommand:code} would copy', { lack, repairCommand })];
 }

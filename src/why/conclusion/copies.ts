@@ -120,7 +120,7 @@ export function describeLateOverwrite(
   last: number,
 ): readonly Clause[] {
   const { op, key, status } = life.write;
-  const end = life.changes.findLast(({ before, row }) => before === 'visible' && row > first && row <= last);
+  const end = life.changes.find(({ before, row }) => before === 'visible' && row > first && row <= last);
   if (status !== 'ok' || end === undefined || life.nodesWith(['visible'], last).length > 0) return [];
   const isAppliedThen = ({ node, row, after }: CopyChange): boolean => node === end.node && row === end.row && after === 'visible';
   const earlier = facts.writes.findLast(({ write, changes }) => write.key === key && write.op < op && changes.some(isAppliedThen));

@@ -115,7 +115,10 @@ export function describeUnansweredWait(builder: ExplanationBuilder, input: Opera
   const wasAnswered = attempts.length === 1 && builder.index.lastRowOfKind(input.op, TRACE_REPLIED) > 0;
   if (isLastBlocked && wasAnswered && input.outcome?.status === 'fail') return [];
   const blocked = findBlockedWait(builder, input);
-  if (blocked !== undefined && blocked.obstacles.length > 0 && !isLastBlocked) return describeBlockedWait(builder, blocked, isIntroduced);
+  // Retries at other nodes that fail too are a consequence of the first server's wait.
+  const isOwnFault = isLastBlocked && ofClient.some(({ node }) => node === blocked?.wait.proc);
+  if (blocked !== undefined && blocked.obstacles.length > 0 && !isOwnFault)
+    return describeBlockedWait(builder, blocked, isIntroduced && !isLastBlocked);
   const obstacles = ofClient.length > 0 ? ofClient : findClientObstacles(builder, input, ['slow disk']);
   if (obstacles.length > 0) return (isIntroduced ? describeObstacles : describeWaitFor)(builder, obstacles).slice(-MAX_FAULTS);
   if (isIntroduced) return [];

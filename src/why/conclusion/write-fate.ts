@@ -95,6 +95,8 @@ export function concludeAcknowledgedWrite(builder: ExplanationBuilder, input: Op
       : [clause('the write {acknowledged:clause}', { acknowledged })];
     return { told, reasons: failover, now: describeKeyNow(builder, key) };
   }
+  // A replica that keeps its data on other nodes, as in HDFS, loses nothing with its memory.
+  if (life.nodesWith(['stored']).some((node) => !facts.replicasOf(key).includes(node))) return NO_CONCLUSION;
   const drops = life.dropsBy().filter(({ node }) => lacking.includes(node));
   const missed = lacking.filter((node) => drops.every((drop) => drop.node !== node));
   const blamed = builder.blamed.length;

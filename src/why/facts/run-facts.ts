@@ -34,7 +34,6 @@ export interface Snapshot {
 
 export interface ShownValue {
   readonly value: Value;
-  /** Formats it as `show` does. */
   readonly format: () => string;
 }
 

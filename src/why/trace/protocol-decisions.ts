@@ -66,10 +66,20 @@ export function findOperationReasons(
     .filter((row) => trace.kind[row] === TRACE_REASON && (effects === undefined || effects.includes(trace.because(row).rule.effect)));
 }
 
-/**
- * The trace rows in a range that record protocol decisions unrelated to any operation, filtered by
- * node and effect.
- */
+/** The rows in a range that record decisions with these effects, for any operation or none. */
+export function findReasons(
+  builder: ExplanationBuilder,
+  first: number,
+  last: number,
+  effects: readonly ExplanationRule['effect'][],
+): readonly number[] {
+  const { trace, reasons } = builder.index;
+  return reasons.filter(
+    (row) => row >= first && row <= last && trace.kind[row] === TRACE_REASON && effects.includes(trace.because(row).rule.effect),
+  );
+}
+
+/** Those among them that are unrelated to any operation, optionally of some nodes only. */
 export function findBackgroundReasons(
   builder: ExplanationBuilder,
   machineIds: ReadonlySet<MachineId> | undefined,
@@ -77,15 +87,9 @@ export function findBackgroundReasons(
   last: number,
   effects: readonly ExplanationRule['effect'][],
 ): readonly number[] {
-  const { trace, reasons } = builder.index;
-  return reasons.filter(
-    (row) =>
-      row >= first &&
-      row <= last &&
-      trace.kind[row] === TRACE_REASON &&
-      trace.op[row] === NO_OP &&
-      (machineIds === undefined || machineIds.has(trace.machine[row] as MachineId)) &&
-      effects.includes(trace.because(row).rule.effect),
+  const { op, machine } = builder.index.trace;
+  return findReasons(builder, first, last, effects).filter(
+    (row) => op[row] === NO_OP && (machineIds?.has(machine[row] as MachineId) ?? true),
   );
 }
 
