@@ -63,7 +63,7 @@ export function findReplicationObstacles(
   return nodes.flatMap((node) => {
     if (node === origin.node) return [];
     const obstacles = [
-      findObstacle(builder, origin.node, node, outset, NO_OP, ['off', 'down', 'cut', 'paused']),
+      findObstacle(builder, origin.node, node, outset, NO_OP, ['off', 'down', 'cut', 'paused', 'loss']),
       findObstacle(builder, origin.node, node, period, NO_OP, MESSAGE_OBSTACLES),
       findObstacle(builder, origin.node, node, period, NO_OP, OBSTACLES),
       findObstacle(builder, origin.node, origin.node, period, NO_OP, ['off', 'down', 'paused', 'slow disk']),

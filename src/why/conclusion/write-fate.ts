@@ -132,7 +132,7 @@ export function describeUncertainWrite(builder: ExplanationBuilder, input: Opera
   const effect = life.firstEffect;
   if (life.lossBy() !== undefined) {
     const template =
-      effect === undefined ? 'the write has not taken effect, and no node has it now' : 'the write took effect, but is now lost';
+      effect === undefined ? 'the write has not taken effect, and no node has it now' : 'the write was visible for a time, but is now lost';
     const end = clause(template, {}, claimCopies(life, facts.replicasOf(key), 'missing', atUs));
     return [...failover, ...describeLoss(builder, op, life, row), end];
   }
