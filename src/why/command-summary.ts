@@ -1,0 +1,84 @@
+import type { MachineId } from '../core/ids.ts';
+import type { ExplanationRule } from '../sim/explanation-rules.ts';
+import { findStandingDecisions } from './causes/background-decisions.ts';
+import { findDecidingOptions, withOptions } from './causes/defaults-and-recovery.ts';
+import { describeCauses } from './causes/replay-findings.ts';
+import { describeChangedValues } from './conclusion/cluster-state.ts';
+import { concludeCommand, describeAcknowledgedDuring } from './conclusion/conclude-command.ts';
+import { findRepairsBehind } from './conclusion/copies.ts';
+import type { ExplanationBuilder } from './explanation-builder.ts';
+import { type Clause, clause, nodesIn } from './text/clause.ts';
+import { count } from './text/format.ts';
+import { findBackgroundReasons, findReasons, summarizeReasons } from './trace/protocol-decisions.ts';
+import type { CommandToExplain } from './types.ts';
+
+const MAX_EVENTS = 4;
+const MAX_EVENTS_BEFORE_CONCLUSION = 2;
+
+/**
+ * Summarizes the effects of a fault or wait between two rows: the messages in `lost`, leader changes
+ * or failure detections, repairs and other background work, and the conclusion.
+ */
+export function summarizeCommand(
+  builder: ExplanationBuilder,
+  input: CommandToExplain,
+  lost: readonly number[],
+  first: number,
+  last: number,
+): readonly Clause[] {
+  const conclusion = [...describeAcknowledgedDuring(builder), ...concludeCommand(builder, input.isWait === true)];
+  const { events, hasCause } = describeEvents(builder, first, last, conclusion.length > 0);
+  const messages = `${input.gaps === true ? 'at least ' : ''}${count(lost.length, 'message')}`;
+  const losses = lost.length === 0 ? [] : [clause('{n:quote} has caused the loss of {messages} so far', { n: input.n, messages })];
+  const work = [
+    ...summarizeReasons(builder, findRepairs(builder, first, last)).slice(-1),
+    ...summarizeReasons(builder, findReasons(builder, first, last, ['progressed'])).slice(-1),
+  ];
+  const causes = lost.length === 0 && hasCause ? describeCauses(builder, events, [...work, ...conclusion]) : [];
+  const account = [...losses, ...events, ...causes, ...work];
+  const sentences = [...withOptions(account, findDecidingOptions(builder, [...account, ...conclusion])), ...conclusion];
+  return input.isWait === true && sentences.length === 0 ? describeChangedValues(builder) : sentences;
+}
+
+/** The leader changes or, if there were none, the failure detections. Blames the faults behind them. */
+function describeEvents(
+  builder: ExplanationBuilder,
+  first: number,
+  last: number,
+  hasConclusion: boolean,
+): { readonly events: readonly Clause[]; readonly hasCause: boolean } {
+  const { trace } = builder.index;
+  const find = (...effects: readonly ExplanationRule['effect'][]): readonly number[] =>
+    findBackgroundReasons(builder, undefined, first, last, effects).filter((row) => trace.because(row).rule.summary !== undefined);
+  const standing = findStandingDecisions(builder, last).map((row) => trace.because(row).rule);
+  const isOver = (row: number): boolean => trace.because(row).rule.decides !== undefined && !standing.includes(trace.because(row).rule);
+  const leaderChanges = find('elected', 'stepped-down');
+  const rows = leaderChanges.length > 0 ? leaderChanges : find('detected').filter((row) => !isOver(row));
+  const all = summarizeReasons(builder, rows);
+  const lasting = all.filter(({ rule }) => rule?.decides !== undefined);
+  const events = hasConclusion ? (lasting.length > 0 ? lasting : all).slice(-MAX_EVENTS_BEFORE_CONCLUSION) : all.slice(-MAX_EVENTS);
+  const [row] = rows;
+  if (row === undefined) return { events, hasCause: false };
+  const leaders = builder.context.facts.leadership.leadersAt(row).map(({ node }) => node);
+  const causes = findFaultsInEffect(builder, row, leaderChanges.length > 0 ? [...leaders, ...events.flatMap(nodesIn)] : []);
+  if (causes.length > 0) builder.blameOnly(causes);
+  return { events, hasCause: causes.length > 0 || !hasConclusion };
+}
+
+/** Lost messages can point to a fault that has ended. One that lasts, or that stalls a suspect, is the likelier cause. */
+function findFaultsInEffect(
+  { faults, blamedCommands }: ExplanationBuilder,
+  row: number,
+  suspects: readonly MachineId[],
+): readonly number[] {
+  const lasting = blamedCommands.filter((command) => faults.isInEffect(command, row));
+  const stalls = faults.active(['paused', 'slow', 'slow disk'], row).filter(({ nodes }) => suspects.some((node) => nodes.includes(node)));
+  return lasting.length > 0 ? lasting : stalls.map(({ command }) => command);
+}
+
+/** A repair that copied nothing must not be taken for the way in which a replica caught up. */
+function findRepairs(builder: ExplanationBuilder, first: number, last: number): readonly number[] {
+  const changes = builder.context.facts.writes.flatMap((life) => life.changes);
+  const gains = changes.filter(({ row, after }) => row >= first && row <= last && after === 'visible');
+  return gains.length > 0 ? findRepairsBehind(builder, gains) : findReasons(builder, first, last, ['repaired']);
+}
