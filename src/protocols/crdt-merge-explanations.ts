@@ -1,3 +1,4 @@
+import { sum } from '../core/arrays.ts';
 import { commandReference, nodeReference } from '../core/references.ts';
 import { joinWithAnd } from '../core/text.ts';
 import type { ExplanationRule, RuleFact } from '../sim/explanation-rules.ts';
@@ -21,6 +22,12 @@ export const crdtMergeExplanations = defineRules({
     effect: 'answered',
     caption: null,
   },
+  united: {
+    template: 'the set is the union of the adds from several nodes: {parts}',
+    summary: 'the set is the union of the adds from several nodes: {parts}',
+    effect: 'answered',
+    caption: null,
+  },
   fields: {
     template: 'each field of the map is merged according to its type, and a remove cancels only the updates it has seen: {parts}',
     summary: 'each field is merged separately: {parts}',
@@ -28,14 +35,14 @@ export const crdtMergeExplanations = defineRules({
     caption: 'each field of the map had been merged by the rules of its own type',
   },
   latest: {
-    template: 'neither write had seen the other, and {last} won over {others}: {why}',
-    summary: 'the writes had not seen each other, so last-write-wins chose {last} over {others}: {why}',
+    template: 'the writes {concurrency}, and {last} won over {others}: {why}',
+    summary: 'the writes {concurrency}, so last-write-wins chose {last} over {others}: {why}',
     effect: 'answered',
-    caption: 'the writes had not seen each other, so last-write-wins chose {last} over {others}: {why}',
+    caption: 'the writes {concurrency}, so last-write-wins chose {last} over {others}: {why}',
   },
   superseded: {
     template: '{op:quote} lost to {winner:command} by last-write-wins: {why}',
-    summary: '{op:quote} and {winner:command} had not seen each other, and last-write-wins chose the latter: {why}',
+    summary: 'the writes {concurrency}, so last-write-wins chose {winner:command} over {op:quote}: {why}',
     effect: 'dropped',
     caption: null,
   },
@@ -53,9 +60,14 @@ function describeItem({ value, by }: CrdtItem): string {
   return `${value instanceof StringSet ? `{${value.toArray().join(' ')}}` : (value ?? 'a deletion')} (${commandReference(by)})`;
 }
 
+/** A removal leaves no trace, except that the version vector counts more updates than remain. */
+export function hasCancelledAdds({ clock, items }: DottedCrdt): boolean {
+  return sum(clock.map(({ count }) => count)) > items.length;
+}
+
 /**
  * Records in the trace which node contributed each part of a counter, or which command added each
- * element of a set.
+ * element of a set that has had removals or several writing nodes.
  */
 export function explainMergedValue(because: ReasonRecorder, crdt: DottedCrdt): void {
   if (because === undefined) return;
@@ -65,8 +77,8 @@ export function explainMergedValue(because: ReasonRecorder, crdt: DottedCrdt): v
     because(crdtMergeExplanations.summed, {
       parts: joinWithAnd(shares.map(({ value, dot }) => `${value} from ${nodeReference(nodeOfActor(dot.server))}`)),
     });
-  else if (elements.length > 0)
-    because(crdtMergeExplanations.joined, {
+  else if (elements.length > 0 && (hasCancelledAdds(crdt) || crdt.clock.length > 1))
+    because(hasCancelledAdds(crdt) ? crdtMergeExplanations.joined : crdtMergeExplanations.united, {
       parts: joinWithAnd(elements.map(({ path, by }) => `${path.slice(1)} (${commandReference(by)})`)),
     });
 }
@@ -77,14 +89,23 @@ function describeWinReason(winner: CrdtItem, losers: readonly CrdtItem[]): strin
     : 'the higher timestamp wins';
 }
 
+/** What supplies a write's causal context: its client's last read, or the state of the replica that takes it. */
+type ContextSource = 'client' | 'replica';
+
+const CONCURRENCY: Readonly<Record<ContextSource, string>> = {
+  client: 'counted as concurrent (the later client wrote without first reading the other value)',
+  replica: 'had not seen each other',
+};
+
 /** Records for a read which of the register's values won. */
-export function explainLastWriteWins(because: ReasonRecorder, crdt: DottedCrdt): void {
+export function explainLastWriteWins(because: ReasonRecorder, crdt: DottedCrdt, source: ContextSource): void {
   if (because === undefined) return;
   const all = itemsOfKind(crdt, 'register');
   const last = latestItem(all);
   if (last === undefined || all.length < 2) return;
   const others = all.filter((item) => item !== last);
   because(crdtMergeExplanations.latest, {
+    concurrency: CONCURRENCY[source],
     last: describeItem(last),
     others: joinWithAnd(others.map(describeItem)),
     why: describeWinReason(last, others),
@@ -92,7 +113,7 @@ export function explainLastWriteWins(because: ReasonRecorder, crdt: DottedCrdt):
 }
 
 /** The register's values that lose by last-write-wins, except to a later write on the same node. */
-export function findLastWriteLosers(crdt: DottedCrdt): readonly LostConflict[] {
+export function findLastWriteLosers(crdt: DottedCrdt, source: ContextSource): readonly LostConflict[] {
   const all = itemsOfKind(crdt, 'register');
   const last = latestItem(all);
   if (last === undefined) return [];
@@ -102,7 +123,7 @@ export function findLastWriteLosers(crdt: DottedCrdt): readonly LostConflict[] {
       rule: crdtMergeExplanations.superseded,
       op: item.by,
       winner: last.by,
-      facts: { why: describeWinReason(last, [item]) },
+      facts: { concurrency: CONCURRENCY[source], why: describeWinReason(last, [item]) },
     }));
 }
 

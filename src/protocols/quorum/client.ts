@@ -27,15 +27,14 @@ export const quorumClientRules = defineRules({
   },
   blindVersions: {
     template: 'the store has {count} versions of {key}: {parts}; {blind:quote} carried no causal context',
-    summary:
-      'the siblings are {parts}. A write replaces only the values in its causal context, which comes from reading the key first, and {blind:quote} had none',
+    summary: 'the siblings are {parts}: {blind:quote} replaced nothing, because {blind?it|they} had no causal context from an earlier read',
     effect: 'answered',
     caption:
       'the client found {count} siblings: {blind:quote} had replaced nothing, because {blind?it|they} carried no causal context from an earlier read',
   },
   cartsMerged: {
     template: 'the client merged {count} sibling carts by taking the union of their items: {parts}',
-    summary: 'the client merged {count} sibling carts by taking the union of their items: {parts}',
+    summary: 'the client took the union of the sibling carts {parts}',
     effect: 'answered',
     caption: 'the client merged the {count} sibling carts by taking the union of their items',
   },
@@ -51,6 +50,11 @@ export const quorumClientRules = defineRules({
     caption: null,
   },
   readFirst: captionOnly('the client sent the write, with the causal context from its read of {key}'),
+  readFirstFailed: {
+    template: 'the preliminary read of {key} failed, so the client based the write on the versions that it had found',
+    summary: 'the preliminary read of {key} failed, but the client went on to write',
+    effect: 'noted',
+  },
 });
 
 export interface QuorumClientRequest {
@@ -131,12 +135,12 @@ function buildMessage<Q extends QuorumClientRequest, K, W, C>(
 ): QuorumClientMessage<W> {
   const { request, session } = pending;
   const { key, read, write } = request;
-  if (request.kind === 'get') return { kind: 'get', key, need: read };
+  if (request.kind === 'get') return { kind: 'get', key, need: read, by: pending.op, precedesWrite: false };
   // The client keeps its causal context when it moves to another node.
   const seen = lastSeen(sessions, key)?.copy;
   if (pending.note === undefined && dialect.readsFirst(request, seen)) {
     pending.note = READING;
-    return { kind: 'get', key, need: read };
+    return { kind: 'get', key, need: read, by: pending.op, precedesWrite: true };
   }
   const copy = (pending.note === undefined ? undefined : session.get(key)?.copy) ?? seen;
   pending.note = WRITING;
@@ -192,7 +196,7 @@ function handleReply<Q extends QuorumClientRequest, K, W, C>(
         ? undefined
         : (siblings.find(({ value }) => !isCart(value))?.value ?? dialect.describeOtherType?.(copy));
     if (nonCart === undefined) {
-      because?.(quorumClientRules.readFirst, { key });
+      because?.(reply.kind === 'error' ? quorumClientRules.readFirstFailed : quorumClientRules.readFirst, { key });
       return { again: 'here' };
     }
     because?.(quorumClientRules.noCart, { key, found: formatValueOrCart(nonCart) });

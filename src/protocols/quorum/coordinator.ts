@@ -1,5 +1,8 @@
 import type { MachineId, OpId } from '../../core/ids.ts';
-import { explainMerge } from './explain-merge.ts';
+import { nodeReference } from '../../core/references.ts';
+import { joinWithAnd } from '../../core/text.ts';
+import { US_PER_S } from '../../core/units.ts';
+import { explainMerge, explainNewSibling } from './explain-merge.ts';
 import { findFallbackNode, isPeerUp, preferenceListOf } from './preference-list.ts';
 import { quorumRules as rule } from './rules.ts';
 import { applyClientUpdate, readWithHints, storeReplica } from './storage.ts';
@@ -29,7 +32,8 @@ export function coordinateRequest<K, W, C>(
   op: OpId,
   message: QuorumClientMessage<W>,
 ): void {
-  const { key, kind, need } = message;
+  const { key, kind, need, by } = message;
+  const precedesWrite = kind === 'get' && message.precedesWrite;
   const settings = dialect.settings(env.config);
   const slots = preferenceListOf(env, state, settings, key);
   let reachable = 0;
@@ -57,7 +61,19 @@ export function coordinateRequest<K, W, C>(
   if (kind === 'put' && effects.because !== undefined)
     explainMerge(dialect, env, state, effects, { key, copy, put: message }, rule.versioned);
   effects.because?.(kind === 'put' ? rule.writeSent : rule.readSent, { node: env.self, key, places: nodesOf(slots), need: need.all });
-  const request: CoordinatedRequest<K> = { id, op, kind, key, need, slots, copy, sinceUs: env.activeUs(), replied: false };
+  const request: CoordinatedRequest<K> = {
+    id,
+    op,
+    by,
+    precedesWrite,
+    kind,
+    key,
+    need,
+    slots,
+    copy,
+    sinceUs: env.activeUs(),
+    replied: false,
+  };
   state.requests.set(id, request);
   if (settings.replicaTimeoutUs > 0) effects.timer(quorumTimers.replicaTimeout, id, settings.replicaTimeoutUs, settings.replicaTimeoutUs);
   effects.timer(quorumTimers.requestTimeout, id, settings.requestTimeoutUs, settings.requestTimeoutUs);
@@ -162,16 +178,32 @@ function traceWait<K, W>(effects: QuorumEffects<K, W>, request: CoordinatedReque
 }
 
 /** Records that a request has met its quorum, and whether it needed fallbacks for that. */
-function explainQuorum<K, W>(effects: QuorumEffects<K, W>, request: CoordinatedRequest<K>, empty: K): void {
+function explainQuorum<K, W, C>(
+  dialect: QuorumDialect<K, W, C>,
+  config: C,
+  effects: QuorumEffects<K, W>,
+  request: CoordinatedRequest<K>,
+): void {
   const { key, kind, copy, slots } = request;
   const need = Math.max(request.need.all, request.need.primary);
   const facts = { key, have: respondedNodes(request), need };
   const done = slots.filter((slot) => slot.done);
   const standIns = done.filter((slot) => !isPrimary(slot));
-  if (standIns.length > 0 && done.length - standIns.length < need) {
+  const isSloppy = standIns.length > 0 && done.length - standIns.length < need;
+  if (isSloppy) {
+    const counted = facts.have.length < need ? 'counted again ' : '';
     const replaced = [...new Set(standIns.map(({ home }) => home))];
-    effects.because?.(kind === 'put' ? rule.sloppyWrite : rule.sloppyRead, { ...facts, fallbacks: nodesOf(standIns), replaced });
-  } else effects.because?.(kind === 'put' ? rule.writeQuorumReached : copy === empty ? rule.keyNotFound : rule.readQuorumReached, facts);
+    effects.because?.(kind === 'put' ? rule.sloppyWrite : rule.sloppyRead, { ...facts, fallbacks: nodesOf(standIns), replaced, counted });
+  } else
+    effects.because?.(
+      kind === 'put' ? rule.writeQuorumReached : copy === dialect.store.empty ? rule.keyNotFound : rule.readQuorumReached,
+      facts,
+    );
+  if (kind === 'put')
+    explainNewSibling(effects, dialect.siblingsOf(copy, config), request.by, {
+      ...facts,
+      quorum: isSloppy ? 'sloppy quorum' : 'write quorum',
+    });
 }
 
 /** Handles a replica's write acknowledgement, or its read response (`copy`). */
@@ -206,7 +238,7 @@ function replyIfQuorumMet<K, W, C>(
   const isNotFound = need.notFound !== undefined && have.notFound >= need.notFound;
   traceWait(effects, request, dialect.store.empty);
   if ((have.all >= need.all && have.primary >= need.primary) || (isNotFound && have.all === 0)) {
-    if (effects.because !== undefined) explainQuorum(effects, request, dialect.store.empty);
+    if (effects.because !== undefined) explainQuorum(dialect, env.config, effects, request);
     reply(effects, request, kind === 'put' ? { kind: 'done', copy } : { kind: 'got', copy });
   } else if (isNotFound || request.slots.every(({ done }) => done)) failQuorum(dialect, env, state, effects, request, false);
 }
@@ -251,17 +283,24 @@ function explainTimeout<K, W, C>(
 ): void {
   const { kind, key, need, slots } = request;
   const hasFallback = findFallbackNode(env, state, settings, key, slots) !== undefined;
-  const missing = pendingNodes(request);
+  const [have, missing] = [respondedNodes(request), pendingNodes(request)];
   effects.because?.(
     missing.includes(env.self) ? rule.stillFlushing : settings.silenceUs > 0 ? rule.failureUndetected : rule.quorumTimedOut,
     {
       node: env.self,
       kind: kind === 'put' ? 'write' : 'read',
+      request: kind === 'put' ? 'write' : request.precedesWrite ? 'read that precedes the write' : 'read',
       need: Math.max(need.all, need.primary),
       missing,
-      silence: settings.silenceUs,
+      responders: have.length === 0 ? 'none' : `only ${joinWithAnd(have.map(nodeReference))}`,
+      // Silence is checked only at each tick.
+      silence: `${settings.silenceUs / US_PER_S} to ${(settings.silenceUs + settings.tickUs) / US_PER_S} s`,
       limit: settings.requestTimeoutUs,
-      fallback: hasFallback ? 'there was no time to try another fallback' : 'no other node was available as a fallback',
+      fallback: hasFallback
+        ? 'there was no time to try another fallback'
+        : env.size > settings.n
+          ? 'no fallback was reachable'
+          : 'no fallback node existed',
     },
   );
 }
@@ -338,12 +377,12 @@ export function finishRequest<K, W, C>(
     if (home !== at && !dialect.repairsFallbacks) continue;
     repaired.push(at);
     const homes = homesAt(request, at);
+    effects.because?.(at === env.self ? rule.ownReadRepair : rule.readRepair, { node: env.self, peer: at, read: request.by });
     if (at === env.self) {
       explainMerge(dialect, env, state, effects, { key, copy, homes }, rule.selfRepaired);
       storeReplica(env, store, state, key, copy, homes);
       continue;
     }
-    effects.because?.(rule.readRepair, { peer: at });
     effects.send(at, { kind: 'repair', key, copy, homes });
   }
   if (repaired.length > 0 || !isReapCandidate(dialect, env.config, request)) return;

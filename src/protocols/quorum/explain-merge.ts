@@ -1,5 +1,6 @@
-import type { MachineId } from '../../core/ids.ts';
-import type { ExplanationRule } from '../../sim/explanation-rules.ts';
+import type { MachineId, OpId } from '../../core/ids.ts';
+import { commandReference } from '../../core/references.ts';
+import type { ExplanationRule, RuleFacts } from '../../sim/explanation-rules.ts';
 import { type LostConflict, recordLostConflicts, takeUndoneRemovals, watchRemoval } from '../lost-conflicts.ts';
 import { descendsFrom, formatVersionVector } from '../version-vector.ts';
 import { quorumRules as rule } from './rules.ts';
@@ -46,11 +47,24 @@ export function explainMerge<K, W, C>(
   else if (resolution !== undefined) effects.because(rule.latestKept, facts);
   else if (resolutionOf(before, env.config) === 'siblings') effects.because(rule.siblingsReplaced, facts);
   else {
-    const isMerge = store.usesActorEpochs === true && !descendsFrom(store.vectorOf(copy), store.vectorOf(before));
+    const isCrdt = store.usesActorEpochs === true && dialect.siblingsOf(after, env.config).length === 0;
+    const isMerge = isCrdt && !descendsFrom(store.vectorOf(copy), store.vectorOf(before));
     effects.because(isMerge ? rule.crdtMerged : usual, facts);
   }
   const losses = [...dialect.losersOf(after, env.config), ...findUndoneRemovals(dialect, env.config, state, incoming, after)];
-  recordLostConflicts(effects, losses, dialect.losersOf(before, env.config));
+  const located = losses.map((loss) => ({ ...loss, facts: { ...loss.facts, node: env.self } }));
+  recordLostConflicts(effects, located, dialect.losersOf(before, env.config));
+}
+
+/** Records that the acknowledged write `by` has joined other values instead of replacing them. */
+export function explainNewSibling<K, W>(effects: QuorumEffects<K, W>, siblings: readonly Sibling[], by: OpId, facts: RuleFacts): void {
+  const others = siblings.filter((sibling) => sibling.by !== by).map((sibling) => sibling.by);
+  if (others.length === 0 || others.length === siblings.length) return;
+  const why = blindWritesAmong(siblings).includes(by)
+    ? 'a write without the causal context of a read replaces nothing'
+    : 'the writes were concurrent';
+  const rivals = others.length === 1 ? commandReference(others[0] as OpId) : `${others.length} other values`;
+  effects.because?.(rule.siblingAdded, { ...facts, rivals, why });
 }
 
 /** The removals through this node that `merged` undoes, other than by a later write through it. */

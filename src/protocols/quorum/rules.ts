@@ -1,5 +1,7 @@
 import { captionOnly, defineRules } from '../../sim/explanation-rules.ts';
 
+const READ_REPAIR_SUMMARY = 'the responses to {read:command} triggered a read repair of {peer:each}';
+
 /** Explanation templates shared by the Dynamo-style stores. */
 export const quorumRules = defineRules({
   coordinates: {
@@ -23,26 +25,34 @@ export const quorumRules = defineRules({
   sloppyWrite: {
     template: '{have:nodes} acknowledged the write ({need} required), with fallbacks for {replaced:nodes}',
     summary:
-      '{have:nodes} acknowledged the write, which met the write quorum, with {fallbacks:nodes} as {fallbacks?a fallback|fallbacks} for {replaced:nodes} (sloppy quorum)',
+      '{have:nodes} acknowledged the write, which met the write quorum, with {fallbacks:nodes} {counted}as {fallbacks?a fallback|fallbacks} for {replaced:nodes} (sloppy quorum)',
     effect: 'answered',
     holders: 'have',
     decides: { topic: 'resurrection' },
     caption:
-      '{have:nodes} had acknowledged the write, which met the write quorum of {need}, with {fallbacks:nodes} as {fallbacks?a fallback|fallbacks} for {replaced:nodes} (sloppy quorum)',
+      '{have:nodes} had acknowledged the write, which met the write quorum of {need}, with {fallbacks:nodes} {counted}as {fallbacks?a fallback|fallbacks} for {replaced:nodes} (sloppy quorum)',
+  },
+  siblingAdded: {
+    template: 'the write is a sibling of {rivals}: {why}',
+    summary: '{have:nodes} acknowledged the write ({quorum}). It became a sibling of {rivals}, because {why}',
+    effect: 'answered',
+    caption: null,
+    holders: 'have',
   },
   readQuorumReached: {
     template: '{have:nodes} responded ({need} required)',
     summary: 'the read needed a quorum of {need}, and returned the latest versions known to {have:nodes}',
+    staleSummary: '{have:nodes} answered, which met the read quorum of {need}',
     effect: 'answered',
     caption: '{have:nodes} answered, which met the read quorum of {need}',
   },
   sloppyRead: {
     template: '{have:nodes} responded ({need} required), with fallbacks for {replaced:nodes}',
     summary:
-      'the read met its quorum of {need} with {fallbacks:nodes} as {fallbacks?a fallback|fallbacks} for {replaced:nodes} (sloppy quorum)',
+      'the read met its quorum of {need} with {fallbacks:nodes} {counted}as {fallbacks?a fallback|fallbacks} for {replaced:nodes} (sloppy quorum)',
     effect: 'answered',
     caption:
-      '{have:nodes} had answered, which met the read quorum of {need}, with {fallbacks:nodes} as {fallbacks?a fallback|fallbacks} for {replaced:nodes} (sloppy quorum)',
+      '{have:nodes} had answered, which met the read quorum of {need}, with {fallbacks:nodes} {counted}as {fallbacks?a fallback|fallbacks} for {replaced:nodes} (sloppy quorum)',
   },
   keyNotFound: {
     template: '{have:nodes} responded ({need} required): {key} was not found',
@@ -58,9 +68,9 @@ export const quorumRules = defineRules({
   },
   quorumTimedOut: {
     template: 'the quorum is {need}, and {missing:nodes} did not respond within {limit:time}',
-    summary: 'the {kind} quorum was not met without {missing:nodes}, and {fallback}',
+    summary: 'the {request} needed a quorum of {need}, but {responders} responded, and {fallback}',
     effect: 'waited',
-    caption: 'the {kind} quorum of {need} was not met: {missing:nodes} did not respond, and {fallback}',
+    caption: 'the {kind} quorum of {need} was not met: {responders} responded, and {fallback}',
   },
   stillFlushing: {
     template: '{node:node} had not flushed the write within {limit:time}, so it had not sent it to the other replicas',
@@ -72,7 +82,8 @@ export const quorumRules = defineRules({
     template:
       'the quorum is {need}, and {missing:nodes} did not respond within {limit:time}; fallbacks replace only ' +
       'nodes already marked down when a request starts',
-    summary: 'no fallback took over for {missing:nodes}: a node is marked down only after about {silence:time} without a response',
+    summary:
+      'the {request} needed a quorum of {need}, but {responders} responded. It used no fallback, because it began before {missing:nodes} {missing?was|were} marked down, which takes {silence} of silence',
     effect: 'waited',
     caption:
       '{missing:nodes} did not respond, so the {kind} quorum of {need} was not met. No fallback took over, because {missing:nodes} had not been marked down when the request began',
@@ -100,19 +111,26 @@ export const quorumRules = defineRules({
     template: '{at:node} is chosen as a fallback for {home:node}, to store the write with a hint',
     summary: '{at:node} was chosen as a fallback for {home:node}, which was considered down (sloppy quorum)',
     effect: 'stored',
-    caption: '{at:node} took the place of {home:node} as a fallback (sloppy quorum)',
+    caption: '{at:node} took the place of {home:each} as a fallback (sloppy quorum)',
     prominence: 'major',
   },
   hintedHandoff: {
     template: '{at:node} hands off {key} to its intended replica, {home:node}',
-    summary: '{at:node} sent {home:each} the version of {key} that it had kept as a fallback (hinted handoff)',
+    summary: '{at:node} had kept {key} as a fallback, and sent it to {home:each} (hinted handoff)',
     effect: 'repaired',
     caption: '{at:node} sent {home:each} the version of {key} that it had kept as a hint (hinted handoff)',
   },
   readRepair: {
     template: '{peer:each} {peer?was|were} stale, so read repair sends {peer?it|them} the result of the read',
+    summary: READ_REPAIR_SUMMARY,
     effect: 'repaired',
-    caption: '{peer:each} had returned a stale version, so the coordinator sent back the merged result (read repair)',
+    caption: '{node:node} compared all the responses to the read, and sent the newest data to {peer:each} (read repair)',
+  },
+  ownReadRepair: {
+    template: '{peer:node} was stale, so read repair stores the result of the read there',
+    summary: READ_REPAIR_SUMMARY,
+    effect: 'repaired',
+    caption: null,
   },
   purged: {
     purgesTombstone: true,
@@ -133,7 +151,7 @@ export const quorumRules = defineRules({
     template: 'the tombstone of {op:quote} does not replace {winner:command}, which it had not seen',
     summary: 'a delete replaces only the values that its client has read, so {winner:command} survived as a sibling of the tombstone',
     effect: 'dropped',
-    caption: '{winner:quote} survived as a sibling of the tombstone, because {op:quote} had not seen it',
+    caption: '{node:each} kept {winner:quote} as a sibling of the tombstone, because the client of {op:quote} had not read that value',
   },
   removalLost: {
     template: '{item} is still in the sibling cart of {winner:command}',
@@ -143,7 +161,7 @@ export const quorumRules = defineRules({
   },
   compared: {
     template: '{node:node} and {peer:node} compared Merkle trees and exchanged the differences (keys: {keys})',
-    summary: '{node:node} and {peer:node} compared and merged their data (anti-entropy)',
+    summary: '{node:node} and {peer:node} merged their data (anti-entropy)',
     effect: 'repaired',
     caption: '{node:node} compared Merkle trees with {peer:node}, and they exchanged the keys that differed (anti-entropy)',
   },
@@ -169,7 +187,7 @@ export const quorumRules = defineRules({
   },
   siblingsReplaced: captionOnly('{node:each} replaced the siblings with {change}, because the new version descended from them all'),
   latestKept: captionOnly(
-    '{node:each} had writes to {key} that had not seen each other, and chose the one with the later timestamp (last write wins)',
+    '{node:each} compared timestamps (last write wins), because a client had written {key} without reading the other value',
   ),
   crdtMerged: captionOnly('{node:each} merged the concurrent updates by the rules of the data type, which gave {change}'),
   selfRepaired: captionOnly('{node:node} found its own version stale, and stored {change} (read repair)'),

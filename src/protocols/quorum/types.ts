@@ -75,7 +75,7 @@ export interface QuorumRequirement {
 }
 
 export type QuorumClientMessage<W> =
-  | { readonly kind: 'get'; readonly key: string; readonly need: QuorumRequirement }
+  | { readonly kind: 'get'; readonly key: string; readonly need: QuorumRequirement; readonly by: OpId; readonly precedesWrite: boolean }
   | {
       readonly kind: 'put';
       readonly key: string;
@@ -150,6 +150,9 @@ export interface ReplicaSlot<K> {
 export interface CoordinatedRequest<K> {
   readonly id: number;
   readonly op: OpId;
+  /** The client's command, whereas `op` is the call to answer. Only explanations use it. */
+  readonly by: OpId;
+  readonly precedesWrite: boolean;
   readonly kind: 'get' | 'put';
   readonly key: string;
   readonly need: QuorumRequirement;

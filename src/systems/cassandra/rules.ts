@@ -4,6 +4,8 @@ import { captionOnly, type DecisionScope, defineRules } from '../../sim/explanat
 /** A hint explains a stale read only on its target, which the read records under the same name. */
 const EXPLAINS_MISSED_HINT: DecisionScope = { topic: 'hinted handoff', explains: ['stale'], sharedFact: 'target' };
 
+const ENOUGH_FOR_LEVEL = '{from?the answer|the answers} of {from:nodes} satisfied {level}';
+
 /** Templates for the explanations that Cassandra nodes record. */
 export const rules = defineRules({
   // Explanations of requests rejected because too few replicas are up.
@@ -12,7 +14,7 @@ export const rules = defineRules({
       '{level} needs {required} of the replicas {replicas:nodes}, but {coordinator:node} had marked {down:nodes} ' +
       'down, so it rejected the request and sent nothing (required_replicas {required}, alive_replicas {alive})',
     summary:
-      '{level} needs {required} of the replicas {replicas:nodes}, but the failure detector on {coordinator:node} had marked {down:nodes} down, so the request was not attempted',
+      '{level} needs {required} of the replicas {replicas:nodes}, but {coordinator:node} had marked {down:nodes} down, so it sent nothing',
     effect: 'refused',
     caption:
       '{coordinator:node} rejected the request without sending anything, because it had marked {down:nodes} down and {level} needed {required} of the replicas',
@@ -21,7 +23,7 @@ export const rules = defineRules({
     template:
       '{level} counts {dc} separately: it needs {required} of {replicas:nodes}, and {coordinator:node} had marked {down:nodes} down',
     summary:
-      '{level} needs {required} of the replicas in {dc} ({replicas:nodes}), but the failure detector on {coordinator:node} had marked {down:nodes} down, so the request was not attempted',
+      '{level} needs {required} of the replicas in {dc} ({replicas:nodes}), but {coordinator:node} had marked {down:nodes} down, so it sent nothing',
     effect: 'refused',
     caption:
       '{coordinator:node} rejected the request without sending anything, because it had marked {down:nodes} down and {level} needed {required} of the replicas in {dc}',
@@ -59,7 +61,7 @@ export const rules = defineRules({
       '{level} needs {need} acknowledgements and got {received} within {timeout:time}; {missing:nodes} did not ' +
       'respond. The write is not rolled back on {have:nodes}',
     summary:
-      '{level} needs {need} acknowledgements and got {received}, from {have:nodes}; the failure detector had not marked {missing:nodes} down, so the write was attempted',
+      '{level} needs {need} replicas, but only {have:nodes} acknowledged the write in time ({missing:nodes} had not been marked down)',
     effect: 'waited',
     caption:
       'after {timeout:time}, the coordinator had only {received} of the {need} acknowledgements that {level} needed. The write was not undone on {have:nodes}',
@@ -67,15 +69,14 @@ export const rules = defineRules({
   },
   dataCentreTimedOut: {
     template: '{level} needs {need} in {dc} and got {received}; {missing:nodes} did not respond. The write stays on {have:nodes}',
-    summary:
-      '{level} needs {need} of the replicas in {dc} and got {received}; the failure detector had not marked {missing:nodes} down, so the write was attempted',
+    summary: '{level} needs {need} of the replicas in {dc} and got {received} in time ({missing:nodes} had not been marked down)',
     effect: 'waited',
     caption:
       'the coordinator gave up with {received} of the {need} acknowledgements that {level} needed in {dc}. The write was not undone on {have:nodes}',
   },
   writeUnanswered: {
     template: 'no replica acknowledged within {timeout:time} ({level} needs {need}); {missing:nodes} did not respond',
-    summary: 'no replica acknowledged the write; the failure detector had not marked {missing:nodes} down, so it was attempted',
+    summary: 'no replica acknowledged the write in time ({missing:nodes} had not been marked down)',
     effect: 'waited',
     caption: 'no replica acknowledged the write within {timeout:time}',
   },
@@ -106,7 +107,7 @@ export const rules = defineRules({
     prominence: 'major',
     caption: '{coordinator:node} kept the write as a hint for {target:node}, which {state} (hinted handoff)',
     decides: EXPLAINS_MISSED_HINT,
-    decisionSummary: '{coordinator:node} had stored a hint for {target:node}, but hinted handoff had not been completed',
+    decisionSummary: 'hinted handoff from {coordinator:node} was still pending',
   },
   hintRefused: {
     template: '{coordinator:node} stored no hint for {target:each}: {why}',
@@ -122,8 +123,7 @@ export const rules = defineRules({
     caption: '{coordinator:node} sent {target:each} the missed writes, which it had kept as hints (hinted handoff)',
   },
   hintDelivered: {
-    template: '{target:each} applied the hint for {key}',
-    summary: '{target:each} received the missed write to {key} through hinted handoff',
+    template: '{target:each} acknowledged the hint for {key}',
     effect: 'repaired',
     caption: '{coordinator:node} deleted the hints that {target:each} had acknowledged',
     decides: { topic: 'hinted handoff', sharedFact: 'target' },
@@ -146,19 +146,20 @@ export const rules = defineRules({
   servedBy: {
     template: '{from:nodes} answered the read at {level}: the newest timestamp among them is {ts}',
     summary: 'a read at {level} returns the newest value on the replicas that it waits for, here {from:nodes}',
+    staleSummary: ENOUGH_FOR_LEVEL,
     effect: 'answered',
     caption: '{from:nodes} had answered the read, which was enough for {level}',
   },
   keyNotFound: {
     template: '{from:nodes} answered the read at {level}: the key {key} was not found',
     summary: 'the key {key} was not found on {from:nodes}',
+    staleSummary: ENOUGH_FOR_LEVEL,
     effect: 'answered',
     caption: '{from:nodes} had answered the read, which was enough for {level}, and had no {key}',
   },
   servedAfterRepair: {
     template: '{from:nodes} had the merged row, so the read at {level} returned it',
-    summary:
-      'the replicas differed, so the coordinator merged their rows by timestamp, and answered once {from:nodes} had the result (read repair)',
+    summary: 'the replicas differed, so the read waited until {from:nodes} had the newest data (read repair)',
     effect: 'answered',
     caption: '{from:nodes} now had the merged row, which was enough for {level}',
   },
@@ -166,7 +167,8 @@ export const rules = defineRules({
     template: 'the read was still waiting at the speculative_retry threshold ({after:time}), so {peer:node} is also queried',
     summary: 'the read was still waiting after {after:time}, so {peer:node} was also queried (speculative retry)',
     effect: 'noted',
-    caption: 'the read was still waiting after {after:time}, so the coordinator also asked {peer:node} (speculative retry)',
+    caption:
+      'the read was still waiting for {unreachable:nodes} after {after:time}, so the coordinator also asked {peer:node} (speculative retry)',
   },
   digestMismatch: {
     template: 'the digests of {from:nodes} differ: their full rows are fetched',
@@ -199,8 +201,7 @@ export const rules = defineRules({
   },
   readTimedOut: {
     template: '{received} of the {need} responses required by {level} arrived within {timeout:time}; {missing:nodes} did not respond',
-    summary:
-      'the read got {received} of the {need} responses required by {level}; the failure detector had not marked {missing:nodes} down',
+    summary: '{level} needs {need} of the replicas, and {received} answered in time ({missing:nodes} had not been marked down)',
     effect: 'waited',
     caption: 'after {timeout:time}, the coordinator had only {received} of the {need} responses that {level} needed',
   },
@@ -212,7 +213,7 @@ export const rules = defineRules({
   // Explanations of the failure detector's decisions.
   convicted: {
     template: '{node:each} marked {peer:each} down after {silence:time} without a heartbeat (phi {phi})',
-    summary: '{node:each} marked {peer:each} down after too many missed heartbeats',
+    summary: '{node:each} marked {peer:each} down after missed heartbeats',
     effect: 'detected',
     caption: 'the failure detector on {node:each} marked {peer:each} down, because gossip had brought no new heartbeat for {silence:time}',
     prominence: 'background',
@@ -301,11 +302,11 @@ export const rules = defineRules({
   },
   casDeadlinePassed: {
     template: 'the proposal was sent after {elapsed:time}, beyond write_request_timeout ({timeout:time}), so no response was awaited',
-    summary: 'reading the current value used up the {timeout:time} allowed for the whole transaction; {consequence}',
+    summary: "the transaction's {timeout:time} ran out while {node:node} waited for {awaited:node} to answer its {request}; {consequence}",
     effect: 'waited',
     prominence: 'major',
     caption:
-      '{node:node} sent its proposal, but did not wait for responses, because write_request_timeout ({timeout:time}) had already passed',
+      'write_request_timeout ({timeout:time}) had passed while {node:node} waited for {awaited:node}, so {node:node} sent its proposal and gave up',
   },
   commitUnavailable: {
     template: 'the commit was not sent: the live replicas ({live:nodes}) cannot satisfy {level}',
@@ -316,8 +317,7 @@ export const rules = defineRules({
   casTimedOut: {
     template:
       'the {round} round of ballot {ballot} got {received} of {need} responses within {timeout:time}; {missing:nodes} did not respond',
-    summary:
-      'the {round} phase of Paxos needed {need} replicas and got {received}; the failure detector had not marked {missing:nodes} down',
+    summary: 'the {round} phase of Paxos needed {need} replicas and got {received} in time ({missing:nodes} had not been marked down)',
     effect: 'waited',
     caption: 'after {timeout:time}, the {round} phase of Paxos had only {received} of the {need} responses that it needed',
   },
@@ -342,13 +342,13 @@ export const rules = defineRules({
   },
   streamed: {
     template: '{from:node} streamed the mismatched ranges to {to:each} (rows: {rows})',
-    summary: 'repair streamed the differing rows from {from:node} to {to:each}',
+    summary: 'anti-entropy repair exchanged the differing rows',
     effect: 'repaired',
     caption: '{from:each} streamed the rows in the differing ranges to {to:each}',
   },
   repairFailed: {
     template: 'the repair needs {missing:nodes}, which {why}',
-    summary: 'the repair needs {missing:nodes}, which {why}',
+    summary: 'a repair needs every replica, but {missing:nodes} {why}',
     effect: 'refused',
     caption: 'the repair failed, because it needed every replica and {missing:nodes} {why}',
   },
@@ -361,7 +361,12 @@ export const rules = defineRules({
   },
   replicaStored: captionOnly('{node:each} stored {change} and acknowledged the write'),
   replicaRepaired: captionOnly('{node:each} replaced {node?its stale row|their stale rows} with {change} (read repair)'),
-  hintApplied: captionOnly('{node:each} caught up by storing {change} from the hints (hinted handoff)'),
+  hintApplied: {
+    template: '{node:each} received a hint for {key}',
+    summary: 'hinted handoff delivered a missed write to {node:each}',
+    effect: 'repaired',
+    caption: '{node:each} caught up by storing {change} from the hints (hinted handoff)',
+  },
   streamApplied: captionOnly('{node:each} caught up by storing {change} from {from:node} (anti-entropy repair)'),
   localRead: {
     ...captionOnly('{node:node} answered from its own replica without asking another, because {level} needed only one', 'answered'),

@@ -190,7 +190,7 @@ function onRareMessage(
 ): void {
   switch (message.kind) {
     case 'hint':
-      effects.because?.(rules.hintApplied, { node: env.self });
+      effects.because?.(rules.hintApplied, { node: env.self, key: message.key });
       applyMutation(env, state, effects, message.key, message.row, message);
       acknowledgeWrite(env, effects, from, { kind: 'hinted', id: message.id });
       return;

@@ -66,7 +66,14 @@ export interface WriteTask {
 /** Delivers the result of an internal read or write to the task `id` that started it. */
 interface TaskCallback<End> {
   readonly id: number;
-  readonly onResult: (env: CassandraEnv, state: CassandraState, effects: CassandraEffects, id: number, result: End) => void;
+  readonly onResult: (
+    env: CassandraEnv,
+    state: CassandraState,
+    effects: CassandraEffects,
+    id: number,
+    result: End,
+    slowest?: MachineId,
+  ) => void;
 }
 
 /**

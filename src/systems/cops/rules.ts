@@ -12,7 +12,7 @@ export const rules = defineRules({
   local: {
     effect: 'answered',
     template: '{node:node} answered from its local replica without contacting another data centre',
-    summary: '{node:node} answered from its local replica without contacting another data centre',
+    summary: '{node:node} answered without contacting another data centre',
   },
   waitingForDependencies: {
     effect: 'waited',

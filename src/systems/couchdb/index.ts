@@ -12,7 +12,7 @@ import { type CouchConfig, couchTimers } from './types.ts';
 
 const SEPARATE_DATABASES = {
   option: 'cluster',
-  consequence: 'each node is a separate database, which receives writes only through `replicate`',
+  consequence: 'nodes exchange writes only through `replicate`',
 };
 
 /**

@@ -12,8 +12,7 @@ export const rules = defineRules({
   conflict: {
     effect: 'refused',
     template: '{node:each} rejected the update of {key}: it was based on {rev}, but {node:each} {node?has|have} {has}',
-    summary:
-      '409 Conflict means that the update did not name a current revision of {key}: it named {named}, but {node:each} {node?has|have} {current}',
+    summary: 'the update conflicted: it was based on revision {named}, but {node:each} had {current}',
     caption: '{node:each} rejected the update of {key} with 409 Conflict: it was based on revision {named}, but {node:each} had {current}',
   },
   absent: {
@@ -25,7 +24,7 @@ export const rules = defineRules({
   revisionRequired: {
     effect: 'refused',
     template: '{node:each} rejected the update of {key}: it had no _rev, and {node:each} already {node?has|have} {has}',
-    summary: 'an update must name the revision that it replaces, and this client had not read {current} on {node:each}',
+    summary: 'the client had not read {key} on {node:each}, so its update did not name the current revision, as CouchDB requires',
     caption:
       '{node:each} rejected the update with 409 Conflict, because {key} already existed and the client had not named the revision to replace',
   },
@@ -50,7 +49,7 @@ export const rules = defineRules({
   localRead: {
     effect: 'answered',
     template: '{node:node} answered from its local database without contacting another',
-    summary: '{node:node} answered from its local database without contacting another',
+    summary: '{node:node} answered from its own database',
     caption: '{node:node} answered from its own database, without contacting another',
   },
   winnerChosen: {

@@ -54,7 +54,9 @@ export const dynamo: System = {
   inspect: (machine) => inspectQuorumNode(machine, 'dynamo', toValueView),
   probeCopy,
   owners: (key, config) => primaryReplicasOf(config as DynamoConfig, key),
-  notableDefaults: [{ option: 'merge', rules: ['cartsMerged'], consequence: 'an item stays if any sibling has it, even after a removal' }],
+  notableDefaults: [
+    { option: 'merge', rules: ['cartsMerged'], when: 'stale', consequence: 'an item stays if any sibling has it, even after a removal' },
+  ],
   configurations: [
     { with: '', abadi: 'PA/EL', note: 'With N=3, R=2 and W=2, quorums overlap, and an isolated node has no fallback to use.' },
     {

@@ -1,6 +1,12 @@
 import { commandReference } from '../../core/references.ts';
 import { applyCounterResets, counterValue, type DottedCrdt, itemsOfKind, latestItem } from '../../protocols/crdt.ts';
-import { explainLastWriteWins, explainMergedValue, findLastWriteLosers, findWinningAdd } from '../../protocols/crdt-merge-explanations.ts';
+import {
+  explainLastWriteWins,
+  explainMergedValue,
+  findLastWriteLosers,
+  findWinningAdd,
+  hasCancelledAdds,
+} from '../../protocols/crdt-merge-explanations.ts';
 import { type LostConflict, recordLostConflicts, takeUndoneRemovals, watchRemoval } from '../../protocols/lost-conflicts.ts';
 import { redisTypeOf } from './data-types.ts';
 import { rules } from './rules.ts';
@@ -41,12 +47,13 @@ export function explainLostWrites(
   before: DottedCrdt,
   after: DottedCrdt,
 ): void {
-  const losersIn = (crdt: DottedCrdt): readonly LostConflict[] => [...findLastWriteLosers(crdt), ...findTypeLosers(key, crdt)];
+  const losersIn = (crdt: DottedCrdt): readonly LostConflict[] => [...findLastWriteLosers(crdt, 'replica'), ...findTypeLosers(key, crdt)];
   recordLostConflicts(effects, [...losersIn(after), ...findUndoneRemovals(instance, key, after)], losersIn(before));
 }
 
 export function describeMerge(crdt: DottedCrdt): string {
-  if (itemsOfKind(crdt, 'set').length > 0) return 'keeping every add that no remove had seen (add wins)';
+  if (itemsOfKind(crdt, 'set').length > 0)
+    return hasCancelledAdds(crdt) ? 'keeping every add that no remove had seen (add wins)' : 'keeping the elements of both';
   if (itemsOfKind(crdt, 'counter').length > 0) return "adding up the instances' increments";
   return itemsOfKind(crdt, 'register').length > 1
     ? 'keeping the later timestamp (last write wins)'
@@ -57,7 +64,7 @@ export function describeMerge(crdt: DottedCrdt): string {
 export function explainMerges(effects: InstanceEffects, key: string, stored: DottedCrdt): void {
   const crdt = applyCounterResets(stored);
   explainMergedValue(effects.because, crdt);
-  explainLastWriteWins(effects.because, crdt);
+  explainLastWriteWins(effects.because, crdt, 'replica');
   const counterReset = latestItem(itemsOfKind(stored, 'reset'));
   if (counterReset !== undefined && itemsOfKind(crdt, 'counter').length > 0)
     effects.because?.(rules.reset, { by: commandReference(counterReset.by), rest: counterValue(crdt) });

@@ -4,7 +4,7 @@ import { captionOnly, defineRules } from '../../sim/explanation-rules.ts';
 export const rules = defineRules({
   local: {
     template: '{node:node} answered from its own memory',
-    summary: '{node:node} answered from its local replica without contacting another instance',
+    summary: '{node:node} answered without contacting another instance',
     effect: 'answered',
     caption: '{node:node} answered from its own memory, without contacting another instance',
   },

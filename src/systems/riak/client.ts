@@ -80,7 +80,7 @@ export const riakClient = createQuorumClient<RiakRequest, DottedCrdt, RiakPut, R
     }
     const last = allowMult ? undefined : latestSibling(object);
     if (last === undefined) return undefined;
-    explainLastWriteWins(because, object);
+    explainLastWriteWins(because, object, 'client');
     return toReadResult([{ value: last.value as StoredValue, by: last.by }], merge);
   },
 

@@ -41,7 +41,7 @@ const dialect: QuorumDialect<DottedCrdt, RiakPut, RiakConfig> = {
     return allowMult ? 'siblings' : 'last write wins';
   },
   siblingsOf: returnedSiblings,
-  losersOf: (object, { allowMult }) => (allowMult ? findLostTombstones(object) : findLastWriteLosers(object)),
+  losersOf: (object, { allowMult }) => (allowMult ? findLostTombstones(object) : findLastWriteLosers(object, 'client')),
   removedElementOf: (put) => (put.kind === 'exclude' ? put.element : undefined),
   findWinningAdd,
   statusOf,

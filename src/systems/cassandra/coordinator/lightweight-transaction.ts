@@ -210,7 +210,14 @@ function read(env: CassandraEnv, state: CassandraState, effects: CassandraEffect
   if (failure !== undefined) finishTransaction(state, effects, task, failure);
 }
 
-function onCasRead(env: CassandraEnv, state: CassandraState, effects: CassandraEffects, id: number, found: LwwRow | QueryResult): void {
+function onCasRead(
+  env: CassandraEnv,
+  state: CassandraState,
+  effects: CassandraEffects,
+  id: number,
+  found: LwwRow | QueryResult,
+  slowest = env.self,
+): void {
   const task = findTask(state, id, 'read');
   if (task === undefined) return;
   if ('kind' in found) {
@@ -222,6 +229,7 @@ function onCasRead(env: CassandraEnv, state: CassandraState, effects: CassandraE
     return;
   }
   task.observedValue = found.value;
+  task.responded = [slowest];
   const { expected, value, by } = task.cas;
   if (found.value === expected) propose(env, state, effects, task, 'propose', createRegisterWrite(value, task.ballot.ts, by));
   else {
@@ -238,6 +246,8 @@ function propose(
   round: 'finish' | 'nothing' | 'propose',
   row: LwwRow,
 ): void {
+  const awaited = task.responded.at(-1) ?? env.self;
+  const request = task.round === 'read' ? 'read of the current value' : 'request for a promise';
   task.row = row;
   effects.wrote?.(row.by, row);
   startRound(env, state, effects, task, round, true);
@@ -248,7 +258,9 @@ function propose(
     for (const peer of task.contacted) effects.send(peer, { kind: 'propose', id, key, proposal });
     effects.because?.(rules.casDeadlinePassed, {
       node: env.self,
-      consequence: round === 'propose' ? 'the proposal was still sent, so a later transaction may commit it' : 'it wrote nothing',
+      awaited,
+      request,
+      consequence: round === 'propose' ? 'it still sent the proposal' : 'it wrote nothing',
       elapsed: env.monotonicUs() - task.startUs,
       timeout: env.config.writeTimeoutUs,
     });

@@ -34,9 +34,14 @@ export function finishRead(
   task: ReadTask,
   result: LwwRow | QueryResult,
 ): void {
-  if (task.callback !== undefined) task.callback.onResult(env, state, effects, task.callback.id, result);
+  if (task.callback !== undefined) task.callback.onResult(env, state, effects, task.callback.id, result, slowestReplicaOf(task));
   else if ('kind' in result) effects.reply(task.op, result);
   else effects.reply(task.op, { kind: 'result', status: 'ok', value: rowValue(result) });
+}
+
+/** The replica that held up a read: one of those asked first that never responded, or else the last to respond. */
+function slowestReplicaOf({ replicas, required, responded }: ReadTask): MachineId | undefined {
+  return replicas.slice(0, required).find((replica) => !responded.includes(replica)) ?? responded.at(-1);
 }
 
 export function explainReadResult(

@@ -28,9 +28,14 @@ function findDiscarded(row: LwwRow, merged: LwwRow): readonly (readonly [loser: 
 
 function describeRule(loser: Write, winner: Write): string {
   if (loser.path.startsWith(COUNTER_SHARD_PREFIX)) return 'the tombstone of a counter also hides all later increments';
-  if (winner.ts > loser.ts) return 'the higher timestamp wins, whatever the order of arrival';
+  if (winner.ts > loser.ts) return 'the higher timestamp wins';
   if (winner.value === loser.value) return 'the two writes have the same timestamp and value';
   return `at equal timestamps, ${winner.value === null ? 'a tombstone' : 'the greater value'} wins`;
+}
+
+/** True unless the later command simply had the later timestamp. */
+function isSurprising(loser: Write, winner: Write): boolean {
+  return winner.by < loser.by || winner.ts === loser.ts;
 }
 
 /**
@@ -44,14 +49,24 @@ export function explainLostWrites(
   incoming: LwwRow,
   stored: LwwRow,
   merged: LwwRow,
+  isStreamed: boolean,
 ): void {
-  const displaced = findDiscarded(stored, merged).filter(([loser, winner]) => winner.by < loser.by || winner.ts === loser.ts);
+  const displaced = findDiscarded(stored, merged).filter(([loser, winner]) => isSurprising(loser, winner));
+  // A repair also streams old values that this node overwrote long ago.
+  const isConflict = (loser: Write, winner: Write): boolean => !isStreamed || isSurprising(loser, winner);
   const losses = [...findDiscarded(incoming, merged), ...displaced].map(
     ([loser, winner]): LostConflict => ({
       rule: rules.ignoredOlder,
       op: loser.by,
       winner: winner.by,
-      facts: { node: env.self, key, ts: loser.ts, held: winner.ts, winningTimestamp: winner.ts, why: describeRule(loser, winner) },
+      facts: {
+        node: env.self,
+        key,
+        ts: loser.ts,
+        held: winner.ts,
+        why: describeRule(loser, winner),
+        ...(isConflict(loser, winner) ? { winningTimestamp: winner.ts } : {}),
+      },
     }),
   );
   recordLostConflicts(effects, losses);

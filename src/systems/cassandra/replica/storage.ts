@@ -21,7 +21,7 @@ export function applyMutation(
   else {
     const merged = mergeLwwRows(existing, row);
     if (merged !== existing) state.table.set(key, merged);
-    if (effects.because !== undefined) explainLostWrites(env, effects, key, row, existing, merged);
+    if (effects.because !== undefined) explainLostWrites(env, effects, key, row, existing, merged, record.kind === 'row');
   }
   if (env.disk.length > state.flushAt) flushMemtables(env, state);
 }
