@@ -199,11 +199,14 @@ function describeSuccess(builder: ExplanationBuilder, fullBuilder: ExplanationBu
   const leaderChanges = isStalled && lifeOf(input.facts, op) === undefined ? [] : findLeaderChanges(builder, input);
   for (const row of leaderChanges) blameCausesOf(builder, row);
   const events = summarizeReasons(builder, [...leaderChanges, ...findOperationReasons(builder, op, ['noted'])]);
-  // So is the way in which that node answered, unless it hid a write.
+  // So is the way in which that node answered, unless it hid a write or the client merged versions.
   const hidesWrite = input.facts.writes.some(
     (life) => life.write.op !== op && life.nodesWith(['stored'], builder.index.lastRow).length > 0,
   );
-  return { leading: isStalled && events.length === 0 && !hidesWrite ? [] : [...events.slice(0, 2), ...result], trailing };
+  const isMerged = findOperationReasons(builder, op, ['answered']).some((row) =>
+    builder.isClient(builder.index.trace.machine[row] as MachineId),
+  );
+  return { leading: isStalled && events.length === 0 && !hidesWrite && !isMerged ? [] : [...events.slice(0, 2), ...result], trailing };
 }
 
 /** Reports if a client that had seen the write replaced it, or if it lost a conflict. */

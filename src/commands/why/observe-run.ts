@@ -91,7 +91,9 @@ function takeSnapshot(state: SessionState, row: number, readsAtOnce: boolean): S
 
 function listValues(state: SessionState, node: MachineId): ReadonlyMap<string, ShownValue> {
   const entries = inspectNode(state, node).entries.filter(({ hidden }) => hidden !== true);
-  return new Map(entries.map((entry) => [entry.key, { value: entry.value, format: () => formatEntry(entry) }]));
+  return new Map(
+    entries.map((entry) => [entry.key, { value: entry.value, isSiblings: entry.siblings === true, format: () => formatEntry(entry) }]),
+  );
 }
 
 function formatEntry({ value, siblings }: StoredEntry): string {

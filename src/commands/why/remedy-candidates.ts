@@ -60,7 +60,7 @@ export function listRemedies(session: SessionInternals, operation: ExplainedOper
   const result: Remedy[] = [];
   if (transaction === undefined && settingsOf(session, entry).some(([name]) => name === 'timeout'))
     result.push({ kind: 'alternative', steps: [], retry: repeatCommand(session, entry.n, { options: { timeout: undefined } }) });
-  result.push({ kind: 'retry', steps: [], retry });
+  if (operation.row !== undefined) result.push({ kind: 'retry', steps: [], retry });
   if (transaction !== undefined && transaction.rollback.length > 0)
     result.push({ kind: 'repair', steps: transaction.rollback, retry: transaction.commands });
   // A repair can take time to have an effect (reconnection, catch-up, hint delivery), and a

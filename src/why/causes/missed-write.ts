@@ -127,6 +127,7 @@ export function findHintedHandoffEvents(builder: ExplanationBuilder, write: OpId
     const { rule, facts } = trace.because(row);
     return (
       trace.machine[row] !== node &&
+      !builder.isClient(trace.machine[row] as MachineId) &&
       facts['from'] !== node &&
       rule.effect !== 'answered' &&
       rule.effect !== 'waited' &&

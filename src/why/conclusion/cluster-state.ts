@@ -119,11 +119,13 @@ export function describeFormerLeader(builder: ExplanationBuilder, { outcome, key
   const node = outcome?.node;
   const row = builder.index.rowsOfOperation(op)[0] ?? builder.index.rowAt(callUs);
   const former = leadership.periods.findLast((period) => period.node === node && period.row <= row);
-  if (node === undefined || former === undefined || former.endRow > row || builder.faults.on(node, ['down', 'off']) !== undefined)
+  const { lastRow } = builder.index;
+  if (node === undefined || former === undefined || former.endRow > lastRow || builder.faults.on(node, ['down', 'off']) !== undefined)
     return [];
-  const successor = leadership.leadersAt(row).findLast((period) => key === undefined || replicasOf(key).includes(period.node));
+  const successor = leadership.leadersAt(lastRow).findLast((period) => key === undefined || replicasOf(key).includes(period.node));
+  if (successor?.node === node) return [];
   if (successor === undefined) return [clause('{node:node} had stepped down as {title}', { node, title })];
-  const claim = { kind: 'leaders', nodes: [successor.node], atUs: callUs } as const;
+  const claim = { kind: 'leaders', nodes: [successor.node], atUs: builder.timeUs(lastRow) } as const;
   return [
     clause('{takeover:clause} in place of {node:node}', { node, takeover: describeTakeover(builder, successor, 'had become') }, claim),
   ];

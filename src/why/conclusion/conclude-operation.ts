@@ -7,7 +7,7 @@ import { concludeCommand } from './conclude-command.ts';
 import { type Conclusion, NO_CONCLUSION, namesElection } from './conclusion.ts';
 import { describeRefusedStart } from './obstacles.ts';
 import { concludeStaleRead, concludeVanishedValue, describeSource } from './read-result.ts';
-import { describeLatency, describeUnansweredWait } from './waiting.ts';
+import { describeEarlierOutage, describeLatency, describeUnansweredWait } from './waiting.ts';
 import { concludeAcknowledgedWrite, describeUncertainWrite } from './write-fate.ts';
 
 /**
@@ -28,7 +28,11 @@ export function concludeOperation(
     const now = outcome?.status === 'fail' || isQueued ? [] : describeUncertainWrite(fullBuilder, input, hasElection);
     const waits = describeUnansweredWait(builder, input, isIntroduced);
     const deposition = outcome?.status === 'fail' && !hasElection ? describeFormerLeader(builder, input) : [];
-    return { told: [], reasons: [...deposition, ...waits, ...describeRefusedStart(builder)], now };
+    return {
+      told: [],
+      reasons: [...deposition, ...waits, ...describeEarlierOutage(builder, input, stated), ...describeRefusedStart(builder)],
+      now,
+    };
   }
   if (missedWrite !== undefined) return concludeStaleRead(builder, fullBuilder, input, missedWrite, hasElection);
   if (vanishedWrite !== undefined) return concludeVanishedValue(builder, fullBuilder, input, vanishedWrite, hasElection);

@@ -65,6 +65,7 @@ export function findReplicationObstacles(
     const obstacles = [
       findObstacle(builder, origin.node, node, outset, NO_OP, ['off', 'down', 'cut', 'paused', 'loss']),
       findObstacle(builder, origin.node, node, period, NO_OP, MESSAGE_OBSTACLES),
+      findObstacle(builder, origin.node, node, outset, NO_OP, ['delay', 'slow']),
       findObstacle(builder, origin.node, node, period, NO_OP, OBSTACLES),
       findObstacle(builder, origin.node, origin.node, period, NO_OP, ['off', 'down', 'paused', 'slow disk']),
     ];

@@ -19,7 +19,7 @@ import {
   traceMissingReply,
 } from '../facts/waits.ts';
 import type { Claim, ObstacleKind } from '../text/claim.ts';
-import { type Clause, claimsOf, clause, commandsCitedBy } from '../text/clause.ts';
+import { type Clause, claimsOf, clause, commandsCitedBy, nodesIn } from '../text/clause.ts';
 import { collectQuorumWaits, lastRowOfWait, type QuorumWait } from '../trace/quorum-waits.ts';
 import { isSlowOperation, type OperationToExplain } from '../types.ts';
 import { describeObstacles, describeWaitFor, groupObstacles, nameWaiter } from './obstacles.ts';
@@ -125,6 +125,20 @@ export function describeUnansweredWait(builder: ExplanationBuilder, input: Opera
   return blocked === undefined || broken.length > 0 ? broken : describeBlockedWait(builder, blocked, false);
 }
 
+/** For a request that the client did not even send, names the outage of the node that its rule mentions. */
+export function describeEarlierOutage(
+  builder: ExplanationBuilder,
+  input: OperationToExplain,
+  stated: readonly Clause[],
+): readonly Clause[] {
+  if (input.outcome === undefined || findClientAttempts(builder, input.op, endOf(input)).length > 0) return [];
+  const { lastRow, trace } = builder.index;
+  const client = trace.machine[builder.index.lastRowOfKind(input.op, TRACE_FINISHED)] as MachineId;
+  const period = periodBetween(builder, lastRow, lastRow);
+  const obstacles = stated.flatMap(nodesIn).flatMap((node) => findObstacle(builder, client, node, period, input.op, ['off', 'down']) ?? []);
+  return describeObstacles(builder, obstacles);
+}
+
 function describeBlockedWait(builder: ExplanationBuilder, { wait, obstacles }: BlockedWait, isIntroduced: boolean): readonly Clause[] {
   if (obstacles.length === 1 && obstacles[0]?.node === wait.proc) return describeWaitFor(builder, obstacles);
   const causes = describeObstacles(builder, obstacles).slice(0, MAX_FAULTS);
@@ -212,10 +226,14 @@ function findSlowingObstacles(
   segments: readonly SegmentTotal[],
   tookUs: number,
 ): readonly Obstacle[] {
+  const { trace } = builder.index;
   const byFault = groupBy(segments, ({ obstacle }) => obstacle?.fault.command);
   for (const same of byFault.values()) {
     const obstacle = same[0]?.obstacle;
-    if (obstacle !== undefined && sum(same.map(({ us }) => us)) * 2 > tookUs) return [obstacle];
+    if (obstacle === undefined || sum(same.map(({ us }) => us)) * 2 <= tookUs) continue;
+    // The path can run through background messages, whose senders were not waiting for this operation.
+    const ofClient = findClientObstacles(builder, input, [obstacle.fault.kind]).filter(({ node }) => node === obstacle.node);
+    return trace.op[obstacle.period.last] === input.op || ofClient.length === 0 ? [obstacle] : ofClient.slice(-1);
   }
   const ofClient = findClientObstacles(builder, input, MESSAGE_OBSTACLES);
   if (ofClient.length > 0) return ofClient;

@@ -1,4 +1,4 @@
-import type { OpId } from '../../core/ids.ts';
+import type { MachineId, OpId } from '../../core/ids.ts';
 import type { ExplanationBuilder } from '../explanation-builder.ts';
 import { lifeOf } from '../facts/run-facts.ts';
 import { APPLIED, type CopyChange, HELD, type WriteLife } from '../facts/write-life.ts';
@@ -87,6 +87,9 @@ export function concludeAcknowledgedWrite(builder: ExplanationBuilder, input: Op
   if (life?.origin === undefined || key === undefined) return NO_CONCLUSION;
   const overwrite = findDiscardReasons(builder, op, life).length > 0 ? [] : describeLateOverwrite(builder, life, 0, row);
   if (overwrite.length > 0) return { ...NO_CONCLUSION, now: [...overwrite, ...describeKeyNow(builder, key)] };
+  const hasSiblings = (node: MachineId): boolean =>
+    life.stateOn(node) === 'visible' && facts.now.valuesOn(node).get(key)?.isSiblings === true;
+  if (facts.replicasOf(key).some(hasSiblings)) return { ...NO_CONCLUSION, now: describeKeyNow(builder, key) };
   const lacking = facts.replicasOf(key).filter((node) => life.stateOn(node) === undefined || life.stateOn(node) === 'hinted');
   if (lacking.length === 0) return NO_CONCLUSION;
   if (failover.length > 0) {

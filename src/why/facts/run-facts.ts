@@ -34,6 +34,7 @@ export interface Snapshot {
 
 export interface ShownValue {
   readonly value: Value;
+  readonly isSiblings: boolean;
   readonly format: () => string;
 }
 
