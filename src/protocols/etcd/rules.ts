@@ -5,7 +5,7 @@ export const etcdRules = defineRules({
   forwarded: {
     effect: 'noted',
     template: '{node:node} forwarded the write to the leader, {leader:node}',
-    unansweredSummary: '{node:node} forwarded the write to the leader, {leader:node}, but did not learn whether it was committed',
+    unansweredSummary: '{node:node} forwarded the write to the leader, {leader:node}, but got no confirmation',
   },
   noLeaderWrite: {
     effect: 'waited',
@@ -159,13 +159,13 @@ export const etcdRules = defineRules({
     effect: 'waited',
     template:
       '{node:node} sent a ReadIndex request to {leader:node}, which must confirm its leadership with a quorum before the read is served',
-    unansweredSummary: '{node:node} needs confirmation from a quorum to serve a linearizable read, and did not get it',
+    unansweredSummary: '{node:node} could not get a quorum to confirm the linearizable read',
     caption: '{node:node} asked the leader, {leader:node}, how far the log was committed (ReadIndex)',
   },
   readNoLeader: {
     effect: 'waited',
     template: '{node:node} needs a leader to confirm the read (ReadIndex), but has no leader',
-    unansweredSummary: '{node:node} needs confirmation from a quorum to serve a linearizable read, and did not get it',
+    unansweredSummary: '{node:node} could not get a quorum to confirm the linearizable read',
     caption: '{node:node} needed a leader to confirm that its data was up to date, but knew of none',
   },
   readRetried: {
@@ -176,7 +176,7 @@ export const etcdRules = defineRules({
   readResent: {
     effect: 'noted',
     template: '{node:node} applied the first entry of term {term} and resent the ReadIndex request',
-    caption: '{node:node} asked the leader of term {term} to confirm the read',
+    caption: '{node:node} repeated its request to confirm the read, now that term {term} had a committed entry',
   },
   readWaitsApply: {
     effect: 'waited',

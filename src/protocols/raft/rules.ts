@@ -172,13 +172,13 @@ export const raftRules = defineRules({
   appended: {
     effect: 'stored',
     template: '{leader:node} appended the request as entry {index} of term {term} and sent it to {others:nodes}',
-    unansweredSummary: '{leader:node} appended the write to its log, but had too few acknowledgements to commit it',
+    unansweredSummary: '{leader:node} logged the write, but had too few acknowledgements to commit it',
     caption: 'the leader, {leader:node}, logged the request as entry {index}, and sent it to {others:nodes}',
   },
   appendedAlone: {
     effect: 'stored',
     template: '{leader:node}, the only member, appended the request as entry {index} of term {term}',
-    unansweredSummary: '{leader:node} appended the write to its log, but had not flushed it to disk',
+    unansweredSummary: '{leader:node} logged the write, but had not flushed it to disk',
     caption: 'the only member, {leader:node}, appended the request to its log as entry {index}',
   },
   stored: { effect: 'stored', template: '{node:each} flushed the log to disk up to entry {index}', caption: null },
@@ -246,7 +246,7 @@ export const raftRules = defineRules({
     effect: 'waited',
     template: '{leader:node} asked {others:nodes} to confirm its leadership; its commit index is {index}',
     caption: '{leader:node} asked {others:nodes} to confirm that it was still the leader',
-    unansweredSummary: '{leader:node} needs confirmation from a quorum to serve a linearizable read, and did not get it',
+    unansweredSummary: '{leader:node} could not get a quorum to confirm the linearizable read',
   },
   readConfirmed: {
     effect: 'noted',

@@ -82,8 +82,7 @@ export const zkRules = defineRules({
   established: {
     effect: 'elected',
     template: '{node:node} became leader of epoch {epoch}: its full history is on disk on {have:nodes}',
-    summary:
-      '{node:node} became leader with a quorum ({have:nodes}). The most recent log wins an election or, in a tie, the highest server ID',
+    summary: '{node:node} was elected leader by {have:nodes}: the most recent log wins, then the highest server ID',
     caption: 'a majority ({have:nodes}) had the whole history of {node:node} on disk, so it began to serve as the leader of epoch {epoch}',
   },
   truncated: {
@@ -97,7 +96,7 @@ export const zkRules = defineRules({
   forwarded: {
     effect: 'noted',
     template: '{node:node} forwarded the write to the leader, {leader:node}',
-    unansweredSummary: '{node:node} forwarded the write to the leader, {leader:node}, but did not learn whether it was committed',
+    unansweredSummary: '{node:node} forwarded the write to the leader, {leader:node}, but got no confirmation',
   },
   proposed: {
     effect: 'stored',
@@ -147,8 +146,8 @@ export const zkRules = defineRules({
   notServing: {
     effect: 'refused',
     template: '{node:each} had no leader and closed the connection (ZooKeeperServer not running)',
-    summary: '{node:each} had no leader and so could not serve clients',
-    unansweredSummary: '{node:each} had no leader and so could not serve clients',
+    summary: '{node:each} had no leader, and could not serve clients',
+    unansweredSummary: '{node:each} had no leader, and could not serve clients',
     caption: "{node:each} had no leader, so {node?it|they} closed the client's connection",
   },
   readOnly: {

@@ -1,6 +1,6 @@
 import { applyToStore, createEtcdStore, restoreStore } from '../../protocols/etcd/store.ts';
-import type { EtcdState, EtcdStore, EtcdWriteCommand } from '../../protocols/etcd/types.ts';
-import { entryAt } from '../../protocols/raft/log.ts';
+import type { EtcdConfig, EtcdState, EtcdStore, EtcdWriteCommand } from '../../protocols/etcd/types.ts';
+import { entryAt, lastTerm } from '../../protocols/raft/log.ts';
 import { isMemberChange } from '../../protocols/raft/membership.ts';
 import { readLog, type StoredLog } from '../../protocols/raft/trace.ts';
 import type { RaftEntry, RaftRecord } from '../../protocols/raft/types.ts';
@@ -13,33 +13,39 @@ interface EntryOutcome {
   /** The key's revision once the entry is applied, or undefined if its comparison fails. */
   readonly revision: number | undefined;
   isCommitted: boolean;
+  /** The terms whose leaders had the entry, so that any log that continues in one of them has it too. */
+  readonly terms: Set<number>;
 }
+
+type InitialKeys = EtcdConfig['restored'];
 
 const outcomes = new WeakMap<RaftEntry, EntryOutcome>();
 const recoveredStores = new WeakMap<StoredLog, EtcdStore>();
 
 /** A write's version is its log entry. */
-export function probeCopy(machine: Machine, key: string, version: unknown): CopyState | undefined {
+export function probeCopy(machine: Machine, key: string, version: unknown, config: object): CopyState | undefined {
   const entry = version as RaftEntry;
+  const { restored } = config as EtcdConfig;
   const process = machine.process('etcd');
   const [memory, disk] = [process.memory as EtcdState | undefined, process.disk as Disk<RaftRecord>];
   const stored = memory?.raft ?? readLog(disk);
   const { log, commit } = stored;
   const isCompacted = entry.index <= log.base;
   if (!isCompacted && entryAt(log, entry.index)?.op !== entry.op) return undefined;
-  const outcome = outcomes.get(entry) ?? predictOutcome(readLog(disk), entry, key);
+  const outcome = outcomes.get(entry) ?? predictOutcome(readLog(disk), entry, key, restored);
+  if (!isCompacted) outcome?.terms.add(lastTerm(log));
   if (entry.index > commit) return 'stored';
-  if (outcome?.revision === undefined || (isCompacted && !outcome.isCommitted && log.baseTerm !== entry.term)) return undefined;
+  if (outcome?.revision === undefined || (isCompacted && !outcome.isCommitted && !outcome.terms.has(log.baseTerm))) return undefined;
   outcome.isCommitted = true;
-  return revisionOf(memory?.store ?? recoverStore(readLog(disk)), key) === outcome.revision ? 'visible' : 'superseded';
+  return revisionOf(memory?.store ?? recoverStore(readLog(disk), restored), key) === outcome.revision ? 'visible' : 'superseded';
 }
 
 /** The entries before an entry are the same in every log, so any log that has it gives its outcome. */
-function predictOutcome(stored: StoredLog, entry: RaftEntry, key: string): EntryOutcome | undefined {
+function predictOutcome(stored: StoredLog, entry: RaftEntry, key: string, restored: InitialKeys): EntryOutcome | undefined {
   if (entry.index <= stored.log.base) return undefined;
-  const store = storeAt(stored, entry.index - 1);
+  const store = storeAt(stored, entry.index - 1, restored);
   const succeeds = applyToStore(store, entry.command as EtcdWriteCommand) >= 0;
-  const outcome = { revision: succeeds ? revisionOf(store, key) : undefined, isCommitted: false };
+  const outcome = { revision: succeeds ? revisionOf(store, key) : undefined, isCommitted: false, terms: new Set([entry.term]) };
   outcomes.set(entry, outcome);
   return outcome;
 }
@@ -49,14 +55,14 @@ function revisionOf({ keys, tombstones }: EtcdStore, key: string): number {
 }
 
 /** The data with which a member restarts: it applies only the entries that it knows to be committed. */
-export function recoverStore(stored: StoredLog): EtcdStore {
-  const store = recoveredStores.get(stored) ?? storeAt(stored, stored.commit);
+export function recoverStore(stored: StoredLog, restored?: InitialKeys): EtcdStore {
+  const store = recoveredStores.get(stored) ?? storeAt(stored, stored.commit, restored);
   recoveredStores.set(stored, store);
   return store;
 }
 
-function storeAt({ snapshot, log }: StoredLog, lastApplied: number): EtcdStore {
-  const store = snapshot === undefined ? createEtcdStore() : restoreStore(snapshot.state);
+function storeAt({ snapshot, log }: StoredLog, lastApplied: number, restored: InitialKeys): EtcdStore {
+  const store = snapshot === undefined ? createEtcdStore(restored) : restoreStore(snapshot.state);
   for (const { index, command } of log.entries.items)
     if (index <= lastApplied && command !== null && !isMemberChange(command)) applyToStore(store, command as EtcdWriteCommand);
   return store;

@@ -9,8 +9,7 @@ import type { DiskLoss } from '../system.ts';
  */
 export const diskLoss: DiskLoss = {
   process: 'etcd',
-  recovery: (node) =>
-    `replace it: \`member remove ${node}\`, then \`member add\` with a new name. Without a quorum, first restart a survivor with \`force-new-cluster=true\``,
+  recovery: (node) => `replace it: \`member remove ${node}\`, then \`member add\` with a new name`,
   startFailure({ self }, [peer], options, config) {
     const members = initialCluster(self, config as EtcdConfig, options);
     const name = nodeReference(self);

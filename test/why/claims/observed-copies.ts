@@ -77,8 +77,10 @@ export function observeCopy(replay: Replay, state: SessionState, node: MachineId
   const mayBeQueued = state.system.name === 'cops' || (state.system.name === 'cassandra' && write.kind === 'cas');
   const isUnsure =
     copy.isHeld === false && mayBeQueued && (write.kind === 'delete' || replay.firstReceiptUs(write.op, node) <= state.world.nowUs);
-  // A stopped node serves no reads, and shows what is on its disk whether or not it is committed.
-  return { isHeld: isUnsure ? undefined : copy.isHeld, isVisible: state.world.machines[node]?.up === true ? copy.isVisible : undefined };
+  // A stopped node, or a ZooKeeper server without a leader, serves no reads, and shows what is on its
+  // disk whether or not it is committed.
+  const servesReads = state.world.machines[node]?.up === true && !(state.system.name === 'zookeeper' && view.json['serving'] === false);
+  return { isHeld: isUnsure ? undefined : copy.isHeld, isVisible: servesReads ? copy.isVisible : undefined };
 }
 
 /** A counter identifies an increment only if it has them all, or all but the last. */
