@@ -18,6 +18,9 @@ export const ownerClientRules = defineRules({
     unansweredSummary: 'the client was directed to {server:node}, which {why}',
     caption: "the cluster's metadata directed the client to {server:node}, which {why}",
   },
+  // These two have no summary, because an earlier rule says why the attempt failed.
+  ownerClosed: { effect: 'refused', template: '{server:node} closed the connection to the client' },
+  retryUnrouted: { effect: 'refused', template: 'no server told the client where to retry the request' },
   sentWithoutAck: {
     effect: 'answered',
     template: 'the client sent the request to {server:node} without asking for an acknowledgement',
@@ -97,11 +100,10 @@ interface OwnerClientState<Q> {
 /** How long to wait for the local server to name the owner before asking the others. */
 const LOCAL_LOOKUP_TIMEOUT_US = 100_000;
 
-const CLOSE_DESCRIPTIONS: Readonly<Record<CloseReason, string>> = {
+const CLOSE_DESCRIPTIONS: Readonly<Record<Exclude<CloseReason, 'closed'>, string>> = {
   refused: 'was down',
   reset: 'crashed during the request',
   unreachable: 'could not be reached',
-  closed: 'closed the connection',
   silent: 'stopped responding',
 };
 
@@ -159,7 +161,8 @@ export class OwnerRoutingClient<Q> implements Process<OwnerClientState<Q>, never
     if (reason === 'refused') pending.lastRefusedBy = pending.lookups.get(call) ?? pending.at;
     if (call === effects.op) this.complete(memory, effects, pending, { status: 'unknown', error: 'java.lang.InterruptedException' });
     else if (call === pending.call) {
-      effects.because?.(ownerClientRules.ownerUnreachable, { server: pending.at, why: CLOSE_DESCRIPTIONS[reason] });
+      if (reason === 'closed') effects.because?.(ownerClientRules.ownerClosed, { server: pending.at });
+      else effects.because?.(ownerClientRules.ownerUnreachable, { server: pending.at, why: CLOSE_DESCRIPTIONS[reason] });
       this.onFailure(memory, effects, pending, this.dialect.errorText(reason), reason !== 'refused');
     } else if (pending.lookups.delete(call) && pending.awaitingLookup && pending.lookups.size === 0) {
       // No attempt has failed yet, so only the local server has been asked who owns the data.
@@ -168,7 +171,7 @@ export class OwnerRoutingClient<Q> implements Process<OwnerClientState<Q>, never
         this.lookUpOwner(effects, pending, env.machinesRunning(this.dialect.server));
         return;
       }
-      effects.because?.(ownerClientRules.ownerUnknown, {});
+      effects.because?.(pending.indeterminate ? ownerClientRules.retryUnrouted : ownerClientRules.ownerUnknown, {});
       this.onFailure(memory, effects, pending, this.dialect.errorText(reason), false);
     }
   }

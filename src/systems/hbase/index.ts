@@ -7,6 +7,7 @@ import type { ProcessSpec } from '../../sim/program.ts';
 import { SYSTEM_CATALOG } from '../catalog.ts';
 import type { System } from '../system.ts';
 import { alternatives, hbaseClient, operations } from './client.ts';
+import { probeCopy } from './copies.ts';
 import { dataNode, dataNodeTimers, nameNode } from './hdfs.ts';
 import { describeMessage, inspect, leaderProbe } from './inspect.ts';
 import { master, masterTimers } from './master.ts';
@@ -44,6 +45,7 @@ export const hbase: System = {
     'Not modelled: multiple regions, splits and balancing, column families, cell versions and timestamps, scans, store files (each new WAL starts with all earlier edits), backup masters, and HDFS block repair.',
   ],
   hasLeader: true,
+  leaderTitle: 'primary',
   auxiliaryNodes: Object.keys(AUXILIARY_NODES),
   options,
   operations,
@@ -63,15 +65,21 @@ export const hbase: System = {
   inspect,
   durabilityOptions: [{ 'hbase.wal.hsync': 'true' }],
   leaderProbe,
+  probeCopy,
   alternatives,
   notableDefaults: [
-    { option: 'hbase.wal.hsync', rules: ['walAppended'], when: 'stale', consequence: 'a write is acknowledged before it is on any disk' },
+    {
+      option: 'hbase.wal.hsync',
+      rules: ['walAppended', 'editLost'],
+      when: 'stale',
+      consequence: 'a write is acknowledged before it is on any disk',
+    },
     {
       option: 'zookeeper.session.timeout',
       rules: ['sessionExpired'],
       whenSet: true,
       unless: ['HBASE_MANAGES_ZK'],
-      consequence: 'a session lasts that long, but at least 4 s',
+      consequence: 'a session lasts that long (4 s at least)',
     },
     { option: 'HBASE_MANAGES_ZK', value: 'false', rules: ['sessionExpired'], consequence: 'ZooKeeper grants a session of at most 40 s' },
     {
@@ -80,7 +88,7 @@ export const hbase: System = {
       when: 'unavailable',
       whenSet: true,
       unless: ['timeout'],
-      consequence: 'the client gives up after that many retries',
+      consequence: 'the client retries that often',
     },
   ],
   configurations: [

@@ -3,13 +3,14 @@ import { captionOnly, defineRules } from '../../sim/explanation-rules.ts';
 const NOT_ONLINE = '{server:node} could not serve the region, because {why}';
 
 const BLOCKS_REGION = { topic: 'region', explains: ['unavailable'] } as const;
+const STARTS_RECOVERY = { topic: 'owner' } as const;
 
 /** Templates for the explanations that region servers and the master record. */
 export const rules = defineRules({
   fromMemory: {
     effect: 'answered',
     template: '{server:node} has the region open and answered from its memstore',
-    summary: '{server:node} had the region open, so it answered from memory without contacting another node',
+    summary: '{server:node} answered from memory, without contacting another node',
     caption: '{server:node} had the region open, so it answered from memory without contacting another node',
   },
   servedWithoutMaster: {
@@ -33,7 +34,7 @@ export const rules = defineRules({
   walAppended: {
     effect: 'answered',
     template: 'the WAL entry is {where} on {nodes:nodes}, so {server:node} applied and acknowledged the write',
-    summary: '{server:node} acknowledged the write once its write-ahead log entry was {where} on {nodes:nodes}',
+    summary: '{server:node} acknowledged the write once {nodes:nodes} had its log entry {where}',
     caption: '{nodes:nodes} had the WAL entry {where}, so {server:node} could reply',
   },
   checkFailed: {
@@ -69,24 +70,28 @@ export const rules = defineRules({
   },
   sessionExpired: {
     effect: 'stepped-down',
+    decides: STARTS_RECOVERY,
     template: 'the ZooKeeper session of {server:node} expired after {limit:time}: the master reassigns the region',
-    summary: 'the region stayed assigned to {server:node} until its ZooKeeper session expired, after {limit:time} without a heartbeat',
+    summary: '{server:node} kept the region until its ZooKeeper session expired, after {limit:time} without a heartbeat',
     caption: 'ZooKeeper told the master that the session of {server:node} had expired after {limit:time} without a heartbeat',
   },
   znodeDeleted: {
     effect: 'stepped-down',
+    decides: STARTS_RECOVERY,
     template: "the start script on {server:node} deleted the dead server's znode: the master reassigns the region",
-    summary: 'the region server on {server:node} died and its start script deleted its znode, so the master began recovery at once',
+    summary: "the start script on {server:node} deleted the dead server's znode, so recovery began at once",
     caption: "the start script on {server:node} had deleted the dead server's znode, so the master learnt of the failure at once",
   },
   znodeMissing: {
     effect: 'stepped-down',
+    decides: STARTS_RECOVERY,
     template: 'the znode of {server:node} no longer exists: the master reassigns the region',
     summary: 'the master found that {server:node} no longer had a znode in ZooKeeper, so it began recovery',
     caption: 'the master found that {server:node} no longer had a znode in ZooKeeper',
   },
   serverReplaced: {
     effect: 'stepped-down',
+    decides: STARTS_RECOVERY,
     template: 'a new region server registered from {server:node}, so the old one is dead: the master reassigns the region',
     summary: 'the region server on {server:node} restarted, so the master reassigned its region',
     caption: 'a new region server registered from {server:node}, which told the master that the old one was dead',
@@ -114,7 +119,8 @@ export const rules = defineRules({
   walSyncTimedOut: {
     effect: 'detected',
     template: 'a WAL sync on {server:node} timed out after {limit:time}',
-    summary: '{server:node} aborted and closed the region after a write had waited {limit:time} for its write-ahead log',
+    summary: '{server:node} had to log the write first, but {problem}, and aborted after {limit:time}',
+    decisionSummary: '{server:node} {problem} to log a write, and aborted after {limit:time}',
     decides: BLOCKS_REGION,
     caption: null,
   },

@@ -215,11 +215,14 @@ function checkWalSyncTimeout(env: ServerEnv, server: RegionServerState, effects:
   effects.serving(NO_OP);
   if (leftUs > 0) effects.timer(regionServerTimers.logSyncTimeout, 0, leftUs, leftUs);
   else {
+    effects.serving(oldest.call);
     effects.because?.(rules.walSyncTimedOut, {
       server: env.self,
+      problem: wal.stage === 'lease' ? 'could not reach HDFS' : 'waited in vain for HDFS',
       limit: WAL_SYNC_TIMEOUT_US,
       unreachable: [...env.machinesRunning('namenode'), ...env.machinesRunning('datanode')],
     });
+    effects.serving(NO_OP);
     abort(env, server, effects, 'a sync of its write-ahead log had timed out');
   }
 }
@@ -243,6 +246,7 @@ function onQuery(env: ServerEnv, server: RegionServerState, effects: HBaseEffect
     effects.reply(call, { kind: 'outcome', outcome: online ? outcome : { ...outcome, note: 'a secondary: isStale() = true' } });
   } else if (query.verb !== 'get' && online) {
     effects.because?.(rules.walAppendStarted, facts);
+    effects.wrote?.(id, id);
     wal.queue = [...wal.queue, { call, id, mutation: query, deadlineUs: env.monotonicUs() + WAL_SYNC_TIMEOUT_US }];
     if (!wal.syncTimerSet) checkWalSyncTimeout(env, server, effects, wal);
     recordWait(effects, wal);
