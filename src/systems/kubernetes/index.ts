@@ -9,6 +9,7 @@ import { scheduler, schedulerTimers } from './control-plane/scheduler.ts';
 import { storeProcess } from './control-plane/store-process.ts';
 import { controllerManager } from './controllers/manager.ts';
 import { controllerManagerTimers } from './controllers/manager-state.ts';
+import { probeCopy } from './copies.ts';
 import { eventualStoreRules } from './eventual-store/rules.ts';
 import { inspect, leaderProbe } from './inspect.ts';
 import { kubectl } from './kubectl/client.ts';
@@ -46,6 +47,7 @@ export const kubernetes: System = {
     'Not modelled: namespaces, labels, probes, resources, autoscaling, volumes, ReplicaSets, EndpointSlices and events as objects, static pods, kubelets on control plane nodes, authentication and authorisation, API Priority and Fairness, the limit of 110 pods per node, the compaction of etcd’s history every five minutes, the expiry of kubeadm’s certificates after a year.',
   ],
   hasLeader: true,
+  leaderTitle: 'etcd leader',
   isVoter: (node, config) => isControlPlane(node, config) && !(config as KubeConfig).etcd.eventual,
   caveat: (config) => ((config as KubeConfig).etcd.eventual ? 'hypothetical last-write-wins store' : undefined),
   nodes: ['cp1', 'cp2', 'cp3', 'n1', 'n2'],
@@ -98,6 +100,7 @@ export const kubernetes: System = {
   configure,
   inspect,
   leaderProbe,
+  probeCopy,
   alternatives: suggestAlternatives,
   owners: (_key, config) => Array.from({ length: (config as KubeConfig).controlPlaneSize }, (_, i) => i),
   notableDefaults: [

@@ -22,8 +22,7 @@ export const rules = defineRules({
   etcdCommitted: {
     effect: 'answered',
     template: 'the API server on {node:node} learnt from etcd that the write is committed at revision {rv}',
-    summary:
-      'the API server on {node:node} wrote the change to etcd, and a quorum committed it. Controllers and kubelets act on it asynchronously',
+    summary: 'the API server on {node:node} stored the change in etcd, on a quorum. Controllers and kubelets act on it asynchronously',
     prominence: 'minor',
     caption: 'a quorum of etcd members committed {object}, and the API server on {node:node} confirmed the write',
   },
@@ -63,7 +62,7 @@ export const rules = defineRules({
   deadline: {
     effect: 'refused',
     template: 'the API server on {node:node} timed out after {limit:time} of waiting for its etcd member',
-    unansweredSummary: 'the API server on {node:node} got no result from its etcd member, which needs a quorum of {all:nodes}',
+    unansweredSummary: 'the API server on {node:node} got no result from its etcd member, which needs a quorum',
   },
   etcdError: {
     effect: 'refused',
@@ -105,6 +104,23 @@ export const rules = defineRules({
   podBound: captionOnly('the {node?scheduler|schedulers} on {node:each} assigned {binding:item}', 'repaired'),
   podUnschedulable: captionOnly('the {node?scheduler|schedulers} on {node:each} found no ready worker for pod {pod}', 'detected'),
   readyReported: captionOnly('the {node?kubelet|kubelets} on {node:each} reported the status {status} to the API server', 'detected'),
+  rolledOut: {
+    effect: 'progressed',
+    template: 'the rollout of {name} to image {image} finished',
+    summary: 'the rollout of {name} to image {image} finished',
+  },
+  heartbeatOverdue: {
+    effect: 'progressed',
+    template: 'the node controller missed a heartbeat from {worker:each}',
+    summary: 'the node controller had missed heartbeats from {worker:each}, but marks a node NotReady only after {limit:time} without one',
+    caption: null,
+  },
+  evictionPending: {
+    effect: 'progressed',
+    template: 'the pods on {worker:each} tolerate a NotReady node for {limit:time}',
+    summary: 'the pods on {worker:each} are evicted only once their node has been NotReady for {limit:time}',
+    caption: null,
+  },
   notReady: {
     effect: 'detected',
     template: '{node:node} marked {worker:node} NotReady after {limit:time} without a heartbeat from its kubelet',
@@ -113,7 +129,7 @@ export const rules = defineRules({
       'the node controller on {node:node} had no heartbeat from {worker:each} for {limit:time}, so it marked {worker:each} NotReady and took the pods on {worker:each} out of their Services',
   },
   evicted: {
-    effect: 'repaired',
+    effect: 'progressed',
     template: '{node:node} evicted the pods on {worker:each}, which had been tainted for {limit:time}',
     summary:
       'the pods on {worker:node} were evicted after {worker:node} had been NotReady for {limit:time}. They may still be running there',
@@ -121,7 +137,7 @@ export const rules = defineRules({
       '{worker:each} had been NotReady for {limit:time}, so the controller manager on {node:node} began the eviction of the pods on {worker:each}: it marked them for deletion, although they might still be running',
   },
   noEvictions: {
-    effect: 'detected',
+    effect: 'progressed',
     template: '{node:node} suspended evictions: {why}',
     summary: 'the node controller on {node:node} suspended evictions because {why}, which suggests a network fault',
     caption: 'the node {node?controller|controllers} on {node:each} suspended evictions because {why}, which suggests a network fault',
@@ -178,6 +194,7 @@ export const rules = defineRules({
       'the {node?kubelet|kubelets} on {node:each} noticed only now that the connection to the API server on {server:node} had failed, and reconnected',
   },
   started: { effect: 'noted', template: 'the kubelet on {node:node} started {pod}', caption: null },
+  startedTooLate: captionOnly('the kubelet on {node:node} learnt only after starting pod {pod} that it was no longer wanted', 'repaired'),
   endpointChosen: {
     effect: 'noted',
     template: 'the kube-proxy rules on {node:node} routed the connection to {pod} on {at:node}',

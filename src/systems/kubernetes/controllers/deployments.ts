@@ -12,6 +12,7 @@ import {
   type Workload,
   type WorkloadStatus,
 } from '../objects.ts';
+import { rules } from '../rules.ts';
 import type { KubeEffects, KubeEnv } from '../types.ts';
 import { type ControllerManagerState, createPod, deletePod, hasPendingWrites, podsOwnedBy, sendControllerWrite } from './manager-state.ts';
 import { planRollout } from './rollout.ts';
@@ -62,6 +63,7 @@ export function reconcileDeployment(
     made: lastPodNumber,
     ...(rollout === undefined ? {} : { rollout }),
   };
+  if (stored?.ownerUid === uid && rollout === undefined) effects.because?.(rules.rolledOut, { name, image: spec.image });
   if (JSON.stringify(oldStatus?.object) !== JSON.stringify(status))
     sendControllerWrite(manager, effects, { verb: 'put', key: statusKey(key), object: status, rv: oldStatus?.rv ?? 0 });
 }

@@ -84,6 +84,7 @@ export function monitorNodeHealth(env: KubeEnv, manager: ControllerManagerState,
         sendControllerWrite(manager, effects, { verb: 'patch', key: pod.key, fields: { ready: false }, uid: pod.uid });
   }
   const { all, most } = classifyDisruption(unhealthy.length, nodes.length);
+  if (effects.because !== undefined && !all && !most) for (const node of nodes) traceCountdown(env, manager, effects, node);
   for (const node of nodes) {
     const taint = unhealthy.includes(node);
     // The node is tainted on the next pass, once its NotReady status has been written.
@@ -102,6 +103,16 @@ export function monitorNodeHealth(env: KubeEnv, manager: ControllerManagerState,
       why: all ? 'all workers are NotReady' : 'at least 55% of the workers are NotReady',
     });
   collectOrphans(env, manager, effects);
+}
+
+/** Records that a worker will become NotReady, or lose its pods, unless it recovers in time. */
+function traceCountdown(env: KubeEnv, manager: ControllerManagerState, effects: KubeEffects, node: StoredObject<Node>): void {
+  const worker = machineOf(env, node);
+  const silentUs = heartbeatAgeUs(env, manager, node, worker);
+  if (node.object.ready === 'True' && silentUs < env.config.graceUs) {
+    if (silentUs > MISSED_HEARTBEAT_US) effects.because?.(rules.heartbeatOverdue, { worker, limit: env.config.graceUs });
+  } else if (!manager.health.evictionDue.has(worker))
+    effects.because?.(rules.evictionPending, { worker, limit: tolerationOf(env.config, node.object) });
 }
 
 /** Returns the pods that are bound to a deleted Node. */

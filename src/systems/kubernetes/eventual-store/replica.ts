@@ -91,6 +91,7 @@ function onTxn(env: ReplicaEnv, replica: ReplicaState, effects: ReplicaEffects, 
     return;
   }
   const record = createLocalWrite(env, replica, txn);
+  effects.wrote?.(call, record.write);
   commit(env, replica, effects, record, env.self);
   if (txn.command !== undefined) effects.because?.(eventualStoreRules.storedLocally, { node: env.self, object: txn.key, rev: record.rev });
   effects.reply(call, { kind: 'written', rev: record.rev, count: 1, succeeded: true });

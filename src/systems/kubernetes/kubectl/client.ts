@@ -191,6 +191,8 @@ function finishTask(state: KubectlState, effects: KubectlEffects, task: KubectlT
   effects.cancel(kubectlTimers.timeout, effects.op);
   effects.cancel(kubectlTimers.retry, effects.op);
   if (task.call !== NO_OP) effects.close(task.call);
+  if (outcome.status === 'unknown' && task.request.verb !== 'get' && (task.step === 'look' || task.step === 'exposed'))
+    effects.because?.(kubectlRules.neverWritten, { call: effects.op });
   // A partly completed command has had an effect, so it cannot be reported as a definite failure.
   const status = outcome.status === 'fail' && task.note !== '' ? 'unknown' : outcome.status;
   effects.reply(effects.op, { ...outcome, status, node: task.at });

@@ -123,6 +123,13 @@ export const kubectlRules = defineRules({
     template: 'the object was changed concurrently, so kubectl reads it again and retries',
     caption: 'the object had been changed concurrently, so kubectl read it again and retried',
   },
+  neverWritten: {
+    effect: 'noted',
+    decides: { topic: 'write', explains: ['unavailable'], sharedFact: 'call' },
+    template: 'the client was still reading the object, so it changed nothing',
+    summary: 'the client was still reading the object, so it changed nothing',
+    caption: null,
+  },
   awaitingPods: {
     effect: 'answered',
     template: 'the client waits until the kubelet on {at:node} confirms that {pod} has stopped',

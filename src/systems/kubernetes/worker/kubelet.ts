@@ -209,7 +209,10 @@ function syncPods(env: KubeEnv, state: KubeletState, effects: KubeEffects): void
       // Remove the pod object only after its container has stopped, because controllers treat
       // removal as proof of that.
       if (container === undefined) sendWrite(state.pendingWrites, effects, server, { verb: 'delete', key, uid, force: true });
-      else effects.call('containers', env.self, { verb: 'stop', uid });
+      else {
+        if (object.phase === 'Pending') effects.because?.(rules.startedTooLate, { node: env.self, pod: objectNameOf(key) });
+        effects.call('containers', env.self, { verb: 'stop', uid });
+      }
     } else if (container === undefined) {
       effects.because?.(rules.started, { node: env.self, pod: objectNameOf(key) });
       effects.call('containers', env.self, {

@@ -1,0 +1,26 @@
+import type { EtcdWriteCommand } from '../../protocols/etcd/types.ts';
+import type { RaftEntry } from '../../protocols/raft/types.ts';
+import type { Machine } from '../../sim/entities.ts';
+import { probeCopy as probeEtcd } from '../etcd/copies.ts';
+import type { CopyState } from '../system.ts';
+import type { ReplicaState, StoreRecord, StoreWrite } from './eventual-store/types.ts';
+import { supersedes } from './eventual-store/writes.ts';
+import type { KubeConfig } from './types.ts';
+
+/** Follows the spec of a workload, but not the Service that the same command writes. */
+export function probeCopy(machine: Machine, name: string, version: unknown, config: object): CopyState | undefined {
+  const { controlPlaneSize, etcd } = config as KubeConfig;
+  const { key } = etcd.eventual ? (version as StoreWrite) : ((version as RaftEntry).command as EtcdWriteCommand);
+  if (machine.self >= controlPlaneSize || (key !== `deployments/${name}` && key !== `statefulsets/${name}`)) return undefined;
+  return etcd.eventual ? probeEventualStore(machine, version as StoreWrite) : probeEtcd(machine, key, version, etcd);
+}
+
+function probeEventualStore(machine: Machine, write: StoreWrite): CopyState | undefined {
+  const { memory, disk } = machine.process('etcd');
+  const held =
+    memory === undefined
+      ? (disk.records as readonly StoreRecord[]).findLast((record) => record.write.key === write.key)?.write
+      : (memory as ReplicaState).writes.get(write.key);
+  if (held?.row === write.row) return 'visible';
+  return supersedes(held, write) ? 'superseded' : undefined;
+}
