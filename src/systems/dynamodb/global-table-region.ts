@@ -45,7 +45,8 @@ export const globalTableRegion: Process<RegionState, TimestampedItem, DdbMessage
       const old = items.get(key);
       const value = evaluateMutation(old?.value ?? null, message.change);
       if (isReply(value)) {
-        if (value.kind === 'exception') effects.because?.(rules.conditionFailed, { node: env.self, error: value.error });
+        if (value.kind === 'exception')
+          effects.because?.(rules.conditionFailed, { node: env.self, error: value.error, found: old?.value ?? 'no value' });
         effects.reply(call, value);
         return;
       }

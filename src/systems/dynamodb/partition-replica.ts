@@ -258,7 +258,8 @@ function applyEntry(
   if (from !== env.self) effects.because?.(rules.commitLearned, { node: env.self });
   if (from !== env.self || !pendingWrites.delete(op)) return;
   effects.serving(op);
-  if (refused && value.kind === 'exception') effects.because?.(rules.refused, { node: env.self, index, error: value.error });
+  if (refused && value.kind === 'exception')
+    effects.because?.(rules.refused, { node: env.self, index, error: value.error, found: store.get(change.key) ?? 'no value' });
   else effects.because?.(rules.applied, { node: env.self, index });
   effects.reply(op, refused ? value : { kind: 'changed' });
 }

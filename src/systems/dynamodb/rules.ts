@@ -35,8 +35,8 @@ export const rules = defineRules({
   leaderUnresponsive: {
     effect: 'refused',
     template: '{node:node} routed the request to the leader, {leader:node}, which {why}',
-    summary: 'only the leader, {leader:node}, can serve this request, and it {why}',
-    unansweredSummary: 'only the leader, {leader:node}, can serve this request, and it {why}',
+    summary: '{node:node} got no result from the leader, {leader:node}, which alone can serve this request',
+    unansweredSummary: '{node:node} got no result from the leader, {leader:node}, which alone can serve this request',
     caption: '{node:node} got no response from the leader, {leader:node}, and no other replica could serve the request',
   },
   leadershipLost: {
@@ -53,7 +53,7 @@ export const rules = defineRules({
   refused: {
     effect: 'answered',
     template: '{node:node} applied entry {index}, which changed nothing: {error}',
-    summary: 'the item did not have the expected value or type, so nothing was changed',
+    summary: 'the item did not have the expected value or type: {node:node} found {found}',
     caption: '{node:node} applied the entry, which changed nothing, because the item did not have the expected value or type',
   },
   beingModified: {
@@ -109,7 +109,7 @@ export const rules = defineRules({
   conditionFailed: {
     effect: 'answered',
     template: '{node:node} checked its local replica and rejected the write: {error}',
-    summary: 'the item did not have the expected value or type, so nothing was changed',
+    summary: 'the item did not have the expected value or type: {node:node} found {found}',
     caption: '{node:node} rejected the write, because the item in its own region did not have the expected value or type',
   },
   lastWriter: {
