@@ -306,7 +306,7 @@ export const rules = defineRules({
     effect: 'waited',
     prominence: 'major',
     caption:
-      'write_request_timeout ({timeout:time}) had passed while {node:node} waited for {awaited:node}, so {node:node} sent its proposal and gave up',
+      'the {timeout:time} of write_request_timeout ran out while {node:node} waited for {awaited:node}, so {node:node} sent its proposal and gave up',
   },
   commitUnavailable: {
     template: 'the commit was not sent: the live replicas ({live:nodes}) cannot satisfy {level}',
