@@ -152,7 +152,7 @@ describe('why in an exercise', () => {
 
   it.each(['why', 'why 4', 'why more', 'show; why', 'why did that fail?', 'expect ok'])('gives the cause but no remedy for %s', (line) => {
     const output = logOf(failToSell().send(submit(line)));
-    expect(output).toContain('a appended the write to its log');
+    expect(output).toContain('a logged the write');
     expect(output).not.toMatch(REMEDIES);
     expect(output).not.toContain('seat@c');
     expect(output).toContain('For help, type hint.');

@@ -88,7 +88,7 @@ export const zkRules = defineRules({
   truncated: {
     effect: 'dropped',
     template: '{node:node} discarded transaction {zxid}: it is not in the history of {leader:node}, the leader of epoch {epoch}',
-    summary: '{node:node} discarded the write, because the new leader, {leader:node}, did not have it',
+    summary: '{node:node} discarded the write, which the new leader, {leader:node}, lacked',
     caption: '{node:each} discarded the transactions that the new leader, {leader:node}, did not have',
     replaces: ['historyReceived'],
   },

@@ -72,7 +72,7 @@ export const rules = defineRules({
     effect: 'stepped-down',
     decides: STARTS_RECOVERY,
     template: 'the ZooKeeper session of {server:node} expired after {limit:time}: the master reassigns the region',
-    summary: '{server:node} kept the region until its ZooKeeper session expired, after {limit:time} without a heartbeat',
+    summary: '{server:node} kept the region until its ZooKeeper session expired after {limit:time} of silence',
     caption: 'ZooKeeper told the master that the session of {server:node} had expired after {limit:time} without a heartbeat',
   },
   znodeDeleted: {
@@ -133,7 +133,7 @@ export const rules = defineRules({
     decides: { topic: 'region' },
     effect: 'elected',
     template: '{server:node} recovered the WAL, replayed it (edits: {edits}) and opened the region',
-    summary: '{server:node} replayed the write-ahead log and opened the region',
+    summary: '{server:node} replayed the write-ahead log and took over',
     caption: '{server:node} replayed the old WAL, opened the region and began to serve it',
   },
   edited: captionOnly('{node:each} appended {change} to the WAL file'),
