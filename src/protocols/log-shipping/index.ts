@@ -1,4 +1,5 @@
 import { type MachineId, NO_MACHINE, NO_OP, type OpId } from '../../core/ids.ts';
+import { nodeReference } from '../../core/references.ts';
 import type { CloseReason, Env } from '../../sim/process.ts';
 import { commonPrefixLength, type ReplicationLogEntry, termStartsOf } from './log.ts';
 import {
@@ -185,6 +186,18 @@ export class LogShipping<C, S extends LogShippingState<C>, G, M> {
   ): void {
     memory.waiting = [...memory.waiting, { op, at, level }];
     this.releaseWaiters(env, memory, effects);
+  }
+
+  /** What an operation's commit still needs, as a noun phrase. */
+  describeAwaited(env: Env<ReplicationLogEntry<C>, G>, memory: S, op: OpId): string {
+    const wait = memory.waiting.find((waiter) => waiter.op === op);
+    const quorum = wait === undefined || wait.at > memory.flushed ? undefined : this.hooks.quorum(env, memory, wait);
+    if (wait === undefined || quorum === undefined) return 'the disk';
+    if (quorum.lacking !== undefined) return 'a synchronous standby';
+    const replicas = [...memory.replicas.values()];
+    const silent = quorum.of.filter((node) => !replicas.some((replica) => replica.at === node && replica[quorum.stage] >= wait.at));
+    if (silent.length === 0) return "a replica's next status report";
+    return `an acknowledgement from ${silent.map(nodeReference).join(quorum.need === quorum.of.length ? ' and ' : ' or ')}`;
   }
 
   /** Cancels an operation's wait without undoing its write. Returns true if it was waiting. */

@@ -51,7 +51,7 @@ export const logShippingRules = defineRules({
     summary: '{node:node} replied after {have:nodes} had acknowledged {subject}',
     holders: 'have',
     replaces: ['waits', 'waitsForMore'],
-    caption: '{node:node} received the acknowledgement from {have:nodes}, and so could reply',
+    caption: '{node:node} had the acknowledgement from {have:nodes}, and so could reply',
   },
   confirmedBySome: {
     effect: 'answered',
@@ -112,7 +112,7 @@ export const logShippingRules = defineRules({
     effect: 'dropped',
     template: '{node:each} discarded the write at {at} in order to follow {source:node}, whose log has diverged',
     summary: '{node:each} discarded the write in order to follow {source:node}, which did not have it',
-    caption: '{node:each} discarded the writes that {node?its|their} source, {source:node}, did not have',
+    caption: '{node:each} discarded the writes that {source:node} did not have',
     replaces: ['streamingStarted'],
   },
   entriesReplayed: captionOnly('{node:each} had received and flushed the log from {source:node}, and replayed {change}'),

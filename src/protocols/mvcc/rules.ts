@@ -21,9 +21,9 @@ export const sqlRules = defineRules({
   },
   commitPending: {
     effect: 'answered',
-    template: '{node:node} has logged a later write to {key}, which is invisible until its commit completes',
-    summary: '{node:node} had logged a later write to {key}, but reads do not see it while its commit is still waiting',
-    caption: '{node:node} answered without the logged write to {key}, whose commit was still waiting',
+    template: '{node:node} has logged {commit:command}, which is invisible while it waits for {awaited}',
+    summary: '{node:node} had logged {commit:command}, but hides it from reads while it waits for {awaited}',
+    caption: '{node:node} answered without {commit:command}, which was logged but still waiting for {awaited}',
     replaces: ['localRead', 'latestRead'],
   },
   nothingToCommit: {
@@ -45,12 +45,16 @@ export const sqlRules = defineRules({
   },
   oneConnection: {
     effect: 'refused',
-    template: 'the transaction is bound to one connection, to {node:node}, which runs one statement at a time',
-    caption: 'the transaction had one connection, to {node:node}, which was still running the previous statement',
+    template: 'the transaction is bound to its connection to {node:node}',
+    caption: 'the transaction was bound to its connection to {node:node}, and could not use another server',
+  },
+  connectionBusy: {
+    effect: 'refused',
+    template: 'a transaction runs one statement at a time, and {running:command} had not finished',
   },
   began: captionOnly('{node:node} opened a transaction at the isolation level {isolation}'),
   rolledBack: captionOnly('{node:node} rolled the transaction back, which discarded its writes and released its locks'),
   lockGranted: captionOnly('the lock was released, so the statement that {owner:node} had sent could continue'),
-  logged: captionOnly('{node:node} wrote {change} to its {log}, not yet visible to reads'),
+  logged: { ...captionOnly('{node:node} wrote {change} to its {log}, not yet visible to reads'), decides: { topic: 'latest write' } },
   committed: captionOnly('{node:node} completed the commit, which made {change} visible'),
 });

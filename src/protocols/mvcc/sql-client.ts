@@ -98,7 +98,8 @@ export function createSqlClient<Q extends object, A extends { readonly txn?: OpI
       }
       const refusal = sessionError(session, invocation, dialect);
       if (refusal !== undefined) {
-        effects.because?.(session.lost ? sqlRules.connectionGone : sqlRules.oneConnection, { node: session.at });
+        const inUse = session.runningOp === NO_OP ? sqlRules.oneConnection : sqlRules.connectionBusy;
+        effects.because?.(session.lost ? sqlRules.connectionGone : inUse, { node: session.at, running: session.runningOp });
         if (session.lost) memory.session = undefined;
         effects.reply(op, { status: 'fail', error: refusal, node: session.at, ...(session.lost ? { transactionEnded: true } : {}) });
         return;

@@ -10,6 +10,8 @@ import { describeSqlStatement, type SqlStatement } from './sql-statement.ts';
 export interface SqlQuery<Isolation> {
   readonly kind: 'query';
   readonly statement: SqlStatement;
+  /** The client's operation, for explanations. */
+  readonly op: OpId;
   /** The enclosing transaction, or NO_OP for autocommit. */
   readonly txn: OpId;
   readonly client: MachineId;
@@ -45,6 +47,8 @@ export interface SqlTxn<Isolation = unknown> {
   readonly isolation: Isolation;
   /** True if the transaction was started by `begin`, false for autocommit. */
   readonly explicit: boolean;
+  /** The operation of its latest statement, for explanations. */
+  latestOp: OpId;
   /** The latest commit visible to the transaction; undefined until it takes a snapshot. */
   snapshot: number | undefined;
   readonly writes: SharedMap<string, RowValue>;
@@ -69,9 +73,9 @@ export function createSqlState<Txn, Query>(): SqlState<Txn, Query> {
   return { rows: createVersionedRows(), clock: 0, txns: new Map(), locks: createLockTable(), blocked: [] };
 }
 
-export function createTxn<Isolation>(id: OpId, { client, isolation, statement }: SqlQuery<Isolation>): SqlTxn<Isolation> {
+export function createTxn<Isolation>(id: OpId, { op, client, isolation, statement }: SqlQuery<Isolation>): SqlTxn<Isolation> {
   const explicit = statement.kind === 'begin';
-  return { id, client, isolation, explicit, snapshot: undefined, writes: new SharedMap(), committing: false, session: NO_OP };
+  return { id, client, isolation, explicit, latestOp: op, snapshot: undefined, writes: new SharedMap(), committing: false, session: NO_OP };
 }
 
 /** Ties a transaction to the connection `call`, or closes it if the transaction has ended. */
@@ -94,9 +98,16 @@ export function publishWrites(state: SqlState<SqlTxn>, txn: SqlTxn): void {
     addRowVersion(state.rows, key, { value, since: state.clock, by: txn.id }, oldestSnapshot(state));
 }
 
-/** True if a transaction has logged a write to the key that is not visible yet. */
-export function hasPendingCommit({ txns }: SqlState<SqlTxn>, key: string): boolean {
-  return [...txns.values()].some(({ committing, writes }) => committing && writes.has(key));
+/** The commit that has logged a write to the key which is not visible yet, as its call and its operation. */
+export function findPendingCommit(
+  { txns, committing }: SqlState<SqlTxn> & { readonly committing: ReadonlyMap<OpId, { readonly txn: OpId }> },
+  key: string,
+): { readonly call: OpId; readonly op: OpId } | undefined {
+  for (const [call, commit] of committing) {
+    const txn = txns.get(commit.txn);
+    if (txn?.writes.has(key) === true) return { call, op: txn.latestOp };
+  }
+  return undefined;
 }
 
 /** Wakes the transactions that were just granted a lock. */

@@ -3,7 +3,7 @@ import { type MachineId, NO_MACHINE, NO_OP, type OpId } from '../../core/ids.ts'
 import { nodeReference } from '../../core/references.ts';
 import { createLogShippingState, type ReplicationLogEntry, traceForEachOp } from '../../protocols/log-shipping/index.ts';
 import { WRITE_BACK_US } from '../../sim/disk.ts';
-import type { Process } from '../../sim/process.ts';
+import type { CloseReason, Process } from '../../sim/process.ts';
 import {
   failPendingProduce,
   onClientRequest,
@@ -88,6 +88,7 @@ export const broker: Process<BrokerState, ReplicationLogEntry<ProducedRecord>, K
   },
 
   onClose(env, state, effects, call, reason) {
+    if (effects.because !== undefined) explainStaleMetadata(env, state, effects, call, reason);
     onFollowerDisconnected(env, state, effects, call, reason);
     if (logShipping.onClose(env, state, effects, call, reason) || call !== state.session) return;
     const controllers = env.machinesRunning('controller');
@@ -141,6 +142,19 @@ function register(env: BrokerEnv, state: BrokerState, effects: KafkaEffects): vo
   const registration: KafkaMessage = { kind: 'register', at: env.self, incarnation: state.incarnation };
   state.session = effects.call('controller', state.controller, registration, { silenceUs: heartbeatTimeoutUs(env.config) });
   sendAlterPartition(state, effects);
+}
+
+/**
+ * Records that a broker without a controller is stuck with its metadata. A follower whose calls only
+ * time out may just be isolated, and then newer metadata would not help its clients.
+ */
+function explainStaleMetadata(env: BrokerEnv, state: BrokerState, effects: KafkaEffects, call: OpId, reason: CloseReason): void {
+  const controllers = env.machinesRunning('controller');
+  if (state.failedRegistrations + Number(call === state.session) < controllers.length) return;
+  if (call !== state.session && call !== state.stream) return;
+  const facts = { node: env.self, unreachable: controllers };
+  if (state.leaderState !== undefined) effects.because?.(rules.leaderWithoutController, facts);
+  else if (reason !== 'silent' && reason !== 'unreachable') effects.because?.(rules.followerWithoutController, facts);
 }
 
 /** A broker serves no clients until the controllers have accepted its registration. */

@@ -4,7 +4,7 @@ const TOO_FEW = 'the write needs {need} in-sync replicas (min.insync.replicas), 
 const LEADERLESS = 'the partition has no leader: Kafka is waiting for a replica known to have every committed record ({eligible:nodes})';
 const NOT_LEADER = 'the client was directed to {node:node}, which was not the leader';
 const END_UNKNOWN = '{leader:node} is a new leader and cannot tell which records are committed until enough followers catch up';
-const LEADER_CHANGE = { topic: 'leader', explains: ['lost', 'stale'] } as const;
+const NO_CONTROLLER = { topic: 'controller', explains: ['unavailable'], local: true } as const;
 
 /** Templates for the explanations that brokers and controllers record. */
 export const rules = defineRules({
@@ -103,9 +103,22 @@ export const rules = defineRules({
   noController: {
     effect: 'detected',
     template: '{node:each} tried every controller and found no active one',
-    summary: 'a broker learns of a new leader or in-sync set only from a controller backed by a majority, and none was reachable',
-    decides: { topic: 'controller', explains: ['unavailable'], local: true },
+    summary: '{node:each} could reach no controller that was backed by a majority',
     caption: '{node:each} tried every controller, and found no active one',
+  },
+  leaderWithoutController: {
+    effect: 'noted',
+    template: '{node:node} remains the leader with its last in-sync set, because it has no controller',
+    summary: '{node:node} could neither shrink the in-sync set nor learn of a new leader without a controller backed by a majority',
+    decides: NO_CONTROLLER,
+    caption: null,
+  },
+  followerWithoutController: {
+    effect: 'noted',
+    template: '{node:each} cannot learn of a new leader without a controller',
+    summary: '{node:each} could not learn of a new leader without a controller backed by a majority',
+    decides: NO_CONTROLLER,
+    caption: null,
   },
   controllerFound: {
     effect: 'noted',
@@ -116,7 +129,7 @@ export const rules = defineRules({
   fenced: {
     effect: 'stepped-down',
     template: 'the controllers fenced {broker:each}: no heartbeat for {limit:time}',
-    summary: 'the controllers excluded {broker:each} from the in-sync replicas after {limit:time} without a heartbeat',
+    summary: 'the controllers took {broker:each} out of the in-sync set after {limit:time} without a heartbeat',
     caption: 'the controller fenced {broker:each} after {limit:time} without a heartbeat: a fenced broker cannot lead or be in sync',
   },
   lagged: {
@@ -142,7 +155,7 @@ export const rules = defineRules({
     effect: 'elected',
     template: 'the controllers made {leader:node} the leader of epoch {epoch}',
     summary: 'the controllers made {leader:node}, {standing}, the leader',
-    decides: LEADER_CHANGE,
+    decides: { topic: 'leader', explains: ['lost'] },
     caption: '{leader:node}, {standing}, was made the leader for epoch {epoch}',
     replaces: ['leadershipTaken', 'followerStarted', 'streamingStarted'],
   },
@@ -156,7 +169,7 @@ export const rules = defineRules({
     effect: 'elected',
     template: '{leader:node} became leader of epoch {epoch} in an unclean election: it was not in sync',
     summary: '{leader:node} became leader although it was not an in-sync replica (unclean.leader.election.enable)',
-    decides: LEADER_CHANGE,
+    decides: { topic: 'leader', explains: ['lost', 'stale'] },
     caption: '{leader:node} was made the leader for epoch {epoch} although it was not in sync (an unclean election)',
   },
 });

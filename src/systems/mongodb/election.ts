@@ -150,13 +150,13 @@ export function stepDown(env: MongoEnv, member: MemberState, effects: MongoEffec
  * A dry run does not increment the term, so a candidate that cannot win does not disrupt the
  * replica set.
  */
-export function startElection(env: MongoEnv, member: MemberState, effects: MongoEffects, dryRun: boolean): void {
+export function startElection(env: MongoEnv, member: MemberState, effects: MongoEffects, dryRun: boolean, isHandover = false): void {
   if (!dryRun) {
     updateTerm(env, member, effects, member.term + 1);
     persistVote(env, member, effects);
     effects.because?.(rules.candidacy, { node: env.self, term: member.term });
   }
-  member.election = { dryRun, votes: [] };
+  member.election = { dryRun, isHandover, votes: [] };
   const { term } = member;
   // Like any other vote, the candidate's own counts only once it is on disk.
   for (const peer of env.peers)
@@ -191,7 +191,7 @@ export function onElectionMessage(
     });
     if (!message.dryRun) persistVote(env, member, effects);
     effects.send(from, { kind: 'vote', term: message.term, dryRun: message.dryRun });
-  } else if (isElectable(env, member)) startElection(env, member, effects, false);
+  } else if (isElectable(env, member)) startElection(env, member, effects, false, true);
 }
 
 /** Each reason in MongoDB's words (`why`) and in plain ones. */
@@ -226,7 +226,7 @@ function countVote(env: MongoEnv, member: MemberState, effects: MongoEffects, fr
     startElection(env, member, effects, false);
     return;
   }
-  effects.because?.(rules.elected, {
+  effects.because?.(env.size === 1 ? rules.electedAlone : election.isHandover ? rules.succeeded : rules.elected, {
     node: env.self,
     term: member.term,
     votes: election.votes.toSorted(compareNumbers),

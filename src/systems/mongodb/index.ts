@@ -64,18 +64,13 @@ export const mongodb: System = {
       rules: ['primaryStillListed'],
       consequence: 'members list a silent primary for that long',
     },
-    {
-      option: 'serverSelectionTimeoutMS',
-      whenSet: true,
-      rules: ['noServer'],
-      consequence: 'the driver searches that long for a suitable server',
-    },
+    { option: 'serverSelectionTimeoutMS', whenSet: true, rules: ['noServer'] },
     {
       option: 'electionTimeoutMillis',
       whenSet: true,
       rules: ['elected', 'dryRun'],
       when: 'slow',
-      consequence: 'a secondary waits that long before it calls an election',
+      consequence: 'an election starts only after that long',
     },
   ],
   configurations: [

@@ -142,7 +142,7 @@ export interface MemberState extends LogShippingState<OplogOperation> {
   readonly lastContactUs: number[];
   /** Each peer's replication progress in this term. */
   readonly positions: SharedMap<MachineId, ReplicationPosition>;
-  election: { readonly dryRun: boolean; readonly votes: MachineId[] } | undefined;
+  election: { readonly dryRun: boolean; readonly isHandover: boolean; readonly votes: MachineId[] } | undefined;
   /** This member's election timeout, including its random offset. */
   readonly randomizedTimeoutUs: number;
   /** True if the election timeout expired while no majority was reachable. */

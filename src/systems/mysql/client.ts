@@ -50,7 +50,7 @@ export const mysqlClient = createSqlClient<MysqlRequest, QueryResult, MysqlConfi
   message: ({ op, request: { command, txn, client, isolation } }): Query | AdminCommand =>
     ADMIN_KINDS.includes(command.kind)
       ? { ...(command as AdminCommand), issuedBy: op }
-      : { kind: 'query', statement: command as SqlStatement, txn, client, isolation },
+      : { kind: 'query', statement: command as SqlStatement, op, txn, client, isolation },
   handleReply: ({ kind: _, txn: __, ...outcome }) => outcome,
   cancel: () => ({ kind: 'cancel' }),
 });

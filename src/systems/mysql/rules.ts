@@ -8,7 +8,7 @@ export const rules = defineRules({
   localRead: {
     effect: 'answered',
     template: '{node:node} served the read locally',
-    summary: '{node:node} served the read from its local data, without contacting another node',
+    summary: '{node:node} served the read locally, without contacting another node',
     caption: '{node:node} answered from its own data, without contacting another node',
   },
   snapshot: {
@@ -39,7 +39,8 @@ export const rules = defineRules({
     effect: 'stored',
     template:
       '{node:node} is a replica with super_read_only=OFF: it accepted the write, which is not replicated to its source, {source:node}',
-    summary: '{node:node} is a replica but is not read-only: it accepted the write, which is not replicated to {source:node}',
+    summary: '{node:node} is a replica, so the write that it accepted never reaches {source:node}',
+    decides: { topic: 'latest write', explains: ['stale'] },
     caption: '{node:node} was a replica but was not read-only, so it accepted a write that is not replicated to {source:node}',
   },
   asynchronous: {
@@ -80,7 +81,7 @@ export const rules = defineRules({
     weakensAcknowledgement: true,
     effect: 'answered',
     template: 'too few replicas acknowledged the write within {limit:time}, so {node:node} fell back to asynchronous replication',
-    summary: '{node:node} waited {limit:time} for a replica, then fell back to asynchronous replication and acknowledged the write anyway',
+    summary: 'after {limit:time}, {node:node} fell back to asynchronous replication and acknowledged the write anyway',
     caption: '{node:node} gave up waiting for a replica after {limit:time}, and fell back to asynchronous replication',
   },
   semiSyncResumed: {
@@ -134,8 +135,7 @@ export const rules = defineRules({
   secondSource: {
     effect: 'noted',
     template: '{source:node} was not told of the promotion of {node:node}',
-    summary:
-      '{source:node} is still a source after the promotion of {node:node}, and replicates from no other node until it is told to follow one',
+    summary: '{source:node} does not replicate from {node:node} until it is told to follow it',
     decides: { topic: 'two sources', explains: ['stale'], sharedFact: 'source' },
     caption: null,
   },
@@ -170,12 +170,12 @@ export const rules = defineRules({
     summary:
       "transactions were waiting for each other's locks (a deadlock), so {node:node} rolled back the one that had done the least work",
     caption:
-      '{node:node} found that the transactions were waiting for each other, and rolled back the transaction of {owner:node}, which had done the least work',
+      '{node:node} found that the transactions were waiting for each other, and rolled back the transaction started by {owner:node}, which had done the least work',
   },
   lockTimeout: {
     effect: 'refused',
     template: 'the lock wait timed out after {limit:time}: only the statement is rolled back, not its transaction',
-    summary: 'the statement timed out after waiting {limit:time} for a row lock',
+    summary: 'the statement timed out after {limit:time}, because {holder:node} still held the row lock',
     caption: 'the wait for the lock timed out after {limit:time}, which rolled back the statement but not its transaction',
   },
   notReplica: {

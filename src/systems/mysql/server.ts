@@ -137,6 +137,7 @@ function reportConflict(env: MysqlEnv, state: MysqlState, effects: MysqlEffects)
 function onQuery(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, call: OpId, query: Query): void {
   const { statement } = query;
   const openTxn = query.txn === NO_OP ? undefined : state.txns.get(query.txn);
+  if (openTxn !== undefined) openTxn.latestOp = query.op;
   if (openTxn === undefined && query.txn !== NO_OP) {
     // The transaction was lost with its connection, for example in a server restart.
     effects.because?.(sqlRules.connectionGone, { node: env.self });

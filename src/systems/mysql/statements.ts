@@ -1,9 +1,10 @@
-import { NO_OP, type OpId } from '../../core/ids.ts';
+import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
 import { acquireLock, blockersOf, countRowLocks, findDeadlockCycle } from '../../protocols/mvcc/locks.ts';
 import { latestRowVersion, type RowValue, versionAtSnapshot } from '../../protocols/mvcc/row-versions.ts';
 import { sqlRules } from '../../protocols/mvcc/rules.ts';
-import { hasPendingCommit, type StatementResult, sendResult } from '../../protocols/mvcc/sql-server.ts';
+import { findPendingCommit, type StatementResult, sendResult } from '../../protocols/mvcc/sql-server.ts';
 import type { RowStatement, WriteStatement } from '../../protocols/mvcc/sql-statement.ts';
+import { binlog } from './binlog.ts';
 import { rules } from './rules.ts';
 import { abandonLockWait, abort, commit, failStatement, releaseRowLocks } from './transactions.ts';
 import { type MysqlEffects, type MysqlEnv, type MysqlState, mysqlTimers, type Query, READ_ONLY_ERROR, type Txn } from './types.ts';
@@ -38,8 +39,14 @@ function select(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, txn: Tx
   });
   if (effects.because !== undefined && other === undefined && !txn.writes.has(key)) {
     const { by } = versionAtSnapshot(state.rows, key, txn.snapshot);
+    const pending = txn.snapshot === state.clock ? findPendingCommit(state, key) : undefined;
     if ([...state.committing.values()].some((commit) => commit.txn === by)) effects.because(rules.unacknowledgedRead, { node: env.self });
-    else if (txn.snapshot === state.clock && hasPendingCommit(state, key)) effects.because(sqlRules.commitPending, { node: env.self, key });
+    else if (pending !== undefined)
+      effects.because(sqlRules.commitPending, {
+        node: env.self,
+        commit: pending.op,
+        awaited: binlog.describeAwaited(env, state, pending.call),
+      });
   }
   const ownWrite = (other ?? txn).writes.get(key);
   completeStatement(env, state, effects, txn, call, {
@@ -104,9 +111,14 @@ function evaluateWrite(statement: WriteStatement, current: RowValue): RowValue |
   }
 }
 
+/** The client whose transaction holds the lock that `txn` is waiting for. */
+function lockHolderOf({ self }: MysqlEnv, { txns, locks }: MysqlState, txn: OpId): MachineId {
+  return txns.get(blockersOf(locks, txn)[0] ?? NO_OP)?.client ?? self;
+}
+
 function waitForLock(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, txn: Txn, call: OpId, query: Query, key: string): void {
   state.blocked = [...state.blocked, { txn: txn.id, call, query }];
-  const holder = state.txns.get(blockersOf(state.locks, txn.id)[0] ?? 0)?.client ?? env.self;
+  const holder = lockHolderOf(env, state, txn.id);
   effects.because?.(sqlRules.rowLocked, { key, holder });
   effects.awaits?.(call, { need: 1, of: [env.self], have: [], what: '{key}, locked by {holder:node}', facts: { key, holder } });
   effects.timer(mysqlTimers.lockWait, txn.id, env.config.lockWaitTimeoutUs, env.config.lockWaitTimeoutUs);
@@ -152,7 +164,7 @@ export function onLockTimeout(env: MysqlEnv, state: MysqlState, effects: MysqlEf
   const txn = state.txns.get(id);
   if (waiting === undefined || txn === undefined) return;
   effects.serving(waiting.call);
-  effects.because?.(rules.lockTimeout, { limit: env.config.lockWaitTimeoutUs });
+  effects.because?.(rules.lockTimeout, { limit: env.config.lockWaitTimeoutUs, holder: lockHolderOf(env, state, id) });
   abandonLockWait(env, state, effects, txn, waiting.call, LOCK_TIMEOUT);
 }
 

@@ -55,7 +55,7 @@ export function commit(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, 
   if (state.source !== env.self) {
     // A write on a replica is an errant transaction: it is logged locally and never reaches the
     // source.
-    effects.because?.(rules.writable, { node: env.self, source: state.source });
+    effects.because?.(rules.writable, { node: env.self, source: state.source, key: events[0]?.key ?? '' });
     state.committing.set(call, { txn: txn.id, at: 0, result });
     saveErrantTransactions(env, state, effects, [...state.errants, { after: state.applied, op: effects.op, change }]);
     effects.send(env.self, { kind: 'safe', call });

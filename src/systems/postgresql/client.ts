@@ -58,7 +58,7 @@ export const pgClient = createSqlClient<PgRequest, QueryResult, PgConfig>({
   message: ({ request: { command, txn, client, level, isolation }, op }): Query | AdminCommand =>
     isAdmin(command)
       ? { ...(command as AdminCommand), ...(command.kind === 'standby' ? { issuedBy: op } : {}) }
-      : { kind: 'query', statement: command as SqlStatement, txn, client, level, isolation },
+      : { kind: 'query', statement: command as SqlStatement, op, txn, client, level, isolation },
   handleReply: ({ kind: _, txn: __, ...outcome }) => outcome,
   cancel: () => ({ kind: 'cancel' }),
 });

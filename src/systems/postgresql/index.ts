@@ -69,7 +69,7 @@ export const postgresql: System = {
       option: 'timeout',
       rules: ['waits', 'waitsForMore', 'lacking'],
       when: 'pending',
-      consequence: 'the commit waits indefinitely: PostgreSQL never falls back to asynchronous replication',
+      consequence: 'the commit waits indefinitely, and never falls back to asynchronous replication',
     },
     { option: 'wal_sender_timeout', whenSet: true, rules: ['replicaDisconnected'] },
     { option: 'timeout', rules: ['rowLocked'], when: 'pending', consequence: 'the statement waits for the lock indefinitely' },

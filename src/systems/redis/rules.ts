@@ -216,7 +216,7 @@ export const rules = defineRules({
   selected: {
     effect: 'elected',
     template: 'Sentinel {node:node}: +selected-slave {server:node}, which has the highest offset',
-    summary: 'the Sentinels chose {server:node} as the new master, because no reachable replica had more data',
+    summary: 'the Sentinels chose {server:node} as master, because no reachable replica had more data',
     decides: { topic: 'master', explains: ['lost'] },
     caption: 'the Sentinel on {node:node} chose {server:node} for promotion, because no reachable replica had more of the data',
   },
@@ -249,10 +249,17 @@ export const rules = defineRules({
   notYetDown: {
     effect: 'noted',
     template: 'Sentinel {node:node} has not yet marked {unreachable:node} as down',
-    summary:
-      'no failover has started: the Sentinels wait {limit:time} before they consider {unreachable:node} down (down-after-milliseconds)',
+    summary: 'a failover starts only once {unreachable:node} has been silent for {limit:time} (down-after-milliseconds)',
     decides: NO_FAILOVER,
-    caption: 'the Sentinel on {node:node} did not consider {unreachable:node} down yet, which takes {limit:time} without a reply',
+    caption: 'no failover had started, because {unreachable:node} had not yet been silent for {limit:time}',
+  },
+  restartedInTime: {
+    effect: 'noted',
+    template: 'Sentinel {node:node}: +reboot master {master:node}',
+    summary: 'no replica took over, because {master:node} was back within {limit:time} (down-after-milliseconds)',
+    decides: { topic: 'master', explains: ['lost'] },
+    caption: 'the {node?Sentinel|Sentinels} on {node:each} kept {master:node} as the master, because it was back within {limit:time}',
+    prominence: 'background',
   },
   belowQuorum: {
     effect: 'noted',

@@ -97,10 +97,13 @@ export const sentinel: Process<SentinelState, never, SentinelMessage | SentinelR
   onResponse(env, state, effects, call, message) {
     const [server, instance] = findServerByCall(state, call);
     if (instance === undefined) return;
+    const info = message as ReplicationInfo;
+    if (server === state.master && info.master && !instance.down && instance.disconnected && info.runId !== (instance.info ?? info).runId)
+      effects.because?.(rules.restartedInTime, { node: env.self, master: server, limit: env.config.downAfterUs });
     effects.cancel(sentinelTimers.sdown, server);
     Object.assign(instance, { down: false, disconnected: false });
     if (server === state.master) state.downReports.clear();
-    instance.info = message as ReplicationInfo;
+    instance.info = info;
     // Servers are not reconfigured while the master is down, so recheck all of them when it
     // responds.
     for (const node of server === state.master ? state.servers.keys() : [server]) checkServerRole(env, state, effects, node);

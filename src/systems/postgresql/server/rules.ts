@@ -4,7 +4,7 @@ export const rules = defineRules({
   localRead: {
     effect: 'answered',
     template: '{node:node} served the read locally, as of LSN {lsn}',
-    summary: '{node:node} served the read from its local data, without contacting another node',
+    summary: '{node:node} served the read locally, without contacting another node',
     caption: '{node:node} answered from its own data, without contacting another node',
   },
   latestRead: {
@@ -16,7 +16,7 @@ export const rules = defineRules({
   noFailover: {
     effect: 'refused',
     template: '{node:node} is a read-only standby with no replication connection to {source:node}; it stays one until it is promoted',
-    summary: '{node:node} is a read-only standby and has lost its connection to {source:node}, but PostgreSQL has no automatic failover',
+    summary: '{node:node} is a read-only standby that has lost its primary, {source:node}, and PostgreSQL has no automatic failover',
     caption:
       '{node:node} had lost its connection to {source:node}, but remained a read-only standby, because PostgreSQL has no automatic failover',
   },
@@ -35,7 +35,7 @@ export const rules = defineRules({
   localFlush: {
     effect: 'answered',
     template: '{node:node} flushed its WAL and did not wait for a standby',
-    summary: '{node:node} committed the write to its own disk without waiting for a standby',
+    summary: '{node:node} committed the write without waiting for a standby',
     caption: null,
   },
   flushed: {
@@ -94,7 +94,7 @@ export const rules = defineRules({
     template: 'after 1 s (deadlock_timeout) {node:node} found a cycle of lock waits and aborted this transaction',
     summary: "transactions were waiting for each other's locks (a deadlock), so after 1 s {node:node} aborted this one",
     caption:
-      'after 1 s (deadlock_timeout), {node:node} found that the transactions were waiting for each other, and aborted the transaction of {owner:node}',
+      'after 1 s (deadlock_timeout), {node:node} found that the transactions were waiting for each other, and aborted the transaction started by {owner:node}',
   },
   aborted: {
     effect: 'refused',
@@ -106,7 +106,7 @@ export const rules = defineRules({
     template: 'another transaction changed {key} after this one took its snapshot: the first updater wins',
     summary: 'another transaction changed {key} while this one was running, and the first updater wins (isolation={isolation})',
     caption:
-      'another transaction had changed {key} after this transaction took its snapshot, so this transaction was aborted (the first updater wins)',
+      'the transaction started by {owner:node} was aborted, because another had changed {key} since its snapshot (the first updater wins)',
   },
   pivot: {
     effect: 'refused',
@@ -115,7 +115,7 @@ export const rules = defineRules({
     summary:
       'concurrent transactions changed rows that others had read. The result might not be serializable, so {node:node} aborted this one',
     caption:
-      '{node:node} aborted the transaction, because concurrent transactions had changed rows that the others had read, and the result might not have been serializable',
+      '{node:node} aborted the transaction started by {owner:node}: concurrent transactions had changed rows that the others had read, which might not be serializable',
   },
   recovered: {
     effect: 'repaired',

@@ -125,6 +125,7 @@ export const pgServer: Process<PgState, ReplicationLogEntry<CommitRecord>, PgMes
 function onQuery(env: PgEnv, state: PgState, effects: PgEffects, call: OpId, query: Query): void {
   const { statement, isolation } = query;
   const openTxn = query.txn === NO_OP ? undefined : state.txns.get(query.txn);
+  if (openTxn !== undefined) openTxn.latestOp = query.op;
   if (openTxn === undefined && query.txn !== NO_OP) {
     // The transaction was lost with its connection, for example in a server restart.
     effects.because?.(sqlRules.connectionGone, { node: env.self });

@@ -2,12 +2,13 @@ import { NO_OP, type OpId } from '../../../core/ids.ts';
 import { acquireLock, blockersOf, findDeadlockCycle, releaseLocks } from '../../../protocols/mvcc/locks.ts';
 import { latestRowVersion, type RowValue, versionAtSnapshot, writersSince } from '../../../protocols/mvcc/row-versions.ts';
 import { sqlRules } from '../../../protocols/mvcc/rules.ts';
-import { hasPendingCommit, type StatementResult, sendResult, wakeLockWaiters } from '../../../protocols/mvcc/sql-server.ts';
+import { findPendingCommit, type StatementResult, sendResult, wakeLockWaiters } from '../../../protocols/mvcc/sql-server.ts';
 import type { RowStatement, WriteStatement } from '../../../protocols/mvcc/sql-statement.ts';
 import { rules } from './rules.ts';
 import { beginSerializable, checkReadConflicts, checkWriteConflicts } from './serializable-snapshot.ts';
 import { commit, failTransaction, SERIALIZATION_ERROR } from './transactions.ts';
 import { formatLsn, type PgEffects, type PgEnv, type PgState, pgTimers, type Query, type Txn } from './types.ts';
+import { wal } from './wal.ts';
 
 const DEADLOCK_TIMEOUT_US = 1_000_000;
 
@@ -48,8 +49,14 @@ function select(env: PgEnv, state: PgState, effects: PgEffects, txn: Txn, call: 
   if ((txn.snapshot ?? state.clock) < state.clock) effects.because?.(rules.snapshot, { node: env.self, isolation: txn.isolation });
   else if (env.size === 1) effects.because?.(rules.latestRead, { node: env.self });
   else effects.because?.(rules.localRead, { node: env.self, lsn: formatLsn(state.source === env.self ? state.log.length : state.applied) });
-  if (effects.because !== undefined && (txn.snapshot ?? state.clock) === state.clock && hasPendingCommit(state, key))
-    effects.because(sqlRules.commitPending, { node: env.self, key });
+  const pending =
+    effects.because !== undefined && (txn.snapshot ?? state.clock) === state.clock ? findPendingCommit(state, key) : undefined;
+  if (pending !== undefined)
+    effects.because?.(sqlRules.commitPending, {
+      node: env.self,
+      commit: pending.op,
+      awaited: wal.describeAwaited(env, state, pending.call),
+    });
   completeStatement(env, state, effects, txn, call, query, { status: 'ok', value: visibleValue(state, txn, key) });
 }
 
@@ -120,13 +127,13 @@ function hasConcurrentUpdate(state: PgState, txn: Txn, key: string): boolean {
 }
 
 function failConcurrentUpdate(env: PgEnv, state: PgState, effects: PgEffects, txn: Txn, call: OpId, key: string): void {
-  effects.because?.(rules.concurrent, { key, isolation: txn.isolation });
+  effects.because?.(rules.concurrent, { key, isolation: txn.isolation, owner: txn.client });
   const action = latestRowVersion(state.rows, key).value === null ? 'delete' : 'update';
   failTransaction(env, state, effects, txn, call, `ERROR:  could not serialize access due to concurrent ${action}`);
 }
 
 function failSerialization(env: PgEnv, state: PgState, effects: PgEffects, txn: Txn, call: OpId): void {
-  effects.because?.(rules.pivot, { node: env.self });
+  effects.because?.(rules.pivot, { node: env.self, owner: txn.client });
   failTransaction(env, state, effects, txn, call, SERIALIZATION_ERROR);
 }
 

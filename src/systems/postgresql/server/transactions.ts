@@ -34,7 +34,7 @@ export function commit(
   if (txn.isolation === 'serializable') {
     const reason = commitSerializable(state.ssi, txn.id);
     if (reason !== undefined) {
-      effects.because?.(rules.pivot, { node: env.self });
+      effects.because?.(rules.pivot, { node: env.self, owner: txn.client });
       abort(env, state, effects, txn);
       sendResult(effects, call, { status: 'fail', error: SERIALIZATION_ERROR });
       return;
