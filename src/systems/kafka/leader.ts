@@ -25,7 +25,7 @@ export function onClientRequest(env: BrokerEnv, broker: BrokerState, effects: Ka
   if (leaderState === undefined || metadata === undefined) {
     effects.because?.(rules.notLeader, { node: env.self });
     effects.reply(call, { kind: 'retryable-error', error: errors.notLeader });
-  } else if (query.verb === 'read') handleFetch(broker, effects, leaderState, metadata, query.key);
+  } else if (query.verb === 'read') handleFetch(env, broker, effects, leaderState, metadata, query.key);
   else if (query.acks !== 'all') {
     effects.wrote?.(call, call);
     const at = logShipping.appendInMemory(broker, { ...query, id }, call);
@@ -62,23 +62,26 @@ export function onClientRequest(env: BrokerEnv, broker: BrokerState, effects: Ka
  * start of its epoch, which bounds the old leader's watermark (KIP-207).
  */
 function handleFetch(
-  { watermark, visible, log }: BrokerState,
+  env: BrokerEnv,
+  broker: BrokerState,
   effects: KafkaEffects,
   { epochStartOffset }: LeaderState,
-  { leader, epoch, unclean }: ClusterMetadata,
+  { leader, epoch, unclean, isr }: ClusterMetadata,
   key: string,
 ): void {
+  const { watermark, visible, log } = broker;
   if (watermark < epochStartOffset) {
     effects.because?.(rules.offsetNotAvailable, { leader });
     effects.reply(effects.op, { kind: 'retryable-error', error: errors.offsetNotAvailable });
     return;
   }
   if (unclean) effects.because?.(rules.unclean, { leader, epoch });
-  effects.because?.(log.slice(watermark).some(({ change }) => change.key === key) ? rules.fetchedInPart : rules.fetched, {
-    leader,
-    watermark,
-    key,
-  });
+  if (effects.because !== undefined) {
+    const isPartial = log.slice(watermark).some(({ change }) => change.key === key);
+    const behind = isr.filter((replica) => logEndOffset(env, broker, replica) <= watermark);
+    const partial = behind.length > 0 ? rules.fetchedBehindFollowers : rules.fetchedInPart;
+    effects.because(isPartial ? partial : rules.fetched, { leader, watermark, key, behind });
+  }
   effects.reply(effects.op, { kind: 'outcome', outcome: { status: 'ok', value: consumedValue(visible, key) } });
 }
 

@@ -44,6 +44,7 @@ export const options: readonly OptionSpec[] = [
     on: ['use'],
     values: 'text',
     default: '9000',
+    isTimeLimit: true,
     help: 'a broker that sends the controllers no heartbeat for this long is fenced: it loses leadership and leaves the in-sync replicas',
   },
   {

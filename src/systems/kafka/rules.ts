@@ -92,6 +92,12 @@ export const rules = defineRules({
     summary: '{leader:node} serves consumers only the records below its high watermark',
     caption: '{leader:node} served only the records below its high watermark, which left out the latest for {key}',
   },
+  fetchedBehindFollowers: {
+    effect: 'answered',
+    template: '{leader:node} served its log up to the high watermark, {watermark}, and has a record for {key} above it',
+    summary: 'the high watermark of {leader:node} was still waiting for {behind:nodes}',
+    caption: '{leader:node} left out its latest record for {key}, because its high watermark was still waiting for {behind:nodes}',
+  },
   offsetNotAvailable: {
     effect: 'refused',
     template: 'the high watermark of {leader:node} has not reached the beginning of its epoch',

@@ -41,6 +41,7 @@ export const options: readonly OptionSpec[] = [
     aliases: ['wtimeoutMS'],
     on: WRITES,
     values: 'text',
+    isTimeLimit: true,
     help: 'how long the primary waits for the write concern (2s, or 2000); a timeout does not undo the write',
   },
   { name: 'readPreference', on: READS, values: READ_PREFERENCES, default: 'primary', help: 'which members may serve a read' },
@@ -52,7 +53,7 @@ export const options: readonly OptionSpec[] = [
     default: 'false',
     help: 'give each client a causally consistent session: a read waits until the member has everything the session has seen',
   },
-  { name: 'maxTimeMS', on: READS_AND_WRITES, values: 'text', help: 'server-side time limit (2s, or 2000)' },
+  { name: 'maxTimeMS', on: READS_AND_WRITES, values: 'text', isTimeLimit: true, help: 'server-side time limit (2s, or 2000)' },
   {
     name: 'retryWrites',
     on: WRITES,
@@ -66,6 +67,7 @@ export const options: readonly OptionSpec[] = [
     on: [...READS_AND_WRITES, 'stepdown'],
     values: 'text',
     default: '30s',
+    isTimeLimit: true,
     help: 'how long the driver looks for a suitable member',
   },
   {
@@ -73,6 +75,7 @@ export const options: readonly OptionSpec[] = [
     on: ['use'],
     values: 'text',
     default: '10s',
+    isTimeLimit: true,
     help: 'time without contact before secondaries call an election and an isolated primary steps down',
   },
   {

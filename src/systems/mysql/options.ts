@@ -49,6 +49,7 @@ export const options: readonly OptionSpec[] = [
     values: 'integer',
     range: [1, 31_536_000],
     default: '60',
+    isTimeLimit: true,
     help: 'seconds without data from the source before a replica reconnects',
   }),
   defineVariable('source_retry_count', {
@@ -61,6 +62,7 @@ export const options: readonly OptionSpec[] = [
     values: 'integer',
     range: [1, 1_073_741_824],
     default: '50',
+    isTimeLimit: true,
     help: 'seconds that a statement waits for a row lock',
   }),
   {

@@ -39,7 +39,7 @@ export const rules = defineRules({
     effect: 'stored',
     template:
       '{node:node} is a replica with super_read_only=OFF: it accepted the write, which is not replicated to its source, {source:node}',
-    summary: '{node:node} is a replica, so the write that it accepted never reaches {source:node}',
+    summary: '{node:node} accepted the write as a replica, and so did not replicate it',
     decides: { topic: 'latest write', explains: ['stale'] },
     caption: '{node:node} was a replica but was not read-only, so it accepted a write that is not replicated to {source:node}',
   },
@@ -81,8 +81,8 @@ export const rules = defineRules({
     weakensAcknowledgement: true,
     effect: 'answered',
     template: 'too few replicas acknowledged the write within {limit:time}, so {node:node} fell back to asynchronous replication',
-    summary: 'after {limit:time}, {node:node} fell back to asynchronous replication and acknowledged the write anyway',
-    caption: '{node:node} gave up waiting for a replica after {limit:time}, and fell back to asynchronous replication',
+    summary: 'after {limit:time} without {missing}, {node:node} fell back to asynchronous replication and replied',
+    caption: 'after {limit:time} without {missing}, {node:node} fell back to asynchronous replication',
   },
   semiSyncResumed: {
     effect: 'repaired',

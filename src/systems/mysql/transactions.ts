@@ -111,7 +111,11 @@ export function onCommitWaitOver(env: MysqlEnv, state: MysqlState, effects: Mysq
 export function onSemiSyncTimeout(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, call: OpId): void {
   if (!state.committing.has(call)) return;
   effects.serving(call);
-  effects.because?.(rules.semiSyncDisabled, { node: env.self, limit: env.config.semiSyncTimeoutUs });
+  effects.because?.(rules.semiSyncDisabled, {
+    node: env.self,
+    limit: env.config.semiSyncTimeoutUs,
+    missing: state.replicas.size === 0 ? 'a connected replica' : 'enough acknowledgements',
+  });
   const others = state.waiting.filter(({ op, level }) => op !== call && level === WAIT_SEMI_SYNC);
   traceForEachOp(effects, others, rules.stillAsynchronous, { node: env.self });
   state.semiSyncActive = false;

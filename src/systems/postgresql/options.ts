@@ -57,6 +57,7 @@ export const options: readonly OptionSpec[] = [
     on: ['use', 'config'],
     values: 'text',
     default: DEFAULT_WAL_TIMEOUT,
+    isTimeLimit: true,
     help: 'time after which an unresponsive replication connection is closed; 0s disables the timeout',
   },
   {

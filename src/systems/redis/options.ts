@@ -63,6 +63,7 @@ export const options: readonly OptionSpec[] = [
     on: ['use', 'config'],
     values: 'text',
     default: '30000',
+    isTimeLimit: true,
     help: 'time without a valid reply before a Sentinel considers a server down',
   },
   {
@@ -70,6 +71,7 @@ export const options: readonly OptionSpec[] = [
     on: ['use', 'config'],
     values: 'text',
     default: '180000',
+    isTimeLimit: true,
     help: 'in milliseconds; a failover of the same master is retried after twice this time',
   },
   {
@@ -85,6 +87,7 @@ export const options: readonly OptionSpec[] = [
     on: ['use', 'config'],
     values: 'text',
     default: '15000',
+    isTimeLimit: true,
     help: 'milliseconds without contact before a cluster master is failed over, and before an isolated master stops serving',
   },
   {
