@@ -44,6 +44,7 @@ export const broker: Process<BrokerState, ReplicationLogEntry<ProducedRecord>, K
       controller: env.config.brokers,
       session: NO_OP,
       failedRegistrations: 0,
+      wasRejected: false,
       watermark: checkpointedWatermark(disk),
       visible: new SharedMap(),
       dirty: false,
@@ -79,6 +80,7 @@ export const broker: Process<BrokerState, ReplicationLogEntry<ProducedRecord>, K
     if (message.kind === 'metadata') {
       if (state.failedRegistrations > 0 || state.metadata === undefined) effects.because?.(rules.controllerFound, { node: env.self });
       state.failedRegistrations = 0;
+      state.wasRejected = false;
       applyMetadata(env, state, effects, message.metadata);
     } else if (message.kind === 'watermark' && call === state.stream) advanceHighWatermark(state, effects, message.at);
     else if (message.kind === 'entries') {
@@ -93,6 +95,7 @@ export const broker: Process<BrokerState, ReplicationLogEntry<ProducedRecord>, K
     if (logShipping.onClose(env, state, effects, call, reason) || call !== state.session) return;
     const controllers = env.machinesRunning('controller');
     state.failedRegistrations++;
+    state.wasRejected ||= !isTimeout(reason);
     if (state.failedRegistrations === controllers.length)
       effects.because?.(rules.noController, { node: env.self, unreachable: controllers });
     state.session = NO_OP;
@@ -145,8 +148,9 @@ function register(env: BrokerEnv, state: BrokerState, effects: KafkaEffects): vo
 }
 
 /**
- * Records that a broker without a controller is stuck with its metadata. A follower whose calls only
- * time out may just be isolated, and then newer metadata would not help its clients.
+ * Records that a broker without a controller is stuck with its metadata. For a follower, this
+ * matters once its leader fails. If all its calls time out, it may just be isolated, and then newer
+ * metadata would not help its clients.
  */
 function explainStaleMetadata(env: BrokerEnv, state: BrokerState, effects: KafkaEffects, call: OpId, reason: CloseReason): void {
   const controllers = env.machinesRunning('controller');
@@ -154,8 +158,10 @@ function explainStaleMetadata(env: BrokerEnv, state: BrokerState, effects: Kafka
   if (call !== state.session && call !== state.stream) return;
   const facts = { node: env.self, unreachable: controllers };
   if (state.leaderState !== undefined) effects.because?.(rules.leaderWithoutController, facts);
-  else if (reason !== 'silent' && reason !== 'unreachable') effects.because?.(rules.followerWithoutController, facts);
+  else if (call === state.stream && (state.wasRejected || !isTimeout(reason))) effects.because?.(rules.followerWithoutController, facts);
 }
+
+const isTimeout = (reason: CloseReason): boolean => reason === 'silent' || reason === 'unreachable';
 
 /** A broker serves no clients until the controllers have accepted its registration. */
 function replyWithLeader(env: BrokerEnv, { metadata }: BrokerState, effects: KafkaEffects, call: OpId): void {

@@ -71,6 +71,8 @@ export interface BrokerState extends LogShippingState<ProducedRecord> {
   session: OpId;
   /** Controller connections that have ended since one last sent metadata. */
   failedRegistrations: number;
+  /** True if one of those attempts was rejected, instead of timing out. */
+  wasRejected: boolean;
   /**
    * The high watermark: the number of records that all in-sync replicas have and consumers can
    * read.
