@@ -111,7 +111,7 @@ export const logShippingRules = defineRules({
   dropped: {
     effect: 'dropped',
     template: '{node:each} discarded the write at {at} in order to follow {source:node}, whose log has diverged',
-    summary: '{node:each} discarded the write in order to follow {source:node}, which did not have it',
+    summary: '{node:each} discarded the write to follow {source:node}, which lacked it',
     caption: '{node:each} discarded the writes that {source:node} did not have',
     replaces: ['streamingStarted'],
   },

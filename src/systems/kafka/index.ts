@@ -62,8 +62,6 @@ export const kafka: System = {
   probeCopy,
   alternatives,
   notableDefaults: [
-    { option: 'broker.session.timeout.ms', whenSet: true, rules: ['fenced'] },
-    { option: 'replica.lag.time.max.ms', whenSet: true, rules: ['lagged'] },
     { option: 'min.insync.replicas', rules: ['onlyLeaderInSync'], consequence: 'one replica is enough' },
     {
       option: 'unclean.leader.election.enable',

@@ -12,7 +12,7 @@ export const rules = defineRules({
   acknowledgedByIsr: {
     effect: 'answered',
     template: '{leader:node} acknowledged the record: all in-sync replicas ({isr:nodes}) have it',
-    summary: '{leader:node} acknowledged the record once all in-sync replicas ({isr:nodes}) had it',
+    summary: '{leader:node} replied once all in-sync replicas ({isr:nodes}) had the record',
     caption: 'all in-sync replicas ({isr:nodes}) had the record, so {leader:node} advanced the high watermark and replied',
     holders: 'isr',
     replaces: ['confirmed', 'waits', 'waitsForMore'],
@@ -27,7 +27,7 @@ export const rules = defineRules({
   acknowledgedByLeader: {
     effect: 'answered',
     template: '{leader:node} appended the record without waiting for a follower (acks={acks})',
-    summary: '{leader:node} appended the record without waiting for a follower (acks={acks})',
+    summary: '{leader:node} did not wait for a follower (acks={acks})',
     caption: '{leader:node} did not wait for any follower (acks={acks})',
   },
   aboveHighWatermark: {
@@ -115,14 +115,14 @@ export const rules = defineRules({
   leaderWithoutController: {
     effect: 'noted',
     template: '{node:node} remains the leader with its last in-sync set, because it has no controller',
-    summary: '{node:node} could neither shrink the in-sync set nor learn of a new leader without a controller backed by a majority',
+    summary: 'without an active controller, {node:node} could neither shrink the in-sync set nor learn of a new leader',
     decides: NO_CONTROLLER,
     caption: null,
   },
   followerWithoutController: {
     effect: 'noted',
     template: '{node:each} cannot learn of a new leader without a controller',
-    summary: '{node:each} could not learn of a new leader without a controller backed by a majority',
+    summary: '{node:each} could not learn of a new leader without a majority of the controllers',
     decides: NO_CONTROLLER,
     caption: null,
   },
@@ -135,19 +135,19 @@ export const rules = defineRules({
   fenced: {
     effect: 'stepped-down',
     template: 'the controllers fenced {broker:each}: no heartbeat for {limit:time}',
-    summary: 'the controllers took {broker:each} out of the in-sync set after {limit:time} without a heartbeat',
+    summary: 'the controllers took {broker:each} out of the in-sync set after {limit:time} without a heartbeat (broker.session.timeout.ms)',
     caption: 'the controller fenced {broker:each} after {limit:time} without a heartbeat: a fenced broker cannot lead or be in sync',
   },
   lagged: {
     effect: 'stepped-down',
     template: '{broker:each} dropped out of the in-sync replicas after lagging for more than {limit:time}',
-    summary: '{broker:each} dropped out of the in-sync replicas after lagging for more than {limit:time}',
+    summary: '{broker:each} left the in-sync set after lagging for {limit:time} (replica.lag.time.max.ms)',
     caption: '{broker:each} had lagged for more than {limit:time}, and dropped out of the in-sync set',
   },
   caughtUp: {
     effect: 'elected',
     template: '{broker:each} reached the high watermark and rejoined the in-sync replicas',
-    summary: '{broker:each} caught up and rejoined the in-sync replicas',
+    summary: '{broker:each} rejoined the in-sync set',
     caption: '{broker:each} had caught up with the leader, and rejoined the in-sync set',
   },
   leadershipTaken: captionOnly('{node:node} learnt from the controller that it was the leader, and began to accept records', 'elected'),
@@ -161,7 +161,7 @@ export const rules = defineRules({
     effect: 'elected',
     template: 'the controllers made {leader:node} the leader of epoch {epoch}',
     summary: 'the controllers made {leader:node}, {standing}, the leader',
-    decides: { topic: 'leader', explains: ['lost'] },
+    decides: { topic: 'leader' },
     caption: '{leader:node}, {standing}, was made the leader for epoch {epoch}',
     replaces: ['leadershipTaken', 'followerStarted', 'streamingStarted'],
   },

@@ -64,7 +64,6 @@ export const mongodb: System = {
       rules: ['primaryStillListed'],
       consequence: 'members list a silent primary for that long',
     },
-    { option: 'serverSelectionTimeoutMS', whenSet: true, rules: ['noServer'] },
     {
       option: 'electionTimeoutMillis',
       whenSet: true,

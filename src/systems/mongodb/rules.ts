@@ -6,7 +6,7 @@ export const rules = defineRules({
   acknowledgedLocally: {
     effect: 'answered',
     template: '{node:node} applied the write and replied: w={w} does not wait for a secondary',
-    summary: '{node:node} acknowledged the write without waiting for a secondary (w={w})',
+    summary: '{node:node} replied without waiting for a secondary (w={w})',
     caption: '{node:node} replied without waiting for a secondary (w={w})',
   },
   notPrimary: {
@@ -42,7 +42,7 @@ export const rules = defineRules({
   rolledBack: {
     effect: 'dropped',
     template: '{node:each} rolled back {key} and saved the document in rollback/…/removed.….bson',
-    summary: "{node:each} rolled back the write because it was not in the new primary's oplog",
+    summary: '{node:each} rolled back the write, which the new primary lacked',
     caption: '{node:each} rolled back {write:item}, which the new primary did not have, and kept a copy in a rollback file',
     replaces: ['dropped', 'streamingStarted', 'entriesApplied'],
   },
@@ -50,7 +50,7 @@ export const rules = defineRules({
   localRead: {
     effect: 'answered',
     template: '{node:node} served the read from its latest data (readConcern local)',
-    summary: '{node:node} served the read locally, without checking that its data was up to date',
+    summary: '{node:node} served the read locally, without checking for newer writes',
     caption: '{node:node} answered from its latest data, without checking that the data was up to date',
   },
   snapshot: {
@@ -192,7 +192,7 @@ export const rules = defineRules({
   noServer: {
     effect: 'refused',
     template: 'the driver found no {wanted} in {limit:time} (serverSelectionTimeoutMS)',
-    summary: 'the client could not reach a {wanted} within {limit:time}',
+    summary: 'the client could not reach a {wanted} within {limit:time} (serverSelectionTimeoutMS)',
   },
   unacknowledged: {
     effect: 'answered',

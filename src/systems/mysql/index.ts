@@ -51,7 +51,6 @@ export const mysql: System = {
     risk: 'applies every write that the replica missed, including unwanted ones',
   }),
   notableDefaults: [
-    { option: 'rpl_semi_sync_source_timeout', whenSet: true, rules: ['semiSyncDisabled'] },
     {
       option: 'rpl_semi_sync_source_wait_point',
       value: 'AFTER_COMMIT',
@@ -59,7 +58,6 @@ export const mysql: System = {
       consequence: 'the source shows a write to readers before any replica has acknowledged it',
     },
     { option: 'super_read_only', rules: ['writable'], consequence: 'a replica accepts writes' },
-    { option: 'innodb_lock_wait_timeout', whenSet: true, rules: ['lockTimeout'] },
     { option: 'source_retry_count', whenSet: true, rules: ['retriesExhausted'] },
     { option: 'isolation', rules: ['snapshot'], consequence: 'the transaction does not see later commits' },
   ],

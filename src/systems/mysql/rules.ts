@@ -81,7 +81,8 @@ export const rules = defineRules({
     weakensAcknowledgement: true,
     effect: 'answered',
     template: 'too few replicas acknowledged the write within {limit:time}, so {node:node} fell back to asynchronous replication',
-    summary: 'after {limit:time} without {missing}, {node:node} fell back to asynchronous replication and replied',
+    summary:
+      'after {limit:time} (rpl_semi_sync_source_timeout) without {missing}, {node:node} fell back to asynchronous replication and replied',
     caption: 'after {limit:time} without {missing}, {node:node} fell back to asynchronous replication',
   },
   semiSyncResumed: {
@@ -175,7 +176,7 @@ export const rules = defineRules({
   lockTimeout: {
     effect: 'refused',
     template: 'the lock wait timed out after {limit:time}: only the statement is rolled back, not its transaction',
-    summary: 'the statement timed out after {limit:time}, because {holder:node} still held the row lock',
+    summary: 'the statement timed out after {limit:time} (innodb_lock_wait_timeout), because {holder:node} still held the row lock',
     caption: 'the wait for the lock timed out after {limit:time}, which rolled back the statement but not its transaction',
   },
   notReplica: {

@@ -10,13 +10,13 @@ export const rules = defineRules({
   local: {
     effect: 'answered',
     template: '{node:node} served the read from its own memory',
-    summary: '{node:node} served the read locally, without checking that its data was up to date',
+    summary: '{node:node} served the read locally, without checking for newer writes',
     caption: '{node:node} answered from its own memory, without checking that it was up to date',
   },
   wrote: {
     effect: 'answered',
     template: '{node:node} applied the write in memory and replied; replication is asynchronous',
-    summary: '{node:node} acknowledged the write without waiting for a replica',
+    summary: '{node:node} replied without waiting for a replica',
     caption: '{node:node} applied {change} in memory, and replied without waiting for any replica',
   },
   readOnly: {
