@@ -154,11 +154,12 @@ function describeStaleRead(builder: ExplanationBuilder, input: OperationToExplai
   const acknowledgements = findOperationReasons(builder, write).filter(
     (row) => isEarly(row) && ['answered', 'stored'].includes(trace.because(row).rule.effect),
   );
-  // How the read was served is beside the point if the write was removed, or if a new leader lacks it.
+  // How the read was served is beside the point if the write was removed and, as a rule, if a new leader lacks it.
   const life = lifeOf(input.facts, write, input.key);
   const isDiscarded = findDiscardReasons(builder, write, life).length > 0 && input.missedWrite?.isLost === true;
   const isFailover = life !== undefined && describeLeaderWithout(builder, life, builder.index.lastRow, false).length > 0;
-  const answers = wasRemoved || isDiscarded || isFailover ? [] : findOperationReasons(builder, input.op, ['answered']);
+  const isTelling = (row: number): boolean => !isFailover || trace.because(row).rule.staleSummary !== undefined;
+  const answers = wasRemoved || isDiscarded ? [] : findOperationReasons(builder, input.op, ['answered']).filter(isTelling);
   const merges = answers.filter((row) => builder.isClient(trace.machine[row] as MachineId));
   return {
     leading: [

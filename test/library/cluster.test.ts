@@ -83,7 +83,10 @@ describe('run', () => {
     for (const target of [c.fork(), c]) {
       const error = errorOf(() => target.run('expect fresh'));
       expect(error).toBeInstanceOf(ExpectationError);
-      expect(error).toMatchObject({ message: expect.stringContaining('Cause:'), result: { held: false, expected: 'fresh' } });
+      expect(error).toMatchObject({
+        message: expect.stringMatching(/cut off from a by `partition/),
+        result: { held: false, expected: 'fresh' },
+      });
     }
   });
 });

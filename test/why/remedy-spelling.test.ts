@@ -72,7 +72,7 @@ describe('a remedy', () => {
     ['cassandra; crash b; set m@c "ana@example.org" level=all', 3, 'set m@c "ana@example.org" level=quorum'],
     ['etcd; set x "a; b"; ana: cas x old "c & d" @b', 3, 'ana: cas x "a; b" "c & d" @b'],
     ['etcd; set x none; cas x old new', 3, 'cas x "none" new'],
-    ['etcd; crash c; set x=1 @c', 3, 'set x 1 @b'],
+    ['etcd; crash c; set x=1 @c', 3, 'set x 1 @a'],
     ['couchdb; set x 1 @a; ben: read x @c', 3, 'replicate a c; ben: read x @c'],
   ])('is spelled like the command: %s', (script, n, expected) => {
     expect(suggest(script, n)).toContain(expected);

@@ -23,10 +23,9 @@ export function concludeOperation(
   const { outcome, missedWrite, vanishedWrite, source } = input;
   const hasElection = namesElection(stated);
   if (outcome?.status !== 'ok') {
-    const isIntroduced = stated.some(({ rule }) => rule?.effect !== 'elected');
     const isQueued = outcome === undefined && findLocalWait(builder, input.op) !== undefined;
     const now = outcome?.status === 'fail' || isQueued ? [] : describeUncertainWrite(fullBuilder, input, hasElection);
-    const waits = describeUnansweredWait(builder, input, isIntroduced);
+    const waits = describeUnansweredWait(builder, input, stated);
     const deposition = outcome?.status === 'fail' && !hasElection ? describeFormerLeader(builder, input) : [];
     return {
       told: [],

@@ -101,27 +101,35 @@ function describeBrokenConnection(builder: ExplanationBuilder, input: OperationT
 }
 
 /**
- * Says who never replied to an operation that failed or got no answer, and why. If `isIntroduced`,
- * an earlier sentence has said what the server needed.
+ * Says who never replied to an operation that failed or got no answer, and why. The rules in `stated`
+ * may have said what the server needed.
  */
-export function describeUnansweredWait(builder: ExplanationBuilder, input: OperationToExplain, isIntroduced: boolean): readonly Clause[] {
+export function describeUnansweredWait(
+  builder: ExplanationBuilder,
+  input: OperationToExplain,
+  stated: readonly Clause[],
+): readonly Clause[] {
+  const isIntroduced = stated.some(({ rule }) => rule?.effect !== 'elected');
   const broken = describeBrokenConnection(builder, input);
   if (input.outcome?.status === 'fail' && !isSlowOperation(input)) return isIntroduced ? [] : broken;
   const attempts = findClientAttempts(builder, input.op, endOf(input));
   const ofClient = findClientObstacles(builder, input, MESSAGE_OBSTACLES);
   const isLastBlocked = ofClient.some(({ node }) => node === attempts.at(-1)?.server);
-  if (broken.some((failure) => commandsCitedBy(failure).length > 0)) return broken;
+  const blocked = findBlockedWait(builder, input);
+  const hasBlockedWait = blocked !== undefined && blocked.obstacles.length > 0;
+  if (broken.some((failure) => commandsCitedBy(failure).length > 0))
+    return [...(hasBlockedWait ? describeBlockedWait(builder, blocked, isIntroduced) : []), ...broken];
   // A refusal that was merely late has nothing to do with what delayed it.
   const wasAnswered = attempts.length === 1 && builder.index.lastRowOfKind(input.op, TRACE_REPLIED) > 0;
   if (isLastBlocked && wasAnswered && input.outcome?.status === 'fail') return [];
-  const blocked = findBlockedWait(builder, input);
   // Retries at other nodes that fail too are a consequence of the first server's wait.
   const isOwnFault = isLastBlocked && ofClient.some(({ node }) => node === blocked?.wait.proc);
-  if (blocked !== undefined && blocked.obstacles.length > 0 && !isOwnFault)
-    return describeBlockedWait(builder, blocked, isIntroduced && !isLastBlocked);
+  if (hasBlockedWait && !isOwnFault) return describeBlockedWait(builder, blocked, isIntroduced && !isLastBlocked);
   const obstacles = ofClient.length > 0 ? ofClient : findClientObstacles(builder, input, ['slow disk']);
   if (obstacles.length > 0) return (isIntroduced ? describeObstacles : describeWaitFor)(builder, obstacles).slice(-MAX_FAULTS);
-  if (isIntroduced) return [];
+  const lock = findLocalWait(builder, input.op);
+  const holders = lock === undefined ? [] : nodesIn(clause(lock.need.what, lock.need.facts)).filter((machine) => builder.isClient(machine));
+  if (isIntroduced && holders.every((holder) => stated.flatMap(nodesIn).includes(holder))) return [];
   return blocked === undefined || broken.length > 0 ? broken : describeBlockedWait(builder, blocked, false);
 }
 
@@ -194,11 +202,11 @@ function describeTransit(
   if ((obstacle?.fault.kind ?? 'delay') !== 'delay' || [from, to].some(holdsMessages)) return undefined;
   const facts = { tookUs: claim.tookUs, ends: [from, to].sort(compareNumbers).map((end) => nameWaiter(builder, end)) };
   const healed = faults
-    .onLink(builder.linkEndpoint(from, to, input.op), builder.linkEndpoint(to, from, input.op), 0, first)
+    .onLink(builder.linkEndpoint(from, to, input.op), builder.linkEndpoint(to, from, input.op), 0, index.lastRow)
     .findLast(({ kind, toUs }) => kind === 'cut' && toUs + MAX_RETRANSMISSION_US > input.callUs);
   if (obstacle === undefined && healed !== undefined && isStalled(builder, link)) {
     builder.blame('cut', healed.command, healed.nodes);
-    const template = 'the operation took {tookUs:time}: the connection between {ends:clause} had not yet recovered from {command:command}';
+    const template = 'the operation took {tookUs:time}: the connection between {ends:clause} was still recovering from {command:command}';
     return clause(template, { ...facts, command: healed.command }, claim);
   }
   const transit = clause('most of the {tookUs:time} was spent on messages between {ends:clause}', facts, {

@@ -1,4 +1,5 @@
 import type { MachineId, OpId } from '../../core/ids.ts';
+import { TRACE_SENT } from '../../sim/trace.ts';
 import type { ExplanationBuilder } from '../explanation-builder.ts';
 import { lifeOf } from '../facts/run-facts.ts';
 import { APPLIED, type CopyChange, HELD, type WriteLife } from '../facts/write-life.ts';
@@ -130,7 +131,18 @@ export function describeUncertainWrite(builder: ExplanationBuilder, input: Opera
   const { key } = life.write;
   if (life.attempts.length === 0 && input.gaps === true)
     return [clause('what became of the write is unknown, because the run is too long to trace')];
-  if (life.origin === undefined) return [clause('no node has the write', {}, claimCopies(life, facts.replicasOf(key), 'missing', atUs))];
+  if (life.origin === undefined) {
+    const { index } = builder;
+    const isUnderway = (sent: number): boolean => index.trace.kind[sent] === TRACE_SENT && index.deliveryOf(sent) === 0;
+    const receivers = index
+      .rowsOfOperation(op)
+      .filter(isUnderway)
+      .map((sent) => index.trace.peer[sent] as MachineId);
+    const nodes = [...new Set(receivers)].filter((node) => builder.faults.on(node, ['paused', 'slow']) !== undefined);
+    const template =
+      nodes.length === 0 ? 'no node has the write' : 'no node has the write yet, but the request is still queued at {nodes:nodes}';
+    return [clause(template, { nodes }, claimCopies(life, facts.replicasOf(key), 'missing', atUs))];
+  }
   const failover = describeLeaderWithout(builder, life, row, isIntroduced);
   const effect = life.firstEffect;
   if (life.lossBy() !== undefined) {
