@@ -84,7 +84,7 @@ describe('run', () => {
       const error = errorOf(() => target.run('expect fresh'));
       expect(error).toBeInstanceOf(ExpectationError);
       expect(error).toMatchObject({
-        message: expect.stringMatching(/cut off from a by `partition/),
+        message: expect.stringMatching(/cut\s+off\s+from\s+a\s+by\s+`partition/),
         result: { held: false, expected: 'fresh' },
       });
     }

@@ -21,7 +21,7 @@ describe('why', () => {
     [
       'an unflushed write',
       'hbase; set x 1; powerloss a dn1 dn2 dn3; restart; read x',
-      /had not flushed the write to disk before `powerloss.* missing from the write-ahead log/,
+      /had not flushed the write to disk before `powerloss.* missing from the write-ahead log.* is lost/,
     ],
     [
       'a write that one replica lost',

@@ -67,7 +67,13 @@ function describeMissedFate(builder: ExplanationBuilder, input: OperationToExpla
   const life = lifeOf(input.facts, op, input.key);
   const { lastRow } = builder.index;
   if (isRemoved(builder, input))
-    return [clause('that write is lost', {}, ...(life === undefined ? [] : [claimFate(life, 'lost', input.facts.now.atUs)]))];
+    return [
+      clause(
+        'that write is lost',
+        {},
+        ...(life === undefined || input.missedWrite?.isLost !== true ? [] : [claimFate(life, 'lost', input.facts.now.atUs)]),
+      ),
+    ];
   if (life === undefined || describeLeaderWithout(builder, life, lastRow, false).length === 0) return [];
   return [clause('that write {acknowledged:clause}', { acknowledged: describeAcknowledgement(builder, life) })];
 }
@@ -78,7 +84,13 @@ export function isRemoved(builder: ExplanationBuilder, input: OperationToExplain
   if (missedWrite === undefined || describePurgedTombstone(builder, input).length > 0) return false;
   const life = lifeOf(facts, missedWrite.op, key);
   if (life?.origin === undefined) return missedWrite.isLost === true || findDiscardReasons(builder, missedWrite.op, life).length > 0;
-  return missedWrite.isLost === true && life.dropsBy(builder.index.lastRow).length > 0;
+  const { lastRow } = builder.index;
+  // A write that the leader has discarded in recovery is lost even while a lagging replica shows it.
+  const leaders = leadersOf(builder, life.write.key, lastRow).map(({ node }) => node);
+  const isDiscarded = findDiscardReasons(builder, missedWrite.op, life).some((row) =>
+    leaders.includes(builder.index.trace.machine[row] as MachineId),
+  );
+  return life.dropsBy(lastRow).length > 0 && (missedWrite.isLost === true || isDiscarded);
 }
 
 /** False if the replicas' values follow from the rest: they all have the value read, or one merely lags. */
