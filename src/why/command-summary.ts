@@ -27,17 +27,22 @@ export function summarizeCommand(
   last: number,
 ): readonly Clause[] {
   const conclusion = [...describeAcknowledgedDuring(builder), ...concludeCommand(builder, input.isWait === true)];
+  const progress = findProgress(builder, first, last);
   const { events, hasCause } = describeEvents(builder, first, last, conclusion.length > 0);
   const messages = `${input.gaps === true ? 'at least ' : ''}${count(lost.length, 'message')}`;
   const losses = lost.length === 0 ? [] : [clause('{n:quote} has caused the loss of {messages} so far', { n: input.n, messages })];
-  const work = [
-    ...summarizeReasons(builder, findRepairs(builder, first, last)).slice(-1),
-    ...summarizeReasons(builder, findReasons(builder, first, last, ['progressed'])).slice(-1),
-  ];
+  const work = [...summarizeReasons(builder, findRepairs(builder, first, last)).slice(-1), ...progress];
   const causes = lost.length === 0 && hasCause ? describeCauses(builder, events, [...work, ...conclusion]) : [];
   const account = [...losses, ...events, ...causes, ...work];
   const sentences = [...withOptions(account, findDecidingOptions(builder, [...account, ...conclusion])), ...conclusion];
   return input.isWait === true && sentences.length === 0 ? describeChangedValues(builder) : sentences;
+}
+
+/** The latest step of background work, such as a rollout. A minor step counts only if there was no other. */
+function findProgress(builder: ExplanationBuilder, first: number, last: number): readonly Clause[] {
+  const steps = summarizeReasons(builder, findReasons(builder, first, last, ['progressed']));
+  const notable = steps.filter(({ rule }) => rule?.prominence !== 'minor');
+  return (notable.length > 0 ? notable : steps).slice(-1);
 }
 
 /** The leader changes or, if there were none, the failure detections. Blames the faults behind them. */

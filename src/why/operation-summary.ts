@@ -1,6 +1,6 @@
 import type { MachineId, OpId } from '../core/ids.ts';
 import type { ExplanationRule } from '../sim/explanation-rules.ts';
-import { TRACE_CALL_CLOSED, TRACE_FINISHED, TRACE_MESSAGE, TRACE_REASON, TRACE_REQUEST, TRACE_TIMER } from '../sim/trace.ts';
+import { TRACE_CALL_CLOSED, TRACE_FAULT, TRACE_FINISHED, TRACE_MESSAGE, TRACE_REASON, TRACE_REQUEST, TRACE_TIMER } from '../sim/trace.ts';
 import { blameCausesOf, findDecidingReasons, symptomOf } from './causes/background-decisions.ts';
 import { criticalPathOf } from './causes/critical-path.ts';
 import { describeDiskRecovery, describeLostUpdate, findDecidingOptions, withOptions } from './causes/defaults-and-recovery.ts';
@@ -12,7 +12,7 @@ import { nameWaiter } from './conclusion/obstacles.ts';
 import { isRemoved } from './conclusion/read-result.ts';
 import type { ExplanationBuilder } from './explanation-builder.ts';
 import { lifeOf } from './facts/run-facts.ts';
-import { findClientAttempts, findObstacle } from './facts/waits.ts';
+import { findClientAttempts, findLocalWait, findObstacle } from './facts/waits.ts';
 import { type Clause, clause, isSameClause } from './text/clause.ts';
 import { findBackgroundReasons, findOperationReasons, type SummaryForm, summarizeReasons } from './trace/protocol-decisions.ts';
 import { isSlowOperation, type OperationToExplain } from './types.ts';
@@ -120,7 +120,8 @@ function describeMechanism(builder: ExplanationBuilder, fullBuilder: Explanation
       return describeSuccess(builder, fullBuilder, input);
     case 'fail': {
       const refusal = lastSummary(builder, op, ['refused']);
-      return { leading: refusal.length > 0 ? refusal : lastSummary(builder, op, ['answered']), trailing: [] };
+      const lock = findLocalWait(builder, op) === undefined ? [] : lastSummary(builder, op, ['waited']);
+      return { leading: refusal.length > 0 ? [...lock, ...refusal] : lastSummary(builder, op, ['answered']), trailing: [] };
     }
     default:
       return describeUnanswered(builder, fullBuilder, input);
@@ -163,11 +164,23 @@ function describeStaleRead(builder: ExplanationBuilder, input: OperationToExplai
   const merges = answers.filter((row) => builder.isClient(trace.machine[row] as MachineId));
   return {
     leading: [
-      ...(wasRemoved ? lastSummary(builder, write, ['answered']) : summarizeReasons(builder, acknowledgements).slice(-1)),
+      ...(wasRemoved ? describeEarlyAnswer(builder, input, write) : summarizeReasons(builder, acknowledgements).slice(-1)),
       ...summarizeReasons(builder, findOperationReasons(builder, input.op, ['elected'])),
     ],
     trailing: summarizeReasons(builder, merges.length > 0 ? merges.slice(-1) : answers, 'staleSummary').slice(0, 1),
   };
+}
+
+/** How a lost write was acknowledged is beside the point if it was wiped after every replica had received it. */
+function describeEarlyAnswer(builder: ExplanationBuilder, { facts, key }: OperationToExplain, write: OpId): readonly Clause[] {
+  const life = lifeOf(facts, write, key);
+  const hasReceived = (node: MachineId): boolean => life?.changes.some((change) => change.node === node) === true;
+  const isWiped = life
+    ?.dropsBy()
+    .some(({ row }) => builder.index.trace.kind[row] === TRACE_FAULT && builder.index.trace.fault(row).what === 'wipe');
+  return life !== undefined && isWiped && facts.replicasOf(life.write.key).every(hasReceived)
+    ? []
+    : lastSummary(builder, write, ['answered']);
 }
 
 /** Which nodes confirmed a successful operation and, if it was slow, what happened meanwhile. */

@@ -92,6 +92,8 @@ export interface Factor {
 export interface Counterfactual {
   /** Several factors are redundant: removing only the first changes nothing. */
   readonly removed: readonly Factor[];
+  /** True if the other factors would give a different bad result, so that only the first caused this one. */
+  readonly hidesOthers: boolean;
   /** A clause, such as "the write survives". */
   readonly effect: string;
 }

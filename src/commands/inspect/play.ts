@@ -85,7 +85,7 @@ function* playEntry(context: CommandContext, entry: TimelineEntry): Generator<vo
   const milestones = lastMilestones.get(traced.trace);
   recorder.observe();
   const path = context.session.path();
-  yield* followOperation(context, state, entry, path.slice(path.indexOf(entry) + 1));
+  yield* followOperation(context, state, entry, path.slice(path.indexOf(entry) + 1), recorder);
   recorder.observe();
   // Later commands may have added clients and nodes.
   const needsNumber = (n: number): boolean => path.some((other) => other.n !== n && texts.get(other.n) === texts.get(n));
@@ -116,6 +116,7 @@ function* followOperation(
   state: SessionState,
   { n }: TimelineEntry,
   later: readonly TimelineEntry[],
+  recorder: Recorder,
 ): Generator<void, void> {
   const result = context.state.results.get(n);
   // A command stops as soon as it reaches its time limit, which may be before other events of that instant.
@@ -128,5 +129,7 @@ function* followOperation(
       if (state.world.events > maxEvents) return;
       yield;
     }
+    // A fault is no event, so it would otherwise be seen only with the next one.
+    recorder.observe();
   }
 }

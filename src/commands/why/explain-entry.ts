@@ -142,9 +142,12 @@ export function* concludeEntry(context: CommandContext, input: ObservedEntry): G
   const path = context.session.path();
   const isShort = (path.at(-1)?.events ?? 0) + path.length * EVENTS_PER_COMMAND <= MAX_VERIFIED_EVENTS;
   const findings = isShort ? yield* findCauses(context, input, explainOperation(input), false) : undefined;
-  return concludeOperationReplay(
-    findings === undefined ? input : { ...input, findings: { ...findings, counterfactuals: [], reachedLimit: false } },
-  );
+  if (findings === undefined) return concludeOperationReplay(input);
+  // A replay tells what happened, so it leaves out the faults that the actual cause hid.
+  const hidden = findings.counterfactuals.flatMap(({ removed, hidesOthers }) => (hidesOthers ? removed.slice(1) : []));
+  const causes = findings.causes.filter((n) => !hidden.some(({ commands }) => commands.includes(n)));
+  const counterfactuals = findings.counterfactuals.filter(({ hidesOthers }) => !hidesOthers);
+  return concludeOperationReplay({ ...input, findings: { causes, counterfactuals, safer: undefined, reachedLimit: false } });
 }
 
 /** The timeline entry of an operation, or the latest entry if `op` is undefined. */

@@ -135,9 +135,10 @@ class CauseSearch {
    */
   private *findCounterfactual(factor: Factor, minimal: readonly Factor[]): Generator<void, Counterfactual | undefined> {
     let removed: readonly Factor[] = [factor];
+    const hidesOthers = (yield* this.verdictWithout(removed)).kind === 'as bad';
     for (;;) {
       const verdict = yield* this.verdictWithout(removed);
-      if ('effect' in verdict && this.isToBlame(factor, verdict)) return { removed, effect: verdict.effect };
+      if ('effect' in verdict && this.isToBlame(factor, verdict)) return { removed, hidesOthers, effect: verdict.effect };
       if (verdict.kind !== 'same' && !(verdict.kind === 'as bad' && this.isFault(factor))) return undefined;
       const substitute = without(yield* this.minimize(removed), minimal).findLast(
         ({ setting }) => (setting === undefined) === (factor.setting === undefined),

@@ -56,7 +56,9 @@ class Trials {
     const budget = quickEvents === undefined ? this.share() : new ReplayBudget(quickEvents, this.budget);
     const branch = this.session.fork();
     const result = yield* tryStatements(branch, statements, budget);
-    const trial = result?.outcome === 'ok' ? { result, writeRisk: findWriteRisk(branch, this.session.commands) } : undefined;
+    const hasFailedStep = branch.path().some(({ n }) => n > this.session.commands && branch.state.results.get(n)?.outcome === 'fail');
+    const trial =
+      result?.outcome === 'ok' && !hasFailedStep ? { result, writeRisk: findWriteRisk(branch, this.session.commands) } : undefined;
     if (quickEvents !== QUICK_RETRY_EVENTS || !budget.reachedLimit) this.results.set(line, trial);
     return trial;
   }

@@ -104,6 +104,11 @@ export function blockersOf(locks: LockTable, txn: OpId): readonly OpId[] {
   return rowsOf(locks, txn).flatMap(({ queue }) => queue.flatMap((request, i) => (request.txn === txn ? blockersAt(queue, i) : [])));
 }
 
+/** True if a transaction first locked a row in shared mode. */
+export function holdsSharedLock(locks: LockTable, key: string, txn: OpId): boolean {
+  return locks.rows.get(key)?.queue.find((request) => request.txn === txn)?.shared === true;
+}
+
 /** Returns a cycle in the wait-for graph that starts at `txn`, or an empty list. */
 export function findDeadlockCycle(locks: LockTable, txn: OpId): readonly OpId[] {
   const seen = new Set<OpId>();

@@ -35,8 +35,9 @@ export const sqlRules = defineRules({
   rowLocked: {
     effect: 'waited',
     template: 'row {key} is locked until the transaction started by {holder:node} ends',
-    summary: 'the transaction started by {holder:node} holds the lock on {key} until it commits or rolls back',
-    caption: 'the statement had to wait, because {holder:node} had an open transaction that held the lock on {key}',
+    summary: 'the statement waited for the lock on {key}, which {holder:node} held',
+    unansweredSummary: 'the transaction started by {holder:node} holds the lock on {key} until it commits or rolls back',
+    caption: 'the statement had to wait, because the transaction started by {holder:node} held the lock on {key}',
   },
   connectionGone: {
     effect: 'refused',
@@ -51,6 +52,7 @@ export const sqlRules = defineRules({
   connectionBusy: {
     effect: 'refused',
     template: 'a transaction runs one statement at a time, and {running:command} had not finished',
+    summary: 'a transaction runs one statement at a time, and {running:command} had not finished',
   },
   began: captionOnly('{node:node} opened a transaction at the isolation level {isolation}'),
   rolledBack: captionOnly('{node:node} rolled the transaction back, which discarded its writes and released its locks'),

@@ -56,7 +56,7 @@ export const zkRules = defineRules({
   voteChanged: captionOnly('{node:each} changed {node?its vote|their votes} to {candidate:node}, which had {advantage}', 'elected'),
   winnerFollowed: captionOnly('{node:each} saw that a majority had voted for {leader:node}, and began to follow it', 'elected'),
   leaderFound: captionOnly(
-    '{node:each} learnt from the replies that a majority already followed {leader:node}, and joined them',
+    '{node:each} looked for a leader, found that a majority already followed {leader:node}, and joined them',
     'elected',
   ),
   historyReceived: captionOnly(

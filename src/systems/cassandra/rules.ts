@@ -215,7 +215,8 @@ export const rules = defineRules({
     template: '{node:each} marked {peer:each} down after {silence:time} without a heartbeat (phi {phi})',
     summary: '{node:each} marked {peer:each} down after missed heartbeats',
     effect: 'detected',
-    caption: 'the failure detector on {node:each} marked {peer:each} down, because gossip had brought no new heartbeat for {silence:time}',
+    caption:
+      'the failure detector on {node:each} marked {peer:each} down, because gossip had brought no new heartbeat for {silence:time} by {node?its|their} own clock',
     prominence: 'background',
   },
   markedUp: {

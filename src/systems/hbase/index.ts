@@ -88,7 +88,7 @@ export const hbase: System = {
       when: 'unavailable',
       whenSet: true,
       unless: ['timeout'],
-      consequence: 'the client retries that often',
+      consequence: 'the client gives up after that many retries',
     },
   ],
   configurations: [

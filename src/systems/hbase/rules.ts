@@ -120,7 +120,7 @@ export const rules = defineRules({
     effect: 'detected',
     template: 'a WAL sync on {server:node} timed out after {limit:time}',
     summary: '{server:node} had to log the write first, but {problem}, and aborted after {limit:time}',
-    decisionSummary: '{server:node} {problem} to log a write, and aborted after {limit:time}',
+    decisionSummary: '{server:node} had given up the region, because it {problem} to log a write',
     decides: BLOCKS_REGION,
     caption: null,
   },

@@ -104,6 +104,13 @@ export const rules = defineRules({
   podBound: captionOnly('the {node?scheduler|schedulers} on {node:each} assigned {binding:item}', 'repaired'),
   podUnschedulable: captionOnly('the {node?scheduler|schedulers} on {node:each} found no ready worker for pod {pod}', 'detected'),
   readyReported: captionOnly('the {node?kubelet|kubelets} on {node:each} reported the status {status} to the API server', 'detected'),
+  podReady: {
+    effect: 'progressed',
+    template: 'pod {pod} became ready with image {image}',
+    summary: 'pod {pod} became ready with image {image}',
+    caption: null,
+    prominence: 'minor',
+  },
   rolledOut: {
     effect: 'progressed',
     template: 'the rollout of {name} to image {image} finished',

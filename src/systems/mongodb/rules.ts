@@ -179,7 +179,7 @@ export const rules = defineRules({
     effect: 'waited',
     template: 'the driver has reached no {wanted} and keeps looking',
     summary: 'the client could not find a {wanted}',
-    caption: 'the driver had reached no {wanted}, and kept looking',
+    caption: 'the driver held the request back while it looked for a {wanted}',
   },
   primaryStillListed: {
     effect: 'noted',

@@ -173,10 +173,16 @@ export const rules = defineRules({
     caption:
       '{node:node} found that the transactions were waiting for each other, and rolled back the transaction started by {owner:node}, which had done the least work',
   },
+  rowReadLocked: {
+    effect: 'waited',
+    template: 'a serializable read by {holder:node} holds a shared lock on {key} until its transaction ends',
+    summary: 'a serializable read by {holder:node} had taken a shared lock on {key}, which lasts until the transaction ends',
+    caption: 'the statement had to wait, because a serializable read by {holder:node} had taken a shared lock on {key}',
+  },
   lockTimeout: {
     effect: 'refused',
     template: 'the lock wait timed out after {limit:time}: only the statement is rolled back, not its transaction',
-    summary: 'the statement timed out after {limit:time} (innodb_lock_wait_timeout), because {holder:node} still held the row lock',
+    summary: 'the statement timed out after {limit:time} (innodb_lock_wait_timeout)',
     caption: 'the wait for the lock timed out after {limit:time}, which rolled back the statement but not its transaction',
   },
   notReplica: {

@@ -1,5 +1,5 @@
 import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
-import { acquireLock, blockersOf, countRowLocks, findDeadlockCycle } from '../../protocols/mvcc/locks.ts';
+import { acquireLock, blockersOf, countRowLocks, findDeadlockCycle, holdsSharedLock } from '../../protocols/mvcc/locks.ts';
 import { latestRowVersion, type RowValue, versionAtSnapshot } from '../../protocols/mvcc/row-versions.ts';
 import { sqlRules } from '../../protocols/mvcc/rules.ts';
 import { findPendingCommit, type StatementResult, sendResult } from '../../protocols/mvcc/sql-server.ts';
@@ -119,7 +119,8 @@ function lockHolderOf({ self }: MysqlEnv, { txns, locks }: MysqlState, txn: OpId
 function waitForLock(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, txn: Txn, call: OpId, query: Query, key: string): void {
   state.blocked = [...state.blocked, { txn: txn.id, call, query }];
   const holder = lockHolderOf(env, state, txn.id);
-  effects.because?.(sqlRules.rowLocked, { key, holder });
+  const isShared = holdsSharedLock(state.locks, key, blockersOf(state.locks, txn.id)[0] ?? NO_OP);
+  effects.because?.(isShared ? rules.rowReadLocked : sqlRules.rowLocked, { key, holder });
   effects.awaits?.(call, { need: 1, of: [env.self], have: [], what: '{key}, locked by {holder:node}', facts: { key, holder } });
   effects.timer(mysqlTimers.lockWait, txn.id, env.config.lockWaitTimeoutUs, env.config.lockWaitTimeoutUs);
   const cycle = findDeadlockCycle(state.locks, txn.id);
@@ -164,7 +165,7 @@ export function onLockTimeout(env: MysqlEnv, state: MysqlState, effects: MysqlEf
   const txn = state.txns.get(id);
   if (waiting === undefined || txn === undefined) return;
   effects.serving(waiting.call);
-  effects.because?.(rules.lockTimeout, { limit: env.config.lockWaitTimeoutUs, holder: lockHolderOf(env, state, id) });
+  effects.because?.(rules.lockTimeout, { limit: env.config.lockWaitTimeoutUs });
   abandonLockWait(env, state, effects, txn, waiting.call, LOCK_TIMEOUT);
 }
 

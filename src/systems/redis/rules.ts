@@ -16,7 +16,7 @@ export const rules = defineRules({
   wrote: {
     effect: 'answered',
     template: '{node:node} applied the write in memory and replied; replication is asynchronous',
-    summary: '{node:node} replied without waiting for a replica',
+    summary: '{node:node} replied from memory, before replicating',
     caption: '{node:node} applied {change} in memory, and replied without waiting for any replica',
   },
   readOnly: {

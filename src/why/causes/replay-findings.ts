@@ -1,7 +1,7 @@
 import type { ExplanationBuilder } from '../explanation-builder.ts';
 import { type Clause, clause, commandsCitedBy } from '../text/clause.ts';
 import { formatNameList } from '../text/format.ts';
-import type { Factor, SaferSetting } from '../types.ts';
+import type { Counterfactual, Factor, SaferSetting } from '../types.ts';
 
 const MAX_CAUSES = 4;
 
@@ -31,10 +31,7 @@ export function describeCauses(builder: ExplanationBuilder, earlier: readonly Cl
   const alone = [...decisive].map(([effect, factors]) =>
     clause('without {factors:clause}, {effect}', { factors: either(sort(factors).map(cite)), effect }),
   );
-  for (const { removed, effect } of telling.filter((counterfactual) => counterfactual.removed.length > 1)) {
-    const facts = { factors: either(sort(removed).map(cite)), none: removed.length === 2 ? 'neither' : 'none of them', effect };
-    redundant.push(clause('{factors:clause} alone causes this; with {none}, {effect}', facts));
-  }
+  for (const counterfactual of telling) if (counterfactual.removed.length > 1) redundant.push(describeRedundant(counterfactual, cite));
   const commands = builder.blamedCommands
     .filter((n) => !cited.has(n) && !later.flatMap(commandsCitedBy).includes(n))
     .filter((n, i, all) => i >= all.length - MAX_CAUSES || causes.includes(n));
@@ -52,6 +49,16 @@ export function describeCauses(builder: ExplanationBuilder, earlier: readonly Cl
     ...(safer === undefined || safer.replaced !== '' ? [] : [describeUnsafeDefault(safer)]),
     ...(reachedLimit ? [clause('the replay limit was reached, so the causes may be incomplete')] : []),
   ];
+}
+
+function describeRedundant({ removed, hidesOthers, effect }: Counterfactual, cite: (factor: Factor) => Clause): Clause {
+  if (hidesOthers) {
+    const [cause, ...others] = removed.map(cite);
+    const facts = { cause: cause as Clause, others: either(others) };
+    return clause('the cause is {cause:clause}; without it, {others:clause} would give another error', facts);
+  }
+  const facts = { factors: either(sort(removed).map(cite)), none: removed.length === 2 ? 'neither' : 'none of them', effect };
+  return clause('{factors:clause} alone causes this; with {none}, {effect}', facts);
 }
 
 function describeUnsafeDefault({ defaults, options, effect, protectsWrite }: SaferSetting): Clause {

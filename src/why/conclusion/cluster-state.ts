@@ -4,6 +4,7 @@ import type { MachineId } from '../../core/ids.ts';
 import type { ExplanationBuilder } from '../explanation-builder.ts';
 import type { LeaderPeriod } from '../facts/leadership.ts';
 import type { Snapshot } from '../facts/run-facts.ts';
+import { HELD, type WriteLife } from '../facts/write-life.ts';
 import { type Clause, clause, condenseClauses } from '../text/clause.ts';
 import type { OperationToExplain } from '../types.ts';
 
@@ -129,6 +130,31 @@ export function describeFormerLeader(builder: ExplanationBuilder, { outcome, key
   return [
     clause('{takeover:clause} in place of {node:node}', { node, takeover: describeTakeover(builder, successor, 'had become') }, claim),
   ];
+}
+
+/** Reports that a blamed fault stopped the last leader, and that none had taken over by the end of the trace. */
+export function describeVacancy({ context, faults, index, blamedCommands }: ExplanationBuilder): readonly Clause[] {
+  const { leadership, leaderTitle: title } = context.facts;
+  const last = leadership.periods.findLast(({ row }) => row <= index.lastRow);
+  const outage = last && faults.on(last.node, ['down', 'off'], last.endRow);
+  if (last === undefined || outage === undefined || leadership.leadersAt(index.lastRow).length > 0) return [];
+  const { command } = outage;
+  if (!(context.findings?.causes ?? blamedCommands).includes(command)) return [];
+  return [
+    clause('{command:command} had stopped the {title}, {node:node}, and no node had taken over yet', { command, title, node: last.node }),
+  ];
+}
+
+/** Reports that a deposed leader's copy of a write cannot last. After a manual failover, that is up to the operator. */
+export function describeDoomedCopy(builder: ExplanationBuilder, life: WriteLife): readonly Clause[] {
+  const { now, adminCommands } = builder.context.facts;
+  const [old, current] = leadersOf(builder, life.write.key, now.row).slice(-2);
+  if (old === undefined || current === undefined || adminCommands.includes(builder.index.trace.op[current.takeoverRow] as number))
+    return [];
+  const isDoomed = life.origin?.node === old.node && life.nodesWith(HELD).includes(old.node) && life.stateOn(current.node) === undefined;
+  return isDoomed
+    ? [clause('{old:node} will discard the write once it follows {current:node}', { old: old.node, current: current.node })]
+    : [];
 }
 
 /** Reports a split brain. A paused node is left out, because it serves nobody. */

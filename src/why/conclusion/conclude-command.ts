@@ -213,7 +213,9 @@ function describeCatchUp(builder: ExplanationBuilder, life: WriteLife, nodes: re
   const commands = [...new Set(obstacles.map(({ fault }) => fault.command))];
   if (commands.length === 0 || obstacles.length < nodes.length) return clause(caughtUp, { nodes, ops: [op] }, claim);
   const claims = describeObstacles(builder, obstacles).flatMap(claimsOf);
-  return clause(`${caughtUp}, ${which('missed')} because of {commands:command}`, { nodes, ops: [op], commands }, claim, ...claims);
+  const wasOnItsWay = obstacles.every(({ fault }) => fault.delayUs < Number.POSITIVE_INFINITY);
+  const cause = wasOnItsWay ? 'after a delay caused by' : `${which('missed')} because of`;
+  return clause(`${caughtUp}, ${cause} {commands:command}`, { nodes, ops: [op], commands }, claim, ...claims);
 }
 
 /** Tells the writes on which the same nodes caught up, for the same reason, in one clause. */

@@ -1,11 +1,12 @@
 import type { ExplanationBuilder } from '../explanation-builder.ts';
 import { findLocalWait } from '../facts/waits.ts';
-import type { Clause } from '../text/clause.ts';
+import { type Clause, commandsCitedBy } from '../text/clause.ts';
 import { isSlowOperation, type OperationToExplain } from '../types.ts';
-import { describeFormerLeader } from './cluster-state.ts';
+import { describeFormerLeader, describeVacancy } from './cluster-state.ts';
 import { concludeCommand } from './conclude-command.ts';
 import { type Conclusion, NO_CONCLUSION, namesElection } from './conclusion.ts';
 import { describeRefusedStart } from './obstacles.ts';
+import { describeEarlierOperation } from './other-operations.ts';
 import { concludeStaleRead, concludeVanishedValue, describeSource } from './read-result.ts';
 import { describeEarlierOutage, describeLatency, describeUnansweredWait } from './waiting.ts';
 import { concludeAcknowledgedWrite, describeUncertainWrite } from './write-fate.ts';
@@ -27,11 +28,14 @@ export function concludeOperation(
     const now = outcome?.status === 'fail' || isQueued ? [] : describeUncertainWrite(fullBuilder, input, hasElection);
     const waits = describeUnansweredWait(builder, input, stated);
     const deposition = outcome?.status === 'fail' && !hasElection ? describeFormerLeader(builder, input) : [];
-    return {
-      told: [],
-      reasons: [...deposition, ...waits, ...describeEarlierOutage(builder, input, stated), ...describeRefusedStart(builder)],
-      now,
-    };
+    const reasons = [
+      ...deposition,
+      ...waits,
+      ...describeEarlierOperation(builder, input.op),
+      ...describeEarlierOutage(builder, input, stated),
+    ];
+    const vacancy = [...stated, ...reasons].flatMap(commandsCitedBy).length === 0 ? describeVacancy(builder) : [];
+    return { told: [], reasons: [...reasons, ...vacancy, ...describeRefusedStart(builder)], now };
   }
   if (missedWrite !== undefined) return concludeStaleRead(builder, fullBuilder, input, missedWrite, hasElection);
   if (vanishedWrite !== undefined) return concludeVanishedValue(builder, fullBuilder, input, vanishedWrite, hasElection);

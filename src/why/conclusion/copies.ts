@@ -126,7 +126,7 @@ export function describeLateOverwrite(
   const isAppliedThen = ({ node, row, after }: CopyChange): boolean => node === end.node && row === end.row && after === 'visible';
   const earlier = facts.writes.findLast(({ write, changes }) => write.key === key && write.op < op && changes.some(isAppliedThen));
   if (earlier === undefined) return [];
-  const template = '{op:command} had been acknowledged, but {node:node} applied the earlier {earlier:command} after it, which overwrote it';
+  const template = '{node:node} applied the earlier {earlier:command} late, over the acknowledged {op:command}';
   return [clause(template, { op, node: end.node, earlier: earlier.write.op }, claimCopies(earlier, [end.node], 'visible', end.atUs))];
 }
 

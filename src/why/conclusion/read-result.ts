@@ -58,7 +58,7 @@ export function concludeStaleRead(
       ...describeMissedFate(builder, input, op),
     ],
     reasons: describeMissedWrite(builder, input, op, isIntroduced),
-    now: hasNews(fullBuilder, input, op) ? describeKeyNow(fullBuilder, input.key) : [],
+    now: hasNews(fullBuilder, input, op) ? describeKeyNow(fullBuilder, input.key, lifeOf(input.facts, op, input.key)) : [],
   };
 }
 

@@ -23,6 +23,7 @@ import { type Clause, claimsOf, clause, commandsCitedBy, nodesIn } from '../text
 import { collectQuorumWaits, lastRowOfWait, type QuorumWait } from '../trace/quorum-waits.ts';
 import { isSlowOperation, type OperationToExplain } from '../types.ts';
 import { describeObstacles, describeWaitFor, groupObstacles, nameWaiter } from './obstacles.ts';
+import { describeBlockedHolder, findLockHolders } from './other-operations.ts';
 
 // Who waited for whom during an operation, and which fault held them up. The builder's trace ends
 // where the operation did.
@@ -124,12 +125,17 @@ export function describeUnansweredWait(
   if (isLastBlocked && wasAnswered && input.outcome?.status === 'fail') return [];
   // Retries at other nodes that fail too are a consequence of the first server's wait.
   const isOwnFault = isLastBlocked && ofClient.some(({ node }) => node === blocked?.wait.proc);
-  if (hasBlockedWait && !isOwnFault) return describeBlockedWait(builder, blocked, isIntroduced && !isLastBlocked);
+  if (hasBlockedWait && !isOwnFault) {
+    const unreached = ofClient.filter(({ node }) => blocked.obstacles.every((obstacle) => obstacle.node !== node));
+    const nodes = [...new Set(unreached.map(({ node }) => node))].sort(compareNumbers);
+    const retries = isLastBlocked && nodes.length > 0 ? [clause('the client could not reach {nodes:any} either', { nodes })] : [];
+    return [...describeBlockedWait(builder, blocked, isIntroduced && !isLastBlocked), ...retries];
+  }
   const obstacles = ofClient.length > 0 ? ofClient : findClientObstacles(builder, input, ['slow disk']);
   if (obstacles.length > 0) return (isIntroduced ? describeObstacles : describeWaitFor)(builder, obstacles).slice(-MAX_FAULTS);
-  const lock = findLocalWait(builder, input.op);
-  const holders = lock === undefined ? [] : nodesIn(clause(lock.need.what, lock.need.facts)).filter((machine) => builder.isClient(machine));
-  if (isIntroduced && holders.every((holder) => stated.flatMap(nodesIn).includes(holder))) return [];
+  const blockedHolder = describeBlockedHolder(builder, input.op);
+  if (blockedHolder.length > 0) return blockedHolder;
+  if (isIntroduced && findLockHolders(builder, input.op).every((holder) => stated.flatMap(nodesIn).includes(holder))) return [];
   return blocked === undefined || broken.length > 0 ? broken : describeBlockedWait(builder, blocked, false);
 }
 

@@ -5,8 +5,8 @@ import { lifeOf } from '../facts/run-facts.ts';
 import { APPLIED, type CopyChange, HELD, type WriteLife } from '../facts/write-life.ts';
 import { type Clause, clause, condenseClauses } from '../text/clause.ts';
 import { summarizeReasons } from '../trace/protocol-decisions.ts';
-import { isSlowOperation, type OperationToExplain } from '../types.ts';
-import { describeRivalLeaders, describeValues, leadersOf } from './cluster-state.ts';
+import { isSlowOperation, type OperationToExplain, SLOW_OPERATION_US } from '../types.ts';
+import { describeDoomedCopy, describeRivalLeaders, describeValues, leadersOf } from './cluster-state.ts';
 import { type Conclusion, NO_CONCLUSION, namesElection } from './conclusion.ts';
 import {
   claimCopies,
@@ -60,10 +60,12 @@ function describeClockFaults(builder: ExplanationBuilder): readonly Clause[] {
   });
 }
 
-/** The split brain, if there is one, and the replicas' values. */
-export function describeKeyNow(builder: ExplanationBuilder, key: string | undefined): readonly Clause[] {
+/** The split brain, if there is one, the replicas' values, and what the split means for an acknowledged write. */
+export function describeKeyNow(builder: ExplanationBuilder, key: string | undefined, acknowledged?: WriteLife): readonly Clause[] {
+  if (key === undefined) return [];
   const { now } = builder.context.facts;
-  return key === undefined ? [] : [...describeRivalLeaders(builder, key, now), ...describeValues(builder, key, now)];
+  const outlook = acknowledged === undefined ? [] : describeDoomedCopy(builder, acknowledged);
+  return [...describeRivalLeaders(builder, key, now), ...describeValues(builder, key, now), ...outlook];
 }
 
 /** Concludes an acknowledged write that was lost, or that a fault or failover has kept from a replica. */
@@ -97,7 +99,7 @@ export function concludeAcknowledgedWrite(builder: ExplanationBuilder, input: Op
     const told = stated.some(({ rule }) => rule?.effect === 'answered')
       ? []
       : [clause('the write {acknowledged:clause}', { acknowledged })];
-    return { told, reasons: failover, now: describeKeyNow(builder, key) };
+    return { told, reasons: failover, now: describeKeyNow(builder, key, life) };
   }
   // A replica that keeps its data on other nodes, as in HDFS, loses nothing with its memory.
   if (life.nodesWith(['stored']).some((node) => !facts.replicasOf(key).includes(node))) return NO_CONCLUSION;
@@ -146,8 +148,7 @@ export function describeUncertainWrite(builder: ExplanationBuilder, input: Opera
   const failover = describeLeaderWithout(builder, life, row, isIntroduced);
   const effect = life.firstEffect;
   if (life.lossBy() !== undefined) {
-    const template =
-      effect === undefined ? 'the write has not taken effect, and no node has it now' : 'the write was visible for a time, but is now lost';
+    const template = effect === undefined ? 'the write has not taken effect' : 'the write was visible for a time, but is now lost';
     const end = clause(template, {}, claimCopies(life, facts.replicasOf(key), 'missing', atUs));
     return [...failover, ...describeLoss(builder, op, life, row), end];
   }
@@ -176,7 +177,13 @@ function describeEffect(
   const [applied, visible] = [life.nodesWith(APPLIED), life.nodesWith(['visible'])];
   const others = facts.replicasOf(key).filter((node) => !applied.includes(node));
   if (visible.length === 0) return applied.length === 0 ? took : clause('{took:clause}, and has since been overwritten', { took });
-  if (others.length === 0) return effect.isExact ? clause('{took:clause}, after {us:time}', { took, us: effect.atUs - callUs }) : took;
+  if (others.length === 0) {
+    const soonUs = effect.atUs + SLOW_OPERATION_US;
+    const first = applied.filter((node) => life.changes.some((change) => change.node === node && change.atUs <= soonUs));
+    const late = applied.filter((node) => !first.includes(node));
+    if (late.length > 0) return clause('{took:clause} on {first:nodes}, and reached {late:nodes} later', { took, first, late });
+    return effect.isExact ? clause('{took:clause}, after {us:time}', { took, us: effect.atUs - callUs }) : took;
+  }
   const claims = [
     claimCopies(life, visible, 'visible', atUs),
     ...others.map((node) => claimCopies(life, [node], life.stateOn(node) === 'stored' ? 'not visible' : 'missing', atUs)),

@@ -112,7 +112,7 @@ export class FaultTimeline {
         else Object.assign(continued, { endRow, toUs });
       }
     }
-    return faults.filter((fault) => overlaps(fault, first, last));
+    return joinCuts(faults.filter((fault) => overlaps(fault, first, last)));
   }
 
   /** True if a partition names this client, which then no longer shares its node's links. */
@@ -139,6 +139,17 @@ export class FaultTimeline {
 
 function overlaps({ row, endRow }: Fault, first: number, last: number): boolean {
   return row <= last && endRow > first;
+}
+
+/** A command that cuts a link which is already cut only prolongs the earlier fault. */
+function joinCuts(faults: readonly Fault[]): readonly Fault[] {
+  const joined: Fault[] = [];
+  for (const fault of faults) {
+    const earlier = joined.find(({ kind, endRow }) => kind === 'cut' && fault.kind === 'cut' && endRow === fault.row);
+    if (earlier === undefined) joined.push(fault);
+    else Object.assign(earlier, { endRow: fault.endRow, toUs: fault.toUs });
+  }
+  return joined;
 }
 
 /** `rules` are newest first, and the newest that matches decides. */

@@ -219,8 +219,10 @@ function syncPods(env: KubeEnv, state: KubeletState, effects: KubeEffects): void
         verb: 'start',
         container: { pod: objectNameOf(key), uid, app: objectNameOf(object.owner), running: false },
       });
-    } else if (container.running !== object.ready)
+    } else if (container.running !== object.ready) {
+      if (container.running) effects.because?.(rules.podReady, { pod: objectNameOf(key), image: object.image });
       sendWrite(state.pendingWrites, effects, server, { verb: 'patch', key, uid, fields: { phase: 'Running', ready: container.running } });
+    }
   }
   const orphans = keys.flatMap((key) => running.get(key)?.filter(({ uid }) => uid !== getCached(informer, key)?.uid) ?? []);
   for (const { pod, uid } of orphans.sort((a, b) => a.rank - b.rank)) {

@@ -99,7 +99,8 @@ export const rules = defineRules({
   aborted: {
     effect: 'refused',
     template: 'an earlier statement failed and aborted the transaction: {node:node} rejects further statements until it is rolled back',
-    caption: 'an earlier error had aborted the transaction, so {node:node} could only roll the transaction back',
+    summary: 'an aborted transaction can only be rolled back',
+    caption: 'an earlier error had aborted the transaction, so {node:node} could only roll it back',
   },
   concurrent: {
     effect: 'refused',

@@ -146,16 +146,19 @@ function onQuery(env: PgEnv, state: PgState, effects: PgEffects, call: OpId, que
   if (statement.kind === 'commit' || statement.kind === 'rollback') {
     if (openTxn !== undefined) effects.close(openTxn.session);
     if (openTxn === undefined) sendResult(effects, call, { status: 'ok', note: 'WARNING:  there is no transaction in progress' });
-    else if (openTxn.failed || statement.kind === 'rollback') {
-      effects.because?.(statement.kind === 'commit' ? rules.aborted : sqlRules.rolledBack, { node: env.self });
+    else if (openTxn.abortedBy !== NO_OP || statement.kind === 'rollback') {
+      effects.because?.(statement.kind === 'commit' ? rules.aborted : sqlRules.rolledBack, {
+        node: env.self,
+        abortedBy: openTxn.abortedBy,
+      });
       abort(env, state, effects, openTxn);
       // PostgreSQL answers COMMIT in a failed transaction with ROLLBACK instead of an error.
       sendResult(effects, call, statement.kind === 'rollback' ? { status: 'ok' } : { status: 'fail', error: 'ROLLBACK' });
     } else commit(env, state, effects, openTxn, call, query.level, { status: 'ok' });
     return;
   }
-  if (openTxn?.failed === true) {
-    effects.because?.(rules.aborted, { node: env.self });
+  if (openTxn !== undefined && openTxn.abortedBy !== NO_OP) {
+    effects.because?.(rules.aborted, { node: env.self, abortedBy: openTxn.abortedBy });
     sendResult(effects, call, { status: 'fail', error: TXN_ABORTED_ERROR });
   } else executeStatement(env, state, effects, openTxn ?? beginTxn(state, call, query), call, query);
 }

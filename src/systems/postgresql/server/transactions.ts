@@ -1,4 +1,4 @@
-import type { OpId } from '../../../core/ids.ts';
+import { NO_OP, type OpId } from '../../../core/ids.ts';
 import { releaseLocks } from '../../../protocols/mvcc/locks.ts';
 import { sqlRules } from '../../../protocols/mvcc/rules.ts';
 import { createTxn, publishWrites, type StatementResult, sendResult, wakeLockWaiters } from '../../../protocols/mvcc/sql-server.ts';
@@ -13,7 +13,7 @@ const WAL_WRITER_US = [100_000, 200_000] as const;
 export const SERIALIZATION_ERROR = 'ERROR:  could not serialize access due to read/write dependencies among transactions';
 
 export function beginTxn(state: PgState, id: OpId, query: Query): Txn {
-  const txn = { ...createTxn(id, query), failed: false };
+  const txn = { ...createTxn(id, query), abortedBy: NO_OP };
   state.txns.set(id, txn);
   return txn;
 }
@@ -99,7 +99,7 @@ function endTxn(env: PgEnv, state: PgState, effects: PgEffects, txn: Txn): void 
 export function failTransaction(env: PgEnv, state: PgState, effects: PgEffects, txn: Txn, call: OpId, error: string): void {
   abort(env, state, effects, txn);
   if (txn.explicit) {
-    txn.failed = true;
+    txn.abortedBy = call;
     txn.snapshot = undefined;
     state.txns.set(txn.id, txn);
   }

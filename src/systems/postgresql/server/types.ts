@@ -39,8 +39,8 @@ export type AdminCommand =
 export type PgMessage = SqlMessage<Query> | AdminCommand | LogShippingMessage<CommitRecord>;
 
 export interface Txn extends SqlTxn<IsolationLevel> {
-  /** True after an error, until the client ends the transaction. */
-  failed: boolean;
+  /** The call whose error aborted the transaction, until the client ends it. Otherwise `NO_OP`. */
+  abortedBy: OpId;
 }
 
 export interface PgState extends LogShippingState<CommitRecord>, SqlState<Txn, Query> {
