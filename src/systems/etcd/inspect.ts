@@ -3,6 +3,7 @@ import type { Json } from '../../core/json-value-type.ts';
 import { sortedByKey } from '../../core/order.ts';
 import { nodeReference } from '../../core/references.ts';
 import { formatDuration } from '../../core/units.ts';
+import { recoverStore } from '../../protocols/etcd/copies.ts';
 import type { EtcdState, EtcdStore, EtcdWriteCommand } from '../../protocols/etcd/types.ts';
 import { replayWal } from '../../protocols/raft/durability.ts';
 import { majoritySize } from '../../protocols/raft/follower-progress.ts';
@@ -14,7 +15,6 @@ import type { Disk } from '../../sim/disk.ts';
 import type { Machine } from '../../sim/entities.ts';
 import { formatLogEnd } from '../helpers.ts';
 import type { LeaderProbe, LogTable, NodeState, StoredEntry } from '../system.ts';
-import { recoverStore } from './copies.ts';
 
 /**
  * Returns a member's state for display. If the member is down, this is the state a restart would

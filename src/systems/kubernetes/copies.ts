@@ -1,7 +1,7 @@
+import { probeCopy as probeEtcd } from '../../protocols/etcd/copies.ts';
 import type { EtcdWriteCommand } from '../../protocols/etcd/types.ts';
 import type { RaftEntry } from '../../protocols/raft/types.ts';
 import type { Machine } from '../../sim/entities.ts';
-import { probeCopy as probeEtcd } from '../etcd/copies.ts';
 import type { CopyState } from '../system.ts';
 import type { ReplicaState, StoreRecord, StoreWrite } from './eventual-store/types.ts';
 import { supersedes } from './eventual-store/writes.ts';

@@ -1,12 +1,11 @@
-import { applyToStore, createEtcdStore, restoreStore } from '../../protocols/etcd/store.ts';
-import type { EtcdConfig, EtcdState, EtcdStore, EtcdWriteCommand } from '../../protocols/etcd/types.ts';
-import { entryAt, lastTerm } from '../../protocols/raft/log.ts';
-import { isMemberChange } from '../../protocols/raft/membership.ts';
-import { readLog, type StoredLog } from '../../protocols/raft/trace.ts';
-import type { RaftEntry, RaftRecord } from '../../protocols/raft/types.ts';
 import type { Disk } from '../../sim/disk.ts';
 import type { Machine } from '../../sim/entities.ts';
-import type { CopyState } from '../system.ts';
+import { entryAt, lastTerm } from '../raft/log.ts';
+import { isMemberChange } from '../raft/membership.ts';
+import { readLog, type StoredLog } from '../raft/trace.ts';
+import type { RaftEntry, RaftRecord } from '../raft/types.ts';
+import { applyToStore, createEtcdStore, restoreStore } from './store.ts';
+import type { EtcdConfig, EtcdState, EtcdStore, EtcdWriteCommand } from './types.ts';
 
 /** What is known about a log entry. It is kept because compaction removes the entry from the logs. */
 interface EntryOutcome {
@@ -23,7 +22,12 @@ const outcomes = new WeakMap<RaftEntry, EntryOutcome>();
 const recoveredStores = new WeakMap<StoredLog, EtcdStore>();
 
 /** A write's version is its log entry. */
-export function probeCopy(machine: Machine, key: string, version: unknown, config: object): CopyState | undefined {
+export function probeCopy(
+  machine: Machine,
+  key: string,
+  version: unknown,
+  config: object,
+): 'stored' | 'visible' | 'superseded' | undefined {
   const entry = version as RaftEntry;
   const { restored } = config as EtcdConfig;
   const process = machine.process('etcd');
