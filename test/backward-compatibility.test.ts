@@ -17,6 +17,20 @@ const parseJsonLines = (jsonl: string) =>
     .map((line) => JSON.parse(line));
 
 // The one-chapter and the twelve-chapter edition of 0.1.0, and 0.2.0.
+/** An explanation may be reworded, but it keeps its structure and suggests the same commands. */
+function allowRewording(explanation) {
+  const allowInTree = (node) => {
+    node.text = expect.any(String);
+    node.causes.forEach(allowInTree);
+  };
+  explanation.summary = expect.any(String);
+  explanation.causes.forEach(allowInTree);
+  for (const remedy of explanation.remedies ?? []) {
+    remedy.text = expect.toBeOneOf([remedy.text, remedy.text.replace(/(?<=\w)@/, ' @')]);
+    if (remedy.note !== undefined) remedy.note = expect.any(String);
+  }
+}
+
 describe.each(['f010230', '57905ab', '901a00a6'])('files from release %s', (release) => {
   const workspace = new CliWorkspace();
   cpSync(join(PROJECT_ROOT, 'test/compat', release), workspace.path, { recursive: true });
@@ -29,8 +43,7 @@ describe.each(['f010230', '57905ab', '901a00a6'])('files from release %s', (rele
     const { stdout, code } = workspace.run(['run', '--json', ...scripts]);
     const [rows, released] = [parseJsonLines(stdout), parseJsonLines(readFixture(`${release}/saved.jsonl`))];
     expect(code).toBe(0);
-    // An explanation may be reworded.
-    for (const { explanation } of released) if (explanation !== undefined) explanation.summary = expect.any(String);
+    for (const { explanation } of released) if (explanation !== undefined) allowRewording(explanation);
     expect(rows).toMatchObject(released);
     expect(rows.map((row, i) => Object.keys(row).filter((key) => key in released[i]))).toEqual(released.map(Object.keys));
   });

@@ -133,7 +133,9 @@ function describeMoments(replay: Replay, index: TraceIndex, moments: readonly Mo
     if (fitsCaption([...told, ...start], context)) told.push(...start);
     // Skipped idle time hides some repetitions, so their number is not known.
     const repeats = clause(times > 2 ? 'this happened repeatedly' : 'this happened again later');
-    if (told.length > 0 && times > 1 && fitsCaption([...told, repeats], context)) told.push(repeats);
+    // A controller may report the same progress more than once.
+    const isProgress = told.some(({ rule }) => rule?.effect === 'progressed');
+    if (told.length > 0 && times > 1 && !isProgress && fitsCaption([...told, repeats], context)) told.push(repeats);
     const isResult = moment.result !== undefined;
     const tellsLoss = (sentences: readonly Sentence[]): boolean => loss !== undefined && sentences.includes(loss);
     const captions = packCaptions(told, context).filter((sentences, k) => isResult || k < MAX_CAPTIONS_PER_MOMENT || tellsLoss(sentences));

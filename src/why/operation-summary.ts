@@ -1,13 +1,19 @@
 import type { MachineId, OpId } from '../core/ids.ts';
 import type { ExplanationRule } from '../sim/explanation-rules.ts';
-import { TRACE_CALL_CLOSED, TRACE_FAULT, TRACE_FINISHED, TRACE_MESSAGE, TRACE_REASON, TRACE_REQUEST, TRACE_TIMER } from '../sim/trace.ts';
+import { TRACE_CALL_CLOSED, TRACE_FINISHED, TRACE_MESSAGE, TRACE_REASON, TRACE_REQUEST, TRACE_TIMER } from '../sim/trace.ts';
 import { blameCausesOf, findDecidingReasons, symptomOf } from './causes/background-decisions.ts';
 import { criticalPathOf } from './causes/critical-path.ts';
 import { describeDiskRecovery, describeLostUpdate, findDecidingOptions, withOptions } from './causes/defaults-and-recovery.ts';
 import { queriedReplicasOf } from './causes/missed-write.ts';
 import { describeCauses } from './causes/replay-findings.ts';
 import { concludeOperation } from './conclusion/conclude-operation.ts';
-import { describeLeaderWithout, findDiscardReasons, findLeaderWithout, findRepairsBehind } from './conclusion/copies.ts';
+import {
+  describeLeaderWithout,
+  findDiscardReasons,
+  findLeaderWithout,
+  findRepairsBehind,
+  wasWipedAfterReplication,
+} from './conclusion/copies.ts';
 import { nameWaiter } from './conclusion/obstacles.ts';
 import { isRemoved } from './conclusion/read-result.ts';
 import type { ExplanationBuilder } from './explanation-builder.ts';
@@ -15,7 +21,7 @@ import { lifeOf } from './facts/run-facts.ts';
 import { findClientAttempts, findLocalWait, findObstacle } from './facts/waits.ts';
 import { type Clause, clause, isSameClause } from './text/clause.ts';
 import { findBackgroundReasons, findOperationReasons, type SummaryForm, summarizeReasons } from './trace/protocol-decisions.ts';
-import { isSlowOperation, type OperationToExplain } from './types.ts';
+import { isSlowOperation, type OperationToExplain, SLOW_OPERATION_US } from './types.ts';
 
 /** The protocol's rules behind a result, by their place around the conclusion's reasons. */
 interface Mechanism {
@@ -161,26 +167,15 @@ function describeStaleRead(builder: ExplanationBuilder, input: OperationToExplai
   const isFailover = life !== undefined && describeLeaderWithout(builder, life, builder.index.lastRow, false).length > 0;
   const isTelling = (row: number): boolean => !isFailover || trace.because(row).rule.staleSummary !== undefined;
   const answers = wasRemoved || isDiscarded ? [] : findOperationReasons(builder, input.op, ['answered']).filter(isTelling);
+  const answer = wasWipedAfterReplication(builder, life) ? [] : lastSummary(builder, write, ['answered']);
   const merges = answers.filter((row) => builder.isClient(trace.machine[row] as MachineId));
   return {
     leading: [
-      ...(wasRemoved ? describeEarlyAnswer(builder, input, write) : summarizeReasons(builder, acknowledgements).slice(-1)),
+      ...(wasRemoved ? answer : summarizeReasons(builder, acknowledgements).slice(-1)),
       ...summarizeReasons(builder, findOperationReasons(builder, input.op, ['elected'])),
     ],
     trailing: summarizeReasons(builder, merges.length > 0 ? merges.slice(-1) : answers, 'staleSummary').slice(0, 1),
   };
-}
-
-/** How a lost write was acknowledged is beside the point if it was wiped after every replica had received it. */
-function describeEarlyAnswer(builder: ExplanationBuilder, { facts, key }: OperationToExplain, write: OpId): readonly Clause[] {
-  const life = lifeOf(facts, write, key);
-  const hasReceived = (node: MachineId): boolean => life?.changes.some((change) => change.node === node) === true;
-  const isWiped = life
-    ?.dropsBy()
-    .some(({ row }) => builder.index.trace.kind[row] === TRACE_FAULT && builder.index.trace.fault(row).what === 'wipe');
-  return life !== undefined && isWiped && facts.replicasOf(life.write.key).every(hasReceived)
-    ? []
-    : lastSummary(builder, write, ['answered']);
 }
 
 /** Which nodes confirmed a successful operation and, if it was slow, what happened meanwhile. */
@@ -201,7 +196,8 @@ function describeSuccess(builder: ExplanationBuilder, fullBuilder: ExplanationBu
   }
   const answered = lastSummary(builder, op, ['answered']);
   const result = answered.length > 0 ? answered : lastSummary(builder, op, ['stored', 'repaired', 'dropped']);
-  if (input.writeLost === true) return { leading: result, trailing: [] };
+  if (input.writeLost === true)
+    return { leading: wasWipedAfterReplication(fullBuilder, lifeOf(input.facts, op)) ? [] : result, trailing: [] };
   const trailing = describeLaterOverwrite(fullBuilder, input);
   if (!isSlowOperation(input)) return { leading: result, trailing };
   const [attempt, ...retries] = findClientAttempts(builder, op, input.returnUs ?? 0);
@@ -289,8 +285,10 @@ function describeUnanswered(builder: ExplanationBuilder, fullBuilder: Explanatio
   if (timer === undefined) return { leading, trailing: laterEffects };
   const tookUs = returnUs - callUs;
   const facts = { subject: nameWaiter(builder, trace.machine[timer] as MachineId), tookUs };
-  return {
-    leading,
-    trailing: [clause('{subject:clause} gave up after {tookUs:time}', facts, { kind: 'time', op, tookUs }), ...laterEffects],
-  };
+  const arrival = builder.index.rowsOfOperation(op).find((row) => trace.machine[row] === trace.machine[timer]) ?? timer;
+  const template =
+    builder.timeUs(arrival) - callUs < SLOW_OPERATION_US
+      ? '{subject:clause} gave up after {tookUs:time}'
+      : '{subject:clause} got the request late, and gave up {tookUs:time} after the operation began';
+  return { leading, trailing: [clause(template, facts, { kind: 'time', op, tookUs }), ...laterEffects] };
 }

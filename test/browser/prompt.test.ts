@@ -27,7 +27,7 @@ it('completes, recalls, runs pasted lines and downloads a script', async () => {
 
 it('sets a quoted command in its own font instead of backticks', async () => {
   const page = await openPage(`${await exportPage('split')}#run=use+etcd;partition+c;read+x@c;why`);
-  await waitForOutput(page, 'Cause: partition c (command 2).');
+  await waitForOutput(page, 'a and b were cut off from c by partition c (command 2).');
   expect(await page.getByRole('log').locator('.text-command').allInnerTexts()).toContain('partition c');
 });
 

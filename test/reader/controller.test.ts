@@ -160,7 +160,7 @@ describe('why in an exercise', () => {
 
   it('gives no remedy after resuming', () => {
     const { progress } = failToSell().send(submit('why'));
-    expect(logOf(openReader(undefined, progress).store.state)).toMatch(/Cause: .*\nRemedies are hidden/s);
+    expect(logOf(openReader(undefined, progress).store.state)).toMatch(/cut off from a by `partition .*\nRemedies are hidden/s);
   });
 
   it.each(['wait 3s; ben@c: set seat ben', 'solution', 'skip'])('gives remedies again after %s', (line) => {
@@ -170,7 +170,7 @@ describe('why in an exercise', () => {
   it('does not say what would have prevented a lost write', () => {
     const { send } = readUntil('lying-ok', (state) => activeCommandExercise(state) !== undefined);
     const output = logOf(send(submit('partition a; ana: set order ana; crash a; promote b'), submit('why')));
-    expect(output).toMatch(/the order is gone.*Cause: .*Remedies are hidden/s);
+    expect(output).toMatch(/the order is gone.*`promote b` \(command 5\) without the write.*Remedies are hidden/s);
     expect(logOf(send(submit('solution'), submit('why')))).toContain('What would have prevented it');
   });
 });

@@ -21,7 +21,7 @@ describe('why', () => {
     [
       'an unflushed write',
       'hbase; set x 1; powerloss a dn1 dn2 dn3; restart; read x',
-      /had not flushed the write to disk before `powerloss.* missing from the write-ahead log.* is lost/,
+      /is lost.*had not flushed the write to disk before `powerloss.* missing from the write-ahead log/,
     ],
     [
       'a write that one replica lost',
@@ -49,7 +49,7 @@ describe('why', () => {
   });
 
   it.each([
-    ['mongodb; set x 1; partition a; ana@a: set x 2 w=1', 'b was elected primary'],
+    ['mongodb; set x 1; partition a; ana@a: set x 2 w=1', 'b became primary without the write'],
     ['redis sentinel=true; set x 1; partition a; ana@a: set x 2', 'The Sentinels chose b'],
   ])('names the election behind a read that misses a lost write: %s', (script, expected) => {
     expect(why(`${script}; wait 1m; heal; settle; read x`)).toContain(expected);
@@ -63,7 +63,7 @@ describe('why', () => {
     [
       'a second source',
       'mysql east west; set x old; settle; partition east; promote west; heal; set x new @west; wait 1m; read x @east',
-      /east is still a source.*Cause: `promote west`/,
+      /Cause: `promote west`.*east and west both act as the source/,
     ],
     [
       'an expired tombstone',

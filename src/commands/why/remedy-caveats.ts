@@ -41,7 +41,10 @@ export function findWriteRisk(branch: SessionInternals, after: number): string |
   const term = leaderTermOf(state, node);
   const rival = term === 0 ? undefined : running.find((id) => id !== node && leaderTermOf(state, id) >= term);
   if (rival !== undefined) return `may be lost: ${state.name(rival)} also takes writes`;
-  if (reachable.length === running.length || reachable.length * 2 > state.servers.length) return undefined;
+  // Other nodes, such as Kubernetes workers, do not count towards a majority.
+  const replicas = state.system.owners?.(write.key ?? '', state.world.config as object, state.servers.length);
+  const reached = reachable.filter((id) => replicas?.includes(id) ?? true);
+  if (reachable.length === running.length || reached.length * 2 > (replicas ?? state.servers).length) return undefined;
   return term === 0 ? `${write.node} is cut off; reads elsewhere miss it` : `may be lost: ${write.node} is cut off`;
 }
 

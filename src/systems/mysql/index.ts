@@ -51,6 +51,7 @@ export const mysql: System = {
     risk: 'applies every write that the replica missed, including unwanted ones',
   }),
   notableDefaults: [
+    { option: 'rpl_semi_sync_source_timeout', rules: ['semiSyncDisabled'] },
     {
       option: 'rpl_semi_sync_source_wait_point',
       value: 'AFTER_COMMIT',

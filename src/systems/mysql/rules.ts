@@ -81,8 +81,7 @@ export const rules = defineRules({
     weakensAcknowledgement: true,
     effect: 'answered',
     template: 'too few replicas acknowledged the write within {limit:time}, so {node:node} fell back to asynchronous replication',
-    summary:
-      'after {limit:time} (rpl_semi_sync_source_timeout) without {missing}, {node:node} fell back to asynchronous replication and replied',
+    summary: 'after {limit:time} without {missing}, {node:node} fell back to asynchronous replication and replied',
     caption: 'after {limit:time} without {missing}, {node:node} fell back to asynchronous replication',
   },
   semiSyncResumed: {

@@ -44,6 +44,14 @@ export function describeAcknowledgement(builder: ExplanationBuilder, life: Write
   return clause(template, { nodes }, claimCopies(life, nodes, 'held', atUs), claimCopies(life, others, 'missing', atUs));
 }
 
+/** True if every replica had received a write that a wipe then erased. How early it was acknowledged is then beside the point. */
+export function wasWipedAfterReplication({ index: { trace }, context }: ExplanationBuilder, life: WriteLife | undefined): boolean {
+  if (life === undefined) return false;
+  const isWipe = ({ row }: CopyChange): boolean => trace.kind[row] === TRACE_FAULT && trace.fault(row).what === 'wipe';
+  const hasReceived = (node: MachineId): boolean => life.changes.some((change) => change.node === node);
+  return life.dropsBy().some(isWipe) && context.facts.replicasOf(life.write.key).every(hasReceived);
+}
+
 /**
  * The faults that kept a write from these nodes between its first copy and row `last`. If the
  * system does not replicate by itself, no fault did.

@@ -191,6 +191,11 @@ function describeQueriedCopies(
     ? clause('{nodes:nodes} did not have that write', { nodes: lacking }, ...claim(lacking, 'missing'))
     : clause('{nodes:nodes} had not received that write', { nodes: lacking }, ...claim(lacking, 'missing'), ...undelivered);
   const obstacles = findReplicationObstacles(builder, life.origin, lacking, rowOf(first));
+  const hinted = life.nodesWith(['hinted'], rowOf(first)).filter((node) => !lacking.includes(node));
+  // If hints were stored before the fault began, the write had already missed these nodes.
+  const hintRow = life.changes.find(({ after }) => after === 'hinted')?.row ?? 0;
+  if (hinted.length > 0 && obstacles.length > 0 && obstacles.every(({ fault }) => fault.row > hintRow))
+    return [clause('{missing:clause}: it was still held as a hint on {hinted:nodes}', { missing, hinted })];
   const cause = withObstacles(builder, missing, lacking, obstacles);
   const hasEnded =
     obstacles.length > 0 &&

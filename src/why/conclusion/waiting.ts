@@ -249,13 +249,12 @@ function findSlowingObstacles(
     const ofClient = findClientObstacles(builder, input, [obstacle.fault.kind]).filter(({ node }) => node === obstacle.node);
     return trace.op[obstacle.period.last] === input.op || ofClient.length === 0 ? [obstacle] : ofClient.slice(-1);
   }
-  const ofClient = findClientObstacles(builder, input, MESSAGE_OBSTACLES);
-  if (ofClient.length > 0) return ofClient;
+  // A client may also contact other nodes, for metadata, so a server's long wait comes first.
   for (const wait of collectQuorumWaits(builder, builder.index.rowsOfOperation(input.op))) {
     const { proc, need, rows } = wait;
     const period = periodBetween(builder, rows[0] ?? 0, builder.index.lastRow);
     const obstacles = need.of.flatMap((peer) => findObstacle(builder, proc, peer, period, input.op) ?? []);
     if (preventQuorum(wait, obstacles) && (period.toUs - period.fromUs) * 2 > tookUs) return obstacles;
   }
-  return [];
+  return findClientObstacles(builder, input, MESSAGE_OBSTACLES);
 }

@@ -17,6 +17,7 @@ import {
   describeLeaderWithout,
   findDiscardReasons,
   findReplicationObstacles,
+  wasWipedAfterReplication,
 } from './copies.ts';
 import { withObstacles } from './obstacles.ts';
 
@@ -84,7 +85,8 @@ export function concludeAcknowledgedWrite(builder: ExplanationBuilder, input: Op
       life?.attempts.length === 0
         ? 'the write was reported as successful, but no node has stored it'
         : 'the write {acknowledged:clause}, but is now lost';
-    const told = clause(template, { acknowledged: life?.dropsBy().length === 0 ? clause('was acknowledged') : acknowledged }, ...claims);
+    const mattered = life?.dropsBy().length !== 0 && !wasWipedAfterReplication(builder, life);
+    const told = clause(template, { acknowledged: mattered ? acknowledged : clause('was acknowledged') }, ...claims);
     return { told: [told], reasons: [...failover, ...loss], now: describeKeyNow(builder, key) };
   }
   if (life?.origin === undefined || key === undefined) return NO_CONCLUSION;
