@@ -267,8 +267,13 @@ function describeUnanswered(builder: ExplanationBuilder, fullBuilder: Explanatio
   const lastEvent = path.find((row) => (trace.kind[row] as number) <= TRACE_CALL_CLOSED) ?? 0;
   if (trace.kind[lastEvent] === TRACE_CALL_CLOSED)
     return { leading: lastSummary(builder, op, ['detected', 'stepped-down', 'refused']), trailing: laterEffects };
+  // A leader that waits only for its own disk is not short of acknowledgements.
+  const waiter = findLocalWait(builder, op)?.proc;
+  const holders = lifeOf(input.facts, op)?.nodesWith(['stored', 'visible']) ?? [];
+  const lacksOnlyOwnCopy = waiter !== undefined && holders.some((node) => node !== waiter);
   const need = findOperationReasons(builder, op).findLast((row) => {
     const { rule } = trace.because(row);
+    if (rule.effect === 'stored' && lacksOnlyOwnCopy) return false;
     return rule.unansweredSummary !== undefined || (rule.effect === 'waited' && rule.summary !== undefined);
   });
   const leading =

@@ -44,6 +44,41 @@ describe('why', () => {
       'postgresql synchronous_standby_names=b; partition a; set x 1 & wait 1s; cancel 3',
       /a waited 1 s for b, which was cut off from a by `partition a`.*committed the write locally/,
     ],
+    [
+      'a pod that became ready',
+      'kubernetes; apply web replicas=2 image=v1; wait 10s; apply web image=v2; wait 2s',
+      /became ready with image v2/,
+    ],
+    [
+      'the first of two partitions',
+      'kafka; append x v1; settle; partition a; append x v2 acks=1 @a; partition a; wait 1m; heal; wait 1m',
+      /cut off from b by `partition a` \(command 4\)/,
+    ],
+    [
+      'a fault that another one hid',
+      'cassandra; crash c; cut a c; wait 1m; repair',
+      /The cause is `crash c` .* `cut a c` \(command 3\) would give another error/,
+    ],
+    [
+      'the statement that aborted a transaction',
+      'rdbms isolation=repeatable-read; set x 1; ben: begin; ben: read x; set x 2; ben: delete x; ben: commit',
+      /`ben: delete x` \(command 6\) had failed: another transaction changed x/,
+    ],
+    [
+      'a lock holder that is itself waiting',
+      'postgresql synchronous_standby_names=b; set x 1; crash b; ana: set x 2; ben: set x 3',
+      /`ana: set x 2` \(command 4\) keeps the lock until .* from b/,
+    ],
+    [
+      'the shared lock of a serializable read',
+      'mysql isolation=serializable; set x 1; ben: begin; ben: read x; set x 2',
+      /serializable read by ben had taken a shared lock on x/,
+    ],
+    [
+      'a leader without a successor',
+      'zookeeper seed=644; set x 1; settle; wipe a; ana: set x 2 @a; wait 100ms; ana: read x @c',
+      /`wipe a` \(command 4\) had stopped the leader, a/,
+    ],
   ])('describes %s', (_, script, expected) => {
     expect(why(script)).toMatch(expected);
   });

@@ -71,6 +71,7 @@ class CauseSearch {
       if (found !== undefined && !counterfactuals.some(isKnown)) counterfactuals.push(found);
     }
     const confirmed = [...minimal.filter((factor) => this.isTraced(factor)), ...counterfactuals.flatMap(({ removed }) => removed)];
+    if (confirmed.length === 0) confirmed.push(...(yield* this.findJointCauses(minimal)));
     // A promotion is a cause if nothing but that allowed a second leader to acknowledge the write.
     if (!confirmed.some((factor) => this.isFault(factor)))
       for (const factor of minimal.filter((other) => this.isAdministrative(other)))
@@ -146,6 +147,13 @@ class CauseSearch {
       if (substitute === undefined) return undefined;
       removed = [...removed, substitute];
     }
+  }
+
+  /** Faults that each only move the problem to another command are still its causes if a run without faults does not have it. */
+  private *findJointCauses(minimal: readonly Factor[]): Generator<void, readonly Factor[]> {
+    const faults = minimal.filter((factor) => this.isFault(factor));
+    if (faults.length < 2) return [];
+    return (yield* this.verdictWithout(this.factors.filter((factor) => this.isFault(factor)))).kind === 'better' ? faults : [];
   }
 
   /**

@@ -159,13 +159,13 @@ export const etcdRules = defineRules({
     effect: 'waited',
     template:
       '{node:node} sent a ReadIndex request to {leader:node}, which must confirm its leadership with a quorum before the read is served',
-    unansweredSummary: '{node:node} could not get a quorum to confirm the linearizable read',
+    unansweredSummary: '{node:node} waited for a quorum to confirm the linearizable read',
     caption: '{node:node} asked the leader, {leader:node}, how far the log was committed (ReadIndex)',
   },
   readNoLeader: {
     effect: 'waited',
     template: '{node:node} needs a leader to confirm the read (ReadIndex), but has no leader',
-    unansweredSummary: '{node:node} could not get a quorum to confirm the linearizable read',
+    unansweredSummary: '{node:node} waited for a quorum to confirm the linearizable read',
     caption: '{node:node} needed a leader to confirm that its data was up to date, but knew of none',
   },
   readRetried: {

@@ -246,7 +246,7 @@ export const raftRules = defineRules({
     effect: 'waited',
     template: '{leader:node} asked {others:nodes} to confirm its leadership; its commit index is {index}',
     caption: '{leader:node} asked {others:nodes} to confirm that it was still the leader',
-    unansweredSummary: '{leader:node} could not get a quorum to confirm the linearizable read',
+    unansweredSummary: '{leader:node} waited for a quorum to confirm the linearizable read',
   },
   readConfirmed: {
     effect: 'noted',

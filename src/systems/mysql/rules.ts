@@ -39,7 +39,7 @@ export const rules = defineRules({
     effect: 'stored',
     template:
       '{node:node} is a replica with super_read_only=OFF: it accepted the write, which is not replicated to its source, {source:node}',
-    summary: '{node:node} accepted the write as a replica, and so did not replicate it',
+    summary: '{node:node} accepted the write although it was a replica, and did not send it to its source',
     decides: { topic: 'latest write', explains: ['stale'] },
     caption: '{node:node} was a replica but was not read-only, so it accepted a write that is not replicated to {source:node}',
   },

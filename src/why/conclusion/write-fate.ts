@@ -161,8 +161,8 @@ export function describeUncertainWrite(builder: ExplanationBuilder, input: Opera
   if (life.nodesWith(APPLIED).length > 0) return [...describeLoss(builder, op, life, row), ...describeKeyNow(builder, key)];
   const nodes = life.nodesWith(HELD);
   const claims = [claimCopies(life, nodes, 'not visible', atUs), claimFate(life, 'undecided', atUs)];
-  const stored = clause('{nodes:nodes} {nodes?has|have} stored the write, but no node has applied it', { nodes }, ...claims);
-  return failover.length > 0 ? [stored, ...failover] : [clause('{stored:clause}, so it may still take effect', { stored })];
+  const stored = clause('{nodes:nodes} {nodes?has|have} stored the write, but no read sees it', { nodes }, ...claims);
+  return failover.length > 0 ? [stored, ...failover] : [clause('{stored:clause}. It may still take effect', { stored })];
 }
 
 /** Says where a write that was not acknowledged has taken effect. */

@@ -34,32 +34,24 @@ function resultOf({ state }: Session, n: number): ResultRecord | undefined {
   return open === undefined ? state.results.get(n) : pendingOperationRecord(state, open);
 }
 
-/** Runs the session's script without some commands and options of `use`. `numbers` maps old command numbers to new ones. */
-function runWithout(session: Session, commands: readonly number[], settings: readonly string[] = []) {
-  const { setup } = session.state;
-  const options = Object.fromEntries(Object.entries(setup.options).filter(([name]) => !settings.includes(name)));
-  const { session: edited } = runInSession([formatUseCommand({ ...setup, options })]);
-  const numbers = new Map<number, number>();
-  for (const entry of session.path().filter((other) => !commands.includes(other.n)))
-    numbers.set(entry.n, executeVerbatim(edited, formatStatement(entry.statement))[0].n);
-  return { edited, numbers };
-}
-
-/** True if leaving out the commands makes a read stale that was not. */
-function movesStaleRead(session: Session, commands: readonly number[]): boolean {
-  const { edited, numbers } = runWithout(session, commands);
-  return [...numbers].some(([n, renumbered]) => !isBad(resultOf(session, n)) && resultOf(edited, renumbered)?.stale === true);
-}
-
-/** Result `n` of such a run. An operation that is pending in the session is judged after it has waited equally long. */
+/**
+ * Runs the session's script without some commands and options of `use`, and returns result `n`. An
+ * operation that is pending in the session is judged after it has waited equally long.
+ */
 function resultWithout(
   session: Session,
   n: number,
   commands: readonly number[],
   settings: readonly string[] = [],
 ): ResultRecord | undefined {
-  const { edited, numbers } = runWithout(session, commands, settings);
-  const renumbered = numbers.get(n) ?? 0;
+  const { setup } = session.state;
+  const options = Object.fromEntries(Object.entries(setup.options).filter(([name]) => !settings.includes(name)));
+  const { session: edited } = runInSession([formatUseCommand({ ...setup, options })]);
+  let renumbered = 0;
+  for (const entry of session.path().filter((other) => !commands.includes(other.n))) {
+    const [reply] = executeVerbatim(edited, formatStatement(entry.statement));
+    if (entry.n === n) renumbered = reply.n;
+  }
   const original = resultOf(session, n);
   if (!original.pending) return edited.state.results.get(renumbered);
   const replayed = resultOf(edited, renumbered);
@@ -102,16 +94,19 @@ function checkExplanations(session: Session): number {
     for (const { name } of session.state.system.options.filter(({ selectsTopology }) => selectsTopology))
       expect(summary, context).not.toMatch(new RegExp(`ithout [^.]*\`${name}=`));
 
-    // Complete: the result does not need the faults that go unnamed, except to decide which read is the stale one.
+    // Complete: the result does not need the faults that go unnamed.
     if (summary.includes('causes may be incomplete')) continue;
     const named = [...summary.matchAll(/command (\d+)/gi)].map(([, command]) => Number(command));
     const unnamed = path.filter(
       (entry) =>
         entry.command.group === 'faults' && !['heal', 'restart', 'resume'].includes(entry.command.verb) && !named.includes(entry.n),
     );
-    const removed = unnamed.map((entry) => entry.n);
-    const hasMoved = resultOf(session, n).stale === true && movesStaleRead(session, removed);
-    expect(isBad(resultWithout(session, n, removed)) || hasMoved, context).toBe(true);
+    const reduced = resultWithout(
+      session,
+      n,
+      unnamed.map((entry) => entry.n),
+    );
+    expect(isBad(reduced), context).toBe(true);
   }
   return bad.length;
 }
