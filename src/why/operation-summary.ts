@@ -273,7 +273,7 @@ function describeUnanswered(builder: ExplanationBuilder, fullBuilder: Explanatio
   const lacksOnlyOwnCopy = waiter !== undefined && holders.some((node) => node !== waiter);
   const need = findOperationReasons(builder, op).findLast((row) => {
     const { rule } = trace.because(row);
-    if (rule.effect === 'stored' && lacksOnlyOwnCopy) return false;
+    if (rule.effect === 'stored' && rule.holders === undefined && lacksOnlyOwnCopy) return false;
     return rule.unansweredSummary !== undefined || (rule.effect === 'waited' && rule.summary !== undefined);
   });
   const leading =
