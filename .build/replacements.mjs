@@ -2,9 +2,10 @@
 // measured reason for each.
 import { fileURLToPath } from 'node:url';
 
-/** Each removes code that the program never runs. */
+/** Each removes code that the program never runs, or has a copy of. */
 export const REPLACEMENTS = [
   { importer: 'ink', specifier: './devtools.js', file: 'ink-devtools.mjs' },
+  { importer: 'wrap-ansi', specifier: 'string-width', file: 'string-width.mjs' },
   { importer: 'commander', specifier: 'node:child_process', file: 'child-process.cjs' },
   { importer: 'marked-terminal', specifier: 'cli-highlight', file: 'cli-highlight.mjs' },
   { importer: 'marked-terminal', specifier: 'cli-table3', file: 'cli-table3.mjs' },
