@@ -5,16 +5,23 @@ import { hashRow, MerkleTree, merkleLeafOf } from '../../protocols/merkle-tree.t
 import type { ClientMessage, RepairStream } from './messages.ts';
 import { applyMutation } from './replica/storage.ts';
 import { rules } from './rules.ts';
-import { type CassandraEffects, type CassandraEnv, type CassandraState, cassandraTimers, type RepairTask } from './state.ts';
+import {
+  type CassandraEffects,
+  type CassandraEnv,
+  type CassandraState,
+  cassandraTimers,
+  flushMemtables,
+  type RepairTask,
+} from './state.ts';
 
-/** Unanswered requests are resent at this interval. The repair fails after `RETRIES` rounds. */
+/** Unanswered requests are resent at this interval. */
 const RETRY_US = 2_000_000;
-const RETRIES = 15;
-/**
- * Rounds to wait for a neighbour that is marked down: if it has just come back, gossip may not have
- * noticed yet.
- */
-const DEAD_RETRIES = 3;
+/** How long the replicas have to answer the first request (request_timeout, in prepareForRepair). */
+const PREPARE_TIMEOUT_US = 10_000_000;
+/** How long a repair runs before an unfinished exchange of rows counts as a failed stream. */
+const SYNC_TIMEOUT_US = 30_000_000;
+/** How long to wait for a replica that is marked down: gossip may not have noticed its return yet. */
+const RETURN_GRACE_US = 6_000_000;
 
 /**
  * Anti-entropy (`nodetool repair --full`): each node builds a Merkle tree for each range it shares
@@ -74,33 +81,53 @@ function recordWait(effects: CassandraEffects, task: RepairTask): void {
   });
 }
 
-export function onRepairTimer(state: CassandraState, effects: CassandraEffects, task: RepairTask): void {
-  task.rounds++;
+export function onRepairTimer(env: CassandraEnv, state: CassandraState, effects: CassandraEffects, task: RepairTask): void {
+  const elapsedUs = ++task.rounds * RETRY_US;
+  const { names } = env.config;
   const dead = task.nodes.filter((peer) => !state.peers.isUp(peer));
-  if (dead.length > 0 && task.rounds >= DEAD_RETRIES)
-    fail(state, effects, task, dead, 'Cannot proceed on repair because a neighbor is dead: session failed');
-  else if (task.rounds >= RETRIES)
-    fail(
-      state,
-      effects,
-      task,
-      task.nodes.filter((peer) => !hasFinished(task, peer)),
-      'session timed out, some ranges may be repaired',
-    );
+  const unfinished = task.nodes.filter((peer) => !hasFinished(task, peer));
+  const sync = task.syncs.find(({ done }) => !done);
+  if (dead[0] !== undefined && elapsedUs >= RETURN_GRACE_US) {
+    const error = sync === undefined ? `Endpoint not alive: ${names[dead[0]]}` : `Endpoint ${names[dead[0]]} died`;
+    fail(state, effects, task, dead, 'had been marked down', error);
+  } else if (sync === undefined && elapsedUs >= PREPARE_TIMEOUT_US)
+    fail(state, effects, task, unfinished, 'did not respond in time', 'Did not get replies from all endpoints.');
+  else if (sync !== undefined && elapsedUs >= SYNC_TIMEOUT_US)
+    fail(state, effects, task, unfinished, 'did not finish in time', `Sync failed between ${names[sync.a]} and ${names[sync.b]}`);
   else sendPendingRequests(state, effects, task);
 }
 
-function fail(state: CassandraState, effects: CassandraEffects, task: RepairTask, missing: readonly MachineId[], error: string): void {
+/** A replica's restart ends the repair (RepairSession.onRestart). Rows already streamed stay. */
+export function onUnknownRepair(env: CassandraEnv, state: CassandraState, effects: CassandraEffects, from: MachineId, id: number): void {
+  const task = state.tasks.get(id);
+  if (task?.kind === 'repair')
+    fail(state, effects, task, [from], 'had restarted while it still had rows to exchange', `Endpoint ${env.config.names[from]} died`);
+}
+
+function fail(
+  state: CassandraState,
+  effects: CassandraEffects,
+  task: RepairTask,
+  missing: readonly MachineId[],
+  why: string,
+  error: string,
+): void {
   state.tasks.delete(task.id);
   effects.cancel(cassandraTimers.repairTimer, task.id);
-  const why = missing.some((peer) => state.peers.isUp(peer)) ? 'did not finish in time' : 'had been marked down';
   effects.because?.(rules.repairFailed, { missing, why, unreachable: missing });
   effects.reply(task.op, { kind: 'result', status: 'fail', error: `Repair failed: ${error}` });
 }
 
+/** Tells the coordinator, and returns true, if this node has restarted since it joined the repair. */
+function rejectUnknownRepair(state: CassandraState, effects: CassandraEffects, coordinator: MachineId, id: number): boolean {
+  if (state.joinedRepairs.has(`${coordinator}/${id}`)) return false;
+  effects.send(coordinator, { kind: 'unknown repair', id });
+  return true;
+}
+
 /**
- * Builds a Merkle tree for each range that this node shares with another of `nodes`. Purgeable
- * tombstones are left out.
+ * Flushes the memtables and builds a Merkle tree for each range that this node shares with another
+ * of `nodes`. Purgeable tombstones are left out.
  */
 export function onValidationRequest(
   env: CassandraEnv,
@@ -110,6 +137,8 @@ export function onValidationRequest(
   id: number,
   nodes: readonly MachineId[],
 ): void {
+  state.joinedRepairs.add(`${from}/${id}`);
+  flushMemtables(env, state);
   const { ring, gcGraceUs } = env.config;
   const beforeUs = env.clockUs() - gcGraceUs;
   const trees = new Map<number, MerkleTree>();
@@ -171,6 +200,7 @@ export function onSyncRequest(
   message: { id: number; syncIndex: number; peer: MachineId; range: number; leaves: readonly number[] },
 ): void {
   const { id, syncIndex, peer, range, leaves } = message;
+  if (rejectUnknownRepair(state, effects, coordinator, id)) return;
   streamRows(env, state, effects, peer, {
     kind: 'stream',
     id,
@@ -203,10 +233,13 @@ export function onRepairStream(
   from: MachineId,
   message: RepairStream,
 ): void {
+  if (rejectUnknownRepair(state, effects, message.coordinator, message.id)) return;
   // Build the reply before applying the peer's rows, to avoid sending them back.
   if (!message.isReply) streamRows(env, state, effects, from, { ...message, isReply: true });
   effects.because?.(rules.streamApplied, { node: env.self, from });
   for (const [key, row] of message.rows) applyMutation(env, state, effects, key, row, { kind: 'row', key, row });
+  // Streamed rows arrive as SSTables, so they do not depend on the commit log.
+  if (message.rows.length > 0) flushMemtables(env, state);
   if (message.isReply)
     effects.send(message.coordinator, { kind: 'synced', id: message.id, syncIndex: message.syncIndex, rows: message.rowsSent });
 }

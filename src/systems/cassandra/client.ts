@@ -30,6 +30,15 @@ const CONNECTION_ERRORS = {
   silent: 'ConnectionShutdown: heartbeat timed out',
   clientTimeout: 'OperationTimedOut: Client request timeout. See Session.execute[_async](timeout)',
 } as const;
+const JMX_CLOSED = 'JMX connection closed. You should check server log';
+const NODETOOL_ERRORS = {
+  refused: "nodetool: Failed to connect - ConnectException: 'Connection refused'.",
+  unreachable: "nodetool: Failed to connect - ConnectException: 'Connection timed out'.",
+  reset: JMX_CLOSED,
+  closed: JMX_CLOSED,
+  silent: JMX_CLOSED,
+  clientTimeout: JMX_CLOSED,
+} as const;
 
 /** A client that behaves like cqlsh or a driver connected to one node. */
 export const cassandraClient = createClientLibrary<CassandraRequest, QueryResult, CassandraConfig, ClientSession>({
@@ -41,10 +50,7 @@ export const cassandraClient = createClientLibrary<CassandraRequest, QueryResult
   timeoutUs: (request) => request.timeoutUs,
   // The driver does not retry statements unless the application marks them idempotent.
   isRetryable: () => false,
-  errorText: (reason, { kind }) =>
-    reason === 'refused' && isAdmin(kind)
-      ? "nodetool: Failed to connect - ConnectException: 'Connection refused'."
-      : CONNECTION_ERRORS[reason],
+  errorText: (reason, { kind }) => (isAdmin(kind) ? NODETOOL_ERRORS : CONNECTION_ERRORS)[reason],
 
   message(operation, env, sessions) {
     if (operation.attempts === 1) operation.note = nextTimestamp(env, operation.session, sessions, operation.request);

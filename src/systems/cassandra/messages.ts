@@ -126,6 +126,7 @@ export type PeerMessage =
       readonly leaves: readonly number[];
     }
   | RepairStream
+  | { readonly kind: 'unknown repair'; readonly id: number }
   | { readonly kind: 'synced'; readonly id: number; readonly syncIndex: number; readonly rows: number };
 
 /**
@@ -203,6 +204,8 @@ export function describeMessage(message: CassandraMessage): string {
       return `stream ${message.rows.length}`;
     case 'synced':
       return 'synced';
+    case 'unknown repair':
+      return 'unknown repair';
   }
 }
 

@@ -9,6 +9,7 @@ import { dataCentreName, NetworkTopology, parseDataCentres } from './topology.ts
  * Times are microseconds.
  */
 export interface CassandraConfig {
+  readonly names: readonly string[];
   readonly ring: NetworkTopology;
   readonly commitlogSync: 'periodic' | 'batch';
   readonly readRepair: 'BLOCKING' | 'NONE';
@@ -90,7 +91,9 @@ export const options: readonly OptionSpec[] = [
     aliases: ['speculative-retry'],
     on: CLUSTER_COMMANDS,
     values: ['99p', 'ALWAYS', 'NONE'],
+    valueAliases: { NEVER: 'NONE', '99PERCENTILE': '99p', '99.0p': '99p', '99.0PERCENTILE': '99p' },
     default: '99p',
+    remedy: 'use 99p, ALWAYS or NONE; other percentiles, fixed delays, MIN and MAX are not simulated',
     help: 'when a slow read contacts an extra replica',
   },
   {
@@ -107,6 +110,7 @@ export const options: readonly OptionSpec[] = [
     on: CLUSTER_COMMANDS,
     values: ['periodic', 'batch'],
     default: 'periodic',
+    remedy: 'use periodic or batch; group is not simulated',
     help: 'periodic: fsync every 10 s; batch: fsync before each acknowledgement',
   },
   {
@@ -180,7 +184,7 @@ export function configure(settings: Options, names: readonly string[]): Cassandr
   ]) {
     const us = parseDuration(settings[name] ?? '');
     if (isProblem(us)) return us;
-    if (us < 1000) return new Problem(`${name} must be at least 1ms`, `for example: ${name}=2s`);
+    if (us < 1000 && name !== 'max_hint_window') return new Problem(`${name} must be at least 1ms`, `for example: ${name}=2s`);
     times.push(us);
   }
   const phiThreshold = Number(settings['phi_convict_threshold']);
@@ -194,6 +198,7 @@ export function configure(settings: Options, names: readonly string[]): Cassandr
     number,
   ];
   return {
+    names,
     ring: new NetworkTopology(dataCentres, rf),
     commitlogSync: settings['commitlog_sync'] === 'batch' ? 'batch' : 'periodic',
     readRepair: settings['read_repair'] === 'NONE' ? 'NONE' : 'BLOCKING',

@@ -8,6 +8,7 @@ import {
   onRepairTimer,
   onSyncComplete,
   onSyncRequest,
+  onUnknownRepair,
   onValidationRequest,
 } from './anti-entropy.ts';
 import { isSerial } from './consistency-levels.ts';
@@ -131,7 +132,7 @@ export const server: Process<CassandraState, CommitLogRecord, CassandraMessage, 
       case cassandraTimers.counterTimer:
         return task?.kind === 'count' ? onCounterTimeout(env, state, effects, task) : undefined;
       case cassandraTimers.repairTimer:
-        return task?.kind === 'repair' ? onRepairTimer(state, effects, task) : undefined;
+        return task?.kind === 'repair' ? onRepairTimer(env, state, effects, task) : undefined;
       default:
         throw new Error(`unknown server timer: ${kind}`);
     }
@@ -234,6 +235,9 @@ function onRareMessage(
       return;
     case 'synced':
       onSyncComplete(state, effects, message);
+      return;
+    case 'unknown repair':
+      onUnknownRepair(env, state, effects, from, message.id);
       return;
     case 'write':
     case 'read':

@@ -185,6 +185,8 @@ export interface CassandraState {
   readonly unscored: Set<MachineId>;
   readonly tasks: PendingTable<CoordinatorTask>;
   nextTaskId: number;
+  /** The repairs that this node has joined since it started, each as coordinator and task id. */
+  readonly joinedRepairs: Set<string>;
   /** The commit log is replaced by SSTables when it has grown to this length. */
   flushAt: number;
   readonly latency: LatencyHistogram;
@@ -213,6 +215,7 @@ export function createState(env: CassandraEnv): CassandraState {
     // Ids depend on the boot time, so that responses to an earlier incarnation of this node match
     // no task. They must fit a 31-bit timer tag.
     nextTaskId: 1 + (nowUs % 2 ** 30),
+    joinedRepairs: new Set(),
     flushAt: LOG_LIMIT,
     latency: new LatencyHistogram(),
     // Until it has measured any reads, a node assumes a 99th percentile of half the read timeout.

@@ -3,6 +3,7 @@ import { clipInput } from '../../core/text.ts';
 import { CLUSTER_WIDE_NOTE, roleOfTarget, STATE_VIEW_NOTE, UNSUPPORTED_STATEMENT_FORMS } from '../helpers.ts';
 import type { Tool, ToolForm, ToolTarget } from '../system.ts';
 
+const MAX_INT = 2 ** 31 - 1;
 const TABLE_OPTIONS = ['gc_grace_seconds', 'read_repair', 'speculative_retry'];
 
 /** The one simulated keyspace may have any name, except that of a system keyspace. */
@@ -49,10 +50,28 @@ function checkQuotes(queries: readonly string[]): Problem | undefined {
   return new Problem('in CQL, double quotes enclose a name, not a string', "use single quotes: k = 'x'");
 }
 
+/** Notes a value that runs here but does not fit the Java `int` in which Cassandra keeps it. */
+function noteOverflow(name: string, value: string | undefined): Pick<ToolForm, 'note'> | undefined {
+  if (!['gc_grace_seconds', 'max_hint_window'].includes(name.toLowerCase()) || !(Number(value) > MAX_INT)) return undefined;
+  return { note: `Cassandra refuses a value above ${MAX_INT}.` };
+}
+
+/** Notes that nodetool could not have shown the state of a node that is down. */
+function noteDownNode(target: ToolTarget): Pick<ToolForm, 'note'> | undefined {
+  if (roleOfTarget(target) !== 'down') return undefined;
+  return { note: `${STATE_VIEW_NOTE} nodetool would fail to connect, because ${target.values['node']} is down.` };
+}
+
 /** The forms of nodetool that change and show one setting of cassandra.yaml, in milliseconds. */
 function durationForms(suffix: string, setting: string): readonly ToolForm[] {
   return [
-    { typed: `set${suffix} <n>`, runs: `config ${setting}=<n>ms`, note: CLUSTER_WIDE_NOTE, check: checkRunning },
+    {
+      typed: `set${suffix} <n>`,
+      runs: `config ${setting}=<n>ms`,
+      note: CLUSTER_WIDE_NOTE,
+      variant: ({ values }) => noteOverflow(setting, values['n']),
+      check: checkRunning,
+    },
     { typed: `get${suffix}`, runs: `config show ${setting}`, check: checkRunning },
   ];
 }
@@ -95,7 +114,18 @@ export const tools: readonly Tool[] = [
       { typed: 'INSERT INTO kv (k, v) VALUES (<key>, <value>) IF NOT EXISTS', runs: 'cas <key> none <value> @<host>' },
       { typed: 'UPDATE kv [USING TIMESTAMP <n>] SET v = <value> WHERE k = <key>', runs: 'set <key> <value> @<host> ts=<n>' },
       { typed: 'UPDATE kv SET v = <value> WHERE k = <key> IF v = <old>', runs: 'cas <key> <old> <value> @<host>' },
-      { typed: 'ALTER TABLE <table> WITH <name> = <setting>', runs: 'config <name>=<setting>', check: checkTableOption },
+      {
+        typed: 'ALTER TABLE <table> WITH <name> = <value>',
+        runs: 'config <name>=<value>',
+        variant: ({ values }) => noteOverflow(values['name'] ?? '', values['value']),
+        check: checkTableOption,
+      },
+      {
+        typed: 'ALTER TABLE <table> WITH <name> = <word>',
+        runs: 'config <name>=<word>',
+        note: 'Cassandra refuses this value without single quotes.',
+        check: checkTableOption,
+      },
       {
         typed: "ALTER KEYSPACE <keyspace> WITH replication = {'class': 'SimpleStrategy', 'replication_factor': <n>}",
         runs: 'config rf=<n>',
@@ -146,8 +176,9 @@ export const tools: readonly Tool[] = [
         typed: 'status [<keyspace>]',
         runs: 'show',
         note: `${STATE_VIEW_NOTE} nodetool shows one node's opinion: see "peers marked down" in state NODE.`,
+        variant: noteDownNode,
       },
-      { typed: 'info|gossipinfo', runs: 'state <node>', note: STATE_VIEW_NOTE },
+      { typed: 'info|gossipinfo', runs: 'state <node>', note: STATE_VIEW_NOTE, variant: noteDownNode },
       { typed: 'disablehandoff', runs: 'config hinted_handoff_enabled=false', note: CLUSTER_WIDE_NOTE, check: checkRunning },
       { typed: 'enablehandoff', runs: 'config hinted_handoff_enabled=true', note: CLUSTER_WIDE_NOTE, check: checkRunning },
       { typed: 'statushandoff', runs: 'config show hinted_handoff_enabled', check: checkRunning },
