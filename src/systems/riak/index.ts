@@ -50,7 +50,8 @@ export const riak: System = {
       'The simulated client lowers `dw` ' +
       'along with `w`; a client that sends only `w=1` still waits for the bucket’s `dw=quorum`. Not modelled: ' +
       'nested maps, removal from a set inside a map, HyperLogLogs, vector pruning, strong consistency, search, ' +
-      'membership changes.',
+      'membership changes, the limits of 100 siblings and 50 MB per object (beyond which Riak rejects a write), ' +
+      'the limit of one anti-entropy tree built per node and hour.',
   ],
   hasLeader: false,
   rejoinDelayUs: 5000,

@@ -47,14 +47,14 @@ function readQuorum(options: Options, n: number, all: number, primary: number): 
 
 function requestFor(defaultKind: RiakRequest['kind']): OperationSpec['buildRequest'] {
   return ({ verb, key = '', value: argument, field: fieldName, options }: OperationCall, config: object): RiakRequest | Problem => {
-    const { n, datatype, allowMult } = config as RiakConfig;
+    const { n, datatype, allowMult, bucketProperties } = config as RiakConfig;
     const kind = KIND_IN_TYPED_BUCKET[`${datatype} ${defaultKind}`] ?? defaultKind;
     // In a map, `remove` takes a field name instead of a value.
     const [field = '', value] = kind === 'field' && fieldName === undefined ? [argument] : [fieldName, argument];
     const invalid =
       validateBucketType(verb, kind, value, datatype, allowMult) ?? (kind === 'field' ? validateFieldUpdate(field, value) : undefined);
     if (invalid !== undefined) return invalid;
-    const quorums = (['r', 'pr', 'w', 'dw', 'pw'] as const).map((name) => parseQuorumOption(options, name, n));
+    const quorums = (['r', 'pr', 'w', 'dw', 'pw'] as const).map((name) => parseQuorumOption(options, name, n, bucketProperties));
     const problem = quorums.find(isProblem);
     if (problem !== undefined) return problem;
     const [r, pr, w, dw, pw] = quorums as [number, number, number, number, number];

@@ -14,6 +14,8 @@ export interface RiakConfig extends QuorumSettings {
   readonly lastWriteWins: boolean;
   /** The bucket's data type, if it has one. */
   readonly datatype: string | undefined;
+  /** The cluster's settings, to which a quorum of `default` refers. */
+  readonly bucketProperties: Options;
 }
 
 const WRITES = ['set', 'delete', 'append', 'remove', 'add', 'update'] as const;
@@ -104,9 +106,14 @@ export const options: readonly OptionSpec[] = [
 ];
 
 /** Converts a quorum option to a number of replicas, like riak_kv_util:expand_rw_value. */
-export function parseQuorumOption(options: Options, name: 'r' | 'w' | 'dw' | 'pr' | 'pw', n: number): number | Problem {
+export function parseQuorumOption(
+  options: Options,
+  name: 'r' | 'w' | 'dw' | 'pr' | 'pw',
+  n: number,
+  bucket: Options = {},
+): number | Problem {
   const fallback = name === 'r' || name === 'w' ? (options['level'] ?? 'quorum') : '0';
-  const text = (options[name] ?? fallback).toLowerCase();
+  const text = ([options[name], bucket[name]].find((value) => value !== undefined && !/^default$/i.test(value)) ?? fallback).toLowerCase();
   const named = replicasRequired(text, n);
   if (named !== undefined) return named;
   return /^\d{1,4}$/.test(text) ? Number(text) : new Problem(`{error,{${name}_val_violation,${text}}}`, `${name} must be ${QUORUM_VALUES}`);
@@ -154,5 +161,6 @@ export function configure(settings: Options, names: readonly string[]): RiakConf
     lastWriteWins,
     dvv: settings['dvv_enabled'] !== 'false',
     datatype: settings['datatype'],
+    bucketProperties: settings,
   };
 }
