@@ -20,16 +20,19 @@ export const errorMessages = {
     `Error from server (Conflict): Operation cannot be fulfilled on ${resource} "${name}": the object has been modified; please apply your changes to the latest version and try again`,
   notFound: (resource: string, name: string): string => `Error from server (NotFound): ${resource} "${name}" not found`,
   deleteTimeout: (pod: string): string => `error: timed out waiting for the condition on pods/${pod}`,
-  drainTimeout(node: string, pods: readonly string[]): string {
+  drainTimeout(pods: readonly string[]): string {
     const causes = pods.map((pod) => `error when waiting for pod "${pod}" in namespace "default" to terminate: context deadline exceeded`);
-    return `error: unable to drain node "${node}" due to error: ${pods.length > 1 ? `[${causes.join(', ')}]` : causes[0]}, continuing command...`;
+    return pods.length > 1 ? `[${causes.join(', ')}]` : causes.join();
   },
+  drainFailure: (node: string, cause: string): string =>
+    `error: unable to drain node "${node}" due to error: ${cause}, continuing command...`,
   noCache: 'Error from server (TooManyRequests): storage is (re)initializing',
   tooNew: (wanted: number, current: number): string => `Timeout: Too large resource version: ${wanted}, current: ${current}`,
   /** An etcd client error that the API server passes on unchanged. */
   etcdDisconnected: 'rpc error: code = Unavailable desc = error reading from server: EOF',
   noHost: (name: string): string => `curl: (6) Could not resolve host: ${name}`,
-  curlRefused: (name: string, ms: number): string => `curl: (7) Failed to connect to ${name} port 80 after ${ms} ms: Connection refused`,
+  curlRefused: (name: string, ms: number, port = 80): string =>
+    `curl: (7) Failed to connect to ${name} port ${port} after ${ms} ms: Connection refused`,
   curlTimeout: (name: string, ms: number): string => `curl: (28) Failed to connect to ${name} port 80 after ${ms} ms: Connection timed out`,
   noName: (name: string, rcode: string): string => `** server can't find ${name}.default.svc.cluster.local: ${rcode}`,
   noDns: ';; connection timed out; no servers could be reached',

@@ -145,10 +145,11 @@ function parseNodeCommand(call: OperationCall): OperationCall | Problem {
 }
 
 /** The flags of curl that cannot change whether a simulated request succeeds. */
-const HARMLESS_CURL_FLAG = /^(?:-[sSviIfLk4]+|--(?:silent|show-error|verbose|include|head|fail|location|insecure))$/;
+const HARMLESS_CURL_FLAG =
+  /^(?:-[sSviIfLk4gNq]+|-XGET|--(?:silent|show-error|verbose|include|head|fail|location|insecure|ipv4|globoff|no-buffer|compressed|no-progress-meter))$/;
 
 /**
- * Parses `curl` and `nslookup`. Only the Service name is kept from a URL such as
+ * Parses `curl` and `nslookup`. Only the Service name and the port are kept from a URL such as
  * `http://web/index.html`.
  */
 function parseInPodCommand(call: OperationCall): OperationCall | Problem {
@@ -157,7 +158,9 @@ function parseInPodCommand(call: OperationCall): OperationCall | Problem {
   const [url, ...extra] = args.filter((arg, i) => i !== timeoutIndex && !arg.startsWith('-'));
   const flag = args.find((arg, i) => arg.startsWith('-') && i !== timeoutIndex - 1 && !HARMLESS_CURL_FLAG.test(arg));
   if (flag !== undefined) return new Problem(`${call.verb} ${clipInput(flag)} is not simulated`, `for example: ${call.verb} web@n1`);
-  if (/^https:|^(?:http:\/\/)?[\w.-]+:(?!80\b)\d/.test(url ?? ''))
+  const isHttps = url?.startsWith('https:') === true;
+  const port = Number(/^(?:https?:\/\/)?[\w.-]+:(\d+)/.exec(url ?? '')?.[1] ?? (isHttps ? 443 : 80));
+  if (port === 80 ? isHttps : call.verb !== 'curl' || port < 1 || port > 65_535)
     return new Problem('only HTTP on port 80 is simulated', `for example: ${call.verb} web@n1`);
   const name = url
     ?.replace(/^https?:\/\//, '')
@@ -165,7 +168,8 @@ function parseInPodCommand(call: OperationCall): OperationCall | Problem {
     .replace(/\.default(\.svc(\.cluster\.local)?)?$/, '');
   if (name === undefined || name === '' || extra.length > 0)
     return new Problem(`${call.verb} takes the name of one Service`, `for example: ${call.verb} web@n1`);
-  return refineCall(call, 'admin', { ...call.options, name, ...(timeoutIndex < 0 ? {} : { timeout: `${args[timeoutIndex]}s` }) });
+  const timeout = timeoutIndex < 0 ? {} : { timeout: `${args[timeoutIndex]}s` };
+  return refineCall(call, 'admin', { ...call.options, name, ...timeout, ...(port === 80 ? {} : { port: String(port) }) });
 }
 
 function buildRequest({ verb, key, options }: OperationCall): SystemRequest | Problem {
@@ -194,6 +198,7 @@ function buildRequest({ verb, key, options }: OperationCall): SystemRequest | Pr
     force: verb === 'drain' ? Number(options['grace-period']) === 0 : force === 'true',
     ...(resource === undefined ? {} : { resource }),
     ...(options['wait'] === 'true' ? { waitUs } : {}),
+    ...(options['port'] === undefined ? {} : { otherPort: Number(options['port']) }),
     ...(hasVersion ? { rv: Number(resourceVersion) } : {}),
     fields: { ...(replicas === undefined ? {} : { replicas: Number(replicas) }), ...(image === undefined ? {} : { image }) },
   };

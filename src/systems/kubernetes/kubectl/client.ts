@@ -52,18 +52,25 @@ export const kubectl: Process<KubectlState, never, KubeMessage | ClientInvocatio
     const reply = message as ApiReply | HostReply | DnsReply;
     const isWatchEvent = task.step === 'watch' && 'items' in reply;
     if (!isWatchEvent) task.call = NO_OP;
+    task.failedConnections = 0;
     if ('retryAfterUs' in reply && task.retries < MAX_RETRIES) {
       task.retries++;
       effects.timer(kubectlTimers.retry, effects.op, reply.retryAfterUs, reply.retryAfterUs);
       return;
     }
     switch (reply.kind) {
-      case 'address':
-        if (task.request.verb === 'curl') {
+      case 'address': {
+        const { verb, name, otherPort } = task.request;
+        if (verb !== 'curl') finishTask(state, effects, task, { status: 'ok', value: reply.ip });
+        else if (otherPort === undefined) {
           task.step = 'visit';
           sendNextRequest(env, state, effects, task);
-        } else finishTask(state, effects, task, { status: 'ok', value: reply.ip });
+        } else {
+          effects.because?.(kubectlRules.wrongPort, { service: name, port: otherPort });
+          finishTask(state, effects, task, { status: 'fail', error: errorMessages.curlRefused(name, 0, otherPort) });
+        }
         return;
+      }
       case 'no-address': {
         const { verb, name } = task.request;
         finishTask(state, effects, task, {
@@ -164,7 +171,7 @@ function onConnectionFailure(env: KubectlEnv, state: KubectlState, effects: Kube
     return;
   }
   const servers = env.machinesRunning('apiserver');
-  const isRead = step === 'look' || step === 'watch';
+  const isRead = step === 'look' || step === 'exposed' || step === 'pods' || step === 'watch';
   task.failedConnections++;
   if (!task.pinned && (reason === 'refused' || isRead) && task.failedConnections < servers.length) {
     task.at = servers[(servers.indexOf(at) + 1) % servers.length] as MachineId;
@@ -195,5 +202,9 @@ function finishTask(state: KubectlState, effects: KubectlEffects, task: KubectlT
     effects.because?.(kubectlRules.neverWritten, { call: effects.op });
   // A partly completed command has had an effect, so it cannot be reported as a definite failure.
   const status = outcome.status === 'fail' && task.note !== '' ? 'unknown' : outcome.status;
-  effects.reply(effects.op, { ...outcome, status, node: task.at });
+  const { verb, name } = task.request;
+  // Once the node is cordoned, drain wraps any error.
+  const isDraining = verb === 'drain' && task.note !== '';
+  const error = isDraining && outcome.error !== undefined ? { error: errorMessages.drainFailure(name, outcome.error) } : {};
+  effects.reply(effects.op, { ...outcome, ...error, status, node: task.at });
 }

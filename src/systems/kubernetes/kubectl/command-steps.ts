@@ -90,8 +90,8 @@ export function handleApiReply(
       return verb === 'apply' ? retryFromRead(effects, task) : failNotFound(effects, task);
     case 'failed': {
       const { reason, text, definite } = reply;
-      const error =
-        text === '' ? errorMessages.deadline(`get ${qualified}${name === '' ? '' : ` ${name}`}`) : errorMessages.server(reason, text);
+      const target = task.step === 'pods' || task.step === 'watch' ? 'pods' : `${qualified} ${name}`.trim();
+      const error = text === '' ? errorMessages.deadline(`get ${target}`) : errorMessages.server(reason, text);
       return { status: definite && reason !== 'Timeout' ? 'fail' : 'unknown', error };
     }
     case 'too-many-requests':
@@ -236,7 +236,7 @@ function onPodsChanged(
 export function failWait(effects: KubectlEffects, { request, podsToAwait }: KubectlTask): Outcome {
   const pods = podsToAwait.map(objectNameOf);
   effects.because?.(kubectlRules.waitTimedOut, { pod: pods.join(', '), limit: request.waitUs ?? 0 });
-  const error = request.verb === 'drain' ? errorMessages.drainTimeout(request.name, pods) : errorMessages.deleteTimeout(request.name);
+  const error = request.verb === 'drain' ? errorMessages.drainTimeout(pods) : errorMessages.deleteTimeout(request.name);
   return { status: 'unknown', error };
 }
 

@@ -22,6 +22,8 @@ export interface KubectlRequest {
   readonly rv?: number;
   readonly output: string | undefined;
   readonly force: boolean;
+  /** The port in curl's URL, unless it is that of the Service. */
+  readonly otherPort?: number;
   readonly timeoutUs: number;
   /** How long to wait for deleted pods to go, with 0 for no limit. Absent if it does not wait. */
   readonly waitUs?: number;
@@ -78,6 +80,12 @@ export const kubectlRules = defineRules({
     effect: 'refused',
     template: '{node:node} is a control plane node, and Service names resolve only in pods: run the command on a worker',
     caption: '{node:node} was a control plane node, and Service names resolve only in pods',
+  },
+  wrongPort: {
+    effect: 'refused',
+    template: 'the Service {service} has only port 80, so nothing accepts a connection on port {port}',
+    summary: 'the Service {service} has only port 80, so nothing accepted the connection on port {port}',
+    caption: 'the Service {service} had only port 80, so nothing accepted the connection on port {port}',
   },
   processDown: {
     effect: 'refused',
