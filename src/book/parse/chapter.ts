@@ -7,6 +7,7 @@ import { wholeLineSpan } from '../markdown/source-runs.ts';
 import type { ChapterParseResult, Section } from '../types.ts';
 import { sanitizeText, YamlFieldReader } from './fields.ts';
 import { buildSections, scanForTerms } from './sections.ts';
+import { parseWithUnusualSpaces } from './unusual-spaces.ts';
 import { parseYamlMap } from './yaml.ts';
 
 const FRONT_MATTER_KEYS = ['title', 'slug', 'minutes', 'summary', 'promises'];
@@ -145,8 +146,20 @@ function parseFrontMatter(lines: readonly string[], optional: boolean): FrontMat
       problems: [new Problem('the front matter is never closed', 'end it with a --- line', { from: 0, to: 3, line: 1 })],
       lineCount: 1,
     };
-  const yaml = parseYamlMap(lines.slice(1, end), 2, 'the front matter', 'for example title: The CAP theorem');
-  if (isProblem(yaml)) return { problems: [yaml], lineCount: end + 1 };
+  const body = lines.slice(1, end);
+  const read = (yaml: readonly string[]): FrontMatter | readonly Problem[] => {
+    const front = parseFrontMatterYaml(yaml, optional);
+    return front.problems.length === 0 ? front : front.problems;
+  };
+  const front = parseWithUnusualSpaces(body, 2, read);
+  // The fields without errors still apply.
+  return 'lineCount' in front ? front : { ...parseFrontMatterYaml(body, optional), problems: front };
+}
+
+function parseFrontMatterYaml(body: readonly string[], optional: boolean): FrontMatter {
+  const lineCount = body.length + 2;
+  const yaml = parseYamlMap(body, 2, 'the front matter', 'for example title: The CAP theorem');
+  if (isProblem(yaml)) return { problems: [yaml], lineCount };
   // A lesson may carry keys for other tools, such as `author:`.
   const entries = yaml.entries.filter(({ key }) => !optional || FRONT_MATTER_KEYS.includes(key.text));
   const fields = new YamlFieldReader({ ...yaml, entries }, 'the front matter', FRONT_MATTER_KEYS);
@@ -158,7 +171,7 @@ function parseFrontMatter(lines: readonly string[], optional: boolean): FrontMat
     summary: isOmitted('summary') ? undefined : fields.text('summary', 'What the theorem says, and what it does not.'),
     trackedWrites: parseTrackedWrites(fields),
     problems: fields.problems,
-    lineCount: end + 1,
+    lineCount,
   };
 }
 

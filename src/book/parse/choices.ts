@@ -4,6 +4,7 @@ import { formatValue } from '../../lang/format.ts';
 import { quote } from '../../lang/quoted-strings.ts';
 import type { AnswerChoice, CommandLine, Prediction } from '../types.ts';
 import { type MappingShape, parseCommandLine, toFilePosition, YamlFieldReader } from './fields.ts';
+import { parseWithUnusualSpaces } from './unusual-spaces.ts';
 import { parseYamlMap } from './yaml.ts';
 
 const CHOICE: MappingShape = {
@@ -15,6 +16,10 @@ const OUTCOMES = ['ok', 'fail', 'unknown'];
 
 /** Parses the body of a `guess` fence that opens on `line`. */
 export function parsePrediction(body: readonly string[], line: number): Prediction | readonly Problem[] {
+  return parseWithUnusualSpaces(body, line + 1, (lines) => parsePredictionYaml(lines, line));
+}
+
+function parsePredictionYaml(body: readonly string[], line: number): Prediction | readonly Problem[] {
   const at: SourceSpan = { from: 0, to: 3, line };
   const yaml = parseYamlMap(body, line + 1, 'a guess', 'begin with ask:');
   if (isProblem(yaml)) return [yaml];

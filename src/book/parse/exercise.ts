@@ -4,6 +4,7 @@ import { clipInput } from '../../core/text.ts';
 import type { ExerciseParser } from '../exercises/kind.ts';
 import { EXERCISE_KINDS } from '../exercises/registry.ts';
 import type { Exercise } from '../types.ts';
+import { parseWithUnusualSpaces } from './unusual-spaces.ts';
 import { parseYamlMap, type YamlMap } from './yaml.ts';
 
 const PARSERS: ReadonlyMap<string, ExerciseParser<Exercise>> = new Map(EXERCISE_KINDS.flatMap(({ parsers }) => Object.entries(parsers)));
@@ -13,6 +14,10 @@ const PARSERS: ReadonlyMap<string, ExerciseParser<Exercise>> = new Map(EXERCISE_
  * errors.
  */
 export function parseExercise(body: readonly string[], line: number): Exercise | readonly Problem[] {
+  return parseWithUnusualSpaces(body, line + 1, (lines) => parseExerciseYaml(lines, line));
+}
+
+function parseExerciseYaml(body: readonly string[], line: number): Exercise | readonly Problem[] {
   const at: SourceSpan = { from: 0, to: 3, line };
   const yaml = parseYamlMap(body, line + 1, 'an exercise', 'begin with kind: predict');
   if (isProblem(yaml)) return [yaml];
