@@ -10,10 +10,10 @@ import { findUnrecordedPictures, validatePictures } from '../book/validate/pictu
 import { pushAll } from '../core/arrays.ts';
 import { isProblem, Problem } from '../core/problem.ts';
 import { sanitizeForTerminal } from '../core/text.ts';
-import { formatDiagnostic, formatErrorMessage, reportProblem } from './diagnostics.ts';
+import { formatDiagnostic, formatErrorMessage, formatWarning, reportProblem } from './diagnostics.ts';
 import { EXIT_CODE, mostSevereExitCode } from './exit-codes.ts';
 import { explainWriteError } from './io/atomic-write.ts';
-import { authorGuidePath } from './io/book-folder.ts';
+import { authorGuidePath, findOrderWarnings } from './io/book-folder.ts';
 import { rejectUnmatchedPattern } from './io/file-patterns.ts';
 import { LESSON_EXTENSION, readLessonText, resolveLessonPath } from './io/lesson-file.ts';
 import { clearLessonProgress, monitoredSessions } from './io/lesson-progress.ts';
@@ -63,7 +63,10 @@ interface CheckOptions {
 
 /** Implements `cap-tutor author check`. */
 export function checkChapters(chapters: readonly string[], options: CheckOptions): number {
-  return mostSevereExitCode(chapters.map((chapter) => checkChapter(resolveLessonPath(chapter), options)));
+  const files = chapters.map(resolveLessonPath);
+  const exitCode = mostSevereExitCode(files.map((file) => checkChapter(file, options)));
+  for (const warning of findOrderWarnings(files)) process.stderr.write(formatWarning(warning));
+  return exitCode;
 }
 
 function checkChapter(file: string, options: CheckOptions): number {

@@ -1,4 +1,4 @@
-import type { Problem } from '../core/problem.ts';
+import { Problem } from '../core/problem.ts';
 import { sanitizeForTerminal } from '../core/text.ts';
 import { errorRangeOf, underlineWithCarets } from '../view/error-display.ts';
 import { EXIT_CODE } from './exit-codes.ts';
@@ -29,6 +29,10 @@ export function formatDiagnostic(problem: Problem, origin: SourceLine): string {
 export function formatErrorMessage(problem: Problem): string {
   const remedy = problem.remedy === undefined ? '' : `\n  ${sanitizeForTerminal(problem.remedy)}`;
   return `cap-tutor: ${sanitizeForTerminal(problem.what)}${remedy}\n`;
+}
+
+export function formatWarning({ what, remedy }: Problem): string {
+  return formatErrorMessage(new Problem(`warning: ${what}`, remedy));
 }
 
 /** Prints such a problem to standard error and returns the exit code for it. */

@@ -7,7 +7,7 @@ import { describeFinished, describeProgress } from '../reader/progress/overview.
 import { summarizeChapter, summarizeProgress } from '../reader/progress/summary.ts';
 import { type Block, styled } from '../view/block.ts';
 import { render } from '../view/render.ts';
-import { formatChapterProblem, formatErrorMessage } from './diagnostics.ts';
+import { formatChapterProblem, formatErrorMessage, formatWarning } from './diagnostics.ts';
 import { EXIT_CODE } from './exit-codes.ts';
 import { loadBookFolder } from './io/book-folder.ts';
 import { renderOptionsFor } from './io/output.ts';
@@ -45,6 +45,7 @@ function printWithProgress(
   const content = describe(book.chapters, migrateProgress(stored, book.chapters));
   const lines = typeof content === 'string' ? [content] : render(content, renderOptionsFor(process.stdout, ascii));
   if (book.chapters.length > 0) process.stdout.write(`${lines.join('\n')}\n`);
+  if (book.orderWarning !== undefined) process.stderr.write(formatWarning(book.orderWarning));
   for (const chapterProblem of book.problems) process.stderr.write(formatChapterProblem(chapterProblem));
   return book.problems.length === 0 ? EXIT_CODE.ok : EXIT_CODE.usage;
 }

@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { MARKDOWN_STARTER } from '../../src/book/starters.ts';
@@ -106,4 +106,26 @@ it('names the right command for a file', () => {
   workspace.writeFile('talk.md', MARKDOWN_STARTER);
   expect(workspace.run(['run', 'talk.md'])).toMatchObject({ code: 2, stderr: expect.stringContaining('cap-tutor verify talk.md') });
   expect(workspace.run(['talk.cap'])).toMatchObject({ code: 2, stderr: expect.stringContaining('cap-tutor run talk.cap') });
+});
+
+it('keeps the name order of lessons, but warns if their numbers suggest another', () => {
+  const write = (folder: string, weeks: readonly string[]): readonly string[] => {
+    mkdirSync(join(workspace.path, folder));
+    for (const week of weeks) workspace.writeFile(`${folder}/Week ${week}.md`, `# Topic ${week}\n\nText.\n`);
+    return weeks.map((week) => `${folder}/Week ${week}.md`);
+  };
+  const commands = (folder: string, files: readonly string[]): readonly string[][] => [
+    ['chapters', '--book', folder],
+    ['progress', '--json', '--book', folder],
+    ['export', '--book', folder, '-o', `${folder}.html`],
+    ['author', 'check', ...files],
+  ];
+  const results = commands('plain', write('plain', ['1', '2', '10'])).map((args) => workspace.run(args));
+  for (const { code, stdout, stderr } of results) {
+    expect(stderr).toMatch(/warning: "Week 10\.md" comes before "Week 2\.md"\n.*"Week 02\.md"/);
+    expect([code, stdout.includes('warning')]).toEqual([0, false]);
+  }
+  expect(results[0]?.stdout).toMatch(/Topic 1 .*Topic 10 .*Topic 2 /s);
+  const [listing = []] = commands('padded', write('padded', ['01', '02', '10']));
+  expect(workspace.run(listing).stderr).toBe('');
 });

@@ -3,7 +3,7 @@ import { findUnrecordedPictures } from '../../book/validate/pictures.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
 import { clipInput, sanitizeForTerminal } from '../../core/text.ts';
 import { loadSystems } from '../../systems/index.ts';
-import { formatChapterProblem } from '../diagnostics.ts';
+import { formatChapterProblem, formatWarning } from '../diagnostics.ts';
 import { EXIT_CODE } from '../exit-codes.ts';
 import { clearLessonProgress } from '../io/lesson-progress.ts';
 import { findScene } from '../present/find-scene.ts';
@@ -45,6 +45,7 @@ export async function runExportCommand({ file, book, output, scene: sceneName, f
   if (unwritten !== undefined) return reject(unwritten);
   for (const problem of [...warnOfEmptyPictures(input), ...warnings, ...failures])
     process.stderr.write(formatChapterProblem(withInputPath(problem, input)));
+  if (input.orderWarning !== undefined) process.stderr.write(formatWarning(input.orderWarning));
   const size = `${Math.ceil(Buffer.byteLength(text) / 1000)} kB`;
   process.stdout.write(`Wrote ${sanitizeForTerminal(output)} (${size})${failures.length > 0 ? ', with failures' : ''}.\n`);
   return failures.length > 0 ? EXIT_CODE.checkFailed : EXIT_CODE.ok;

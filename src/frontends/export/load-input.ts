@@ -23,6 +23,7 @@ export interface ExportInput {
   readonly folder: string;
   /** The path of each chapter by its file name, for error messages. */
   readonly paths: ReadonlyMap<string, string>;
+  readonly orderWarning?: Problem | undefined;
 }
 
 /** Loads a lesson, a folder or by default the built-in book. The systems must have been loaded. */
@@ -45,5 +46,5 @@ export function loadExportInput(nameOrPath: string | undefined): ExportInput | r
   const onlyChapter = chapters.length === 1 ? chapters[0] : undefined;
   const title = builtIn ? 'cap-tutor' : (onlyChapter?.title ?? basename(resolve(path)));
   const paths = new Map(sources.map(({ file }) => [file, isFile(path) ? path : join(path, file)]));
-  return { title, builtIn, sources, chapters, folder: isFile(path) ? dirname(path) : path, paths };
+  return { title, builtIn, sources, chapters, folder: isFile(path) ? dirname(path) : path, paths, orderWarning: book.orderWarning };
 }

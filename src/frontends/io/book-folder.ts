@@ -15,6 +15,8 @@ export const authorGuidePath = (): string => join(builtInChaptersFolder(), 'READ
 export interface LoadedBook extends Book {
   /** The source of each chapter, by its `file`. */
   readonly texts: ReadonlyMap<string, string>;
+  /** Set if the files are not in the order that their numbers suggest. */
+  readonly orderWarning?: Problem | undefined;
 }
 
 /**
@@ -36,9 +38,7 @@ export function loadBookFolder(folder: string | undefined): LoadedBook | Problem
   }
   const files: { file: string; text: string }[] = [];
   const unreadable: Problem[] = [];
-  // In a folder with numbered chapters, the other files are not part of the book.
-  const numbered = listChapters(names).map(({ file }) => file);
-  const chapterFiles = numbered.length > 0 ? numbered : selectLessonFiles(names);
+  const chapterFiles = selectChapterFiles(names);
   for (const file of chapterFiles) {
     const text = readLessonText(join(path, file));
     if (isProblem(text)) unreadable.push(text);
@@ -55,7 +55,43 @@ export function loadBookFolder(folder: string | undefined): LoadedBook | Problem
     chapters: book.chapters,
     problems: [...unreadable, ...book.problems],
     texts: new Map(files.map(({ file, text }) => [file, text])),
+    orderWarning: warnOfNameOrder(names),
   };
+}
+
+/** In a folder with numbered chapters, the other files are not part of the book. */
+function selectChapterFiles(names: readonly string[]): readonly string[] {
+  const numbered = listChapters(names).map(({ file }) => file);
+  return numbered.length > 0 ? numbered : selectLessonFiles(names);
+}
+
+/** Files other than numbered chapters are read in name order, which puts `Week 10.md` before `Week 2.md`. */
+function warnOfNameOrder(names: readonly string[]): Problem | undefined {
+  const files = listChapters(names).length > 0 ? [] : selectLessonFiles(names);
+  const padded = files.map((file) => file.replace(/\d+/g, (digits) => digits.padStart(20, '0')));
+  const at = padded.findIndex((name, i) => name < (padded[i - 1] ?? ''));
+  if (at < 0) return undefined;
+  const [early = '', late = ''] = files.slice(at - 1);
+  const widths = Array.from(early.matchAll(/\d+/g), ([digits]) => digits.length);
+  const renamed = late.replace(/\d+/g, (digits) => digits.padStart(widths.shift() ?? 0, '0'));
+  return new Problem(
+    `"${clipInput(early)}" comes before "${clipInput(late)}"`,
+    `files are read in name order, so pad the numbers with zeros${renamed === late ? '' : `, as in "${clipInput(renamed)}"`}`,
+  );
+}
+
+/** The order warnings for the series, such as `Week 1.md` to `Week 10.md`, that these files belong to. */
+export function findOrderWarnings(paths: readonly string[]): readonly Problem[] {
+  const seriesOf = (path: string): string => path.replace(/\d[^\\/]*$/, '');
+  const series = new Set(paths.map((path) => seriesOf(join(path))));
+  return [...new Set(paths.map((path) => dirname(join(path))))].flatMap((folder) => {
+    try {
+      return warnOfNameOrder(selectChapterFiles(readdirSync(folder)).filter((name) => series.has(seriesOf(join(folder, name))))) ?? [];
+    } catch {
+      // A file can be readable although its folder cannot be listed.
+      return [];
+    }
+  });
 }
 
 /**

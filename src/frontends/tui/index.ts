@@ -76,6 +76,7 @@ export async function openBook(options: BookOptions): Promise<number> {
   const saver = new ProgressSaver((warning) => store?.dispatch({ type: 'save-status', warning }), progressFile, saved.progress);
   const { lines, note } = loadCommandHistory();
   const { stdout } = process;
+  const warnings = [note, loaded.orderWarning?.toString()].filter((text) => text !== undefined);
   const atBookmark = createTuiState({
     now,
     size: { columns: stdout.columns || 80, rows: stdout.rows || 24 },
@@ -83,7 +84,7 @@ export async function openBook(options: BookOptions): Promise<number> {
     ...position,
     problems,
     history: lines,
-    notes: [...progressNotes(saved), ...(note === undefined ? [] : [noteEntry(note)]), ...problems.map(chapterNote)],
+    notes: [...progressNotes(saved), ...warnings.map(noteEntry), ...problems.map(chapterNote)],
     notice: saved.problem?.what ?? position.notice,
   });
   const state = round === undefined ? atBookmark : { ...atBookmark, ...showRound(atBookmark, round), notice: saved.problem?.what, top: 0 };
