@@ -9,6 +9,7 @@ import { firstUnsortedLine } from './sort-by-timestamp.ts';
 import { HistoryBuilder } from './storage/builder.ts';
 import { isComment } from './syntax/clean-pasted-text.ts';
 import { ByteCursor, decodeUtf8, HistoryProblem, NEED_INPUT } from './syntax/cursor.ts';
+import { LineNumberFilter } from './syntax/line-numbers.ts';
 
 export const HISTORY_FORMATS = ['edn', 'jsonl', 'porcupine'] as const;
 export type HistoryFormat = (typeof HISTORY_FORMATS)[number];
@@ -40,6 +41,7 @@ export class HistoryReader {
   private readonly cursor: ByteCursor;
   private readonly format: HistoryFormat | undefined;
   private parser: FormatParser | undefined;
+  private lineNumbers: LineNumberFilter | undefined;
   private crOnly: boolean | undefined;
   private pendingChunks: Uint8Array[] = [];
   private pendingBytes = 0;
@@ -124,7 +126,9 @@ export class HistoryReader {
   private read(): Problem | undefined {
     const { cursor } = this;
     const [first] = this.pendingChunks;
-    if (first !== undefined) cursor.push(this.pendingChunks.length === 1 ? first : concatChunks(this.pendingChunks, this.pendingBytes));
+    const chunk = this.pendingChunks.length === 1 ? first : concatChunks(this.pendingChunks, this.pendingBytes);
+    if (this.parser === undefined) this.lineNumbers ??= LineNumberFilter.detect(decodeUtf8(chunk.subarray(0, DETECTION_BYTES)));
+    cursor.push(this.lineNumbers?.filter(chunk, cursor.isLastChunk) ?? chunk);
     this.pendingChunks = [];
     this.pendingBytes = 0;
     const buffered = cursor.data.subarray(0, cursor.end);

@@ -1,0 +1,69 @@
+import { isComment } from './clean-pasted-text.ts';
+import { decodeUtf8 } from './cursor.ts';
+
+/** A line number and its separator, as in `cat -n`, `nl`, `grep -n`, `bat` or an editor's gutter. */
+const LINE_NUMBER = /^\s*(\d{1,9})(?!\s+:(?:invoke|ok|fail|info)\s)(?:\s*[|│→]|[.)](?=\s|$)|:(?!invoke|ok|fail|info)|(?=[\s{]|$))/;
+/** The start of an event or of a list of events, in the formats that have no prefix. */
+const RECORD = /^\s*([[({]|#[\w.]+\s*\{|[:\w-]+\s+:(invoke|ok|fail|info)\s)/;
+const MAX_PREFIX_BYTES = 96;
+const encoder = new TextEncoder();
+
+/** Overwrites a column of line numbers with spaces, so that positions in errors stay right. */
+export class LineNumberFilter {
+  /** True if each number is on a line of its own, as when a web page's gutter is copied. */
+  private readonly ownLines: boolean;
+  private previous = -1;
+  /** The start of a line, held back until there is enough of it to recognize a number. */
+  private held = new Uint8Array(0);
+  private atLineStart = true;
+
+  private constructor(ownLines: boolean) {
+    this.ownLines = ownLines;
+  }
+
+  /**
+   * Returns a filter if a number precedes the first record. No format allows that, since the
+   * process in `history.txt` is followed by an event type and not by a record.
+   */
+  static detect(start: string): LineNumberFilter | undefined {
+    let numbered = false;
+    for (const line of start.split(/[\r\n]+/, 1000)) {
+      const prefix = LINE_NUMBER.exec(line)?.[0] ?? '';
+      const rest = line.slice(prefix.length).trim();
+      numbered ||= prefix !== '';
+      if (rest === '' || rest.startsWith(';') || isComment(rest)) continue;
+      return numbered && RECORD.test(rest) ? new LineNumberFilter(prefix === '') : undefined;
+    }
+    return undefined;
+  }
+
+  /** Returns a filtered copy of the next chunk. */
+  filter(chunk: Uint8Array, isLastChunk: boolean): Uint8Array {
+    const bytes = new Uint8Array(this.held.length + chunk.length);
+    bytes.set(this.held);
+    bytes.set(chunk, this.held.length);
+    let from = 0;
+    while (from < bytes.length) {
+      let to = from;
+      while (to < bytes.length && bytes[to] !== 10 && bytes[to] !== 13) to++;
+      if (to === bytes.length && to - from < MAX_PREFIX_BYTES && !isLastChunk) break;
+      if (this.atLineStart) this.blankNumber(bytes.subarray(from, Math.min(to, from + MAX_PREFIX_BYTES)));
+      this.atLineStart = to < bytes.length;
+      from = to + 1;
+    }
+    this.held = bytes.slice(from);
+    return bytes.subarray(0, from);
+  }
+
+  /** A number that neither continues the count nor precedes a record may be part of a value. */
+  private blankNumber(line: Uint8Array): void {
+    const text = decodeUtf8(line);
+    const [prefix, digits] = LINE_NUMBER.exec(text) ?? [];
+    if (prefix === undefined) return;
+    const [number, rest] = [Number(digits), text.slice(prefix.length)];
+    const isNext = this.previous < 0 || number === this.previous + 1;
+    if (this.ownLines ? !isNext || rest.trim() !== '' : !isNext && !RECORD.test(rest)) return;
+    this.previous = number;
+    line.fill(0x20, 0, encoder.encode(prefix).length);
+  }
+}
