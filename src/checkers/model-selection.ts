@@ -4,10 +4,12 @@ import { clipInput } from '../core/text.ts';
 import { parseDuration } from '../core/units.ts';
 import { EFFECTS, type HistoryColumns, READ } from '../history/columns.ts';
 import { sortByTime } from '../history/sort-by-timestamp.ts';
+import { checkCompoundOperations } from './compound-operations.ts';
 import { type DataType, dataTypes, findRegisterOpAmongAppends, findTypeConflict, fitsDataType, type TypeConflict } from './data-types.ts';
 import { explainFailedWriteReads } from './explain-failed-write-reads.ts';
 import { findModel, findUnsupportedKey, inferTypedHistory, models, suggestModelName } from './index.ts';
 import type { CheckerOptions, CheckProgress, ConsistencyModel, TypedHistory, Verdict } from './model.ts';
+import { withUncheckedOperations } from './unchecked-operations.ts';
 
 /** A model to check, with an optional staleness bound. */
 export interface RequestedModel {
@@ -28,7 +30,8 @@ export function* checkRequestedModel(
   const { columns } = recorded;
   const { contradiction } = columns;
   if (contradiction !== undefined) return { valid: false, reason: contradiction.reason, witness: [columns.id.indexOf(contradiction.id)] };
-  return explainFailedWriteReads(columns, yield* model.check(recorded, { ...options, ...(bound === undefined ? {} : { bound }) }));
+  const verdict = yield* checkCompoundOperations(model, recorded, { ...options, ...(bound === undefined ? {} : { bound }) });
+  return explainFailedWriteReads(columns, withUncheckedOperations(model, recorded, verdict));
 }
 
 /**

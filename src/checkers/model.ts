@@ -110,6 +110,8 @@ export interface ConsistencyModel {
    * run produces.
    */
   readonly eventual?: true;
+  /** True if `check` treats a compare-and-set as a plain write, so its comparison must be added as a read. */
+  readonly needsCasReads?: true;
   /** True if the model constrains the order of each process's operations. */
   readonly needsProcesses?: true;
   /** Names of the supported data types. */

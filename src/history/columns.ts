@@ -100,10 +100,22 @@ export interface HistoryColumns {
    * model.
    */
   readonly contradiction?: Contradiction;
+  /** The first record whose meaning is unclear, with a remedy. It rules out a valid verdict. */
+  readonly ambiguity?: string;
+  /** The drains that did not fail. */
+  readonly drains?: readonly Drain[];
   /** True if the history names no processes, so that each operation was given its own. */
   readonly anonymous?: boolean;
   /** By key name: the initial value that `NO_VALUE` represents, if one was given. */
   readonly initial?: ReadonlyMap<string, number>;
+}
+
+/** An operation that dequeues until the queue is empty. */
+export interface Drain {
+  /** The ids of its dequeues, one per element returned. The first is the id of the drain. */
+  readonly ids: readonly number[];
+  /** False if the elements were returned as a set. */
+  readonly ordered: boolean;
 }
 
 export interface Contradiction {
@@ -190,4 +202,39 @@ function formatTransaction({ transactions, keys, dictionary }: HistoryColumns, r
  */
 export function formatColumnValue({ dictionary, keys, initial }: HistoryColumns, key: number, code: number): string | null {
   return dictionary.text(code === NO_VALUE ? (initial?.get(keys[key]) ?? NO_VALUE) : code);
+}
+
+/** Copies the rows listed in `order`, which may repeat, into a new history. */
+export function selectRows(columns: HistoryColumns, order: Int32Array): HistoryColumns {
+  const pick = <T extends Int32Array | Uint8Array | Float64Array>(column: T): T =>
+    new (column.constructor as new (length: number) => T)(order.length).map((_, i) => column[order[i]]) as T;
+  const { callUs, returnUs, session, transactions } = columns;
+  return {
+    ...columns,
+    count: order.length,
+    id: pick(columns.id),
+    line: pick(columns.line),
+    process: pick(columns.process),
+    effect: pick(columns.effect),
+    status: pick(columns.status),
+    key: pick(columns.key),
+    value: pick(columns.value),
+    expected: pick(columns.expected),
+    call: pick(columns.call),
+    ret: pick(columns.ret),
+    ...(callUs && returnUs && { callUs: pick(callUs), returnUs: pick(returnUs) }),
+    ...(session && { session: pick(session) }),
+    ...(transactions && { transactions: reorder(transactions, order) }),
+  };
+}
+
+function reorder({ from, f, key, value }: TransactionColumns, order: Int32Array): TransactionColumns {
+  const starts = new Int32Array(order.length + 1);
+  const source = new Int32Array(from[order.length]);
+  let next = 0;
+  order.forEach((row, i) => {
+    for (let m = from[row]; m < from[row + 1]; m++) source[next++] = m;
+    starts[i + 1] = next;
+  });
+  return { from: starts, f: Uint8Array.from(source, (m) => f[m]), key: source.map((m) => key[m]), value: source.map((m) => value[m]) };
 }

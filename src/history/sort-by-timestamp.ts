@@ -1,4 +1,4 @@
-import { type HistoryColumns, NEVER, type TransactionColumns } from './columns.ts';
+import { type HistoryColumns, NEVER, selectRows } from './columns.ts';
 import { findOverlappingOperations } from './find-overlapping-operations.ts';
 
 /** The timestamp of the event with each rank; NaN where there is none. */
@@ -40,34 +40,6 @@ export function sortByTime(columns: HistoryColumns): HistoryColumns | undefined 
   const ret = columns.ret.map((rank) => (rank === NEVER ? NEVER : moved[rank]));
   if (call.some((rank, row) => rank > ret[row])) return undefined;
   const order = call.map((_, row) => row).sort((a, b) => call[a] - call[b]);
-  const pick = <T extends Int32Array | Uint8Array | Float64Array>(column: T): T => column.map((_, i) => column[order[i]]) as T;
-  const { callUs, returnUs, session, transactions } = columns;
-  const sorted: HistoryColumns = {
-    ...columns,
-    id: pick(columns.id),
-    line: pick(columns.line),
-    process: pick(columns.process),
-    effect: pick(columns.effect),
-    status: pick(columns.status),
-    key: pick(columns.key),
-    value: pick(columns.value),
-    expected: pick(columns.expected),
-    call: pick(call),
-    ret: pick(ret),
-    ...(callUs && returnUs && { callUs: pick(callUs), returnUs: pick(returnUs) }),
-    ...(session && { session: pick(session) }),
-    ...(transactions && { transactions: reorder(transactions, order) }),
-  };
+  const sorted = selectRows({ ...columns, call, ret }, order);
   return findOverlappingOperations(sorted) === undefined ? sorted : undefined;
-}
-
-function reorder({ from, f, key, value }: TransactionColumns, order: Int32Array): TransactionColumns {
-  const starts = new Int32Array(order.length + 1);
-  const source = new Int32Array(from[order.length]);
-  let next = 0;
-  order.forEach((row, i) => {
-    for (let m = from[row]; m < from[row + 1]; m++) source[next++] = m;
-    starts[i + 1] = next;
-  });
-  return { from: starts, f: Uint8Array.from(source, (m) => f[m]), key: source.map((m) => key[m]), value: source.map((m) => value[m]) };
 }

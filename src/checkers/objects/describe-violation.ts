@@ -228,7 +228,7 @@ class ViolationDescriber {
     for (const [a, b] of orderedPairs(enqueues)) {
       if (a.ret > b.call || a.code === b.code) continue;
       const [byA, byB] = [dequeues.find(({ code }) => code === a.code), dequeues.find(({ code }) => code === b.code)];
-      if (byB !== undefined && (byA === undefined || byB.ret < byA.call))
+      if (byB !== undefined && (byA === undefined || byB.ret < byA.call || (byB.process === byA.process && byB.row < byA.row)))
         return (
           `${byB.id} dequeued ${this.format(b.code)} although ${this.format(a.code)}, which ${a.id} had enqueued before ` +
           `${b.id} began to enqueue ${this.format(b.code)}, was still there`

@@ -39,6 +39,7 @@ export const kStaleness: ConsistencyModel = {
     'Aiyer, Alvisi & Bazzi, On the availability of non-strict quorum systems, DISC 2005; Golab, Hurwitz & Li, On the k-atomicity-verification problem, ICDCS 2013',
   implies: [],
   bound: 'versions',
+  needsCasReads: true,
   dataTypes: ['register', 'cas-register', 'kv'],
   *check({ columns: recorded, types }, { steps, bound }) {
     const columns = withEmptyStringAsNil(recorded, types);

@@ -36,6 +36,7 @@ export const regularRegister: ConsistencyModel = {
   source:
     'Lamport, On interprocess communication II, Distributed Computing 1, 1986; for many writers MWReg-Weak of Shao, Pierce & Welch, DISC 2003',
   implies: [],
+  needsCasReads: true,
   dataTypes: ['register', 'cas-register', 'kv'],
   *check({ columns: recorded, types }, { steps }) {
     const columns = withEmptyStringAsNil(recorded, types);

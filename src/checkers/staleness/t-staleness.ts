@@ -43,6 +43,7 @@ export const tStaleness: ConsistencyModel = {
   source: 'Golab, Li & Shah, Analyzing consistency properties for fun and profit, PODC 2011',
   implies: [],
   bound: 'us',
+  needsCasReads: true,
   dataTypes: ['register', 'cas-register', 'kv'],
   *check({ columns: recorded, types }, { steps, bound }) {
     const { callUs, returnUs } = recorded;

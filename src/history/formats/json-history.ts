@@ -1,5 +1,5 @@
 import { alwaysReturnsResult, DRAIN_OPERATION, operationEffectOf, requiresValueArgument } from '../classify-operations.ts';
-import { CAS, CAS_MISMATCH, DEQUEUE, FAIL, OK, TXN, UNKNOWN } from '../columns.ts';
+import { CAS, CAS_MISMATCH, DEQUEUE, FAIL, OK, TXN, UNKNOWN, WRITE } from '../columns.ts';
 import { EventParser } from '../parse/event-parser.ts';
 import { NONE } from '../parse/event-value-parser.ts';
 import { type FastPathParser, VALUE_SCALAR } from '../parse/fast-path.ts';
@@ -204,8 +204,17 @@ export class JsonHistoryParser {
         from,
         cursor.at,
       );
+    if (form !== 'rows') this.flagConditionalWrite();
     if (form === 'events') return this.addEvent();
     return form === 'rows' ? this.rows.addRow() : this.addOperation(record.line);
+  }
+
+  /** Some encoders give every operation an `expected`, with an empty value where it has no meaning. */
+  private flagConditionalWrite(): void {
+    const { record, builder, events } = this;
+    if (record.expected === NONE || operationEffectOf(events.parsed.f) !== WRITE) return;
+    if (!/^(0|""|false|)$/.test(builder.dictionary.text(record.expected) ?? ''))
+      builder.ambiguity ??= `the write on line ${record.line} has "expected", which is checked only in a cas; write "f":"cas", or remove the field`;
   }
 
   private addEvent(): number {
@@ -257,6 +266,8 @@ export class JsonHistoryParser {
     if (status === OK) events.auditResult(effect);
     if (!record.has('return') && this.carriesResult(effect)) events.fields.resultWithoutReturn = true;
     if (status === FAIL && effect === CAS) events.fields.observe('compared', record.has('compared'));
+    if (status === OK && effect === CAS && record.compared && record.status === undefined)
+      builder.ambiguity ??= `the cas on line ${line} has "compared", which marks a failure, but no "status"; add "status":"fail" or "ok"`;
     const finalStatus = status === FAIL && effect === CAS && record.compared ? CAS_MISMATCH : status;
     const row: HistoryRow = {
       // Operations without a process id cannot be assumed to share a process.
@@ -288,7 +299,7 @@ export class JsonHistoryParser {
     const error = builder.addInterval(row, status, call, ret, id);
     if (error !== undefined) return this.fail(error);
     builder.setRemainders(at, record.callRemainder, record.returnRemainder);
-    if (row.effect === DEQUEUE && status === OK && this.events.parsed.f === DRAIN_OPERATION) builder.recordDrain(at);
+    if (row.effect === DEQUEUE && this.events.parsed.f === DRAIN_OPERATION) builder.drains.add(at);
     if (status !== UNKNOWN) builder.setReturnTime(at, builder.atUs + Math.round(record.tookMs * 1000));
     return 0;
   }

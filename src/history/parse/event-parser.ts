@@ -7,7 +7,7 @@ import {
   supportsFastPathParsing,
   takesValueFromCompletion,
 } from '../classify-operations.ts';
-import { CAS, CAS_MISMATCH, FAIL, OK, OTHER, READ, RELEASE, TXN, UNKNOWN } from '../columns.ts';
+import { ADD, CAS, CAS_MISMATCH, DEQUEUE, FAIL, OK, OTHER, READ, RELEASE, REMOVE, TXN, UNKNOWN } from '../columns.ts';
 import type { HistoryBuilder, HistoryRow } from '../storage/builder.ts';
 import { type ByteCursor, PARSE_ERROR } from '../syntax/cursor.ts';
 import { NumberParser } from '../syntax/number-parser.ts';
@@ -63,6 +63,8 @@ export class EventParser {
   private fastValue = NO_VALUE;
   private fastExpected = NO_VALUE;
   readonly fastPath: FastPathParser;
+  /** The processes that have logged a dequeue during a drain. */
+  private readonly steppedDrains = new Set<number>();
   private readonly learnedNames = new Set<string>();
   private readonly effects: number[] = [];
 
@@ -205,7 +207,7 @@ export class EventParser {
       return true;
     }
     const open = builder.openRowOf(process);
-    if (open < 0 || builder.effectOf(open) !== effect) return false;
+    if (open < 0 || builder.effectOf(open) !== effect || (effect === DEQUEUE && builder.drains.has(open))) return false;
     if (keyed && !builder.hasKey(open, fastPath.key)) return false;
     if (type === 1 && takesValueFromCompletion(effect)) {
       if (alwaysReturnsResult(effect) && (form === VALUE_ABSENT || !this.resultSeen)) return false;
@@ -324,11 +326,14 @@ export class EventParser {
       this.process = this.sawProcess ? NONE : this.type === INVOKE ? this.newAnonymousProcess() : this.matchAnonymousProcess();
     if (this.process === NONE && (this.type === INVOKE || this.sawInvocation))
       return fail(`an event has no ${this.fields.formatName('process')}`, 'expected a process number');
+    const open = this.process === NONE ? NONE : builder.openRowOf(this.process);
+    if (builder.drains.has(open) && this.isStepOfDrain()) return this.addStepOfDrain(open, fail);
     if (this.type === INVOKE) {
       const row = this.buildRow(from);
       if (typeof row === 'string') return fail(row, MISSING_F_REMEDY);
       if (typeof row === 'number') return row;
       this.sawInvocation = true;
+      if (this.f === DRAIN_OPERATION) builder.drains.add(builder.operations);
       const error = builder.invoke(row);
       return error === undefined
         ? 0
@@ -339,7 +344,6 @@ export class EventParser {
               : 'either all operations must name a key, or none',
           );
     }
-    const open = this.process === NONE ? NONE : builder.openRowOf(this.process);
     if (open < 0) return this.addLoneCompletion(from, fail);
     const effect = builder.effectOf(open);
     const difference = this.compare(open);
@@ -349,7 +353,7 @@ export class EventParser {
       return 0;
     }
     const status = STATUS[this.type];
-    if (this.f === DRAIN_OPERATION && status === UNKNOWN)
+    if (builder.drains.has(open) && status === UNKNOWN)
       return fail(
         'a drain has an unknown outcome, so it may have removed any element',
         'remove it, along with everything enqueued before it ended',
@@ -357,6 +361,27 @@ export class EventParser {
     if (status === FAIL && effect === CAS) this.fields.observe('compared', this.casMismatch);
     const casMismatch = this.casMismatch && status === FAIL && effect === CAS;
     return this.complete(open, casMismatch ? CAS_MISMATCH : status, fail);
+  }
+
+  /** Older Jepsen tests log each dequeue of a drain, in the same process, while the drain is open. */
+  private isStepOfDrain(): boolean {
+    // Some of them announce each further dequeue by repeating the drain's invocation.
+    return this.f === 'dequeue' || (this.f === DRAIN_OPERATION && this.type === INVOKE && this.steppedDrains.has(this.process));
+  }
+
+  /**
+   * The open row becomes the dequeue, and the drain continues in a new row. A failed dequeue leaves
+   * the row open, because it may be the one that found the queue empty.
+   */
+  private addStepOfDrain(open: number, fail: (what: string, remedy: string) => number): number {
+    const { builder, process, line } = this;
+    this.steppedDrains.add(process);
+    if (this.type === INVOKE || STATUS[this.type] === FAIL) return 0;
+    const read = this.complete(open, STATUS[this.type], fail);
+    builder.drains.delete(open);
+    builder.drains.add(builder.operations);
+    builder.invoke({ ...builder.argumentsOf(open), process, effect: DEQUEUE, value: NO_VALUE, line });
+    return read;
   }
 
   private compare(open: number): ReturnType<typeof compareCompletion> {
@@ -429,8 +454,18 @@ export class EventParser {
     }
     if (status === OK) this.auditResult(effect);
     builder.complete(open, status);
-    if (this.f === DRAIN_OPERATION && status === OK) builder.recordDrain(open);
+    if (status === OK && (this.f === 'delete' || (effect === ADD && counterSignOf(this.f) !== 0))) this.flagUncheckedResult(open);
     return 0;
+  }
+
+  /** An increment may return the old or the new count, and a delete may say that it found nothing. */
+  private flagUncheckedResult(open: number): void {
+    const { builder, values, f, line } = this;
+    values.readResult(builder.keysInValues && !this.hasKey);
+    const result = Number(stripColonOrQuotes(builder.dictionary.text(values.value)).replace(/^false$/, '0'));
+    const amount = Number(stripColonOrQuotes(builder.dictionary.text(builder.argumentsOf(open).value)));
+    if (f === 'delete' ? result === 0 : !Number.isNaN(result) && Math.abs(result) !== Math.abs(amount))
+      builder.ambiguity ??= `the ${f} on line ${line} has a result, which is not checked; remove it, or record it as a read`;
   }
 
   /** In a history without process ids, each operation gets its own process. */
@@ -464,6 +499,9 @@ export class EventParser {
     const { values, builder } = this;
     const read = values.readResult(false);
     if (read < 0) return read;
+    // A nemesis may add and remove nodes.
+    if (this.succeeded && ![OTHER, ADD, REMOVE].includes(operationEffectOf(this.f)))
+      builder.ambiguity ??= `the ${this.f} on line ${this.line} is not checked, because a nemesis ran it; give it a client's process, or remove it`;
     builder.nemesisEvents++;
     builder.faults.addNemesisEvent(
       this.f === '' ? stripColonOrQuotes(this.processName()) : this.f,
@@ -490,6 +528,7 @@ export class EventParser {
     if (typeof row === 'number') return row;
     if (builder.operations === 0) builder.notes.push('the history has no invocations, so each operation is treated as instantaneous');
     if (this.succeeded) this.auditResult(row.effect);
+    if (this.f === DRAIN_OPERATION) builder.drains.add(builder.operations);
     const error = builder.addInstantaneous(row, STATUS[this.type]);
     return error === undefined ? 0 : fail(error, 'either all operations must name a key, or none');
   }

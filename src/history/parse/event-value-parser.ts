@@ -1,4 +1,4 @@
-import { counterSignOf, microOpEffectOf } from '../classify-operations.ts';
+import { counterSignOf, DRAIN_OPERATION, microOpEffectOf } from '../classify-operations.ts';
 import { ADD, CAS, OTHER, READ, TXN, WRITE } from '../columns.ts';
 import type { HistoryBuilder } from '../storage/builder.ts';
 import { SmallIntMap } from '../storage/small-int-map.ts';
@@ -51,6 +51,8 @@ export class EventValueParser {
    * transaction micro-operation.
    */
   private readonly microEffects = new SmallIntMap();
+  /** The code of the name `delete`, once a micro-operation has had it. */
+  private deleteCode = NONE;
 
   constructor(cursor: ByteCursor, builder: HistoryBuilder, parser: ValueReader) {
     this.cursor = cursor;
@@ -137,7 +139,9 @@ export class EventValueParser {
     const { items, builder } = this;
     const pair = read === 1 && items.length === 2;
     if (effect === CAS) return pair ? this.extractCas(keyed) : this.fail(...CAS_PAIR_ERROR);
-    if (pair && !keyed && (effect === READ || builder.keyed !== false)) {
+    // Without invocations, `[1 2]` lists two drained elements, whereas `[1 [2]]` has a key.
+    const isDrainResult = word === DRAIN_OPERATION && items[1] !== NO_VALUE && !builder.dictionary.isCollection(items[1]);
+    if (pair && !keyed && (effect === READ || builder.keyed === true || (builder.keyed === undefined && !isDrainResult))) {
       this.key = items[0];
       this.value = items[1];
     } else this.value = this.combineItems(read);
@@ -254,29 +258,33 @@ export class EventValueParser {
     const { parser, builder, cursor } = this;
     const closer = this.readOpenBracket();
     if (closer === 0) return false;
-    let f: number | undefined;
+    let name = NO_VALUE;
     let key = NONE;
     let value = NO_VALUE;
     let index = 0;
     for (; parser.peek() !== closer; index++) {
       const code = parser.readCode();
       if (code < 0 || index > 2) return false;
-      if (index === 0) f = this.lookUpMicroEffect(code);
+      if (index === 0) name = code;
       else if (index === 1) key = code;
       else value = code;
       parser.skipSeparator();
     }
     cursor.at++;
+    const f = this.lookUpMicroEffect(name);
     if (f === undefined || index < 2 || (index === 2 && f !== READ)) return false;
     if (f === READ && parser.dictionary.isCollection(value)) builder.collections = true;
-    builder.micro.push(f, builder.internKey(key), value);
+    const deletes = f === WRITE && name === this.deleteCode;
+    builder.micro.push(f, builder.internKey(key), deletes ? NO_VALUE : value);
     return true;
   }
 
   private lookUpMicroEffect(code: number): number | undefined {
     const cached = this.microEffects.get(code);
     if (cached !== 0) return cached < 0 ? undefined : cached - 1;
-    const f = microOpEffectOf(stripColonOrQuotes(this.parser.dictionary.text(code)));
+    const name = stripColonOrQuotes(this.parser.dictionary.text(code));
+    if (name === 'delete') this.deleteCode = code;
+    const f = microOpEffectOf(name);
     this.microEffects.set(code, f === undefined ? -1 : f + 1);
     return f;
   }

@@ -5,6 +5,7 @@ import {
   CAS,
   type Contradiction,
   DEQUEUE,
+  type Drain,
   FAIL,
   type HistoryColumns,
   NEVER,
@@ -73,6 +74,10 @@ export class HistoryBuilder {
   rank = 0;
   /** True if the history names no processes. */
   anonymous = false;
+  /** See `HistoryColumns.ambiguity`. */
+  ambiguity: string | undefined;
+  /** The rows that are drains, each with the elements that it returned as its value. */
+  readonly drains = new Set<number>();
   private contradiction: Contradiction | undefined;
   private count = 0;
   private capacity = INITIAL_CAPACITY;
@@ -111,7 +116,6 @@ export class HistoryBuilder {
   readonly words = new Map<string, { readonly effect: number; readonly line: number }>();
   private namesKeys: boolean | undefined;
   private effects = 0;
-  private readonly drains: { readonly row: number; readonly value: number }[] = [];
   transactions = false;
 
   constructor(fractionRead: () => number = () => 0) {
@@ -242,28 +246,32 @@ export class HistoryBuilder {
   }
 
   /**
-   * Treats the drain in `row` as concurrent dequeues, one per returned element, in unknown order.
+   * Turns each drain into concurrent dequeues, one per element returned. The first keeps the
+   * drain's row, and finds the queue empty if there are no elements.
    */
-  recordDrain(row: number): void {
-    const elements = this.dictionary.elements(this.value[row]);
-    if (elements === undefined) return;
-    if (elements.length === 0) this.status[row] = FAIL;
-    this.value[row] = elements.length === 0 ? NO_VALUE : elements[0];
-    for (const value of elements.slice(1)) this.drains.push({ row, value });
-  }
-
-  /**
-   * Adds a dequeue row for every drained element except the first, which keeps the original row.
-   */
-  private expandDrains(): void {
-    const { drains, count } = this;
-    if (drains.length === 0) return;
+  private expandDrains(): readonly Drain[] {
+    const { dictionary } = this;
+    const drains: Drain[] = [];
+    const copies: { readonly row: number; readonly value: number }[] = [];
+    for (const row of this.drains) {
+      if (this.status[row] === FAIL) continue;
+      const result = dictionary.text(this.value[row]) ?? '';
+      // Older Jepsen tests log the dequeues separately, and end the drain with `:exhausted`.
+      const [first = NO_VALUE, ...others] = /^[:"]exhausted"?$/.test(result)
+        ? []
+        : (dictionary.elements(this.value[row]) ?? [this.value[row]]);
+      this.value[row] = first;
+      const ids = others.map((value) => this.count + copies.push({ row, value }));
+      drains.push({ ids: [this.id[row], ...ids], ordered: !result.startsWith('#{') });
+    }
+    if (copies.length === 0) return drains;
+    const { count } = this;
     this.notes.push('a drain is treated as one dequeue per element returned');
     if (this.timestamps === undefined)
       for (let i = 0; i < count; i++) this.setTimestamps(i, this.call[i], this.ret[i] === NEVER ? Number.POSITIVE_INFINITY : this.ret[i]);
     const [calls, returns] = (this.timestamps as OperationTimestamps).toArrays(count);
-    for (const [n, { row, value }] of drains.entries()) {
-      const process = this.dictionary.ofPrinted(`${this.dictionary.text(this.process[row])}, drain ${n + 1}`);
+    for (const [n, { row, value }] of copies.entries()) {
+      const process = dictionary.ofPrinted(`${dictionary.text(this.process[row])}, drain ${n + 1}`);
       const i = this.add(process, DEQUEUE, OK, this.keyCodes[this.key[row]], value, NO_VALUE, this.line[row], 0);
       this.setTimestamps(i, calls[row], returns[row]);
       this.timestamps?.copyRemainders(row, i, this.capacity);
@@ -271,6 +279,7 @@ export class HistoryBuilder {
       this.callUs[i] = this.callUs[row];
       this.returnUs[i] = this.returnUs[row];
     }
+    return drains;
   }
 
   /** Adds a completion that has no recorded invocation as an operation of zero duration. */
@@ -394,7 +403,7 @@ export class HistoryBuilder {
 
   /** Returns the finished columns. Call it after all input has been read. */
   finish(): HistoryColumns {
-    this.expandDrains();
+    const drains = this.expandDrains();
     const n = this.count;
     if (this.dictionary.hasListsOrSets) this.normalizeCollections();
     const ranking = this.timestamps?.toRanking(n);
@@ -431,6 +440,8 @@ export class HistoryBuilder {
       faults: this.faults.finish(ranks),
       notes: this.notes,
       ...(this.contradiction === undefined ? {} : { contradiction: this.contradiction }),
+      ...(this.ambiguity === undefined ? {} : { ambiguity: this.ambiguity }),
+      ...(drains.length === 0 ? {} : { drains }),
       ...(this.anonymous ? { anonymous: true } : {}),
     };
     return this.hasClientSessions ? { ...columns, session: assignClientSessions(columns) } : columns;

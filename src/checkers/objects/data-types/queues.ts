@@ -30,8 +30,28 @@ export function checkQueue(history: ObjectHistory, wantOrder: boolean): Lineariz
   const { items, empty, unknownDequeues } = paired;
   const gaps = new Int32Array(empty.length);
   const result = findViolation(history, items, empty, unknownDequeues, gaps);
-  if (result === undefined) return wantOrder ? { valid: true, order: linearizeQueue(items, empty, gaps) } : { valid: true };
-  return result === 'unclear' ? undefined : result;
+  if (result === 'unclear') return undefined;
+  return (
+    result ??
+    findReorderedDrain(history, items) ??
+    (wantOrder ? { valid: true, order: linearizeQueue(items, empty, gaps) } : { valid: true })
+  );
+}
+
+/**
+ * The dequeues of a drain overlap, but take effect in the order of their rows. Finds one whose item
+ * was enqueued before that of an earlier one.
+ */
+function findReorderedDrain({ process, ret }: ObjectHistory, items: QueueItems): LinearizabilityResult | undefined {
+  const dequeued = Array.from(items.dequeue.keys()).filter((n) => items.dequeue[n] >= 0 && ret[items.dequeue[n]] !== NEVER);
+  /** For each process, the item with the latest enqueue among those that it has dequeued. */
+  const newest = new Map<number, number>();
+  for (const n of dequeued.sort((a, b) => items.dequeue[a] - items.dequeue[b])) {
+    const earlier = newest.get(process[items.dequeue[n]]) ?? n;
+    if (items.enqueueReturn[n] < items.enqueueCall[earlier]) return violationOf(items, n, earlier);
+    if (items.enqueueCall[n] >= items.enqueueCall[earlier]) newest.set(process[items.dequeue[n]], n);
+  }
+  return undefined;
 }
 
 interface PairedOperations {

@@ -139,7 +139,11 @@ export function createSetModel(operations: ObjectOperations): ObjectModel {
 const noop = (): void => undefined;
 
 /** The sequential model of a list or a queue. */
-export function createSequenceModel({ effect, value, texts, ret }: ObjectOperations): ObjectModel {
+export function createSequenceModel({ effect, value, texts, process, call, ret }: ObjectOperations): ObjectModel {
+  // The dequeues of a drain overlap in one process, and must be taken in the order of their rows.
+  const continuesDrain = (i: number): boolean =>
+    call !== undefined && process[i] === process[i - 1] && call[i] < ret[i - 1] && ret[i - 1] !== NEVER;
+  const taken = new Uint8Array(effect.length);
   const sequences = new SequenceInterner();
   const kinds = new Interner<string>();
   const readOnly = Uint8Array.from(effect, (opType, i) => {
@@ -148,7 +152,9 @@ export function createSequenceModel({ effect, value, texts, ret }: ObjectOperati
   });
   const known = Uint8Array.from(ret, (end) => (end === NEVER ? 0 : 1));
   const kind = Int32Array.from(effect, (opType, i) =>
-    kinds.intern(`${opType} ${value[i]} ${opType === APPEND || opType === ENQUEUE ? 1 : known[i]}`),
+    continuesDrain(i) || continuesDrain(i + 1)
+      ? -1 - i
+      : kinds.intern(`${opType} ${value[i]} ${opType === APPEND || opType === ENQUEUE ? 1 : known[i]}`),
   );
   const readState = Int32Array.from(effect, (opType, i) => {
     let state = 0;
@@ -159,6 +165,7 @@ export function createSequenceModel({ effect, value, texts, ret }: ObjectOperati
     readOnly,
     kind,
     step(state, i) {
+      if (continuesDrain(i) && taken[i - 1] === 0) return ILLEGAL_STEP;
       const opType = effect[i];
       if (opType === READ) return readState[i] === state ? state : ILLEGAL_STEP;
       if (opType === APPEND || opType === ENQUEUE) return sequences.push(state, value[i]);
@@ -166,8 +173,8 @@ export function createSequenceModel({ effect, value, texts, ret }: ObjectOperati
       if (state === 0) return ILLEGAL_STEP;
       return known[i] === 1 && sequences.oldest(state) !== value[i] ? ILLEGAL_STEP : sequences.shift(state);
     },
-    onTake: noop,
-    onUndo: noop,
+    onTake: (i) => taken.fill(1, i, i + 1),
+    onUndo: (i) => taken.fill(0, i, i + 1),
   };
 }
 
