@@ -8,7 +8,7 @@ const SYNCHRONOUS_COMMIT_LEVELS: readonly SynchronousCommitLevel[] = ['off', 'lo
 const ISOLATION_LEVELS: readonly IsolationLevel[] = ['read-committed', 'repeatable-read', 'serializable'];
 const WRITE_VERBS = ['set', 'delete', 'cas', 'add', 'commit'];
 
-export const DEFAULT_WAL_TIMEOUT = '60s';
+const DEFAULT_WAL_TIMEOUT = '60s';
 
 export const isolationOption: OptionSpec = {
   name: 'isolation',
@@ -70,7 +70,7 @@ export const options: readonly OptionSpec[] = [
   timeoutOption,
 ];
 
-export function parseWalTimeout(text = DEFAULT_WAL_TIMEOUT): number | Problem {
+function parseWalTimeout(text = DEFAULT_WAL_TIMEOUT): number | Problem {
   return parseDurationOption('wal_sender_timeout', text, 'ms');
 }
 

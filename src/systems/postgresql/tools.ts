@@ -8,7 +8,6 @@ import {
   UNSUPPORTED_STATEMENT_FORMS,
 } from '../helpers.ts';
 import type { Tool, ToolForm, ToolTarget } from '../system.ts';
-import { DEFAULT_WAL_TIMEOUT, parseWalTimeout } from './options.ts';
 
 /** libpq takes any other text for the name of a database. */
 const CONNECTION_STRING = /^postgres(?:ql)?:\/\/|=/;
@@ -21,35 +20,25 @@ const SETTINGS = {
   default_transaction_isolation: /^[a-z ]+$/i,
 };
 
-function checkAlterSystem(target: ToolTarget): Problem | undefined {
-  if (!target.inTransaction) return checkRealSetting(SETTINGS, target) ?? checkReceiverTimeout(target);
+function checkAlterSystem({ inTransaction }: ToolTarget): Problem | undefined {
+  if (!inTransaction) return undefined;
   return new Problem('ALTER SYSTEM is not simulated in a transaction, where PostgreSQL rejects it', 'commit or roll back first');
 }
 
-/** One simulated timeout stands for both, so the receiver's may only repeat the sender's. */
-function checkReceiverTimeout({ settings, stagedSettings, values }: ToolTarget): Problem | undefined {
-  const { name, setting = DEFAULT_WAL_TIMEOUT } = values;
-  const sender = { ...settings, ...stagedSettings }['wal_sender_timeout'];
-  if (name?.toLowerCase() !== 'wal_receiver_timeout' || parseWalTimeout(setting) === parseWalTimeout(sender)) return undefined;
-  return new Problem(
-    'a wal_receiver_timeout that differs from wal_sender_timeout is not simulated',
-    `nearest equivalent: ALTER SYSTEM SET wal_sender_timeout = '${setting}', which sets both`,
-  );
-}
+/** Adds to a form's note how the setting differs from PostgreSQL's. */
+const noteSetting =
+  (...notes: readonly string[]): NonNullable<ToolForm['variant']> =>
+  (target) => {
+    const { name = '', setting } = target.values;
+    const isReal = checkRealSetting(SETTINGS, target) === undefined || (setting === undefined && /^transaction_isolation$/i.test(name));
+    if (!isReal) return { note: [...notes, 'PostgreSQL does not accept this name or value.'].join(' ') };
+    if (!/^wal_\w+_timeout$/i.test(name)) return undefined;
+    return { note: [...notes, 'In the simulator, wal_sender_timeout and wal_receiver_timeout are one setting.'].join(' ') };
+  };
 
-const WAL_TIMEOUT_NOTE = 'In the simulator, wal_sender_timeout and wal_receiver_timeout are one setting.';
-
-/** Adds a remark to a form's note if it sets or shows one of the two timeouts. */
-const noteWalTimeout =
-  (note = ''): NonNullable<ToolForm['variant']> =>
-  ({ values }) =>
-    /^wal_\w+_timeout$/i.test(values['name'] ?? '') ? { note: `${note} ${WAL_TIMEOUT_NOTE}`.trim() } : undefined;
-
-function checkShow(target: ToolTarget): Problem | undefined {
-  if (target.values['name']?.toLowerCase() !== 'transaction_isolation') return checkRealSetting(SETTINGS, target);
-  return target.inTransaction
-    ? new Problem("showing a transaction's level is not simulated", 'for the default level, type config show isolation')
-    : undefined;
+function checkShow({ inTransaction, values }: ToolTarget): Problem | undefined {
+  if (!inTransaction || values['name']?.toLowerCase() !== 'transaction_isolation') return undefined;
+  return new Problem("showing a transaction's level is not simulated", 'for the default level, type config show isolation');
 }
 
 function checkQueries(queries: readonly string[], isAtPrompt: boolean): Problem | undefined {
@@ -74,14 +63,6 @@ function checkRunning(target: ToolTarget): Problem | undefined {
   return roleOfTarget(target) === 'down'
     ? new Problem(`${node} is down`, `name another node's data directory, or restart ${node}`)
     : undefined;
-}
-
-function checkPromote(target: ToolTarget): Problem | undefined {
-  if (roleOfTarget(target) !== 'primary') return checkRunning(target);
-  return new Problem(
-    `${target.values['node']} is not a standby, so pg_ctl promote is not simulated`,
-    'name a standby: pg_ctl promote -D /data/NODE',
-  );
 }
 
 function checkStart(target: ToolTarget): Problem | undefined {
@@ -110,21 +91,21 @@ function checkRewind(target: ToolTarget): Problem | undefined {
 }
 
 const STAGED_NOTE = 'SELECT pg_reload_conf() applies it.';
-const STAGED = { note: STAGED_NOTE, variant: noteWalTimeout(STAGED_NOTE), check: checkAlterSystem };
+const STAGED = { note: STAGED_NOTE, variant: noteSetting(STAGED_NOTE), check: checkAlterSystem };
 
 const SET_COMMIT_LEVEL: Omit<ToolForm, 'typed'> = {
   runs: 'config session synchronous_commit=<setting>',
   variant: ({ inTransaction }) => (inTransaction ? { runs: 'config transaction synchronous_commit=<setting>' } : undefined),
 };
 
-const BEGIN_FORMS = ['READ COMMITTED', 'REPEATABLE READ', 'SERIALIZABLE'].flatMap((level) =>
-  ['BEGIN [TRANSACTION]', 'START TRANSACTION'].map(
-    (begin): ToolForm => ({
-      typed: `${begin} ISOLATION LEVEL ${level}`,
-      runs: `begin @<host> isolation=${level.toLowerCase().replace(' ', '-')}`,
-    }),
-  ),
-);
+const BEGIN_FORMS = ['READ COMMITTED', 'REPEATABLE READ', 'SERIALIZABLE'].flatMap((level): ToolForm[] => {
+  const runs = `begin @<host> isolation=${level.toLowerCase().replace(' ', '-')}`;
+  return [
+    { typed: `BEGIN [TRANSACTION] ISOLATION LEVEL ${level}`, runs },
+    { typed: `START TRANSACTION ISOLATION LEVEL ${level}`, runs },
+    { typed: `START ISOLATION LEVEL ${level}`, runs, note: 'PostgreSQL needs TRANSACTION after START.' },
+  ];
+});
 
 export const tools: readonly Tool[] = [
   {
@@ -159,7 +140,7 @@ export const tools: readonly Tool[] = [
         typed: 'ALTER SYSTEM SET <name> = <setting>; SELECT pg_reload_conf()',
         runs: 'config reload <name>=<setting>',
         note: CLUSTER_WIDE_NOTE,
-        variant: noteWalTimeout(CLUSTER_WIDE_NOTE),
+        variant: noteSetting(CLUSTER_WIDE_NOTE),
         check: checkAlterSystem,
       },
       ...['RESET synchronous_commit', 'SET [SESSION] synchronous_commit = DEFAULT', 'SET [SESSION] synchronous_commit TO DEFAULT'].map(
@@ -168,7 +149,7 @@ export const tools: readonly Tool[] = [
       { typed: 'SET [SESSION] synchronous_commit = <setting>', ...SET_COMMIT_LEVEL },
       { typed: 'SET [SESSION] synchronous_commit TO <setting>', ...SET_COMMIT_LEVEL },
       { typed: 'SHOW ALL', runs: 'config' },
-      { typed: 'SHOW <name>', runs: 'config show <name>', variant: noteWalTimeout(), check: checkShow },
+      { typed: 'SHOW <name>', runs: 'config show <name>', variant: noteSetting(), check: checkShow },
       { typed: 'SELECT pg_promote([true])', runs: 'promote <node>' },
       { typed: 'SELECT pg_wal_replay_pause()', runs: 'pg_wal_replay_pause <node>' },
       { typed: 'SELECT pg_wal_replay_resume()', runs: 'pg_wal_replay_resume <node>' },
@@ -216,7 +197,12 @@ export const tools: readonly Tool[] = [
     harmless: '-w --wait -s --silent',
     otherwise: 'promote, restart, crash, config reload',
     forms: [
-      { typed: 'promote', runs: 'promote <node>', check: checkPromote },
+      {
+        typed: 'promote',
+        runs: 'promote <node>',
+        variant: (target) =>
+          ['primary', 'down'].includes(roleOfTarget(target) ?? '') ? { note: 'pg_ctl fails too, with another message.' } : undefined,
+      },
       { typed: 'reload', runs: 'config reload', note: CLUSTER_WIDE_NOTE, check: checkRunning },
       {
         typed: 'start',
@@ -244,12 +230,11 @@ export const tools: readonly Tool[] = [
     otherwise: 'follow a b',
     forms: [
       {
-        typed: '-R|--write-recovery-conf',
+        typed: '[-R|--write-recovery-conf]',
         runs: 'follow <node> <source>',
-        note: 'The rewound node is also started as a standby.',
+        note: 'The rewound node is also started as a standby. To become one, a real server needs -R.',
         check: checkRewind,
       },
-      { typed: '', nearest: 'follow <node> <source>', note: 'without -R, the node would not become a standby, which is not simulated' },
     ],
   },
   {

@@ -1,7 +1,5 @@
-import { Problem } from '../../core/problem.ts';
-import { clipInput } from '../../core/text.ts';
 import { CLUSTER_WIDE_NOTE, checkRealSetting, STATE_VIEW_NOTE } from '../helpers.ts';
-import type { Options, Tool, ToolTarget } from '../system.ts';
+import type { Options, Tool, ToolForm, ToolTarget } from '../system.ts';
 
 const SENTINEL_PORT = 26379;
 const MASTER_NAME = 'mymaster';
@@ -21,22 +19,32 @@ const SERVER_SETTINGS = {
 };
 const SENTINEL_SETTINGS = { quorum: POSITIVE, 'down-after-milliseconds': POSITIVE, 'failover-timeout': POSITIVE };
 
-function checkSentinel({ settings, values: { master = '' } }: ToolTarget): Problem | undefined {
-  if (settings['sentinel'] !== 'true')
-    return new Problem('SENTINEL is not simulated without Sentinels', 'start with use redis sentinel=true, or type failover or config');
-  if (master === MASTER_NAME) return undefined;
-  return new Problem(`a master named "${clipInput(master)}" is not simulated`, `the Sentinels monitor only ${MASTER_NAME}`);
-}
+/** Says why Redis would reject a command that runs here, if it would. */
+type Objection = (target: ToolTarget) => string | undefined;
 
-function checkCluster({ settings }: ToolTarget): Problem | undefined {
-  if (settings['cluster-enabled'] === 'true') return undefined;
-  return new Problem('CLUSTER is not simulated without a Redis Cluster', 'start with use redis cluster-enabled=yes nodes=6, or type show');
-}
+const needsSentinel: Objection = ({ settings, values }) => {
+  if (settings['sentinel'] !== 'true') return 'The real command needs Sentinels: use redis sentinel=true.';
+  return values['master'] === MASTER_NAME ? undefined : `A real Sentinel needs the master's name, which is ${MASTER_NAME} here.`;
+};
 
-function checkIncrement({ values: { value, n } }: ToolTarget): Problem | undefined {
-  if (/^(?:0|-?[1-9]\d*)$/.test(value ?? n ?? '')) return undefined;
-  return new Problem('this number is not simulated, because Redis does not accept it', 'leave out a plus sign or leading zeros');
-}
+const needsCluster: Objection = ({ settings }) =>
+  settings['cluster-enabled'] === 'true' ? undefined : 'The real command needs a Redis Cluster: use redis cluster-enabled=yes nodes=6.';
+
+const needsPlainInteger: Objection = ({ values: { value, n } }) =>
+  /^(?:0|-?[1-9]\d*)$/.test(value ?? n ?? '') ? undefined : 'Redis accepts only an integer without a plus sign or leading zeros.';
+
+const needsSettingOf =
+  (syntax: Readonly<Record<string, RegExp>>): Objection =>
+  (target) =>
+    checkRealSetting(syntax, target) === undefined ? undefined : 'The real command does not accept this name or value.';
+
+/** Makes a form's note from a fixed text, which may be empty, and the objections that apply. */
+const noted = (fixed: string, ...objections: readonly Objection[]): Pick<ToolForm, 'variant'> => ({
+  variant: (target) => {
+    const note = [fixed, ...objections.flatMap((objection) => objection(target) ?? [])].join(' ').trim();
+    return note === '' ? undefined : { note };
+  },
+});
 
 /** With Sentinels or in a Redis Cluster, our client looks up the master. redis-cli does not. */
 const findsMaster = (settings: Options): boolean => settings['sentinel'] === 'true' || settings['cluster-enabled'] === 'true';
@@ -75,13 +83,20 @@ export const tools: readonly Tool[] = [
       { typed: 'DEL|UNLINK <key>', runs: 'delete <key> @<host>' },
       { typed: 'INCR <key>', runs: 'add <key> 1 @<host>' },
       { typed: 'DECR <key>', runs: 'add <key> -1 @<host>' },
-      { typed: 'INCRBY <key> <value>', runs: 'add <key> <value> @<host>', check: checkIncrement },
-      { typed: 'DECRBY <key> <n>', runs: 'add <key> -<n> @<host>', check: checkIncrement },
+      { typed: 'INCRBY <key> <value>', runs: 'add <key> <value> @<host>', ...noted('', needsPlainInteger) },
+      { typed: 'DECRBY <key> <n>', runs: 'add <key> -<n> @<host>', ...noted('', needsPlainInteger) },
       { typed: 'REPLICAOF|SLAVEOF NO ONE', runs: 'replicaof <node> no one' },
       { typed: 'REPLICAOF|SLAVEOF <source> <port>', runs: 'replicaof <node> <source>' },
       { typed: 'FAILOVER', when: (settings) => settings['sentinel'] === 'true', runs: 'failover @<node> direct=true' },
       { typed: 'FAILOVER', runs: 'failover @<host>' },
-      { typed: 'SENTINEL FAILOVER <master>', port: SENTINEL_PORT, runs: 'failover @<host>', check: checkSentinel },
+      {
+        typed: 'SENTINEL FAILOVER <master>',
+        when: (settings) => settings['sentinel'] !== 'true',
+        port: SENTINEL_PORT,
+        runs: 'failover @<host>',
+        ...noted('This ran FAILOVER.', needsSentinel),
+      },
+      { typed: 'SENTINEL FAILOVER <master>', port: SENTINEL_PORT, runs: 'failover @<host>', ...noted('', needsSentinel) },
       { typed: 'CLUSTER FAILOVER TAKEOVER', runs: 'failover @<node> takeover=true' },
       {
         // Unlike ours, the real setting does not turn the append-only file on.
@@ -93,26 +108,24 @@ export const tools: readonly Tool[] = [
       {
         typed: 'CONFIG SET <name> <setting>',
         runs: 'config <name>=<setting>',
-        note: CLUSTER_WIDE_NOTE,
-        check: (target) => checkRealSetting(SERVER_SETTINGS, target),
+        ...noted(CLUSTER_WIDE_NOTE, needsSettingOf(SERVER_SETTINGS)),
       },
       {
         typed: 'SENTINEL SET <master> <name> <setting>',
         port: SENTINEL_PORT,
         runs: 'config <name>=<setting>',
-        note: CLUSTER_WIDE_NOTE,
-        check: (target) => checkSentinel(target) ?? checkRealSetting(SENTINEL_SETTINGS, target),
+        ...noted(CLUSTER_WIDE_NOTE, needsSentinel, needsSettingOf(SENTINEL_SETTINGS)),
       },
-      { typed: 'CONFIG GET <name>', runs: 'config show <name>', check: (target) => checkRealSetting(SERVER_SETTINGS, target) },
+      { typed: 'CONFIG GET <name>', runs: 'config show <name>', ...noted('', needsSettingOf(SERVER_SETTINGS)) },
       { typed: 'INFO [replication]', runs: 'state <node>', note: STATE_VIEW_NOTE },
       { typed: 'ROLE', runs: 'state <node>', note: STATE_VIEW_NOTE },
-      { typed: 'CLUSTER INFO|NODES', runs: 'state <node>', note: STATE_VIEW_NOTE, check: checkCluster },
+      { typed: 'ROLE replication', runs: 'state <node>', note: `${STATE_VIEW_NOTE} The real ROLE takes no argument.` },
+      { typed: 'CLUSTER INFO|NODES', runs: 'state <node>', ...noted(STATE_VIEW_NOTE, needsCluster) },
       {
         typed: 'SENTINEL get-master-addr-by-name <master>',
         port: SENTINEL_PORT,
         runs: 'state <node>',
-        note: STATE_VIEW_NOTE,
-        check: checkSentinel,
+        ...noted(STATE_VIEW_NOTE, needsSentinel),
       },
       {
         typed: 'DEBUG SLEEP <n>',
