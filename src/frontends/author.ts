@@ -1,4 +1,3 @@
-import { closeSync, openSync, rmSync, writeFileSync } from 'node:fs';
 import { MarkdownDocument } from '../book/markdown/document.ts';
 import { isBookFence } from '../book/markdown/source-runs.ts';
 import { parseChapter } from '../book/parse/chapter.ts';
@@ -12,7 +11,7 @@ import { isProblem, Problem } from '../core/problem.ts';
 import { sanitizeForTerminal } from '../core/text.ts';
 import { formatDiagnostic, formatErrorMessage, formatWarning, reportProblem } from './diagnostics.ts';
 import { EXIT_CODE, mostSevereExitCode } from './exit-codes.ts';
-import { explainWriteError } from './io/atomic-write.ts';
+import { createFile, explainWriteError } from './io/atomic-write.ts';
 import { authorGuidePath, findOrderWarnings } from './io/book-folder.ts';
 import { rejectUnmatchedPattern } from './io/file-patterns.ts';
 import { LESSON_EXTENSION, readLessonText, resolveLessonPath } from './io/lesson-file.ts';
@@ -42,17 +41,6 @@ export function createLesson(file: string): number {
   }
   process.stdout.write(`created ${sanitizeForTerminal(file)}; show it with \`cap-tutor present\` and test it with \`cap-tutor verify\`\n`);
   return EXIT_CODE.ok;
-}
-
-/** Leaves no partial file on failure, because the next attempt would refuse to replace it. */
-function createFile(path: string, text: string): void {
-  closeSync(openSync(path, 'wx'));
-  try {
-    writeFileSync(path, text, { flush: true });
-  } catch (error) {
-    rmSync(path, { force: true });
-    throw error;
-  }
 }
 
 interface CheckOptions {

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, w
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { CliWorkspace } from '../harness/cli-workspace.ts';
-import { keys, PROJECT_ROOT, startCapTutor, TemporaryHome, TestTerminal } from '../harness/terminal.ts';
+import { CLI_PATH, keys, PROJECT_ROOT, startCapTutor, TemporaryHome, TestTerminal } from '../harness/terminal.ts';
 
 let workspace: CliWorkspace;
 let home: TemporaryHome;
@@ -85,6 +85,45 @@ describe('a command that writes a file', () => {
     expect(run(...EXPORT)).toMatchObject({ code: 0, stderr: '' });
     expect(readOutput('out.md')).toContain('Welcome.');
     expect(run('export', 'talk.md', '-o', 'talk.md', '--force').stderr).toContain('it is an input');
+  });
+});
+
+describe.skipIf(process.platform === 'win32')('under a file-size limit', () => {
+  function openLimited(args: readonly string[]): TestTerminal {
+    const command = ['-c', 'ulimit -f 0; exec "$@"', 'sh', process.execPath, CLI_PATH, ...args];
+    return new TestTerminal('/bin/sh', command, { cwd: workspace.path, cols: 80, rows: 24, env: home.env });
+  }
+  const textOf = (term: TestTerminal): string => term.scrollback().replace(/\s/g, '');
+
+  it.each([
+    [['learn', 'c-answers'], 'Your progress', '1'],
+    [['practice', 'quorum-read'], 'Your progress', '1'],
+    [['present', 'talk.md'], 'Your position for --resume and --notes', keys.enter],
+    [['repl'], 'Your command history', `show${keys.enter}`],
+  ])('%j warns, keeps running, restores the terminal and reports the loss', async (args, subject, input) => {
+    const term = openLimited(args);
+    await term.waitForText('>');
+    term.send(input);
+    await term.waitForText(`${subject} cannot be saved`);
+    term.send(`quit${keys.enter}`);
+    expect(await term.waitForExit()).toEqual({ code: 0, signal: 0 });
+    expect(term.isAlternateScreen).toBe(false);
+    expect(term.scrollback()).toContain(`${subject} could not be saved.`);
+    expect(textOf(term)).toContain('thefileistoolarge.Remedy:raisethefile-sizelimit');
+  });
+
+  it.each([
+    [['lab', 'durable']],
+    [['run', 'saves.cap']],
+    [['export', 'talk.md', '-o', 'out.html']],
+    [['hunt', 'stale read', '--system', 'etcd bug=local-read', '-o', 'out.cap']],
+    [['author', 'new', 'out.md']],
+  ])('%j reports the failed write, and leaves no file', async (args) => {
+    workspace.writeFile('saves.cap', 'set x 1\nsave out.cap\n');
+    const term = openLimited(args);
+    expect(await term.waitForExit()).toEqual({ code: 2, signal: 0 });
+    expect(textOf(term)).toMatch(/thefileistoolarge.*raisethefile-sizelimit/);
+    expect(readdirSync(workspace.path).sort()).toEqual(['saves.cap', 'talk.md']);
   });
 });
 

@@ -3,10 +3,12 @@ import {
   appendFileSync,
   chmodSync,
   chownSync,
+  closeSync,
   constants,
   copyFileSync,
   fstatSync,
   lstatSync,
+  openSync,
   readlinkSync,
   renameSync,
   rmSync,
@@ -58,6 +60,17 @@ export function writeFileAtomically(path: string, text: string | Uint8Array): vo
   }
 }
 
+/** Leaves no partial file on failure, because the next attempt would refuse to replace it. */
+export function createFile(path: string, text: string): void {
+  closeSync(openSync(path, 'wx'));
+  try {
+    writeFileSync(path, text, { flush: true });
+  } catch (error) {
+    rmSync(path, { force: true });
+    throw error;
+  }
+}
+
 /** Waits briefly for a virus scanner, an indexer or another reader to close the file. */
 export function renameWithRetries(from: string, to: string): void {
   for (const delayMs of RENAME_DELAYS_MS) {
@@ -105,6 +118,8 @@ function diagnose(error: unknown): readonly [reason: string, fix?: string] {
     case 'ENOSPC':
     case 'EDQUOT':
       return [describeSystemError(error), 'free some disk space'];
+    case 'EFBIG':
+      return [describeSystemError(error), 'raise the file-size limit (ulimit -f)'];
     case 'EACCES':
     case 'EPERM':
     case 'EROFS':

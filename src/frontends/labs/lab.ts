@@ -1,4 +1,4 @@
-import { lstatSync, writeFileSync } from 'node:fs';
+import { lstatSync } from 'node:fs';
 import { type Lab, labProgress, listLabs } from '../../book/labs.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
 import { clipInput, joinWithAnd, toJsonLine } from '../../core/text.ts';
@@ -8,7 +8,7 @@ import { render } from '../../view/render.ts';
 import { parseSeed } from '../cluster-options.ts';
 import { formatErrorMessage, reportProblem } from '../diagnostics.ts';
 import { EXIT_CODE } from '../exit-codes.ts';
-import { explainWriteError } from '../io/atomic-write.ts';
+import { createFile, explainWriteError } from '../io/atomic-write.ts';
 import { renderOptionsFor } from '../io/output.ts';
 import { loadProgress } from '../io/progress-file.ts';
 import { describeTask, GAP, withCode } from './describe-lab.ts';
@@ -69,7 +69,7 @@ function printLabs({ json, ascii }: LabArgs): number {
 function writeStarter({ starter }: Lab, path: string): boolean | Problem {
   try {
     if (lstatSync(path, { throwIfNoEntry: false }) !== undefined) return false;
-    writeFileSync(path, starter, { flag: 'wx' });
+    createFile(path, starter);
     return true;
   } catch (error) {
     return explainWriteError(`${path} cannot be written`, error, 'start the lab in another folder');

@@ -42,6 +42,10 @@ const EXIT_SIGNALS = [
  * stdin and stdout must be TTYs.
  */
 export function openScreen(io: ScreenIo): Screen {
+  // Node ignores SIGXFSZ, so a write past `ulimit -f` fails with EFBIG. Ink's signal-exit catches the
+  // signal and raises it again unless there is another listener. This one stays after `close`, because
+  // removing the last listener would make the signal fatal.
+  if (!process.listeners('SIGXFSZ').includes(ignoreSignal)) process.on('SIGXFSZ', ignoreSignal);
   const painter = new Painter(io.stdout);
   const actions: (() => unknown)[] = [];
   let open = true;
@@ -118,6 +122,8 @@ function hangUp(): void {
   process.kill(process.pid, 'SIGHUP');
   process.kill(process.pid, 'SIGKILL');
 }
+
+function ignoreSignal(): void {}
 
 function ignoreErrors(action: () => void): void {
   try {
