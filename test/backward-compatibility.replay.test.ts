@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from 'vitest';
 import { parseTranscript } from '../src/book/transcripts/transcript.ts';
+import { findCorrections, RELEASES } from './compat/corrections.ts';
 import { CliWorkspace } from './harness/cli-workspace.ts';
 import { PROJECT_ROOT } from './harness/terminal.ts';
 import { listTranscripts, readProjectFile } from './harness/transcripts.ts';
@@ -47,7 +48,6 @@ const CORRECTIONS: Readonly<Record<string, readonly Correction[]>> = {
     { reason: '`cancel` does not end the wait for a semi-synchronous replica', fails: { 'mysql-my-4-1.cap': [40, 43] } },
     { reason: 'CouchDB accepts a `w` above its number of replicas', fails: {}, accepts: { 'couchdb-requests-1.cap': [71] } },
   ],
-  '901a00a6': [],
 };
 
 interface ReleasedScript {
@@ -71,7 +71,8 @@ const currentScripts = new Set(
   ),
 );
 
-describe.each(Object.entries(CORRECTIONS))('release %s', (release, corrections) => {
+describe.each(Object.keys(RELEASES))('release %s', (release) => {
+  const corrections = CORRECTIONS[release] ?? [];
   const workspace = new CliWorkspace();
   afterAll(() => workspace.remove());
 
@@ -122,7 +123,12 @@ describe.each(Object.entries(CORRECTIONS))('release %s', (release, corrections) 
   });
 
   it.each(corrections)('documents the correction: $reason', ({ reason, fails, accepts }) => {
-    expect(readProjectFile('chapters/reference/corrections.md')).toContain(reason);
-    expect(Object.keys({ ...stored, ...chapters })).toEqual(expect.arrayContaining(Object.keys({ ...fails, ...accepts })));
+    expect(findCorrections(release, reason)).toHaveLength(1);
+    // The tests above prove that each listed line of an existing file has changed.
+    const listed = [...Object.entries(fails), ...Object.entries(accepts ?? {})];
+    expect(listed.flatMap(([, lines]) => lines)).not.toEqual([]);
+    expect(Object.keys({ ...stored, ...chapters })).toEqual(expect.arrayContaining(listed.map(([file]) => file)));
+    for (const [file, lines] of Object.entries(accepts ?? {}))
+      expect((stored[file] as ReleasedScript).refused).toEqual(expect.arrayContaining([...lines]));
   });
 });

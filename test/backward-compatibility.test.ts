@@ -3,11 +3,12 @@ import { cpSync, mkdirSync, readdirSync, readFileSync, realpathSync, writeFileSy
 import { join } from 'node:path';
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 import * as library from '../src/library/index.ts';
+import { RELEASES } from './compat/corrections.ts';
 import { CliWorkspace } from './harness/cli-workspace.ts';
 import { keys, PROJECT_ROOT, startCapTutor, TemporaryHome } from './harness/terminal.ts';
 
-// Runs the files in test/compat, which released versions wrote. Their progress files are tested in
-// test/tui, and their transcripts and chapters in backward-compatibility.replay.test.ts.
+// Runs the files in test/compat, which released versions wrote. Its README says which tests use the
+// other files.
 
 const readFixture = (path: string) => readFileSync(join(PROJECT_ROOT, 'test/compat', path), 'utf8');
 const parseJsonLines = (jsonl: string) =>
@@ -16,7 +17,6 @@ const parseJsonLines = (jsonl: string) =>
     .split('\n')
     .map((line) => JSON.parse(line));
 
-// The one-chapter and the twelve-chapter edition of 0.1.0, and 0.2.0.
 /** An explanation may be reworded, but it keeps its structure and suggests the same commands. */
 function allowRewording(explanation) {
   const allowInTree = (node) => {
@@ -31,7 +31,30 @@ function allowRewording(explanation) {
   }
 }
 
-describe.each(['f010230', '57905ab', '901a00a6'])('files from release %s', (release) => {
+/** The choice and wording of the steps of `play` may change, but each keeps its fields. */
+function expectSameFields(steps, released): void {
+  const fieldsOf = (value, path = ''): string[] => {
+    if (Array.isArray(value)) return value.flatMap((item) => fieldsOf(item, `${path}[]`));
+    if (typeof value !== 'object' || value === null) return [`${path}: ${typeof value}`];
+    return Object.entries(value).flatMap(([name, field]) => fieldsOf(field, `${path}.${name}`));
+  };
+  expect([...new Set(fieldsOf(steps))]).toEqual(expect.arrayContaining([...new Set(fieldsOf(released))]));
+  expect(steps.at(-1).cluster.nodes.map(({ role }) => role)).toEqual(released.at(-1).cluster.nodes.map(({ role }) => role));
+}
+
+function expectSameRows(stdout: string, fixture: string): void {
+  const [rows, released] = [parseJsonLines(stdout), parseJsonLines(readFixture(fixture))];
+  for (const [i, row] of released.entries()) {
+    if (row.explanation !== undefined) allowRewording(row.explanation);
+    if (row.steps === undefined) continue;
+    expectSameFields(rows[i].steps, row.steps);
+    row.steps = expect.any(Array);
+  }
+  expect(rows).toMatchObject(released);
+  expect(rows.map((row, i) => Object.keys(row).filter((key) => key in released[i]))).toEqual(released.map(Object.keys));
+}
+
+describe.each(Object.keys(RELEASES))('files from release %s', (release) => {
   const workspace = new CliWorkspace();
   cpSync(join(PROJECT_ROOT, 'test/compat', release), workspace.path, { recursive: true });
   afterAll(() => workspace.remove());
@@ -41,11 +64,8 @@ describe.each(['f010230', '57905ab', '901a00a6'])('files from release %s', (rele
       .filter((name) => name.startsWith('saved-'))
       .sort();
     const { stdout, code } = workspace.run(['run', '--json', ...scripts]);
-    const [rows, released] = [parseJsonLines(stdout), parseJsonLines(readFixture(`${release}/saved.jsonl`))];
     expect(code).toBe(0);
-    for (const { explanation } of released) if (explanation !== undefined) allowRewording(explanation);
-    expect(rows).toMatchObject(released);
-    expect(rows.map((row, i) => Object.keys(row).filter((key) => key in released[i]))).toEqual(released.map(Object.keys));
+    expectSameRows(stdout, `${release}/saved.jsonl`);
   });
 
   it('reproduces the result of a hunt', () => {
@@ -78,10 +98,16 @@ describe('programs written for a release', () => {
   const workspace = new CliWorkspace();
   afterAll(() => workspace.remove());
 
-  it.each(['f010230', '901a00a6'])('still finds every export and model name of the library of %s', (release) => {
+  it.each(['f010230', '901a00a6', '4934a00c'])('still finds every export and model name of the library of %s', (release) => {
     const released = JSON.parse(readFixture(`${release}/library.json`));
     expect(Object.keys(library)).toEqual(expect.arrayContaining(released.exports));
     expect(library.models.flatMap(({ name, aliases }) => [name, ...aliases])).toEqual(expect.arrayContaining(released.models));
+  });
+
+  it('finds the fields of 4934a00c in the JSON of play', () => {
+    const { stdout, code } = workspace.run(['run', '--json', workspace.writeFile('play.cap', readFixture('4934a00c/play.cap'))]);
+    expect(code).toBe(0);
+    expectSameRows(stdout, '4934a00c/play.jsonl');
   });
 
   it('verifies the talk of 901a00a6, and resumes it with its notes and elapsed time', async () => {

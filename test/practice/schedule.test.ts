@@ -121,7 +121,9 @@ describe('stored practice records', () => {
   it.each(released)('are added to %s without changing the rest', (name) => {
     const text = readFileSync(new URL(name.replaceAll('\\', '/'), compat), 'utf8');
     const { practice, ...rest } = saveAfterAnswer(text);
-    expect(rest).toEqual(JSON.parse(text));
-    expect(Object.keys(practice.skills)).toEqual(['quorum-read']);
+    const { practice: stored, ...storedRest } = JSON.parse(text);
+    const { 'quorum-read': before, ...otherSkills } = stored?.skills ?? {};
+    expect(rest).toEqual(storedRest);
+    expect(practice.skills).toEqual({ ...otherSkills, 'quorum-read': expect.objectContaining({ right: (before?.right ?? 0) + 1 }) });
   });
 });

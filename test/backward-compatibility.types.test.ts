@@ -1,0 +1,120 @@
+import { spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, describe, expect, it } from 'vitest';
+import { findCorrections, RELEASES } from './compat/corrections.ts';
+import { CliWorkspace } from './harness/cli-workspace.ts';
+import { PROJECT_ROOT } from './harness/terminal.ts';
+import { readProjectFile } from './harness/transcripts.ts';
+
+// Compiles a program that uses every export of a release's library.d.ts against the current one.
+
+/** For each release, the edits to its declarations that a row of corrections.md explains. */
+const CORRECTIONS: Readonly<Record<string, readonly { reason: string; from: string; to: string }[]>> = {
+  '901a00a6': [{ reason: "`ClusterNode['condition']` includes `'wiped'`", from: "'removed' |", to: "'removed' | 'wiped' |" }],
+};
+
+/** Programs create values of these types. They only receive values of the others. */
+const INPUT_TYPES = ['HistoryOperation', 'CheckOptions', 'RunOptions', 'ClusterOperation', 'StoredValue'];
+/** Declared by mistake: library.js has never exported it. */
+const UNEXPORTED = 'keepClassName';
+
+/**
+ * Assignability alone would allow the removal of an optional field or a trailing parameter, and is
+ * lenient about the parameters of methods. `Strict` makes fields required and methods functions.
+ */
+const PRELUDE = `import type * as Old from './old.js';
+import type * as New from './new.js';
+type Strict<T> = T extends (...args: infer A) => infer R
+  ? { call: (args: A) => Strict<R> }
+  : T extends Promise<infer V> ? Promise<Strict<V>>
+  : T extends object ? { [K in keyof Required<T>]: Strict<T[K]> } : T;
+type Fields<T> = T extends readonly (infer E)[] ? Fields<E> : T extends object ? { [K in keyof T]-?: Fields<T[K]> } : unknown;
+type Accepts<To, _From extends To> = never;
+`;
+
+function writeProgram(declarations: string): string {
+  const exported = [...declarations.matchAll(/^export (?:declare )?(interface|type|class|function|const) (\w+)/gm)];
+  expect(exported).toHaveLength(declarations.match(/^export /gm).length);
+  const checks = exported.flatMap(([, kind, name]) => {
+    if (name === UNEXPORTED) return [];
+    const [was, is] = [`Old.${name}`, `New.${name}`];
+    if (kind === 'function' || kind === 'const') return [`Strict<typeof ${was}>, Strict<typeof ${is}>`];
+    const received = [`${was}, ${is}`, `Strict<${was}>, Strict<${is}>`];
+    if (kind === 'class') return [...received, `typeof ${was}, typeof ${is}`];
+    if (!INPUT_TYPES.includes(name)) return received;
+    const passed = [`${is}, ${was}`, `Fields<${was}>, Fields<${is}>`];
+    // `history()` returns operations that `check` accepts.
+    return name === 'ClusterOperation' || name === 'StoredValue' ? [...passed, ...received] : passed;
+  });
+  return PRELUDE + checks.map((check, i) => `type Check${i} = Accepts<${check}>;\n`).join('');
+}
+
+const workspace = new CliWorkspace();
+afterAll(() => workspace.remove());
+const current = readProjectFile('dist/library.d.ts');
+
+/** Returns the compiler's errors. */
+function compile(released: string, declarations: string): string {
+  workspace.writeFile('old.d.ts', released);
+  workspace.writeFile('new.d.ts', declarations);
+  workspace.writeFile('program.ts', writeProgram(released));
+  const compilerOptions = { strict: true, exactOptionalPropertyTypes: true, noEmit: true, lib: ['es2023'], module: 'preserve', types: [] };
+  workspace.writeFile('tsconfig.json', JSON.stringify({ compilerOptions, files: ['program.ts'] }));
+  const tsc = join(PROJECT_ROOT, 'node_modules/typescript/bin/tsc');
+  const { status, stdout, stderr } = spawnSync(process.execPath, [tsc, '--pretty', 'false'], { cwd: workspace.path, encoding: 'utf8' });
+  return status === 0 ? '' : `exit code ${status}\n${stdout}${stderr}`;
+}
+
+const pathOf = (release: string): string => `test/compat/${release}/library.d.ts`;
+const releases = Object.keys(RELEASES).filter((release) => existsSync(join(PROJECT_ROOT, pathOf(release))));
+
+describe.each(releases)('a program written against the types of %s', (release) => {
+  const corrections = CORRECTIONS[release] ?? [];
+  const correct = (edits: typeof corrections): string =>
+    edits.reduce((text, { from, to }) => text.replace(from, to), readProjectFile(pathOf(release)));
+
+  it('compiles, apart from exactly the listed corrections', () => {
+    expect(compile(correct(corrections), current)).toBe('');
+    for (const correction of corrections) {
+      expect(findCorrections(release, correction.reason)).toHaveLength(1);
+      expect(compile(correct(corrections.filter((other) => other !== correction)), current), correction.reason).toContain('error TS');
+    }
+  });
+});
+
+describe('the comparison of types', () => {
+  const released = readProjectFile(pathOf('4934a00c'));
+  const compileEdit = (from: string, to: string): string => {
+    expect(released).toContain(from);
+    return compile(released, released.replace(from, to));
+  };
+
+  it.each([
+    ['a removed type', 'export interface ModelInfo', 'export {};\ninterface ModelInfo'],
+    ['a removed value', 'export declare const models', 'export declare const allModels'],
+    ['a removed optional result field', 'readonly stale?: boolean;', ''],
+    ['a removed field of a nested object', 'readonly siblings?: boolean;', ''],
+    ['a result field that becomes optional', 'readonly took: number;', 'readonly took?: number;'],
+    ['a wider result', "'done' | 'invalid'", "'done' | 'invalid' | 'skipped'"],
+    ['a removed option', 'readonly order?: boolean;', ''],
+    ['a narrower option', "'edn' | 'jsonl' | 'porcupine'", "'edn' | 'jsonl'"],
+    ['a new required input', 'readonly call: Time;', 'readonly call: Time; readonly node: string;'],
+    ['a narrower parameter', 'history: string | Uint8Array |', 'history: string |'],
+    ['a removed parameter', 'run(commands: string, options?: RunOptions)', 'run(commands: string)'],
+    ['a narrower parameter of a method', 'run(commands: string,', "run(commands: 'show',"],
+    ['a new parameter of a constructor', 'result: RunResult);', 'result: RunResult, line: number);'],
+  ])('detects %s', (_, from, to) => {
+    expect(compileEdit(from, to)).toMatch(/^program\.ts.*error TS/m);
+  });
+
+  it.each([
+    ['a new result field', 'readonly stale?: boolean;', 'readonly stale?: boolean; readonly retries: number;'],
+    ['a new option', 'readonly order?: boolean;', 'readonly order?: boolean; readonly seed?: number;'],
+    ['a wider option', "'edn' | 'jsonl' | 'porcupine'", "'edn' | 'jsonl' | 'porcupine' | 'csv'"],
+    ['a new optional parameter', 'cluster(setup?: string)', 'cluster(setup?: string, seed?: number)'],
+    ['a new method', 'script(): string;', 'script(): string; close(): void;'],
+  ])('allows %s', (_, from, to) => {
+    expect(compileEdit(from, to)).toBe('');
+  });
+});
