@@ -115,6 +115,7 @@ function grantLock(env: ZkEnv, zk: ZkState, effects: ZkEffects, call: OpId, { zx
     zxid: formatZxid(zxid),
     fence: zk.applied,
     how,
+    ...(change.kind === 'close' ? { expiredSession: change.session } : {}),
     unreachable: change.kind === 'close' ? [FIRST_CLIENT_ID + clientOfSession(change.session)] : [],
   });
   effects.reply(call, { kind: 'done', zxid, fence: zk.applied });

@@ -1,10 +1,10 @@
-import { type MachineId, NO_MACHINE, NO_OP, type OpId } from '../../core/ids.ts';
+import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
 import type { CloseReason } from '../../sim/process.ts';
 import { expiryFactsOf } from './apply-transactions.ts';
 import { zkErrors } from './errors.ts';
 import { onSync, propose } from './leader.ts';
 import { zkRules } from './rules.ts';
-import { trackSessions } from './session-tracker.ts';
+import { attachSession, detachSession } from './session-tracker.ts';
 import { formatZxid, type ZnodeChange } from './transaction.ts';
 import {
   clientReadTimeoutUs,
@@ -30,7 +30,7 @@ export function onClientRequest(env: ZkEnv, zk: ZkState, effects: ZkEffects, cal
     return;
   }
   if (message.kind === 'attend') {
-    attachSession(env, zk, effects, call, message.session);
+    acceptSession(env, zk, effects, call, message.session);
     return;
   }
   if (message.kind === 'watch') {
@@ -131,12 +131,14 @@ function watchForDeletion(zk: ZkState, effects: ZkEffects, call: OpId, key: stri
 }
 
 /** Registers the connection that keeps a session and its ephemeral nodes alive. */
-function attachSession(env: ZkEnv, zk: ZkState, effects: ZkEffects, call: OpId, session: number): void {
+function acceptSession(env: ZkEnv, zk: ZkState, effects: ZkEffects, call: OpId, session: number): void {
   if (!zk.serving) effects.close(call);
   else if (zk.tree.expiredSessions.has(session)) effects.reply(call, { kind: 'expired' });
   else {
     zk.sessionCalls.set(call, session);
-    if (zk.leading !== undefined) trackSessions(zk.leading, [session], env.self, 0);
+    // Only a client that times its own session needs this. HBase's, from ZooKeeper 3.8, does not.
+    if (env.config.embedded !== true) effects.sendOnCall(call, { kind: 'connected' });
+    if (zk.leading !== undefined) attachSession(zk.leading, session, env.self);
     else if (zk.following !== undefined) effects.sendOnCall(zk.following.call, { kind: 'attended', session });
   }
 }
@@ -148,7 +150,7 @@ export function onClientDisconnect(env: ZkEnv, zk: ZkState, effects: ZkEffects, 
     zk.sessionCalls.delete(call);
     // After a timeout, the client's last heartbeat was one timeout period ago.
     const agoUs = reason === 'silent' ? clientReadTimeoutUs(env.config) : 0;
-    if (zk.leading !== undefined) trackSessions(zk.leading, [session], NO_MACHINE, env.activeUs() - agoUs);
+    if (zk.leading !== undefined) detachSession(zk.leading, session, env.self, env.activeUs() - agoUs);
     else if (zk.following !== undefined) effects.sendOnCall(zk.following.call, { kind: 'left', session, agoUs });
     return;
   }

@@ -1,10 +1,11 @@
-import { type MachineId, NO_MACHINE, NO_OP, type OpId } from '../../core/ids.ts';
+import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
 import { compareNumbers } from '../../core/order.ts';
 import { nodeReference } from '../../core/references.ts';
 import { applyUpTo, onSynced } from './apply-transactions.ts';
+import { ownerSessionsOf } from './data-tree.ts';
 import { lookForLeader } from './election.ts';
 import { zkRules } from './rules.ts';
-import { expireSessions, trackSessions } from './session-tracker.ts';
+import { attachSession, detachSession, expireSessions, trackOwners } from './session-tracker.ts';
 import { formatZxid, type LoggedWrite, type ZkTxn, type ZnodeChange, ZXIDS_PER_EPOCH, type Zxid } from './transaction.ts';
 import {
   EPOCHS_FILE,
@@ -128,10 +129,10 @@ export function onLearnerMessage(
       onSync(env, zk, effects, leading, message.op, call);
       return;
     case 'attended':
-      trackSessions(leading, [message.session], learner.at, 0);
+      attachSession(leading, message.session, learner.at);
       return;
     case 'left':
-      trackSessions(leading, [message.session], NO_MACHINE, env.activeUs() - message.agoUs);
+      detachSession(leading, message.session, learner.at, env.activeUs() - message.agoUs);
       return;
     case 'join':
   }
@@ -185,7 +186,7 @@ function establishLeadership(env: ZkEnv, zk: ZkState, effects: ZkEffects, leadin
   for (const [call, { stage }] of leading.learners)
     if (stage === 'follows') effects.sendOnCall(call, { kind: 'serve', committed: zk.committed });
   if (env.config.embedded !== true) recordExpiredEphemerals(zk, effects, leading);
-  trackSessions(leading, undefined, NO_MACHINE, env.activeUs(), zk.tree);
+  trackOwners(leading, ownerSessionsOf(zk.tree), env.activeUs());
 }
 
 /**
@@ -277,8 +278,8 @@ export function removeLearner(env: ZkEnv, effects: ZkEffects, leading: LeaderSta
   if (learner === undefined) return;
   if (shouldClose) effects.close(call);
   leading.learners.delete(call);
-  const orphaned = [...leading.sessions].flatMap(([session, { at }]) => (at === learner.at ? [session] : []));
-  trackSessions(leading, orphaned, NO_MACHINE, Math.min(learner.lastContactUs, env.activeUs()));
+  for (const [session, { servers }] of leading.sessions)
+    for (const at of servers) if (at === learner.at) detachSession(leading, session, at, Math.min(learner.lastContactUs, env.activeUs()));
 }
 
 /**

@@ -174,6 +174,20 @@ export const zkRules = defineRules({
       "the leader, {leader:node}, had heard nothing from {owner} for {limit:time}, so it expired that client's session and proposed deleting its ephemeral znodes ({keys})",
     replaces: ['proposed', 'proposedAlone'],
   },
+  sessionGivenUp: {
+    effect: 'detected',
+    template: '{owner:node} gave up session {session} after {limit:time} without a connection to the ensemble (4/3 of the session timeout)',
+    summary: '{owner:node} gave up the session after {limit:time} without a connection to the ensemble (4/3 of the session timeout)',
+    caption: '{owner:node} gave up the session after {limit:time} without a connection',
+    decides: { topic: 'session given up', explains: ['unavailable', 'slow', 'ok'], sharedFact: 'expiredSession' },
+  },
+  sessionClosed: {
+    effect: 'refused',
+    template: 'the client library failed the request, because it had given up session {session}',
+    summary: 'the client library failed the request, because it had given up its session',
+    unansweredSummary: 'the client library failed the request, because it had given up its session',
+    caption: 'the client library failed the request, because it had given up its session',
+  },
   ephemeralDeleted: {
     effect: 'dropped',
     template: '{node:node} deleted the ephemeral znode {key}, whose session had expired',

@@ -249,7 +249,7 @@ function pendingZkWork(env: ZkEnv, zk: ZkState, canReach: CanReach): string | un
   if (leading.learners.size + 1 < quorumSize(env.size)) return 'step-down';
   if (zk.applied < zk.log.length) return 'commit';
   // A disconnected session has yet to expire.
-  return [...leading.sessions.values()].some(({ at }) => at < 0) ? 'session timeout' : undefined;
+  return [...leading.sessions.values()].some(({ servers }) => servers.length === 0) ? 'session timeout' : undefined;
 }
 
 /**

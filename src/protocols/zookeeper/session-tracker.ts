@@ -1,6 +1,6 @@
-import { FIRST_CLIENT_ID, type MachineId, NO_MACHINE } from '../../core/ids.ts';
+import { FIRST_CLIENT_ID, type MachineId } from '../../core/ids.ts';
 import { nodeReference } from '../../core/references.ts';
-import { clientOfSession, type DataTree, ephemeralsOf, ownerSessionsOf } from './data-tree.ts';
+import { clientOfSession, ephemeralsOf, ownerSessionsOf } from './data-tree.ts';
 import { zkRules } from './rules.ts';
 import type { ZnodeChange } from './transaction.ts';
 import type { LeaderState, ZkEffects, ZkEnv, ZkState } from './types.ts';
@@ -10,14 +10,19 @@ import type { LeaderState, ZkEffects, ZkEnv, ZkState } from './types.ts';
  * stays alive while its server is in contact with the leader. Sessions that own nothing are not
  * tracked, because their expiry has no visible effect.
  */
-export function trackSessions(
-  leading: LeaderState,
-  sessions: readonly number[] | undefined,
-  at: MachineId,
-  sinceUs: number,
-  tree?: DataTree,
-): void {
-  for (const session of sessions ?? (tree === undefined ? [] : ownerSessionsOf(tree))) leading.sessions.set(session, { at, sinceUs });
+export function attachSession({ sessions }: LeaderState, session: number, at: MachineId): void {
+  sessions.set(session, { servers: [...(sessions.get(session)?.servers ?? []), at], sinceUs: 0 });
+}
+
+/** Records the end of one connection. The client may already have opened another. */
+export function detachSession({ sessions }: LeaderState, session: number, at: MachineId, lastContactUs: number): void {
+  const servers = sessions.get(session)?.servers ?? [];
+  sessions.set(session, { servers: servers.filter((_, i) => i !== servers.indexOf(at)), sinceUs: lastContactUs });
+}
+
+/** Gives a full timeout to each session that owns something and is not tracked yet. */
+export function trackOwners({ sessions }: LeaderState, owners: ReadonlySet<number>, nowUs: number): void {
+  for (const session of owners) if (!sessions.has(session)) sessions.set(session, { servers: [], sinceUs: nowUs });
 }
 
 /** Returns a `close` change for each session that has timed out. */
@@ -25,9 +30,10 @@ export function expireSessions(env: ZkEnv, { tree }: ZkState, effects: ZkEffects
   const nowUs = env.activeUs();
   const out: ZnodeChange[] = [];
   const owners = ownerSessionsOf(tree);
-  for (const session of owners) if (!leading.sessions.has(session)) leading.sessions.set(session, { at: NO_MACHINE, sinceUs: nowUs });
-  for (const [session, { at, sinceUs }] of leading.sessions) {
-    const lastContactUs = at === env.self ? nowUs : at === NO_MACHINE ? sinceUs : lastContactWith(leading, at);
+  trackOwners(leading, owners, nowUs);
+  for (const [session, { servers, sinceUs }] of leading.sessions) {
+    const contactsUs = servers.map((at) => (at === env.self ? nowUs : lastContactWith(leading, at)));
+    const lastContactUs = servers.length === 0 ? sinceUs : Math.max(...contactsUs);
     if (nowUs - lastContactUs < env.config.sessionUs) continue;
     leading.sessions.delete(session);
     if (!owners.has(session)) continue;
@@ -40,7 +46,7 @@ export function expireSessions(env: ZkEnv, { tree }: ZkState, effects: ZkEffects
       keys: keys.join(', ') || 'none',
       expiredSession: session,
       owner: env.config.embedded === true ? 'a server' : nodeReference(FIRST_CLIENT_ID + clientOfSession(session)),
-      unreachable: [FIRST_CLIENT_ID + clientOfSession(session), ...(at === NO_MACHINE ? [] : [at])],
+      unreachable: [FIRST_CLIENT_ID + clientOfSession(session), ...servers],
     });
     out.push({ kind: 'close', session, keys });
   }

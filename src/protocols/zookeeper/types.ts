@@ -60,6 +60,8 @@ export type ZkReply =
   | { readonly kind: 'behind' }
   /** The server has no leader and is not serving clients. */
   | { readonly kind: 'looking' }
+  /** The server has accepted the connection that keeps a session alive. */
+  | { readonly kind: 'connected' }
   | { readonly kind: 'expired' }
   | { readonly kind: 'gone'; readonly cause: 'expired' | 'deleted' | 'missing' }
   | { readonly kind: 'pong' };
@@ -164,11 +166,8 @@ export interface LeaderState {
   readonly learners: Map<OpId, Learner>;
   /** `sync` requests that are waiting for a transaction to commit. */
   syncs: { readonly zxid: Zxid; readonly op: OpId; readonly learner: OpId }[];
-  /**
-   * The server that each tracked session is connected to, or NO_MACHINE and the time of the
-   * disconnect.
-   */
-  readonly sessions: Map<number, { readonly at: MachineId; readonly sinceUs: number }>;
+  /** The server of each open connection of a session or, if it has none, when contact ended. */
+  readonly sessions: Map<number, { readonly servers: readonly MachineId[]; readonly sinceUs: number }>;
   ticks: number;
 }
 
@@ -237,4 +236,9 @@ export function quorumSize(size: number): number {
  */
 export function clientReadTimeoutUs({ sessionUs }: ZkConfig): number {
   return Math.floor((2 * sessionUs) / 3);
+}
+
+/** Since 3.9.3, a client gives up its session after this long without contact (ClientCnxn). */
+export function clientExpirationTimeoutUs({ sessionUs }: ZkConfig): number {
+  return Math.floor((4 * sessionUs) / 3);
 }

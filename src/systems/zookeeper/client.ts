@@ -3,26 +3,25 @@ import { assertDefined } from '../../core/unreachable.ts';
 import { type ClientState, createClientLibrary, type PendingRequest, type ReplyAction } from '../../protocols/client-library.ts';
 import { SESSIONS_PER_CLIENT } from '../../protocols/zookeeper/data-tree.ts';
 import { formatKeeperError, zkErrors } from '../../protocols/zookeeper/errors.ts';
-import {
-  connectSession,
-  SESSION_RECONNECT_US,
-  type SessionConnection,
-  switchToNextServer,
-  zkCallTimeouts,
-} from '../../protocols/zookeeper/session-connection.ts';
-import type { ZnodeChange, Zxid } from '../../protocols/zookeeper/transaction.ts';
-import type { ZkClientMessage, ZkReply } from '../../protocols/zookeeper/types.ts';
+import { zkRules } from '../../protocols/zookeeper/rules.ts';
+import { connectSession, zkCallTimeouts } from '../../protocols/zookeeper/session-connection.ts';
+import { formatZxid, type ZnodeChange, type Zxid } from '../../protocols/zookeeper/transaction.ts';
+import { clientExpirationTimeoutUs, type ZkClientMessage, type ZkReply } from '../../protocols/zookeeper/types.ts';
 import type { ClientInvocation, Effects, Env, Outcome, Process } from '../../sim/process.ts';
-import { timerKinds } from '../../sim/program.ts';
 import type { FencedStoreReply, FencedStoreRequest } from './fenced-store.ts';
+import {
+  type ClientEnv,
+  checkForPause,
+  onConnected,
+  onDisconnected,
+  reconnect,
+  type SessionKeepalive,
+  timeWithoutContactUs,
+  type ZkClientEffects,
+  zkClientTimers,
+} from './keepalive.ts';
 import type { ZkRequest } from './operations.ts';
 import type { EnsembleConfig } from './options.ts';
-
-/**
- * The shared client library's timers must come first and in its order, because timer kinds are
- * numbered by position.
- */
-export const zkClientTimers = timerKinds({ clientTimeout: 'once', retry: 'once', sessionReconnect: 'background' });
 
 /**
  * After losing its server, a client waits up to 1 s before it reconnects, and new operations wait
@@ -34,16 +33,20 @@ const RECONNECT_DELAY_US = [0, 1_000_000] as const;
 interface ZkSession {
   id: number;
   seen: Zxid;
+  /** True from when the client gives up the session until an operation has reported that. */
+  isGivenUp: boolean;
 }
 
 const baseClient = createClientLibrary<ZkRequest, ZkReply, EnsembleConfig, ZkSession>({
   server: 'zookeeper',
   callTimeouts: (config) => zkCallTimeouts(config, config.servers),
-  session: ({ self }, home) => ({ id: (self - FIRST_CLIENT_ID + 1) * SESSIONS_PER_CLIENT + home * GENERATIONS, seen: 0 }),
+  session: ({ self }, home) => ({ id: (self - FIRST_CLIENT_ID + 1) * SESSIONS_PER_CLIENT + home * GENERATIONS, seen: 0, isGivenUp: false }),
   timeoutUs: ({ effectiveTimeoutUs }) => effectiveTimeoutUs,
   isRetryable: () => false,
-  resume: ({ kind }, pinned) =>
-    kind === 'lock' ? { again: pinned ? 'here' : 'next', error: zkErrors.connectionLoss, afterUs: RECONNECT_DELAY_US } : undefined,
+  resume: ({ kind }, pinned, reason) =>
+    kind === 'lock'
+      ? { again: pinned && reason !== 'refused' ? 'here' : 'next', error: zkErrors.connectionLoss, afterUs: RECONNECT_DELAY_US }
+      : undefined,
   errorText: (reason, { key, timeoutUs, effectiveTimeoutUs }) =>
     formatKeeperError(reason === 'clientTimeout' && timeoutUs === effectiveTimeoutUs ? zkErrors.timeout : zkErrors.connectionLoss, key),
   message: ({ request, session, op }) => buildMessage(request, session, op),
@@ -111,22 +114,13 @@ function interpretReply(reply: ZkReply, pending: PendingRequest<ZkRequest, ZkSes
         ? lost
         : { again: 'next', error: zkErrors.connectionLoss };
     case 'expired':
-      // Start a new session. The error tells the application that the old session's ephemeral
-      // znodes are gone.
-      session.id++;
+      renewSession(session);
       return { status: 'fail', error: formatKeeperError(zkErrors.expired, key) };
+    case 'connected':
     case 'gone':
     case 'pong':
       return undefined;
   }
-}
-
-/**
- * A connection that keeps alive a session with ephemeral znodes. `home` is the node where the
- * client opened the session.
- */
-interface SessionKeepalive extends SessionConnection {
-  readonly home: MachineId;
 }
 
 interface ZkClientState {
@@ -135,9 +129,6 @@ interface ZkClientState {
   /** Operations in progress at the fenced store. */
   readonly storeOps: Set<OpId>;
 }
-
-type ClientEnv = Env<never, EnsembleConfig>;
-type ZkClientEffects = Effects<ClientInvocation<ZkRequest> | Outcome>;
 
 /** A client of both ZooKeeper and the external fenced store. */
 export const zookeeperClient: Process<ZkClientState, never, ClientInvocation<ZkRequest> | Outcome, EnsembleConfig> = {
@@ -157,6 +148,19 @@ export const zookeeperClient: Process<ZkClientState, never, ClientInvocation<ZkR
       });
       return;
     }
+    // A client that has just resumed can start an operation before its overdue timers have fired.
+    const keepalive = state.keepalives.get(at);
+    if (keepalive !== undefined && timeWithoutContactUs(env, keepalive) >= clientExpirationTimeoutUs(env.config)) {
+      effects.serving(NO_OP);
+      giveUpSession(env, state, effects, keepalive);
+      effects.serving(op);
+    }
+    const session = state.base.sessions.get(at);
+    if (session?.isGivenUp === true) {
+      reportGivenUpSession(effects, session, request, { status: 'fail', node: at });
+      renewSession(session);
+      return;
+    }
     baseClient.onCall(env, state.base, effects, op, invocation);
     if (request.kind === 'lock' || request.ephemeral) ensureKeepalive(env, state, effects, at);
   },
@@ -167,10 +171,14 @@ export const zookeeperClient: Process<ZkClientState, never, ClientInvocation<ZkR
       return;
     }
     const keepalive = findKeepalive(state, call);
-    // The only message on a keepalive connection is session expiry. The application learns of it on
-    // its next request.
-    if (keepalive !== undefined) state.keepalives.delete(keepalive.home);
-    else baseClient.onResponse?.(env, state.base, effects, call, reply);
+    if (keepalive === undefined) {
+      baseClient.onResponse?.(env, state.base, effects, call, reply);
+      return;
+    }
+    effects.cancel(zkClientTimers.sessionExpiry, keepalive.home);
+    // The application learns of an expiry on its next request.
+    if ((reply as ZkReply).kind === 'expired') state.keepalives.delete(keepalive.home);
+    else onConnected(env, effects, keepalive);
   },
 
   onClose(env, state, effects, call, reason) {
@@ -184,19 +192,64 @@ export const zookeeperClient: Process<ZkClientState, never, ClientInvocation<ZkR
     }
     const keepalive = findKeepalive(state, call);
     if (keepalive === undefined) {
+      // A lock request that may be queued outlasts refused connections, until its session ends.
+      const pending = state.base.pending.get(effects.op);
+      if (pending?.request.kind === 'lock' && reason !== 'refused' && reason !== 'unreachable') pending.found = true;
       baseClient.onClose?.(env, state.base, effects, call, reason);
       return;
     }
-    switchToNextServer(env, keepalive);
-    effects.timer(zkClientTimers.sessionReconnect, keepalive.home, SESSION_RECONNECT_US, SESSION_RECONNECT_US);
+    onDisconnected(env, effects, keepalive, reason);
   },
 
   onTimer(env, state, effects, kind, tag) {
-    const keepalive = kind === zkClientTimers.sessionReconnect ? state.keepalives.get(tag) : undefined;
-    if (keepalive !== undefined) connectSession(env, effects as Effects<never>, keepalive, env.config);
-    else if (kind !== zkClientTimers.sessionReconnect) baseClient.onTimer?.(env, state.base, effects, kind, tag);
+    if (kind === zkClientTimers.clientTimeout || kind === zkClientTimers.retry) {
+      baseClient.onTimer?.(env, state.base, effects, kind, tag);
+      return;
+    }
+    const keepalive = state.keepalives.get(tag);
+    if (keepalive === undefined) return;
+    if (kind === zkClientTimers.pauseCheck && keepalive.contact === 'connected') checkForPause(env, effects, keepalive);
+    if (kind === zkClientTimers.sessionReconnect && keepalive.contact !== 'connected') reconnect(env, effects, keepalive);
+    if (kind === zkClientTimers.sessionExpiry && keepalive.contact === 'lost') giveUpSession(env, state, effects, keepalive);
   },
 };
+
+/** Stops renewing a session and fails its operations. Its znodes stay until a leader expires it. */
+function giveUpSession(env: ClientEnv, { base, keepalives }: ZkClientState, effects: ZkClientEffects, keepalive: SessionKeepalive): void {
+  keepalives.delete(keepalive.home);
+  if (keepalive.call !== NO_OP) effects.close(keepalive.call);
+  const session = base.sessions.get(keepalive.home);
+  // A server may already have told the application that this session has expired.
+  if (session?.id !== keepalive.session) return;
+  effects.because?.(zkRules.sessionGivenUp, {
+    owner: env.self,
+    session: formatZxid(session.id),
+    limit: clientExpirationTimeoutUs(env.config),
+    expiredSession: session.id,
+    unreachable: [env.self, ...env.machinesRunning('zookeeper')],
+  });
+  const operations = base.pending.values().filter(({ home }) => home === keepalive.home);
+  for (const { op, call, request, at } of operations) {
+    effects.serving(op);
+    base.pending.delete(op);
+    effects.cancel(zkClientTimers.clientTimeout, op);
+    if (call !== NO_OP) effects.close(call);
+    reportGivenUpSession(effects, session, request, { status: 'unknown', node: at });
+  }
+  if (operations.length > 0) renewSession(session);
+  else session.isGivenUp = true;
+}
+
+function reportGivenUpSession(effects: ZkClientEffects, { id }: ZkSession, { key }: ZkRequest, outcome: Outcome): void {
+  effects.because?.(zkRules.sessionClosed, { session: formatZxid(id), expiredSession: id });
+  effects.reply(effects.op, { ...outcome, error: formatKeeperError(zkErrors.expired, key) });
+}
+
+/** Starts a new session, as an application must after the error `Session expired`. */
+function renewSession(session: ZkSession): void {
+  session.id++;
+  session.isGivenUp = false;
+}
 
 function findKeepalive({ keepalives }: ZkClientState, call: OpId): SessionKeepalive | undefined {
   return [...keepalives.values()].find((keepalive) => keepalive.call === call);
@@ -210,7 +263,7 @@ function ensureKeepalive(
 ): void {
   const { id } = assertDefined(sessions.get(home), 'the operation has just begun in this session');
   if (keepalives.get(home)?.session === id) return;
-  const keepalive: SessionKeepalive = { home, session: id, at: home, call: NO_OP };
+  const keepalive: SessionKeepalive = { home, session: id, at: home, call: NO_OP, contact: 'new', checkedUs: [0, 0], lostUs: 0 };
   keepalives.set(home, keepalive);
   connectSession(env, effects as Effects<never>, keepalive, env.config);
 }

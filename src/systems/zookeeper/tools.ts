@@ -1,15 +1,24 @@
 import { Problem } from '../../core/problem.ts';
 import { clipInput } from '../../core/text.ts';
 import { STATE_VIEW_NOTE } from '../helpers.ts';
-import type { Tool, ToolTarget } from '../system.ts';
+import type { Tool, ToolForm, ToolTarget } from '../system.ts';
 
-/** Our commands accept any name as a key, but zkCli needs an absolute path. */
-function checkPath({ values: { key = '', value = '', address = '', program } }: ToolTarget): Problem | undefined {
+const absolutePathOf = ({ values: { key = '' } }: ToolTarget): string => (key.startsWith('/') ? key : `/${key}`);
+
+function noteRelativePath({ values: { key = '', program } }: ToolTarget): Pick<ToolForm, 'note'> | undefined {
+  return program === undefined || key.startsWith('/') ? undefined : { note: 'The real zkCli.sh needs a path that begins with /.' };
+}
+
+/** Our commands accept any name as a key, but zkCli needs a path. */
+function checkPath(target: ToolTarget): Problem | undefined {
+  const { key = '', value = '', address = '', program } = target.values;
+  const path = absolutePathOf(target);
   if (/\/./.test(address)) return new Problem('a chroot in the server address is not simulated', 'write the whole path in the command');
   if (program === undefined) return undefined;
   if (/^-[a-z]/i.test(value)) return new Problem(`the option ${clipInput(value)} is not simulated`, 'give a path and a value: set /x 1');
-  if (/^\/zookeeper(?:\/|$)/.test(key)) return new Problem('the znodes under /zookeeper are not simulated', 'use another path, such as /x');
-  if (/^(?:\/[^/]+)+$|^\/$/.test(key)) return undefined;
+  if (/^\/zookeeper(?:\/|$)/.test(path))
+    return new Problem('the znodes under /zookeeper are not simulated', 'use another path, such as /x');
+  if (!key.startsWith('-') && /^(?:\/[^/]+)+$|^\/$/.test(path)) return undefined;
   return new Problem(`"${clipInput(key)}" is not a znode path`, 'begin the path with / and end it with a name, as in /x');
 }
 
@@ -19,13 +28,13 @@ function listPaths({ inspect, values }: ToolTarget): readonly string[] {
 
 /** Simulated znodes are flat, so a command that the hierarchy would make fail is refused. */
 function checkParent(target: ToolTarget): Problem | undefined {
-  const parent = target.values['key']?.replace(/\/?[^/]*$/, '') ?? '';
+  const parent = absolutePathOf(target).replace(/\/[^/]*$/, '');
   if (parent === '' || listPaths(target).includes(parent)) return undefined;
   return new Problem(`creating a child of the missing znode ${clipInput(parent)} is not simulated`, 'create the parent first');
 }
 
 function checkChildren(target: ToolTarget): Problem | undefined {
-  const child = listPaths(target).find((path) => path.startsWith(`${target.values['key']}/`));
+  const child = listPaths(target).find((path) => path.startsWith(`${absolutePathOf(target)}/`));
   if (child === undefined) return undefined;
   return new Problem('deleting a znode that has children is not simulated', `delete ${clipInput(child)} first`);
 }
@@ -56,8 +65,8 @@ export const tools: readonly Tool[] = [
     precedes: /(?:^|: )create -[esct] \//,
     otherwise: 'create, set, read, delete, sync, state',
     forms: [
-      { typed: 'get <key>', runs: 'read <key> @<host>', check: checkPath },
-      { typed: 'set <key> <value>', runs: 'set <key> <value> @<host>', check: checkPath },
+      { typed: 'get <key>', runs: 'read <key> @<host>', variant: noteRelativePath, check: checkPath },
+      { typed: 'set <key> <value>', runs: 'set <key> <value> @<host>', variant: noteRelativePath, check: checkPath },
       {
         typed: 'create -e <key> <value>',
         runs: 'create <key> <value> @<host> ephemeral=true',
@@ -67,9 +76,19 @@ export const tools: readonly Tool[] = [
       { typed: 'create -s ...', nearest: 'lock KEY, which uses sequential znodes' },
       { typed: 'create -e ...', nearest: 'create KEY VALUE ephemeral=true' },
       { typed: 'create -c|-t ...', nearest: 'create KEY VALUE' },
-      { typed: 'create <key> <value>', runs: 'create <key> <value> @<host>', check: (target) => checkPath(target) ?? checkParent(target) },
-      { typed: 'delete <key>', runs: 'delete <key> @<host>', check: (target) => checkPath(target) ?? checkChildren(target) },
-      { typed: 'sync <key>', runs: 'sync <key> @<host>', check: checkPath },
+      {
+        typed: 'create <key> <value>',
+        runs: 'create <key> <value> @<host>',
+        variant: noteRelativePath,
+        check: (target) => checkPath(target) ?? checkParent(target),
+      },
+      {
+        typed: 'delete <key>',
+        runs: 'delete <key> @<host>',
+        variant: noteRelativePath,
+        check: (target) => checkPath(target) ?? checkChildren(target),
+      },
+      { typed: 'sync <key>', runs: 'sync <key> @<host>', variant: noteRelativePath, check: checkPath },
       { typed: 'set -v ...', nearest: 'cas KEY OLD NEW' },
       { typed: 'deleteall <key>', nearest: 'delete <key>' },
       { typed: 'get -s|-w <key>', nearest: 'read <key>' },
