@@ -1,71 +1,92 @@
 import { type MachineId, NO_MACHINE, type OpId } from '../../core/ids.ts';
 import { majoritySize } from '../raft/follower-progress.ts';
-import { isMemberChangeBlocked } from '../raft/membership.ts';
 import { etcdErrors } from './errors.ts';
+import { isConnected, NEVER_CONNECTED, PEER_READ_TIMEOUT_US } from './peer-connections.ts';
 import { etcdRules as rules } from './rules.ts';
 import type { EtcdEffects, EtcdEnv, EtcdState, MemberRequest } from './types.ts';
-import { PEER_READ_TIMEOUT_US, submitProposal, trackPendingWrite } from './writes.ts';
+import { submitProposal, trackPendingWrite } from './writes.ts';
 
-/**
- * How long all members must have been connected before another can be added (etcdserver:
- * HealthInterval).
- */
+/** How long a member must have been connected to count as healthy (etcdserver: HealthInterval). */
 const HEALTH_INTERVAL_US = 5_000_000;
 
 /**
  * Handles a membership change under `--strict-reconfig-check`, etcd's default. In real etcd, any
- * server checks its own connections. Here the leader does the check, because only it has constant
- * traffic with every member.
+ * server checks its own connections. Here a follower with a healthy leader leaves the check to that
+ * leader, because only it has constant traffic with every member.
  */
 export function onMemberRequest(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, op: OpId, request: MemberRequest): void {
-  const { raft } = memory;
-  if (raft.role !== 'leader' && raft.lead !== NO_MACHINE) {
-    effects.call('etcd', raft.lead, request, { silenceUs: PEER_READ_TIMEOUT_US });
-    return;
-  }
-  const refusal = raft.role === 'leader' ? validateMemberChange(env, memory, request) : NO_LEADER;
-  if (refusal !== undefined) {
-    const [text, why] = refusal;
-    effects.because?.(rules.memberRefused, { node: env.self, why });
-    effects.reply(op, { kind: 'error', text, definite: true });
+  const { lead } = memory.raft;
+  if (lead !== env.self && lead !== NO_MACHINE && isHealthy(env, memory, lead)) {
+    effects.call('etcd', lead, request, { silenceUs: PEER_READ_TIMEOUT_US });
     return;
   }
   const { kind, member } = request;
-  trackPendingWrite(env, memory, effects, op);
-  // Raft silently drops a change while another is in progress, so the client times out.
-  if (!isMemberChangeBlocked(raft)) submitProposal(env, memory, effects, { op, from: env.self, command: { kind, member } });
-}
-
-type Refusal = readonly [text: string, why: string];
-
-const NO_LEADER: Refusal = [etcdErrors.unhealthy, 'it has no leader'];
-
-/** etcdserver's mayAddMember and mayRemoveMember, then membership's ValidateConfigurationChange. */
-function validateMemberChange(env: EtcdEnv, memory: EtcdState, { kind, member }: MemberRequest): Refusal | undefined {
-  const { voters } = memory.raft;
-  const nowUs = env.monotonicUs();
-  const healthy = voters.filter(
-    (peer) =>
-      peer === env.self || (isConnected(env, memory, peer) && nowUs - (memory.connectedSinceUs[peer] ?? nowUs) >= HEALTH_INTERVAL_US),
-  );
-  if (kind === 'add-member') {
-    const { recovery } = memory.store;
-    // A running node that is not a member joined the old cluster after the recovery.
-    if (recovery !== undefined && !voters.includes(member) && (recovery.removed.includes(member) || env.connected(member)))
-      return [etcdErrors.memberRemoved, 'that node holds data of the old cluster; add a node with a new name instead'];
-    if (healthy.length < voters.length) return [etcdErrors.unhealthy, 'not every member has been connected for 5 s'];
-    return voters.includes(member) ? [etcdErrors.peerExists, 'that node is already a member'] : undefined;
+  const error = kind === 'add-member' ? checkAddition(env, memory, effects, member) : checkRemoval(env, memory, effects, member);
+  if (error !== undefined) {
+    effects.reply(op, { kind: 'error', text: error, definite: true });
+    return;
   }
-  if (!voters.includes(member)) return [etcdErrors.memberNotFound, 'that node is not a member'];
-  const remaining = voters.length - 1;
-  if (remaining === 0) return [etcdErrors.notStarted, 'no members would remain'];
-  // A member that is down is not part of the active quorum, so removing it is safe.
-  if (member !== env.self && !isConnected(env, memory, member)) return undefined;
-  return healthy.length - 1 < majoritySize(remaining)
-    ? [etcdErrors.unhealthy, 'the remaining connected members would not form a quorum']
-    : undefined;
+  trackPendingWrite(env, memory, effects, op);
+  submitProposal(env, memory, effects, { op, from: env.self, command: { kind, member } });
 }
 
-function isConnected(env: EtcdEnv, memory: EtcdState, peer: MachineId): boolean {
-  return env.connected(peer) && env.activeUs() - (memory.lastContactUs[peer] ?? 0) < PEER_READ_TIMEOUT_US;
+/** etcdserver's mayAddMember, then ValidateConfigurationChange. Returns an error text, if any. */
+function checkAddition(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, member: MachineId): string | undefined {
+  const { voters } = memory.raft;
+  const { recovery } = memory.store;
+  // A running node that is not a member joined the old cluster after the recovery.
+  if (recovery !== undefined && !voters.includes(member) && (recovery.removed.includes(member) || env.connected(member)))
+    return refuse(env, effects, etcdErrors.memberRemoved, 'that node holds data of the old cluster; add a node with a new name instead');
+  // The old members must form the new quorum by themselves. A single member never could, and is exempt.
+  const need = voters.length === 1 ? 1 : majoritySize(voters.length + 1);
+  return (
+    checkStarted(env, memory, effects, voters, need) ??
+    checkHealthy(env, memory, effects, need) ??
+    (voters.includes(member) ? refuse(env, effects, etcdErrors.peerExists, 'that node is already a member') : undefined)
+  );
+}
+
+/** etcdserver's mayRemoveMember and ValidateConfigurationChange. Returns an error text, if any. */
+function checkRemoval(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, member: MachineId): string | undefined {
+  const { voters } = memory.raft;
+  if (!voters.includes(member)) return refuse(env, effects, etcdErrors.memberNotFound, 'that node is not a member');
+  const remaining = voters.filter((voter) => voter !== member);
+  if (remaining.length === 0) return refuse(env, effects, etcdErrors.notStarted, 'no members would remain');
+  const quorum = majoritySize(remaining.length);
+  // Removing a disconnected member is safe. Otherwise etcd assumes that it loses a healthy one, even
+  // if this member has only just returned.
+  return (
+    checkStarted(env, memory, effects, remaining, quorum) ??
+    (isConnected(env, memory, member) ? checkHealthy(env, memory, effects, quorum + 1) : undefined)
+  );
+}
+
+function checkStarted(
+  env: EtcdEnv,
+  memory: EtcdState,
+  effects: EtcdEffects,
+  members: readonly MachineId[],
+  need: number,
+): string | undefined {
+  const started = members.filter((peer) => memory.connectedSinceUs[peer] !== NEVER_CONNECTED || env.connected(peer));
+  if (started.length >= need) return undefined;
+  return refuse(env, effects, etcdErrors.notStarted, 'the new quorum would depend on a member that has never started');
+}
+
+function checkHealthy(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, need: number): string | undefined {
+  const { voters } = memory.raft;
+  const healthy = voters.filter((peer) => isHealthy(env, memory, peer));
+  if (healthy.length >= need) return undefined;
+  effects.because?.(rules.tooFewHealthy, { node: env.self, need, healthy, unreachable: voters.filter((peer) => !healthy.includes(peer)) });
+  return etcdErrors.unhealthy;
+}
+
+function isHealthy(env: EtcdEnv, memory: EtcdState, peer: MachineId): boolean {
+  const connectedForUs = env.monotonicUs() - (memory.connectedSinceUs[peer] ?? NEVER_CONNECTED);
+  return peer === env.self || (isConnected(env, memory, peer) && connectedForUs >= HEALTH_INTERVAL_US);
+}
+
+function refuse({ self }: EtcdEnv, effects: EtcdEffects, error: string, why: string): string {
+  effects.because?.(rules.memberRefused, { node: self, why });
+  return error;
 }

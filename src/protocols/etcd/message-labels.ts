@@ -23,6 +23,8 @@ export function describeEtcdMessage(m: EtcdMessage): string {
       return 'MemberRemove';
     case 'member-removed':
       return 'member removed';
+    case 'stream-opened':
+      return 'connect';
     case 'range':
       return `get ${m.key}`;
     case 'written':

@@ -37,6 +37,13 @@ export const etcdRules = defineRules({
     caption: '{node:node} applied the change: the members were now {members:nodes}, with a quorum of {need}',
   },
   memberRefused: { effect: 'refused', template: '{node:node} rejected the membership change: {why}' },
+  tooFewHealthy: {
+    effect: 'refused',
+    template:
+      '{node:node} rejected the membership change: to protect the quorum, it requires {need} members that have been connected for 5 s, but counted only {healthy:nodes}',
+    summary:
+      '{node:node} rejected the membership change: to protect the quorum, it requires {need} members that have been connected for 5 s, but counted only {healthy:nodes}',
+  },
   stillStarting: {
     effect: 'waited',
     template: '{node:node} has just started, and serves no client until it has announced itself to a quorum',

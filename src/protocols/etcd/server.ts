@@ -17,6 +17,7 @@ import { etcdErrors } from './errors.ts';
 import { forceNewCluster, isOutsideCluster, onRemovalNotice, rejectRemovedMembers } from './forced-recovery.ts';
 import { cancelLeaseTimers, onLeaseExpiry, restartLeases } from './leases.ts';
 import { onMemberRequest } from './membership.ts';
+import { assumeFollowersReachable, openPeerStreams, recordPeerContact } from './peer-connections.ts';
 import {
   cancelRead,
   createReadLoop,
@@ -42,7 +43,7 @@ import {
   type Startup,
 } from './types.ts';
 import { cancelLeaderlessWatches, markChangedSince, notifyWatchers, onWatch } from './watches.ts';
-import { applyCommand, onWrite, onWriteTimer, recordPeerContact, submitBlockedProposals } from './writes.ts';
+import { applyCommand, onWrite, onWriteTimer, submitBlockedProposals } from './writes.ts';
 
 /**
  * Entries between compactions of the in-memory log (etcd 3.6: memorySnapshotCount). A lower
@@ -65,7 +66,10 @@ export const etcdServer: Process<EtcdState, RaftRecord, EtcdMessage, EtcdConfig>
       start !== undefined,
     );
     const { raft } = memory;
-    if (start === undefined) raft.timeoutTicks = effects.randomInt(env.config.electionTicks, 2 * env.config.electionTicks - 1);
+    if (start === undefined) {
+      raft.timeoutTicks = effects.randomInt(env.config.electionTicks, 2 * env.config.electionTicks - 1);
+      openPeerStreams(env, effects);
+    }
     applyCommitted(env, memory, effects);
     if (hasLog && flags?.options['force-new-cluster'] === 'true') {
       forceNewCluster(env, memory, effects, flags.command);
@@ -97,6 +101,10 @@ export const etcdServer: Process<EtcdState, RaftRecord, EtcdMessage, EtcdConfig>
   onMessage(env, memory, effects, from, message) {
     if (message.kind === 'member-removed') {
       onRemovalNotice(env, memory, effects, from, message);
+      return;
+    }
+    if (message.kind === 'stream-opened') {
+      memory.connectedSinceUs[from] = env.monotonicUs();
       return;
     }
     if (isOutsideCluster(env, memory, from) || panicIfLogLost(env, memory, effects, message)) return;
@@ -135,6 +143,7 @@ export const etcdServer: Process<EtcdState, RaftRecord, EtcdMessage, EtcdConfig>
         else env.disk.syncInBackground();
         if (memory.store.recovery !== undefined) rejectRemovedMembers(env, effects, memory.store.recovery);
         waitForDisk(env, memory, effects);
+        assumeFollowersReachable(env, memory);
         tickRaft(env, memory.raft, effects);
         announceMember(env, memory, effects);
         if (memory.watches.size > 0) cancelLeaderlessWatches(env, memory, effects);
@@ -254,6 +263,7 @@ function createState(env: EtcdEnv, raft: RaftState, isFirstBoot: boolean): EtcdS
     timedLeases: new SharedMap<number, string>(),
     stalledSyncAt: 0,
     lastContactUs: new Array<number>(env.size).fill(nowUs),
+    lastContactMonotonicUs: new Array<number>(env.size).fill(env.monotonicUs()),
     activeSinceUs: new Array<number>(env.size).fill(nowUs),
     // Treat the connections of a new cluster as long established.
     connectedSinceUs: new Array<number>(env.size).fill(isFirstBoot ? Number.NEGATIVE_INFINITY : env.monotonicUs()),

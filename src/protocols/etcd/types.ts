@@ -121,7 +121,10 @@ export type EtcdReply =
 /** HTTP/2 keepalive of the client's connection. */
 type Ping = { readonly kind: 'ping' };
 
-export type EtcdMessage = RaftMessage | EtcdRequest | EtcdReply | WatchRequest | Ping | RemovalNotice;
+/** Sent to each peer by a member that has just started. */
+type StreamOpened = { readonly kind: 'stream-opened' };
+
+export type EtcdMessage = RaftMessage | EtcdRequest | EtcdReply | WatchRequest | Ping | RemovalNotice | StreamOpened;
 
 /** The latest version of a key, with its create and mod revisions. */
 export interface KeyValue {
@@ -224,8 +227,9 @@ export interface EtcdState {
    * are durable.
    */
   stalledSyncAt: number;
-  /** When each peer's last message arrived. */
+  /** When each peer's last message arrived, without and with the idle time that was skipped. */
   lastContactUs: number[];
+  lastContactMonotonicUs: number[];
   activeSinceUs: number[];
   /**
    * When each peer's connection was established, on a clock that includes the idle time that the

@@ -6,6 +6,7 @@ import { propose } from '../raft/message-dispatch.ts';
 import type { RaftEntry, RaftProposal } from '../raft/types.ts';
 import { etcdErrors } from './errors.ts';
 import { grantLease, traceRevocation } from './leases.ts';
+import { NEVER_CONNECTED, PEER_READ_TIMEOUT_US } from './peer-connections.ts';
 import { traceWaitForQuorum } from './reads.ts';
 import { etcdRules as rules } from './rules.ts';
 import { applyToStore } from './store.ts';
@@ -18,9 +19,6 @@ import {
   type EtcdWriteCommand,
   etcdTimers,
 } from './types.ts';
-
-/** Health checks count a peer as disconnected after this much silence. */
-export const PEER_READ_TIMEOUT_US = 5_000_000;
 
 export function onWrite(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, op: OpId, command: EtcdWriteCommand): void {
   const limit = env.config.maxRequestBytes;
@@ -110,7 +108,9 @@ function applyMembership(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, 
   if (recovery !== undefined) memory.store.recovery = recovery;
   memory.lastContactUs[member] = env.activeUs();
   memory.activeSinceUs[member] = env.activeUs();
-  memory.connectedSinceUs[member] = env.monotonicUs();
+  memory.lastContactMonotonicUs[member] = env.monotonicUs();
+  const isNewMember = memory.startup === undefined && member >= (env.config.initialSize ?? 0);
+  memory.connectedSinceUs[member] = isNewMember && !env.connected(member) ? NEVER_CONNECTED : env.monotonicUs();
   return applyMemberChange(env, memory.raft, effects, change);
 }
 
@@ -169,20 +169,6 @@ function timeoutText(env: EtcdEnv, memory: EtcdState, startUs: number, nowUs: nu
   return connected >= majoritySize(memory.raft.voters.length)
     ? [etcdErrors.timeout, 'it is the leader, but has not committed the entry']
     : [etcdErrors.timeoutConnectionLost, 'it is the leader, but was not continuously connected to a majority'];
-}
-
-/**
- * Records a message from a peer. After a long silence between leader and follower, it counts as a
- * new connection.
- */
-export function recordPeerContact(env: EtcdEnv, memory: EtcdState, from: MachineId): void {
-  const nowUs = env.activeUs();
-  const { raft } = memory;
-  if ((raft.lead === from || raft.role === 'leader') && nowUs - (memory.lastContactUs[from] ?? 0) >= PEER_READ_TIMEOUT_US) {
-    memory.activeSinceUs[from] = nowUs;
-    memory.connectedSinceUs[from] = env.monotonicUs();
-  }
-  memory.lastContactUs[from] = nowUs;
 }
 
 /** The approximate wire size of a request: keys and values in UTF-8, plus framing. */

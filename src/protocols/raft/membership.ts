@@ -19,12 +19,12 @@ export function isMemberChange(command: object): command is MemberChange {
 }
 
 /**
- * True if an earlier change is still unapplied, or if the leader has not committed in its own term
- * and so cannot rule one out (Ongaro's note on a bug in single-server changes, raft-dev, 2015).
+ * True if the leader has yet to apply an earlier change, or an entry of an earlier term, which could
+ * be one (etcd-io/raft: pendingConfIndex).
  */
-export function isMemberChangeBlocked({ log, term, commit, applied }: RaftState): boolean {
-  if (termAt(log, commit) !== term) return true;
-  for (let i = applied + 1; i <= lastIndex(log); i++) if (isMemberChange(entryAt(log, i)?.command ?? {})) return true;
+export function isMemberChangeBlocked({ log, term, applied }: RaftState): boolean {
+  for (let i = applied + 1; i <= lastIndex(log); i++)
+    if (termAt(log, i) !== term || isMemberChange(entryAt(log, i)?.command ?? {})) return true;
   return false;
 }
 

@@ -11,6 +11,7 @@ import {
   traceIgnoredVoteRequest,
 } from './election.ts';
 import { lastIndex } from './log.ts';
+import { isMemberChange, isMemberChangeBlocked } from './membership.ts';
 import { confirmRead, requestReadIndex } from './read-index.ts';
 import { appendEntry, onAppend, onAppendAccepted, onAppendRejected, onInstallSnapshot, sendAppend } from './replication.ts';
 import { raftRules as rules } from './rules.ts';
@@ -47,11 +48,15 @@ export function tickRaft(env: RaftEnv, raft: RaftState, effects: RaftEffects): v
 
 /**
  * Appends a proposal on the leader, or forwards it from a follower. Returns false if it is dropped
- * because no leader is known.
+ * because no leader is known, or because it would be a second membership change in progress.
  */
 export function propose(env: RaftEnv, raft: RaftState, effects: RaftEffects, proposal: RaftProposal): boolean {
   effects.serving(proposal.op);
   if (raft.role === 'leader') {
+    if (isMemberChange(proposal.command) && isMemberChangeBlocked(raft)) {
+      effects.because?.(rules.memberChangeDropped, { node: env.self });
+      return false;
+    }
     appendEntry(env, raft, effects, proposal);
     return true;
   }

@@ -231,6 +231,11 @@ export const raftRules = defineRules({
     template: '{node:each} installed the snapshot at entry {index} of term {term}',
     caption: "{node:each} replaced its data with the leader's snapshot",
   },
+  memberChangeDropped: {
+    effect: 'dropped',
+    template: '{node:node} ignored the membership change, because an earlier one may still be in progress',
+    unansweredSummary: 'the leader, {node:node}, ignored the membership change, because an earlier one may still have been in progress',
+  },
   proposalDropped: {
     effect: 'dropped',
     template: '{node:node} dropped a forwarded proposal: it is no longer the leader and knows of no other',

@@ -1,5 +1,6 @@
 import type { MachineId } from '../../core/ids.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
+import { etcdErrors } from '../../protocols/etcd/errors.ts';
 import type { EtcdRequest } from '../../protocols/etcd/types.ts';
 import type { Outcome } from '../../sim/process.ts';
 import { alternativesOnOtherNodes, standardOperations } from '../helpers.ts';
@@ -64,8 +65,17 @@ export function buildMemberRequest(change: 'add' | 'remove', node: MachineId, op
  * member.
  */
 export function suggestAlternatives(call: OperationCall, outcome: Outcome, nodes: readonly string[]): readonly AlternativeCommand[] {
+  if (call.verb === 'member' && outcome.error === etcdErrors.unhealthy) return suggestMembershipRemedies(nodes);
   const others = alternativesOnOtherNodes(call, outcome, nodes);
   if (call.kind !== 'read') return others;
   if (call.options['level'] !== 'serializable') return [{ options: { level: 'serializable' }, caveat: 'may be stale' }, ...others];
   return [{}, ...others].map((other) => ({ ...other, options: { level: 'linearizable' } }));
+}
+
+/** Waits for a member that has just returned, or removes one that has not. */
+function suggestMembershipRemedies(nodes: readonly string[]): readonly AlternativeCommand[] {
+  return [
+    { first: { verb: 'wait 10s', nodes: [] } },
+    ...nodes.map((node) => ({ first: { verb: 'member remove', nodes: [node] }, caveat: `removes ${node} for good` })),
+  ];
 }

@@ -1,13 +1,27 @@
 import { Problem } from '../../core/problem.ts';
 import { roleOfTarget, STATE_VIEW_NOTE } from '../helpers.ts';
-import type { Tool, ToolTarget } from '../system.ts';
+import type { Tool, ToolForm, ToolTarget } from '../system.ts';
 
-function checkPeerUrls({ values: { name, peerUrls } }: ToolTarget): Problem | undefined {
-  if (peerUrls !== undefined) return undefined;
-  return new Problem(
-    'etcdctl member add is not simulated without --peer-urls, which it requires',
-    `nearest equivalent: member add ${name}`,
-  );
+/** Says what the real etcdctl would require of a command that runs here all the same. */
+function listSpellingNotes(command: string, { peerUrls, consistency = 'l', format, value = '' }: ToolTarget['values']): readonly string[] {
+  const addsMember = command.startsWith('member add');
+  const notes: string[] = [];
+  if (addsMember && !/^https?:\/\//.test(peerUrls ?? '')) notes.push('The real etcdctl needs --peer-urls=http://HOST:2380.');
+  if (!addsMember && peerUrls !== undefined) notes.push('The real etcdctl has no --peer-urls for this command.');
+  if (!/^[ls]$/.test(consistency)) notes.push('The real etcdctl accepts only l or s for --consistency.');
+  if (format === 'table' && !/^(?:member list|endpoint)/.test(command))
+    notes.push('The real etcdctl has no table format for this command.');
+  if (/^-\d/.test(value)) notes.push('The real etcdctl reads a negative number as a flag, unless it follows --.');
+  return notes;
+}
+
+function withSpellingNotes(form: ToolForm): ToolForm {
+  if (form.runs === undefined) return form;
+  const variant = ({ values }: ToolTarget): Pick<ToolForm, 'note'> | undefined => {
+    const notes = listSpellingNotes(form.typed, values);
+    return notes.length === 0 ? undefined : { note: [form.note ?? '', ...notes].join(' ').trim() };
+  };
+  return { ...form, variant };
 }
 
 function checkStopped(target: ToolTarget): Problem | undefined {
@@ -23,26 +37,24 @@ export const tools: readonly Tool[] = [
   {
     programs: ['etcdctl'],
     syntax: 'shell',
-    strictArguments: true,
     ports: [2379],
     clusterFlag: '--cluster',
     flags: {
       '--endpoints ETCDCTL_ENDPOINTS': 'host',
-      '--consistency': 'level=<value>',
+      '--consistency': 'consistency',
       '--command-timeout': 'timeout=<value>',
       '--peer-urls': 'peerUrls',
       '--cacert --cert --key --user --password ETCDCTL_CACERT ETCDCTL_CERT ETCDCTL_KEY': 'ignored',
-      '-w --write-out ETCDCTL_API --lease --rev --limit --dial-timeout': 'unsupported',
+      '-w --write-out': 'format',
+      'ETCDCTL_API --lease --rev --limit --dial-timeout': 'unsupported',
     },
-    harmless: 'ETCDCTL_API=3 --print-value-only --insecure-skip-tls-verify -w=table -w=simple --write-out=table --write-out=simple',
+    harmless: 'ETCDCTL_API=3 --print-value-only --insecure-skip-tls-verify',
     flagLimits: {
-      '--consistency': { command: /^get /, value: /^[ls]$/ },
+      '--consistency': { command: /^(?:get |member list)/i },
       // A timeout of zero expires at once, whereas ours would never expire.
       '--command-timeout': { value: /^(?=.*[1-9])[\d.]+(?:[uµm]?s|m|h)$/ },
-      '--print-value-only': { command: /^get / },
-      '--peer-urls': { command: /^member add /, value: /^https?:\/\// },
-      '-w=table': { command: /^(?:member list|endpoint)/ },
-      '--write-out=table': { command: /^(?:member list|endpoint)/ },
+      '-w': { value: /^(?:simple|table)$/ },
+      '--write-out': { value: /^(?:simple|table)$/ },
     },
     defaults: { level: 'linearizable', timeout: '5s' },
     staysLocal: (_settings, isNodeUsable) => !isNodeUsable,
@@ -50,7 +62,7 @@ export const tools: readonly Tool[] = [
     otherwise: 'set, read, delete, cas, member, show',
     forms: [
       { typed: 'put <key> <value>', runs: 'set <key> <value> @<host> driver=etcdctl' },
-      { typed: 'get <key>', runs: 'read <key> @<host> driver=etcdctl' },
+      { typed: 'get <key>', runs: 'read <key> @<host> driver=etcdctl level=<consistency>' },
       { typed: 'del <key>', runs: 'delete <key> @<host> driver=etcdctl' },
       {
         typed: 'endpoint health',
@@ -64,7 +76,6 @@ export const tools: readonly Tool[] = [
         typed: 'member add <name>',
         runs: 'member add <name> @<host> driver=etcdctl',
         note: 'This also starts the new member.',
-        check: checkPeerUrls,
       },
       {
         typed: 'member remove <name>',
@@ -81,7 +92,7 @@ export const tools: readonly Tool[] = [
       { typed: 'move-leader ...', nearest: 'crash the leader, or start with use etcd leader=b' },
       { typed: 'snapshot ...', nearest: 'fork backup, and later switch backup' },
       { typed: 'compact|compaction|defrag|alarm ...', nearest: 'log <node>' },
-    ],
+    ].map(withSpellingNotes),
   },
   {
     programs: ['etcd'],
