@@ -1,7 +1,8 @@
-import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
+import { type MachineId, NO_OP } from '../../core/ids.ts';
 import { createLogShippingState, LogShipping, type ReplicationLogEntry } from '../../protocols/log-shipping/index.ts';
 import { addRowVersion, latestRowVersion, oldestSnapshot } from '../../protocols/mvcc/row-versions.ts';
 import { createSqlState } from '../../protocols/mvcc/sql-server.ts';
+import { rules } from './rules.ts';
 import type {
   BinlogTransaction,
   ErrantTransaction,
@@ -51,7 +52,7 @@ export const binlog = new LogShipping<BinlogTransaction, MysqlState, MysqlConfig
     applyTransaction(state, op, change);
     for (const errant of state.errants) if (errant.after === at) applyTransaction(state, errant.op, errant.change);
   },
-  isReplayPaused: (state) => state.sqlStopped || findReplicationConflict(state) !== undefined,
+  isReplayPaused: (state) => state.sqlStopped || findConflictingEvent(state) !== undefined,
   onTruncated(env, state, effects, entries) {
     const after = state.log.length;
     const errantsAt = (position: number): readonly ErrantTransaction[] => state.errants.filter((errant) => errant.after === position);
@@ -80,22 +81,19 @@ function applyTransaction(state: MysqlState, op: number, { events }: BinlogTrans
 }
 
 /**
- * Returns the error that stops a replica from applying its next transaction, if its rows have
- * diverged from the source's.
+ * Stops the SQL thread if it has reached a transaction that does not fit this replica's rows. Call
+ * it after every replay: repairing the rows later does not restart the thread.
  */
-export function findReplicationConflict(state: MysqlState): string | undefined {
+export function stopOnApplyError(env: MysqlEnv, state: MysqlState, effects: MysqlEffects): void {
+  if (state.source === env.self || state.sqlStopped || state.applied >= state.flushed) return;
+  const next = state.log.at(state.applied);
   const event = findConflictingEvent(state);
-  return event === undefined ? undefined : formatApplyError(event);
-}
-
-/**
- * The errant write that made the row diverge or, if there is none, the write that cannot be
- * applied.
- */
-export function findConflictCause(state: MysqlState): OpId {
-  const key = findConflictingEvent(state)?.key;
-  const errant = state.errants.findLast(({ change }) => change.events.some((event) => event.key === key));
-  return (errant ?? state.log.at(state.applied))?.op ?? NO_OP;
+  if (next === undefined || event === undefined) return;
+  state.sqlStopped = true;
+  state.applyError = { gtid: next.change.gtid, message: formatApplyError(event) };
+  // The cause is the errant write that made the row diverge, if there is one.
+  const errant = state.errants.findLast(({ change }) => change.events.some(({ key }) => key === event.key));
+  effects.because?.(rules.conflict, { node: env.self, text: state.applyError.message, causedBy: (errant ?? next).op });
 }
 
 function findConflictingEvent(state: MysqlState): RowEvent | undefined {
@@ -104,7 +102,7 @@ function findConflictingEvent(state: MysqlState): RowEvent | undefined {
     ?.change.events.find((event) => (latestRowVersion(state.rows, event.key).value === null) !== (event.kind === 'insert'));
 }
 
-/** Formats the Last_SQL_Error for a row event that cannot be applied (rpl_reporting). */
+/** Formats an applier worker's error for a row event that cannot be applied (rpl_reporting). */
 function formatApplyError({ kind, key }: RowEvent): string {
   const event = { insert: 'Write_rows', update: 'Update_rows', delete: 'Delete_rows' }[kind];
   const detail =
@@ -125,7 +123,10 @@ export function recoverState(
     ...createLogShippingState(log, source, term),
     ...createSqlState(),
     committing: new Map(),
-    ...{ semiSyncActive: true, ackedCommits: 0, unackedCommits: 0, errants, ioStopped: false, sqlStopped: false, confirmedStream: 0 },
+    ...{ semiSyncActive: true, ackedCommits: 0, unackedCommits: 0, errants, ioStopped: false, sqlStopped: false },
+    applyError: undefined,
+    clones: new Map(),
+    confirmedStream: NO_OP,
     failedConnects: 0,
     lastGtidNumber: gtids.reduce((max, { server, number }) => (server === self ? Math.max(max, number) : max), 0),
   };

@@ -65,6 +65,8 @@ export function inspect(machine: Machine, systemConfig: object, all: readonly Ma
   );
   const status: StatusFields = {
     ...(!up ? {} : isSource ? sourceStatus(state, config) : replicaStatus(state, config, nowUs)),
+    // A column of performance_schema.replication_applier_status_by_worker.
+    ...(state.applyError === undefined ? {} : { LAST_ERROR_MESSAGE: state.applyError.message }),
     Executed_Gtid_Set: gtids,
   };
   const waiting = state.committing.size;

@@ -1,5 +1,5 @@
+import { NO_OP } from '../../core/ids.ts';
 import { US_PER_S } from '../../core/units.ts';
-import { findReplicationConflict } from './binlog.ts';
 import type { MysqlConfig, MysqlState } from './types.ts';
 
 /**
@@ -9,7 +9,7 @@ import type { MysqlConfig, MysqlState } from './types.ts';
  */
 export function secondsBehindSource(state: MysqlState, nowUs: number): number | null {
   const connected = state.stream > 0 && state.confirmedStream === state.stream;
-  if (state.sqlStopped || findReplicationConflict(state) !== undefined) return null;
+  if (state.sqlStopped) return null;
   const next = state.log.at(state.applied);
   if (next === undefined) return connected ? 0 : null;
   return Math.max(0, Math.floor((nowUs - next.change.atUs) / US_PER_S));
@@ -19,19 +19,24 @@ export type StatusFields = Readonly<Record<string, string | number | null>>;
 
 /** Returns the fields of SHOW REPLICA STATUS. */
 export function replicaStatus(state: MysqlState, { names, retryCount }: MysqlConfig, nowUs: number): StatusFields {
-  const conflict = findReplicationConflict(state);
+  const gtid = state.applyError?.gtid;
   const connected = state.stream > 0 && state.confirmedStream === state.stream;
   return {
     Source_Host: names[state.source] ?? null,
     Replica_IO_Running: state.ioStopped ? 'No' : connected ? 'Yes' : 'Connecting',
-    Replica_SQL_Running: state.sqlStopped || conflict !== undefined ? 'No' : 'Yes',
+    Replica_SQL_Running: state.sqlStopped ? 'No' : 'Yes',
     Seconds_Behind_Source: secondsBehindSource(state, nowUs),
     ...(state.failedConnects === 0
       ? {}
       : {
-          Last_IO_Error: `Error reconnecting to source 'repl@${names[state.source]}:3306'. This was attempt ${state.failedConnects}/${retryCount}, with a delay of 60 seconds between attempts.`,
+          Last_IO_Error: `Error ${state.confirmedStream === NO_OP ? 'connecting' : 'reconnecting'} to source 'repl@${names[state.source]}:3306'. This was attempt ${state.failedConnects}/${retryCount}, with a delay of 60 seconds between attempts.`,
         }),
-    ...(conflict === undefined ? {} : { Last_SQL_Error: conflict }),
+    // The real text also gives a binlog file and offset.
+    ...(gtid === undefined
+      ? {}
+      : {
+          Last_SQL_Error: `Coordinator stopped because there were error(s) in the worker(s). The most recent failure being: Worker 1 failed executing transaction '${names[gtid.server]}:${gtid.number}'. See error log and/or performance_schema.replication_applier_status_by_worker table for more details about this failure or others, if any.`,
+        }),
   };
 }
 

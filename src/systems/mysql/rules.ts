@@ -147,7 +147,8 @@ export const rules = defineRules({
   conflict: {
     effect: 'detected',
     template: '{node:node} could not apply a transaction from the source, so the SQL thread stopped: {text}',
-    summary: "the SQL thread of {node:node} stopped with an error, because its rows differ from the source's",
+    summary:
+      "the SQL thread of {node:node} stopped with an error, because its rows differed from the source's, and applies nothing until `start_replica {node:node}`",
     decides: NOT_APPLYING,
     caption: '{node:node} could not apply a transaction, because its rows differed from those on the source, so its SQL thread stopped',
   },
@@ -207,8 +208,13 @@ export const rules = defineRules({
     replaces: ['sqlThreadStarted'],
   },
   cloned: {
-    ...captionOnly('{node:each} erased {node?its|their} own data, in order to copy everything from {source:node}', 'dropped'),
+    ...captionOnly('{node:each} replaced {node?its|their} own data with a copy from {source:node}', 'dropped'),
     replaces: ['sqlThreadStarted'],
+  },
+  donorUnreachable: {
+    effect: 'refused',
+    template: '{node:node} could not connect to the donor, {unreachable:node}, and kept its own data',
+    summary: '{node:node} could not connect to the donor, {unreachable:node}, so it kept its own data',
   },
   ioThreadStarted: captionOnly('{node:node} started its I/O thread, which fetches transactions from the source'),
 });

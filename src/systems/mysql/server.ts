@@ -1,25 +1,17 @@
-import { NO_MACHINE, NO_OP, type OpId } from '../../core/ids.ts';
-import { nodeReference } from '../../core/references.ts';
+import { NO_OP, type OpId } from '../../core/ids.ts';
 import type { LogShippingMessage, ReplicationLogEntry } from '../../protocols/log-shipping/index.ts';
-import { encodeTerm, termNumberOf } from '../../protocols/log-shipping/log.ts';
+import { encodeTerm } from '../../protocols/log-shipping/log.ts';
 import { sqlRules } from '../../protocols/mvcc/rules.ts';
 import { attachSession, findAbandonedTxn, sendResult } from '../../protocols/mvcc/sql-server.ts';
 import type { Process } from '../../sim/process.ts';
-import {
-  binlog,
-  findConflictCause,
-  findReplicationConflict,
-  loadErrantTransactions,
-  recoverState,
-  saveErrantTransactions,
-} from './binlog.ts';
-import { replicaStatus } from './replication-status.ts';
+import { onAdmin, onCloneData, onCloneFailed, sendCloneData } from './admin.ts';
+import { binlog, loadErrantTransactions, recoverState, stopOnApplyError } from './binlog.ts';
 import { rules } from './rules.ts';
 import { executeStatement, killStatement, onLockTimeout, resumeStatement } from './statements.ts';
 import { abort, beginTxn, commit, onBinlogFlushed, onCommitWaitOver, onSemiSyncTimeout } from './transactions.ts';
 import {
-  type AdminCommand,
   type BinlogTransaction,
+  type CloneData,
   type MysqlConfig,
   type MysqlEffects,
   type MysqlEnv,
@@ -39,6 +31,7 @@ export const mysqlServer: Process<MysqlState, ReplicationLogEntry<BinlogTransact
     binlog.start(env, state, effects);
     if (start !== undefined) binlog.saveSource(env, effects, replication);
     else effects.because?.(rules.recovered, { node: env.self });
+    stopOnApplyError(env, state, effects);
     return state;
   },
 
@@ -60,6 +53,9 @@ export const mysqlServer: Process<MysqlState, ReplicationLogEntry<BinlogTransact
       case 'status':
         onAdmin(env, state, effects, call, message);
         return;
+      case 'clone request':
+        sendCloneData(env, state, effects, call);
+        return;
       default:
         binlog.onCall(env, state, effects, call, message as LogShippingMessage<BinlogTransaction>);
         tryResumeSemiSync(env, state, effects);
@@ -67,6 +63,10 @@ export const mysqlServer: Process<MysqlState, ReplicationLogEntry<BinlogTransact
   },
 
   onResponse(env, state, effects, call, message) {
+    if (state.clones.has(call)) {
+      onCloneData(env, state, effects, call, message as CloneData);
+      return;
+    }
     if (call === state.stream && call !== state.confirmedStream) {
       state.confirmedStream = call;
       state.failedConnects = 0;
@@ -78,7 +78,7 @@ export const mysqlServer: Process<MysqlState, ReplicationLogEntry<BinlogTransact
   onMessage(env, state, effects, _from, message) {
     if (message.kind === 'logged') {
       binlog.onLogged(env, state, effects, message.length);
-      reportConflict(env, state, effects);
+      stopOnApplyError(env, state, effects);
     } else if (message.kind === 'synced') onBinlogFlushed(env, state, effects, message.call);
     else if (message.kind === 'safe') {
       onCommitWaitOver(env, state, effects, message.call);
@@ -86,6 +86,7 @@ export const mysqlServer: Process<MysqlState, ReplicationLogEntry<BinlogTransact
   },
 
   onClose(env, state, effects, call, reason) {
+    if (onCloneFailed(env, state, effects, call, reason)) return;
     const wasConnecting = call === state.stream && call !== state.confirmedStream;
     if (binlog.onClose(env, state, effects, call, reason)) {
       if (wasConnecting) onConnectFailed(env, state, effects);
@@ -127,11 +128,6 @@ function tryResumeSemiSync(env: MysqlEnv, state: MysqlState, effects: MysqlEffec
     return;
   state.semiSyncActive = true;
   effects.because?.(rules.semiSyncResumed, { node: env.self });
-}
-
-function reportConflict(env: MysqlEnv, state: MysqlState, effects: MysqlEffects): void {
-  const text = state.source === env.self ? undefined : findReplicationConflict(state);
-  if (text !== undefined) effects.because?.(rules.conflict, { node: env.self, text, causedBy: findConflictCause(state) });
 }
 
 function onQuery(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, call: OpId, query: Query): void {
@@ -182,136 +178,4 @@ function onConnectFailed(env: MysqlEnv, state: MysqlState, effects: MysqlEffects
     unreachable: state.source,
   });
   if (state.ioStopped) effects.cancel(mysqlTimers.replicaReconnect, 0);
-}
-
-function onAdmin(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, call: OpId, admin: AdminCommand): void {
-  switch (admin.kind) {
-    case 'promote':
-      sendResult(effects, call, { status: 'ok', ...promote(env, state, effects, admin.issuedBy ?? NO_OP) });
-      return;
-    case 'replica':
-    case 'clone':
-      changeSource(env, state, effects, admin.source, admin.kind === 'clone');
-      effects.flush();
-      sendResult(effects, call, { status: 'ok' });
-      return;
-    case 'status': {
-      if (state.source === env.self) {
-        const note = `Empty set (${env.config.names[env.self]} is a source; to ask a replica, type replica_status NODE)`;
-        effects.because?.(rules.notReplica, { node: env.self });
-        sendResult(effects, call, { status: 'ok', table: [], note });
-        return;
-      }
-      const fields = Object.entries(replicaStatus(state, env.config, env.monotonicUs()));
-      effects.because?.(rules.status, { node: env.self });
-      sendResult(effects, call, { status: 'ok', table: fields.map(([field, value]) => ({ field, value: value ?? 'NULL' })) });
-      return;
-    }
-    case 'threads':
-      sendResult(effects, call, controlReplicaThreads(env, state, effects, admin));
-  }
-}
-
-/**
- * Makes this replica a source: STOP REPLICA; RESET REPLICA ALL; SET GLOBAL super_read_only = OFF.
- */
-function promote(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, causedBy: OpId): { readonly note?: string } {
-  if (state.source === env.self) return { note: "Replication thread(s) for channel '' are already stopped." };
-  const { source } = state;
-  discardRelayLog(env, state);
-  state.sqlStopped = false;
-  binlog.becomePrimary(
-    env,
-    state,
-    effects,
-    encodeTerm(termNumberOf(Math.max(state.term, state.log.items.at(-1)?.term ?? 0)) + 1, env.self),
-  );
-  effects.because?.(rules.promoted, { node: env.self, causedBy });
-  if (source !== NO_MACHINE) effects.because?.(rules.secondSource, { node: env.self, source, causedBy });
-  effects.announce?.('failover', `${nodeReference(env.self)} was promoted to source`);
-  const { errants } = state;
-  if (errants.length === 0) return {};
-  // Errant transactions are in this server's binlog, and with GTIDs its replicas fetch every
-  // transaction they lack.
-  effects.because?.(rules.errantTransactions, { node: env.self });
-  const previousOp = effects.op;
-  for (const { op, change } of errants) {
-    effects.serving(op);
-    binlog.append(env, state, effects, change);
-  }
-  effects.serving(previousOp);
-  saveErrantTransactions(env, state, effects, []);
-  return {};
-}
-
-/**
- * Lets the SQL thread catch up, then discards the transactions that were received but not applied.
- */
-function discardRelayLog(env: MysqlEnv, state: MysqlState): void {
-  binlog.applyAll(state);
-  if (state.applied === state.log.length) return;
-  state.log.truncate(state.applied);
-  state.flushed = Math.min(state.flushed, state.applied);
-  env.disk.rewrite(state.log.items.slice());
-}
-
-/**
- * Runs CHANGE REPLICATION SOURCE TO … SOURCE_AUTO_POSITION=1; START REPLICA. With `clone`, erases
- * the local data first.
- */
-function changeSource(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, source: number, clone: boolean): void {
-  if (state.source === env.self) state.applied = state.log.length;
-  else discardRelayLog(env, state);
-  if (clone) {
-    const { stream, replicas } = state;
-    for (const call of [...state.committing.keys(), ...state.blocked.map((blocked) => blocked.call)]) effects.close(call);
-    for (const { session } of state.txns.values()) if (session !== NO_OP) effects.close(session);
-    env.disk.rewrite([]);
-    Object.assign(state, recoverState([], state.source, state.term, [], env.self), {
-      stream,
-      replicas,
-      lastGtidNumber: state.lastGtidNumber,
-    });
-    saveErrantTransactions(env, state, effects, []);
-  }
-  state.ioStopped = false;
-  state.failedConnects = 0;
-  state.sqlStopped = false;
-  effects.because?.(rules.sqlThreadStarted, { node: env.self });
-  effects.because?.(clone ? rules.cloned : rules.sourceChanged, { node: env.self, source });
-  binlog.follow(env, state, effects, source);
-  binlog.releaseWaiters(env, state, effects);
-}
-
-function controlReplicaThreads(
-  env: MysqlEnv,
-  state: MysqlState,
-  effects: MysqlEffects,
-  { which, run: start, issuedBy: causedBy = NO_OP }: Extract<AdminCommand, { readonly kind: 'threads' }>,
-): { readonly status: 'ok' | 'fail'; readonly error?: string } {
-  if (state.source === env.self && start) effects.because?.(rules.notReplica, { node: env.self });
-  if (state.source === env.self)
-    return start
-      ? {
-          status: 'fail',
-          error: 'ERROR 1200 (HY000): The server is not configured as replica; fix in config file or with CHANGE REPLICATION SOURCE TO',
-        }
-      : { status: 'ok' };
-  if (which !== 'io') state.sqlStopped = !start;
-  if (which !== 'sql' && start && state.ioStopped) {
-    state.failedConnects = 0;
-    effects.because?.(rules.ioThreadStarted, { node: env.self });
-  }
-  if (which !== 'sql') state.ioStopped = !start;
-  if (which !== 'sql' && !start) effects.because?.(rules.ioThreadStopped, { node: env.self, causedBy });
-  if (start ? which !== 'io' : which === 'sql')
-    effects.because?.(start ? rules.sqlThreadStarted : rules.sqlThreadStopped, { node: env.self, causedBy });
-  if (state.ioStopped) {
-    if (state.stream !== NO_OP) effects.close(state.stream);
-    state.stream = NO_OP;
-    effects.cancel(mysqlTimers.replicaReconnect, 0);
-  } else binlog.connect(env, state, effects);
-  binlog.replay(env, state, effects);
-  reportConflict(env, state, effects);
-  return { status: 'ok' };
 }

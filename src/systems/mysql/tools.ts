@@ -99,6 +99,29 @@ const SHOW_VARIABLE: Pick<ToolForm, 'variant' | 'check'> = {
   check: (target) => checkRealSetting(VARIABLES, target),
 };
 
+const OLD_SPELLING_NOTE = 'MySQL 8.4 refuses this spelling: write REPLICA for SLAVE.';
+
+/** Adds the form with SLAVE for REPLICA, which earlier versions accept. */
+function withOldSpelling(form: ToolForm): readonly ToolForm[] {
+  const note = [form.note, OLD_SPELLING_NOTE].join(' ').trim();
+  // Two statements may mix the spellings.
+  const typed = form.typed.replaceAll('REPLICA', form.typed.includes(';') ? 'REPLICA|SLAVE' : 'SLAVE');
+  return [form, { ...form, typed, note }];
+}
+
+const REPLICA_FORMS: readonly ToolForm[] = [
+  { typed: 'SHOW REPLICA STATUS', runs: 'replica_status <node>' },
+  { typed: 'START REPLICA [<thread>]', runs: 'start_replica <node> <thread>', check: checkThread },
+  { typed: 'STOP REPLICA [<thread>]', runs: 'stop_replica <node> <thread>', check: checkThread },
+  { typed: 'STOP REPLICA; RESET REPLICA ALL', runs: 'promote <node>', note: 'This also makes the node writable.' },
+  {
+    typed: 'RESET REPLICA ALL',
+    runs: 'promote <node>',
+    note: 'This also makes the node writable.',
+    check: (target) => checkStopped(target, ['IO', 'SQL']),
+  },
+];
+
 export const tools: readonly Tool[] = [
   {
     programs: ['mysql'],
@@ -120,16 +143,7 @@ export const tools: readonly Tool[] = [
     harmless: '-p --password -N -B -s -t -E --batch --vertical',
     otherwise: 'set, read, delete, config, promote, follow, replica_status',
     forms: [
-      { typed: 'SHOW REPLICA|SLAVE STATUS', runs: 'replica_status <node>' },
-      { typed: 'START REPLICA|SLAVE [<thread>]', runs: 'start_replica <node> <thread>', check: checkThread },
-      { typed: 'STOP REPLICA|SLAVE [<thread>]', runs: 'stop_replica <node> <thread>', check: checkThread },
-      { typed: 'STOP REPLICA|SLAVE; RESET REPLICA|SLAVE ALL', runs: 'promote <node>', note: 'This also makes the node writable.' },
-      {
-        typed: 'RESET REPLICA|SLAVE ALL',
-        runs: 'promote <node>',
-        note: 'This also makes the node writable.',
-        check: (target) => checkStopped(target, ['IO', 'SQL']),
-      },
+      ...REPLICA_FORMS.flatMap(withOldSpelling),
       {
         typed:
           'CHANGE REPLICATION SOURCE TO SOURCE_HOST = <source> [, SOURCE_PORT = <port>] [, SOURCE_USER = <user>] [, SOURCE_PASSWORD = <password>] [, SOURCE_AUTO_POSITION = <n>]',
@@ -140,7 +154,7 @@ export const tools: readonly Tool[] = [
       {
         typed: 'CHANGE MASTER TO MASTER_HOST = <source> [, MASTER_AUTO_POSITION = <n>]',
         runs: 'follow <node> <source>',
-        note: 'This also starts replication.',
+        note: 'This also starts replication. MySQL 8.4 refuses this spelling: write CHANGE REPLICATION SOURCE TO.',
         check: checkChangeSource,
       },
       { typed: 'SET GLOBAL|PERSIST <name> = DEFAULT', nearest: 'SET GLOBAL <name> = VALUE' },
@@ -154,7 +168,11 @@ export const tools: readonly Tool[] = [
       { typed: 'SHOW [SESSION] VARIABLES LIKE <name>', runs: 'config show <name>', ...SHOW_VARIABLE },
       { typed: 'SHOW GLOBAL VARIABLES LIKE <name>', runs: 'config global <name>', ...SHOW_VARIABLE },
       { typed: 'SHOW BINARY LOG STATUS', runs: 'state <running>', note: STATE_VIEW_NOTE },
-      { typed: 'SHOW MASTER STATUS', runs: 'state <running>', note: STATE_VIEW_NOTE },
+      {
+        typed: 'SHOW MASTER STATUS',
+        runs: 'state <running>',
+        note: `${STATE_VIEW_NOTE} MySQL 8.4 refuses this spelling: write SHOW BINARY LOG STATUS.`,
+      },
       { typed: 'REPLACE INTO kv [(k, v)] VALUES (<key>, <value>)', runs: 'set <key> <value> @<host>' },
       { typed: 'INSERT INTO kv [(k, v)] VALUES (<key>, <value>) ON DUPLICATE KEY UPDATE v = <value>', runs: 'set <key> <value> @<host>' },
       { typed: 'INSERT INTO kv [(k, v)] VALUES (<key>, <value>)', runs: 'cas <key> none <value> @<host>' },

@@ -87,9 +87,18 @@ export type AdminCommand = {
   | { readonly kind: 'threads'; readonly which: ReplicationThread; readonly run: boolean }
 );
 
+/** Everything that a donor has executed. */
+export interface CloneData {
+  readonly kind: 'clone data';
+  readonly log: readonly ReplicationLogEntry<BinlogTransaction>[];
+  readonly errants: readonly ErrantTransaction[];
+}
+
 export type MysqlMessage =
   | SqlMessage<Query>
   | AdminCommand
+  | { readonly kind: 'clone request' }
+  | CloneData
   /** From a server to itself: a commit is flushed. */
   | { readonly kind: 'synced'; readonly call: OpId }
   | LogShippingMessage<BinlogTransaction>;
@@ -116,10 +125,14 @@ export interface MysqlState extends LogShippingState<BinlogTransaction>, SqlStat
   errants: readonly ErrantTransaction[];
   /** The number of transactions that originated on this server. */
   lastGtidNumber: number;
-  /** Whether each replication thread is stopped, by STOP REPLICA or the retry limit. */
+  /** Whether each replication thread is stopped, by STOP REPLICA, the retry limit or an error. */
   ioStopped: boolean;
   sqlStopped: boolean;
-  /** The last replication connection on which the source responded. */
+  /** The error that stopped the SQL thread. It remains until that thread is started again. */
+  applyError: { readonly gtid: Gtid; readonly message: string } | undefined;
+  /** The clones in progress, by their call to the donor. `call` is the client's. */
+  readonly clones: Map<OpId, { readonly call: OpId; readonly donor: MachineId }>;
+  /** The last connection on which the source responded since the I/O thread started. */
   confirmedStream: OpId;
   /** Consecutive failed attempts to connect to the source. */
   failedConnects: number;

@@ -1,0 +1,185 @@
+import { type MachineId, NO_MACHINE, NO_OP, type OpId } from '../../core/ids.ts';
+import { nodeReference } from '../../core/references.ts';
+import { assertDefined } from '../../core/unreachable.ts';
+import { encodeTerm, termNumberOf } from '../../protocols/log-shipping/log.ts';
+import { sendResult } from '../../protocols/mvcc/sql-server.ts';
+import type { CallTimeouts, CloseReason } from '../../sim/process.ts';
+import { binlog, recoverState, saveErrantTransactions, stopOnApplyError } from './binlog.ts';
+import { replicaStatus } from './replication-status.ts';
+import { rules } from './rules.ts';
+import { type AdminCommand, type CloneData, type MysqlEffects, type MysqlEnv, type MysqlState, mysqlTimers } from './types.ts';
+
+/** The commands that change or report a server's part in replication. */
+
+/** A recipient gives up connecting to its donor after 10 s. */
+const DONOR_TIMEOUTS: CallTimeouts = { silenceUs: 10_000_000 };
+
+export function onAdmin(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, call: OpId, admin: AdminCommand): void {
+  switch (admin.kind) {
+    case 'promote':
+      sendResult(effects, call, { status: 'ok', ...promote(env, state, effects, admin.issuedBy ?? NO_OP) });
+      return;
+    case 'replica':
+      if (state.source === env.self) state.applied = state.log.length;
+      else discardRelayLog(env, state, effects);
+      effects.because?.(rules.sourceChanged, { node: env.self, source: admin.source });
+      startFollowing(env, state, effects, call, admin.source);
+      return;
+    case 'clone':
+      state.clones.set(effects.call('mysqld', admin.source, { kind: 'clone request' }, DONOR_TIMEOUTS), { call, donor: admin.source });
+      return;
+    case 'status': {
+      if (state.source === env.self) {
+        const note = `Empty set (${env.config.names[env.self]} is a source; to ask a replica, type replica_status NODE)`;
+        effects.because?.(rules.notReplica, { node: env.self });
+        sendResult(effects, call, { status: 'ok', table: [], note });
+        return;
+      }
+      const fields = Object.entries(replicaStatus(state, env.config, env.monotonicUs()));
+      effects.because?.(rules.status, { node: env.self });
+      sendResult(effects, call, { status: 'ok', table: fields.map(([field, value]) => ({ field, value: value ?? 'NULL' })) });
+      return;
+    }
+    case 'threads':
+      sendResult(effects, call, controlReplicaThreads(env, state, effects, admin));
+  }
+}
+
+/**
+ * Makes this replica a source: STOP REPLICA; RESET REPLICA ALL; SET GLOBAL super_read_only = OFF.
+ */
+function promote(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, causedBy: OpId): { readonly note?: string } {
+  if (state.source === env.self) return { note: "Replication thread(s) for channel '' are already stopped." };
+  const { source } = state;
+  discardRelayLog(env, state, effects);
+  setSqlThread(state, true);
+  binlog.becomePrimary(
+    env,
+    state,
+    effects,
+    encodeTerm(termNumberOf(Math.max(state.term, state.log.items.at(-1)?.term ?? 0)) + 1, env.self),
+  );
+  effects.because?.(rules.promoted, { node: env.self, causedBy });
+  if (source !== NO_MACHINE) effects.because?.(rules.secondSource, { node: env.self, source, causedBy });
+  effects.announce?.('failover', `${nodeReference(env.self)} was promoted to source`);
+  const { errants } = state;
+  if (errants.length === 0) return {};
+  // Errant transactions are in this server's binlog, and with GTIDs its replicas fetch every
+  // transaction they lack.
+  effects.because?.(rules.errantTransactions, { node: env.self });
+  const previousOp = effects.op;
+  for (const { op, change } of errants) {
+    effects.serving(op);
+    binlog.append(env, state, effects, change);
+  }
+  effects.serving(previousOp);
+  saveErrantTransactions(env, state, effects, []);
+  return {};
+}
+
+/**
+ * Lets the SQL thread catch up, then discards the transactions that were received but not applied.
+ */
+function discardRelayLog(env: MysqlEnv, state: MysqlState, effects: MysqlEffects): void {
+  binlog.applyAll(state);
+  if (state.applied === state.log.length) return;
+  state.log.truncate(state.applied);
+  state.flushed = Math.min(state.flushed, state.applied);
+  env.disk.rewrite(state.log.items.slice());
+  // Downstream replicas must reconnect to find their position in the shorter log.
+  for (const call of state.replicas.keys()) effects.close(call);
+  state.replicas.clear();
+}
+
+/** Runs CHANGE REPLICATION SOURCE TO … SOURCE_AUTO_POSITION=1; START REPLICA, and replies. */
+function startFollowing(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, call: OpId, source: MachineId): void {
+  resetIoThread(state);
+  setSqlThread(state, true);
+  effects.because?.(rules.sqlThreadStarted, { node: env.self });
+  binlog.follow(env, state, effects, source);
+  binlog.releaseWaiters(env, state, effects);
+  effects.flush();
+  sendResult(effects, call, { status: 'ok' });
+}
+
+export function sendCloneData(
+  env: MysqlEnv,
+  { log, source, flushed, applied, errants }: MysqlState,
+  effects: MysqlEffects,
+  call: OpId,
+): void {
+  effects.reply(call, { kind: 'clone data', log: log.slice(0, source === env.self ? flushed : applied), errants });
+}
+
+/** Replaces this server's data with the donor's. That takes a restart, which ends all sessions. */
+export function onCloneData(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, donorCall: OpId, { log, errants }: CloneData): void {
+  const clone = assertDefined(state.clones.get(donorCall), 'a donor answers a clone in progress');
+  const { stream, replicas, clones, lastGtidNumber } = state;
+  clones.delete(donorCall);
+  for (const call of [...state.committing.keys(), ...state.blocked.map((blocked) => blocked.call)]) effects.close(call);
+  for (const { session } of state.txns.values()) if (session !== NO_OP) effects.close(session);
+  env.disk.rewrite(log.slice());
+  Object.assign(state, recoverState(log, state.source, state.term, errants, env.self), { stream, replicas, clones, lastGtidNumber });
+  binlog.applyAll(state);
+  saveErrantTransactions(env, state, effects, errants);
+  effects.because?.(rules.cloned, { node: env.self, source: clone.donor });
+  startFollowing(env, state, effects, clone.call, clone.donor);
+}
+
+/** Fails a clone whose donor did not answer. Returns false if the call was not to a donor. */
+export function onCloneFailed(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, donorCall: OpId, reason: CloseReason): boolean {
+  const clone = state.clones.get(donorCall);
+  if (clone === undefined) return false;
+  state.clones.delete(donorCall);
+  effects.because?.(rules.donorUnreachable, { node: env.self, unreachable: clone.donor });
+  const address = `${env.config.names[clone.donor]}:3306`;
+  const error = `ERROR 3862 (HY000): Clone Donor Error: Connect failed: 2003 : Can't connect to MySQL server on '${address}' (${reason === 'refused' ? 111 : 110}).`;
+  sendResult(effects, clone.call, { status: 'fail', error });
+  return true;
+}
+
+function resetIoThread(state: MysqlState): void {
+  state.ioStopped = false;
+  state.failedConnects = 0;
+  state.confirmedStream = NO_OP;
+}
+
+function setSqlThread(state: MysqlState, isRunning: boolean): void {
+  state.sqlStopped = !isRunning;
+  if (isRunning) state.applyError = undefined;
+}
+
+function controlReplicaThreads(
+  env: MysqlEnv,
+  state: MysqlState,
+  effects: MysqlEffects,
+  { which, run: start, issuedBy: causedBy = NO_OP }: Extract<AdminCommand, { readonly kind: 'threads' }>,
+): { readonly status: 'ok' | 'fail'; readonly error?: string } {
+  if (state.source === env.self && start) effects.because?.(rules.notReplica, { node: env.self });
+  if (state.source === env.self)
+    return start
+      ? {
+          status: 'fail',
+          error: 'ERROR 1200 (HY000): The server is not configured as replica; fix in config file or with CHANGE REPLICATION SOURCE TO',
+        }
+      : { status: 'ok' };
+  if (which !== 'io') setSqlThread(state, start);
+  if (which !== 'sql' && !start) {
+    state.ioStopped = true;
+    effects.because?.(rules.ioThreadStopped, { node: env.self, causedBy });
+    if (state.stream !== NO_OP) effects.close(state.stream);
+    state.stream = NO_OP;
+    effects.cancel(mysqlTimers.replicaReconnect, 0);
+  }
+  if (start ? which !== 'io' : which === 'sql')
+    effects.because?.(start ? rules.sqlThreadStarted : rules.sqlThreadStopped, { node: env.self, causedBy });
+  // An I/O thread that is waiting to reconnect counts as running, and keeps waiting.
+  if (which !== 'sql' && start && state.ioStopped) {
+    resetIoThread(state);
+    effects.because?.(rules.ioThreadStarted, { node: env.self });
+    binlog.connect(env, state, effects);
+  }
+  binlog.replay(env, state, effects);
+  stopOnApplyError(env, state, effects);
+  return { status: 'ok' };
+}
