@@ -80,7 +80,9 @@ export const driver: Process<DriverSession, never, ClientInvocation<MongoRequest
       const { outcome, operationTime, retryable } = reply as CommandResult;
       const seen = session.operationTime;
       if (operationTime !== undefined && (seen === undefined || isOpTimeBefore(seen, operationTime))) session.operationTime = operationTime;
-      retryOrFinish(session, effects, operation, outcome, retryable === true);
+      // If a member rejects a retried write (NoWritesPerformed), the driver reports the first error.
+      const isRejectedWrite = retryable === true && outcome.status === 'fail' && operation.request.command.kind === 'update';
+      retryOrFinish(session, effects, operation, isRejectedWrite ? (operation.firstOutcome ?? outcome) : outcome, retryable === true);
     }
   },
 
@@ -209,6 +211,7 @@ function finishOperation(session: DriverSession, effects: DriverEffects, operati
   effects.cancel(driverTimers.clientTimeout, effects.op);
   if (operation.call !== NO_OP) effects.close(operation.call);
   // A failed retry does not prove that the first attempt had no effect.
-  const reported = outcome.status === 'fail' && operation.firstOutcome?.status === 'unknown' ? operation.firstOutcome : outcome;
+  const reported: Outcome =
+    outcome.status === 'fail' && operation.firstOutcome?.status === 'unknown' ? { ...outcome, status: 'unknown' } : outcome;
   effects.reply(effects.op, { ...reported, node: operation.server });
 }

@@ -136,7 +136,7 @@ export function stepDown(env: MongoEnv, member: MemberState, effects: MongoEffec
   for (const call of [...member.pendingReplies.keys(), ...(member.pendingStepDown === undefined ? [] : [member.pendingStepDown.call])]) {
     effects.serving(call);
     effects.because?.(rules.interrupted, { node: env.self, why });
-    replyToClient(member, effects, call, errors.interrupted);
+    replyToClient(member, effects, call, call === member.pendingStepDown?.call ? errors.steppedDownMeanwhile : errors.interrupted);
   }
   effects.serving(currentOp);
   member.pendingStepDown = undefined;

@@ -38,11 +38,13 @@ export const oplogShipping = new LogShipping<OplogOperation, MemberState, MongoC
   knownProgress: ({ positions }) => positions.map.values(),
   quorum({ config, self }, { pendingReplies }, { op }) {
     const { concern, outcome } = assertDefined(pendingReplies.get(op), 'a waiting operation has a pending reply');
+    // A write that changed nothing has an error, or a note that says so.
+    const isLogged = outcome.status === 'ok' && outcome.note === undefined;
     return {
       need: requiredAcks(concern, config) - 1,
       of: config.dataNodes.filter((node) => node !== self),
       stage: concern.j ? 'flushed' : 'applied',
-      subject: outcome.value !== undefined ? "the read's no-op" : outcome.status === 'ok' ? 'the write' : 'its last oplog entry',
+      subject: outcome.value !== undefined ? "the read's no-op" : isLogged ? 'the write' : 'its last oplog entry',
     };
   },
   onReplicated({ config, self }, member, effects, { op }) {

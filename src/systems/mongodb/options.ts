@@ -3,7 +3,7 @@ import { isProblem, Problem } from '../../core/problem.ts';
 import { clipInput } from '../../core/text.ts';
 import { parseDuration } from '../../core/units.ts';
 import type { OptionSpec, Options } from '../system.ts';
-import type { MongoConfig, WriteConcern } from './types.ts';
+import { isUnknownMode, type MongoConfig, type WriteConcern } from './types.ts';
 
 const WRITES = ['use', 'config', 'set', 'delete', 'cas', 'add'] as const;
 const READS = ['use', 'config', 'read'] as const;
@@ -101,17 +101,20 @@ export function parseTimeOption(settings: Options, name: string): number | Probl
 export function parseWriteConcern(settings: Options, { arbiters, dataNodes, majority }: MongoConfig): WriteConcern | Problem {
   // MongoDB manual, "Implicit Default Write Concern": default to w=1 if, with an arbiter, one
   // failed secondary would block every majority write.
-  const text = settings['w']?.toLowerCase() ?? (arbiters.length > 0 && dataNodes.length <= majority ? '1' : 'majority');
-  const w = /^-?\d+$/.test(text) ? Number(text) : text;
+  const text =
+    settings['w']?.replace(/^majority$/i, 'majority') ?? (arbiters.length > 0 && dataNodes.length <= majority ? '1' : 'majority');
+  const w = /^-?\d+$/.test(text) ? Number(text) : clipInput(text);
   if (typeof w === 'number' && (w < 0 || w > 50))
     return new Problem(`w has to be a non-negative number and not greater than 50; found: ${clipInput(text)}`, 'use w=1 or w=majority');
-  if (typeof w === 'string' && w !== 'majority')
-    return new Problem(
-      `No write concern mode named '${clipInput(w)}' found in replica set configuration`,
-      'w is majority or a number: w=1',
-    );
   const wtimeoutUs = parseTimeOption(settings, 'wtimeout');
   return isProblem(wtimeoutUs) ? wtimeoutUs : { w, j: w === 'majority' || settings['j'] === 'true', wtimeoutUs };
+}
+
+/** A default write concern must name a mode that exists, as with `setDefaultRWConcern`. */
+function parseDefaultWriteConcern(settings: Options, config: MongoConfig): WriteConcern | Problem {
+  const concern = parseWriteConcern(settings, config);
+  if (isProblem(concern) || !isUnknownMode(concern.w)) return concern;
+  return new Problem(`No write concern mode named '${concern.w}' found in replica set configuration`, 'w is majority or a number: w=1');
 }
 
 function parseArbiters(text: string | undefined, names: readonly string[]): readonly MachineId[] | Problem {
@@ -143,7 +146,7 @@ export function configure(settings: Options, names: readonly string[]): MongoCon
   const config = { electionTimeoutUs, arbiters, dataNodes, majority, writeMajority: Math.min(majority, dataNodes.length) };
   return (
     [
-      parseWriteConcern(settings, config),
+      parseDefaultWriteConcern(settings, config),
       parseTimeOption(settings, 'maxTimeMS'),
       parseTimeOption(settings, 'serverSelectionTimeoutMS'),
     ].find(isProblem) ?? config

@@ -7,6 +7,7 @@ import {
   type CommandResult,
   type FindCommand,
   isOpTimeBefore,
+  isUnknownMode,
   type MemberState,
   type MongoEffects,
   type MongoEnv,
@@ -54,7 +55,10 @@ export function onUpdate(env: MongoEnv, member: MemberState, effects: MongoEffec
   const { concern } = update;
   const { w } = concern;
   const count = env.config.dataNodes.length;
-  if (requiredAcks(concern, env.config) > count) {
+  if (isUnknownMode(w)) {
+    effects.because?.(rules.unknownWriteConcern, { node: env.self, w });
+    replyToClient(member, effects, call, errors.unknownConcern(String(w)));
+  } else if (requiredAcks(concern, env.config) > count) {
     effects.because?.(rules.unsatisfiableWriteConcern, { node: env.self, w, count });
     replyToClient(member, effects, call, errors.unsatisfiable);
   } else awaitWriteConcern(env, member, effects, call, concern, outcome);
@@ -83,6 +87,13 @@ function executeUpdate(
     effects.because?.(rules.noMatch, { node: env.self, key, value: old ?? 'none' });
     if (matches) return errors.notNumeric.outcome;
     return expected === null ? errors.duplicateKey(key).outcome : NO_MATCH;
+  }
+  if (next === old) {
+    effects.because?.(rules.unchanged, { node: env.self, key });
+    // In explanations, this write shares the fate of the entry that gave the key its value.
+    const earlier = effects.wrote && member.log.items.findLast(({ change }) => 'key' in change && change.key === key);
+    if (earlier !== undefined) effects.wrote?.(effects.op, earlier.op);
+    return { status: 'ok', note: next === null ? 'deletedCount: 0' : 'modifiedCount: 0' };
   }
   effects.wrote?.(effects.op, effects.op);
   appendToOplog(env, member, effects, { key, value: next, id });
@@ -135,7 +146,7 @@ export function onFind(env: MongoEnv, member: MemberState, effects: MongoEffects
     if (what === undefined) return;
     effects.because?.(rules.behind, { node: env.self, what });
     effects.awaits?.(call, { need: 1, of: [env.self], have: [], what });
-  } else if (primary) {
+  } else if (primary && member.pendingStepDown === undefined) {
     appendToOplog(env, member, effects, { noop: 'linearizable read' });
     awaitWriteConcern(env, member, effects, call, MAJORITY, { status: 'ok', value: member.documents.get(find.key) ?? null });
     oplogShipping.flush(env, member, effects);

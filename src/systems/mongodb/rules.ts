@@ -21,6 +21,18 @@ export const rules = defineRules({
     summary: '{node:node} found {key}={value}, so the update changed nothing',
     caption: '{node:node} changed nothing, because the value of {key} was {value}',
   },
+  unchanged: {
+    effect: 'answered',
+    template: '{node:node} logged nothing, because the write did not change {key}; the write concern applies to its last oplog entry',
+    summary: 'the write did not change {key}, so {node:node} logged nothing',
+    caption: '{node:node} logged nothing, because the write did not change {key}',
+  },
+  unknownWriteConcern: {
+    effect: 'refused',
+    template: '{node:node} executed the write, but knows no write concern named {w}',
+    unansweredSummary:
+      '{node:node} executed the write, but knows no write concern named {w}: w is majority or a number. The write is not undone',
+  },
   retryDeduplicated: { effect: 'noted', template: '{node:node} found the retried write in its oplog and did not apply it again' },
   unsatisfiableWriteConcern: {
     effect: 'refused',
@@ -38,6 +50,12 @@ export const rules = defineRules({
     template: '{node:node} stepped down and interrupted the operations that were waiting for replication',
     unansweredSummary: '{node:node} stepped down while it was waiting for acknowledgements, because {why}',
     caption: '{node:node} interrupted the operations that were waiting for replication',
+  },
+  interruptedByStepDown: {
+    effect: 'refused',
+    template: '{node:node} was asked to step down, and interrupted the operations that were waiting for replication',
+    unansweredSummary: '{node:node} was asked to step down while it was waiting for acknowledgements',
+    caption: '{node:node} was asked to step down, and interrupted the operations that were waiting for replication',
   },
   rolledBack: {
     effect: 'dropped',
@@ -167,6 +185,11 @@ export const rules = defineRules({
     template: '{node:node} stepped down on request and will not seek election for {frozen:time}',
     summary: '{node:node} stepped down on request and will not seek election for {frozen:time}',
     caption: '{node:node} stepped down, and agreed not to seek election for {frozen:time}',
+  },
+  alreadySteppingDown: {
+    effect: 'refused',
+    template: '{node:node} is already waiting to step down',
+    summary: '{node:node} was already waiting to step down',
   },
   noSuccessor: {
     effect: 'refused',

@@ -1,6 +1,7 @@
 import { type MachineId, NO_MACHINE, NO_OP, type OpId } from '../../core/ids.ts';
 import { stepDown } from './election.ts';
 import { errors } from './errors.ts';
+import { replyToClient } from './oplog.ts';
 import { rules } from './rules.ts';
 import { findPeerByHeartbeat } from './topology.ts';
 import { type MemberState, type MongoEffects, type MongoEnv, mongodTimers } from './types.ts';
@@ -14,11 +15,23 @@ const CATCH_UP_US = 10_000_000;
 const FREEZE_PERIOD_US = 60_000_000;
 
 export function onStepDown(env: MongoEnv, member: MemberState, effects: MongoEffects, call: OpId, force: boolean): void {
-  if (member.role !== 'primary' || member.pendingStepDown !== undefined) {
+  if (member.role !== 'primary') {
     effects.because?.(rules.notPrimary, { node: env.self, what: 'step down' });
     effects.reply(call, errors.cannotStepDown);
     return;
   }
+  if (member.pendingStepDown !== undefined) {
+    effects.because?.(rules.alreadySteppingDown, { node: env.self });
+    effects.reply(call, errors.alreadySteppingDown);
+    return;
+  }
+  // These are interrupted even if the step-down then fails.
+  for (const waiting of [...member.pendingReplies.keys()]) {
+    effects.serving(waiting);
+    effects.because?.(rules.interruptedByStepDown, { node: env.self });
+    replyToClient(member, effects, waiting, errors.interrupted);
+  }
+  effects.serving(call);
   member.pendingStepDown = { call, force };
   effects.timer(mongodTimers.stepDown, 0, CATCH_UP_US, CATCH_UP_US);
 }

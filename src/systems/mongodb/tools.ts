@@ -1,6 +1,7 @@
 import { Problem } from '../../core/problem.ts';
 import { STATE_VIEW_NOTE } from '../helpers.ts';
 import type { Tool, ToolForm, ToolTarget } from '../system.ts';
+import { READ_PREFERENCES } from './options.ts';
 
 /** Forms ignore case and quotes, but JavaScript does not. */
 function checkQueries(queries: readonly string[]): Problem | undefined {
@@ -21,6 +22,17 @@ function checkCollection(target: ToolTarget): Problem | undefined {
   const { address = '', database = /[^/]\/(\w+)$/.exec(address)?.[1] ?? '' } = target.values;
   if (!['admin', 'local', 'config'].includes(database)) return checkDirect(target);
   return new Problem(`the database ${database} has no simulated collection`, 'name another database, such as test');
+}
+
+const CASE_SENSITIVE_NAMES = [...READ_PREFERENCES, 'local', 'available', 'majority', 'snapshot', 'linearizable'];
+
+/** Our options ignore case, but MongoDB's concerns and read preferences do not. */
+function noteWrongCase({ values: { w, level, mode } }: ToolTarget): Pick<ToolForm, 'note'> | undefined {
+  for (const typed of [w, level, mode]) {
+    const name = CASE_SENSITIVE_NAMES.find((candidate) => candidate !== typed && candidate.toLowerCase() === typed?.toLowerCase());
+    if (name !== undefined) return { note: `MongoDB returns an error for "${typed}", because names are case-sensitive: write "${name}".` };
+  }
+  return undefined;
 }
 
 const WRITE_CONCERN = 'writeConcern: {w: <w> [, j: <j>] [, wtimeout: <n>]}';
@@ -56,8 +68,8 @@ const legacyShell: Tool = {
     { typed: 'rs.stepDown([60 [, 10]])', runs: 'stepdown @<host>', check: checkDirect },
     { typed: 'db.adminCommand({replSetStepDown: 60 [, force: <force>]})', runs: 'stepdown @<host> force=<force>', check: checkDirect },
     { typed: 'rs.status|db.hello|db.isMaster()', runs: 'state <node>', note: STATE_VIEW_NOTE },
-    { typed: 'db.getMongo().setReadPref(<mode>)', runs: 'config session readPreference=<mode>' },
-    ...COLLECTION_FORMS.map((form) => ({ ...form, check: checkCollection })),
+    { typed: 'db.getMongo().setReadPref(<mode>)', runs: 'config session readPreference=<mode>', variant: noteWrongCase },
+    ...COLLECTION_FORMS.map((form) => ({ ...form, variant: noteWrongCase, check: checkCollection })),
     { typed: 'rs.freeze ...', nearest: 'pause <node>', note: 'a secondary cannot be kept from standing for election' },
     { typed: 'rs.stepDown ...', nearest: 'stepdown <host>', note: 'only the default step-down period of 60 s is simulated' },
     {

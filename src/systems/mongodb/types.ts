@@ -33,11 +33,14 @@ export interface OpTime {
 export const isOpTimeBefore = (a: OpTime, b: OpTime): boolean => (a.term === b.term ? a.at < b.at : a.term < b.term);
 
 export interface WriteConcern {
-  readonly w: number | 'majority';
+  /** A number of members, or the name of a mode. The only mode that exists is `majority`. */
+  readonly w: number | string;
   readonly j: boolean;
   /** How long to wait for the write concern, or 0 for no limit. */
   readonly wtimeoutUs: number;
 }
+
+export const isUnknownMode = (w: WriteConcern['w']): boolean => typeof w === 'string' && w !== 'majority';
 
 export interface UpdateCommand {
   readonly kind: 'update';
