@@ -69,12 +69,14 @@ export async function compare(simulated: readonly Run[], runReal: () => Promise<
 export function formatComparison({ use, commands }: Script, simulated: readonly Run[], real: readonly Run[]): string {
   const width = Math.max(...commands.map(({ text }) => text.length));
   const list = (results: readonly string[]): string => results.map((result) => result || 'done').join(' | ');
+  // Once a run matches, the results of the discarded ones are shown but are no difference.
+  const hasMatch = decideVerdict(simulated, real) === 'match';
   const lines = commands.map(({ text }, index) => {
     const expected = resultsAt(simulated, index);
     const actual = resultsAt(real, index);
     const both = `simulated: ${list(expected)}; real: ${list(actual)}`;
     const isSame = expected.length === 1 && actual.length === 1 && expected[0] === actual[0];
-    const comment = isSame ? actual[0] : actual.every((result) => expected.includes(result)) ? both : `DIFFERS ${both}`;
+    const comment = isSame ? actual[0] : hasMatch || actual.every((result) => expected.includes(result)) ? both : `DIFFERS ${both}`;
     return comment ? `${text.padEnd(width)}  # ${comment}` : text;
   });
   return [use, ...lines].join('\n');

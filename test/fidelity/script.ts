@@ -34,6 +34,7 @@ export class Refusal extends Error {}
 
 const MAX_DURATION_MS = 600_000;
 const DURATION_OPTIONS = ['timeout', 'ttl'];
+const BOOLEAN_OPTIONS = ['sentinel', 'appendonly', 'pre-vote', 'force-new-cluster'];
 const POSTGRESQL_SETTINGS = ['synchronous_commit', 'synchronous_standby_names', 'wal_sender_timeout'];
 
 /** The options of `use`. */
@@ -200,14 +201,21 @@ class ScriptParser {
   }
 }
 
+/** Accepts the simulator's spellings. */
+function readBoolean(name: string, text: string): string {
+  if (/^(?:true|on|yes|1)$/i.test(text)) return 'true';
+  if (/^(?:false|off|no|0)$/i.test(text)) return 'false';
+  throw new Refusal(`write ${name}=true or ${name}=false`);
+}
+
 function readOptions({ options }: Statement, allowed: readonly string[]): Options {
-  const entries = options.map(({ name, value }) => [name.text, value.text] as const);
+  const entries = options.map(
+    ({ name, value }) => [name.text, BOOLEAN_OPTIONS.includes(name.text) ? readBoolean(name.text, value.text) : value.text] as const,
+  );
   for (const [name, value] of entries) {
     if (!allowed.includes(name)) throw new Refusal(`${name}= is not supported; the options here are: ${allowed.join(', ') || 'none'}`);
     if (DURATION_OPTIONS.includes(name) && milliseconds(value) === 0) throw new Refusal(`${name}= must be longer than 0`);
     if (name === 'ttl' && milliseconds(value) % 1000 !== 0) throw new Refusal('ttl= must be a whole number of seconds');
-    if (['sentinel', 'appendonly', 'pre-vote', 'force-new-cluster'].includes(name) && value !== 'true' && value !== 'false')
-      throw new Refusal(`write ${name}=true or ${name}=false`);
   }
   return Object.fromEntries(entries);
 }

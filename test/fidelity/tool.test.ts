@@ -23,7 +23,7 @@ describe('scripts for real servers', () => {
     ['set x 1', 'start with `use`'],
     ['use cassandra; read x', 'one of etcd, postgresql, redis'],
     ['use redis cluster-enabled=yes; read x', 'cluster-enabled= is not supported'],
-    ['use redis sentinel=yes; read x', 'write sentinel=true'],
+    ['use redis sentinel=maybe; read x', 'write sentinel=true'],
     ['use etcd\nset x 1\npowerloss a', 'line 3: cannot run "powerloss a"'],
     ['use etcd; set x 1; expect ok', 'cannot run "expect ok"'],
     ['use etcd; use redis', 'cannot run "use redis"'],
@@ -43,6 +43,10 @@ describe('scripts for real servers', () => {
   ])('refuses %j', (source, message) => {
     expect(() => parseScript(source)).toThrow(Refusal);
     expect(() => parseScript(source)).toThrow(message);
+  });
+
+  it("accepts the simulator's spellings of true and false", () => {
+    expect(parseScript('use redis appendonly=yes sentinel=OFF; read x').settings).toEqual({ appendonly: 'true', sentinel: 'false' });
   });
 
   it('refuses a script that the simulator rejects', async () => {
@@ -97,6 +101,11 @@ describe('comparison', () => {
   ])('judges the real reads %j as %s', async (reads, verdict) => {
     const remaining = [...reads];
     expect(await compare(seeds, async () => ['ok', remaining.shift()!])).toEqual({ verdict, real: reads.map((read) => ['ok', read]) });
+  });
+
+  it('marks no difference in a discarded run', () => {
+    const text = formatComparison(parseScript('use etcd; set x 1; read x'), [seeds[0]!], [['ok', 'fail'], seeds[0]!]);
+    expect(text).toBe('use etcd\nset x 1  # ok\nread x   # simulated: ok "1"; real: fail | ok "1"');
   });
 
   it('prints a difference as a script that can run again', () => {
