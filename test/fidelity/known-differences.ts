@@ -24,6 +24,48 @@ export const KNOWN_DIFFERENCES: readonly KnownDifference[] = [
     reason: 'A failed condition returns a row, which the Python driver formats differently.',
   },
   {
+    system: 'mysql',
+    steps: { 'a replica passes on only what it has executed': [7], 'a clone copies what the donor has executed': [11] },
+    simulated: { value: '1' },
+    reason: 'A simulated replica passes on the transactions that it has received, even if it has not applied them.',
+  },
+  {
+    system: 'mysql',
+    steps: { 'a replica passes on only what it has executed': [13] },
+    simulated: { value: null },
+    reason: 'A simulated replica passes on its own writes only when it is promoted.',
+  },
+  {
+    system: 'mysql',
+    steps: { 'replication commands on a source and with a source that is down': [17] },
+    simulated: { error: "ERROR 2003 (HY000): Can't connect to MySQL server (111)" },
+    reason: 'The simulator follows the mysql client, without the address. Connector/Python words its own errors differently.',
+  },
+  {
+    system: 'mongodb',
+    steps: { 'write concerns that cannot be met': [11] },
+    simulated: { error: 'DuplicateKey (11000): E11000 duplicate key error collection: test.kv index: _id_ dup key: { _id: "r" }' },
+    reason: 'The simulator names the error code. A real write error has only the number.',
+  },
+  {
+    system: 'mongodb',
+    steps: { 'write concerns that cannot be met': [12] },
+    simulated: { outcome: 'ok', error: undefined },
+    reason: 'Simulated values have no type, so `add` accepts one that looks like a number. The recording stored the string "1".',
+  },
+  {
+    system: 'mongodb',
+    steps: { 'write concerns that cannot be met': [13] },
+    simulated: { value: 2 },
+    reason: 'The read follows that `add`.',
+  },
+  {
+    system: 'mongodb',
+    steps: { 'the cinema': [3] },
+    simulated: { error: 'MongoServerSelectionError: Server selection timed out after 30000 ms' },
+    reason: "If one of the driver's monitoring connections has failed, its error replaces this message.",
+  },
+  {
     system: 'kubernetes',
     steps: { 'conflicting updates': [7] },
     simulated: {

@@ -115,7 +115,7 @@ class RedisCluster implements RealCluster {
     return this.connections.use(client, this.ports.get(node)!.server.own, timeout !== undefined, async (connection) => {
       const { error, value } = await send(connection, words, timeoutMs);
       if (error !== undefined) return { outcome: 'fail', error };
-      const result = { outcome: 'ok', value: verb === 'read' || verb === 'add' ? value : undefined };
+      const result = { outcome: 'ok', value: verb === 'read' ? value : undefined };
       if (wait === undefined || verb === 'read' || verb === 'replicaof') return result;
       const acknowledged = await send(connection, ['WAIT', wait, timeout === undefined ? 0 : timeoutMs], timeoutMs + 1000);
       return { ...result, replicas: acknowledged.value as number | undefined, error: acknowledged.error };
