@@ -48,6 +48,11 @@ const CORRECTIONS: Readonly<Record<string, readonly Correction[]>> = {
     { reason: '`cancel` does not end the wait for a semi-synchronous replica', fails: { 'mysql-my-4-1.cap': [40, 43] } },
     { reason: 'CouchDB accepts a `w` above its number of replicas', fails: {}, accepts: { 'couchdb-requests-1.cap': [71] } },
   ],
+  '901a00a6': [
+    { reason: '`member add` needs healthy members that are a majority', fails: { 'etcd-membership-changes-1.cap': [8, 9, 13] } },
+    { reason: 'A failed retry reports its own error', fails: { 'mongodb-elections-1.cap': [11] } },
+    { reason: 'A write with an unknown `w`', fails: {}, accepts: { 'mongodb-requests-1.cap': [29] } },
+  ],
 };
 
 interface ReleasedScript {
@@ -108,7 +113,7 @@ describe.each(Object.keys(RELEASES))('release %s', (release) => {
       failed: linesOf(file, ({ held }) => held === false),
       refused: linesOf(file, ({ outcome }) => outcome === 'invalid'),
     }));
-    expect(results).toEqual(batch.map(({ expected }) => expected));
+    for (const [i, result] of results.entries()) expect.soft(result, JSON.stringify(result)).toEqual(batch[i].expected);
     expect(code).toBe(exitCode);
   });
 
