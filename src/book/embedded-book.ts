@@ -25,13 +25,14 @@ export interface EmbeddedBook {
   readonly startScene?: string;
 }
 
-/** The systems must have been loaded. */
+/** The systems must have been loaded. `onLine` is passed to `parseLesson`. */
 export function parseEmbeddedChapters(
   { builtIn, sources }: Pick<EmbeddedBook, 'builtIn' | 'sources'>,
   open: SessionFactory,
+  onLine?: () => void,
 ): readonly Chapter[] {
   const chapters = sources.flatMap(
-    ({ file, text, number }) => (builtIn ? parseChapterLazily(text, file) : parseLesson(text, file, number)).chapter ?? [],
+    ({ file, text, number }) => (builtIn ? parseChapterLazily(text, file) : parseLesson(text, file, number, onLine)).chapter ?? [],
   );
   return builtIn ? chapters : prepareBook({ chapters, problems: [] }, open).chapters;
 }

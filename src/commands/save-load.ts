@@ -88,14 +88,17 @@ interface LoadedStatement {
 }
 
 function* readFile(session: SessionInternals, file: string): Generator<void, readonly LoadedStatement[] | Problem> {
-  const content = session.capabilities.files?.read(file, (line) => session.parse(line)) ?? NO_FILES;
+  const content = session.capabilities.files?.read(file) ?? NO_FILES;
   if (isProblem(content)) return content;
   const newer = checkScriptVersion(content, file);
   if (newer !== undefined) return newer;
   const scope = { system: session.system };
   const statements: LoadedStatement[] = [];
+  const checkMemory = session.capabilities.files?.watchMemory?.();
   for (const [i, source] of content.split(/\r?\n/).entries()) {
     yield;
+    const shortage = checkMemory?.();
+    if (shortage !== undefined) return shortage;
     const origin = { file, line: i + 1, source };
     const parsed = session.parse(source, scope, { file, line: origin.line });
     if (isProblem(parsed)) return locate(parsed, origin);

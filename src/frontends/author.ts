@@ -16,6 +16,7 @@ import { authorGuidePath, findOrderWarnings } from './io/book-folder.ts';
 import { rejectUnmatchedPattern } from './io/file-patterns.ts';
 import { LESSON_EXTENSION, readLessonText, resolveLessonPath } from './io/lesson-file.ts';
 import { clearLessonProgress, monitoredSessions } from './io/lesson-progress.ts';
+import { exitIfMemoryIsFull } from './io/memory-guard.ts';
 import { errorCodeOf } from './io/output.ts';
 import { readText } from './io/text-file.ts';
 
@@ -77,7 +78,7 @@ function findProblems(
   { seeds, strict }: CheckOptions,
 ): { readonly errors: readonly Problem[]; readonly advice: readonly Problem[] } {
   const isMarkdown = isMarkdownLesson(text, file);
-  const { chapter, problems } = strict && isMarkdown ? parseChapter(text, file) : parseLesson(text, file);
+  const { chapter, problems } = strict && isMarkdown ? parseChapter(text, file) : parseLesson(text, file, 1, exitIfMemoryIsFull);
   if (chapter === undefined) return { errors: problems, advice: [] };
   const open = monitoredSessions(file);
   const validate = (seed: number, editorial: boolean): readonly Problem[] =>

@@ -13,7 +13,7 @@ import { EXIT_CODE } from './exit-codes.ts';
 import { yieldToEventLoop } from './io/job-runner.ts';
 import { clearLessonProgress, progressObserverFor } from './io/lesson-progress.ts';
 import { readLines } from './io/line-splitter.ts';
-import { checkScriptFitsInMemory, MemoryGuard } from './io/memory-guard.ts';
+import { MemoryGuard } from './io/memory-guard.ts';
 import { renderOptionsFor, waitForDrain } from './io/output.ts';
 import {
   checkScriptLength,
@@ -55,7 +55,7 @@ export async function runCompareCommand(args: CompareArgs): Promise<number> {
   }
   const text = args.script === '-' ? await readStandardInput() : readText(args.script);
   if (isProblem(text)) return reportProblem(text);
-  const problem = checkScriptVersion(text, args.script) ?? checkScriptFitsInMemory(text, (line) => host.parse(line));
+  const problem = checkScriptVersion(text, args.script);
   if (problem !== undefined) return reportProblem(problem);
   const script = parseScript(text, args.script);
   return script === undefined ? EXIT_CODE.usage : printComparison(host, configurations, script, args);

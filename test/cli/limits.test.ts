@@ -61,10 +61,12 @@ it.each([
   ['compare huge.cap --systems etcd,riak', 2],
   ['export huge.cap -o huge.md', 2],
   ['present huge.cap', 2],
-])('refuses a script that cannot fit in memory before parsing it: %s', (args, code) => {
+  ['author check huge.cap', 2],
+  ['--book huge.cap chapters', 2],
+])('stops parsing a script that fills the heap: %s', (args, code) => {
   workspace.writeFile('huge.cap', 'read x\n'.repeat(300_000));
   const result = workspace.run(args.split(' '), 'load huge.cap', SMALL_HEAP);
-  expect(result).toMatchObject({ code, stderr: expect.stringContaining('too long for the memory limit of 100 MB') });
+  expect(result).toMatchObject({ code, stderr: expect.stringContaining('the memory limit of 100 MB is nearly reached') });
 });
 
 it('accepts a long script that needs little memory', () => {

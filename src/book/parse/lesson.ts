@@ -15,14 +15,17 @@ export function isMarkdownLesson(text: string, file: string): boolean {
 
 /**
  * Parses a lesson: a script or Markdown file that is read as a chapter, with defaults for all
- * metadata. `number` applies unless the file is named `NN-name.md`.
+ * metadata. `number` applies unless the file is named `NN-name.md`. `onLine` is called for each
+ * line of a script, which unlike Markdown can be long enough to fill the heap.
  */
-export function parseLesson(text: string, file: string, number = 1): ChapterParseResult {
+export function parseLesson(text: string, file: string, number = 1, onLine?: () => void): ChapterParseResult {
   const name = sanitizeText(file.replace(/^.*[\\/]/s, '')).replaceAll('\n', ' ');
   const title = name.replace(/(?<=.)\.\w+$/, '');
   // The whole name goes into the slug, so that `1.md`, `2.md` and `2.cap` can share a folder.
   const defaults: ChapterDefaults = { title, slug: /^[ -~]{1,50}$/.test(name) ? slugify(`file ${name}`) : `file-${number}`, number };
-  const { chapter, problems } = (isMarkdownLesson(text, file) ? parseChapter : parseScriptAsChapter)(text, file, defaults);
+  const { chapter, problems } = isMarkdownLesson(text, file)
+    ? parseChapter(text, file, defaults)
+    : parseScriptAsChapter(text, file, defaults, onLine);
   if (chapter === undefined) return { problems };
   if (chapter.sections.length === 0) {
     const empty = new Problem('this file has no text or commands', '`cap-tutor author new FILE` writes an example', {

@@ -19,13 +19,14 @@ const PROSE_CHUNK = new RegExp(`.{1,${MAX_PARAGRAPH}}(?:\\s|$)|.{${MAX_PARAGRAPH
 const isQuit = ({ verb }: Statement): boolean => verb === 'quit' || verb === 'exit';
 
 /** Reads a script as a chapter: each line with `use` starts a section, and comments are its text. */
-export function parseScriptAsChapter(text: string, file: string, defaults: ChapterDefaults): ChapterParseResult {
+export function parseScriptAsChapter(text: string, file: string, defaults: ChapterDefaults, onLine?: () => void): ChapterParseResult {
   const builder = new ScriptSectionBuilder(defaults);
   const problems: Problem[] = [];
   for (const [i, source] of text
     .replace(/^\ufeff/, '')
     .split(/\r?\n|\r$/)
     .entries()) {
+    onLine?.();
     const line = i + 1;
     const at = wholeLineSpan(source, line);
     // Parse before sanitising, which would change values that contain tabs.

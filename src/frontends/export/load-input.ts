@@ -11,6 +11,7 @@ import { loadBookFolder } from '../io/book-folder.ts';
 import { builtInChaptersFolder } from '../io/built-in-files.ts';
 import { isFile, resolveLessonPath } from '../io/lesson-file.ts';
 import { monitoredSessions } from '../io/lesson-progress.ts';
+import { exitIfMemoryIsFull } from '../io/memory-guard.ts';
 import { checkLessonExists, findInvalidCommands } from '../present/load.ts';
 
 export interface ExportInput {
@@ -42,7 +43,7 @@ export function loadExportInput(nameOrPath: string | undefined): ExportInput | r
     const text = assertDefined(book.texts.get(file), 'every chapter has a source');
     return { file: basename(file), number, text: isMarkdownLesson(text, file) ? stripNotes(text) : text.replaceAll('\r\n', '\n') };
   });
-  const chapters = numberWorkshopScenes(parseEmbeddedChapters({ builtIn, sources }, open));
+  const chapters = numberWorkshopScenes(parseEmbeddedChapters({ builtIn, sources }, open, exitIfMemoryIsFull));
   const onlyChapter = chapters.length === 1 ? chapters[0] : undefined;
   const title = builtIn ? 'cap-tutor' : (onlyChapter?.title ?? basename(resolve(path)));
   const paths = new Map(sources.map(({ file }) => [file, isFile(path) ? path : join(path, file)]));

@@ -8,6 +8,7 @@ import { clipInput } from '../../core/text.ts';
 import { findLocation } from '../../reader/controller/locations.ts';
 import { builtInChaptersFolder } from './built-in-files.ts';
 import { isFile, LESSON_EXTENSION, listWorkshops, readLessonText, selectLessonFiles } from './lesson-file.ts';
+import { exitIfMemoryIsFull } from './memory-guard.ts';
 import { describeSystemError } from './output.ts';
 
 export const authorGuidePath = (): string => join(builtInChaptersFolder(), 'README.md');
@@ -27,7 +28,12 @@ export function loadBookFolder(folder: string | undefined): LoadedBook | Problem
   const path = folder ?? builtInChaptersFolder();
   if (isFile(path)) {
     const text = readLessonText(path);
-    return isProblem(text) ? text : { ...parseBook([{ file: path, text }], parseLesson), texts: new Map([[path, text]]) };
+    return isProblem(text)
+      ? text
+      : {
+          ...parseBook([{ file: path, text }], (source, file) => parseLesson(source, file, 1, exitIfMemoryIsFull)),
+          texts: new Map([[path, text]]),
+        };
   }
   const name = clipInput(path, 200);
   let names: readonly string[];
@@ -49,7 +55,7 @@ export function loadBookFolder(folder: string | undefined): LoadedBook | Problem
   // The test suite validates the built-in chapters, so a quick parse is enough for them.
   const book = parseBook(
     files,
-    folder === undefined ? parseChapterLazily : (text, file) => parseLesson(text, file, chapterFiles.indexOf(file) + 1),
+    folder === undefined ? parseChapterLazily : (text, file) => parseLesson(text, file, chapterFiles.indexOf(file) + 1, exitIfMemoryIsFull),
   );
   return {
     chapters: book.chapters,

@@ -1,12 +1,15 @@
 import { accessSync, constants, readFileSync, realpathSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { isProblem, Problem } from '../../core/problem.ts';
+import { Problem } from '../../core/problem.ts';
 import { clipInput, sanitizeForTerminal } from '../../core/text.ts';
 import { formatValue } from '../../lang/format.ts';
 import type { FileAccess, FileWriteResult } from '../../session/types.ts';
 import { explainWriteError, replaceWithBackup, wouldReplaceFile, writeFileAtomically } from './atomic-write.ts';
-import { checkScriptFitsInMemory } from './memory-guard.ts';
+import { MemoryGuard } from './memory-guard.ts';
 import { readText } from './text-file.ts';
+
+/** A script that is too long to parse is refused before the front end's own guard cancels `load`. */
+const PARSING_MARGIN = 0.1;
 
 /**
  * File access for one session's `save` and `load` commands. Sessions in chapters have no file
@@ -17,9 +20,13 @@ export class DiskFiles implements FileAccess {
   /** The content that this session last wrote to each file, by real path. */
   private readonly written = new Map<string, string>();
 
-  read(path: string, parse?: (line: string) => unknown): string | Problem {
-    const text = readText(path);
-    return isProblem(text) || parse === undefined ? text : (checkScriptFitsInMemory(text, parse) ?? text);
+  read(path: string): string | Problem {
+    return readText(path);
+  }
+
+  watchMemory(): () => Problem | undefined {
+    const memory = new MemoryGuard(undefined, PARSING_MARGIN);
+    return () => (memory.isFull() ? memory.problem : undefined);
   }
 
   write(path: string, text: string, overwrite: boolean): FileWriteResult | Problem {

@@ -1,8 +1,6 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join, parse } from 'node:path';
 import { listChapters } from '../../book/contents.ts';
-import { parseFragment } from '../../book/markdown/fragment.ts';
-import { MAX_PARAGRAPH } from '../../book/markdown/lexer.ts';
 import { MAX_CHARACTERS } from '../../book/parse/chapter.ts';
 import { isMarkdownLesson, parseLesson } from '../../book/parse/lesson.ts';
 import type { Chapter } from '../../book/types.ts';
@@ -10,9 +8,8 @@ import { isProblem, Problem } from '../../core/problem.ts';
 import { clipInput } from '../../core/text.ts';
 import { FORMER_CHAPTER_FILES } from '../../reader/progress/released-names.ts';
 import { checkScriptVersion } from '../../session/script.ts';
-import { parseLineWithTools } from '../../session/tools/parse-line.ts';
 import { builtInChaptersFolder } from './built-in-files.ts';
-import { checkScriptFitsInMemory } from './memory-guard.ts';
+import { exitIfMemoryIsFull } from './memory-guard.ts';
 import { checkScriptLength } from './script-limits.ts';
 import { readText } from './text-file.ts';
 
@@ -59,22 +56,16 @@ export function readLessonText(path: string): string | Problem {
   const isScript = !isMarkdownLesson(text, path);
   // The parser refuses a longer Markdown file.
   if (!isScript && text.length > MAX_CHARACTERS) return text;
-  const tooLong = checkScriptLength(text) ?? checkScriptFitsInMemory(text, parseLessonLine, LESSON_COPIES);
+  const tooLong = checkScriptLength(text);
   if (tooLong !== undefined) return new Problem(`${clipInput(path, 200)}: ${tooLong.what}`, tooLong.remedy);
   return (isScript ? checkScriptVersion(text, path) : undefined) ?? text;
 }
-
-/** `export` parses a lesson again without its notes, and `present` does when the file changes. */
-const LESSON_COPIES = 2;
-
-const parseLessonLine = (line: string): unknown =>
-  /^\s*#/.test(line) ? parseFragment(line.slice(0, MAX_PARAGRAPH), true) : parseLineWithTools(line, { line: 1 });
 
 /** Loads a lesson, or returns its read and syntax errors. Commands are not resolved or run. */
 export function loadLesson(nameOrPath: string): Chapter | readonly Problem[] {
   const path = resolveLessonPath(nameOrPath);
   const text = readLessonText(path);
   if (isProblem(text)) return [text];
-  const { chapter, problems } = parseLesson(text, path);
+  const { chapter, problems } = parseLesson(text, path, 1, exitIfMemoryIsFull);
   return chapter === undefined || problems.length > 0 ? problems : chapter;
 }

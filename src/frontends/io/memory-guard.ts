@@ -1,6 +1,6 @@
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { isProblem, Problem } from '../../core/problem.ts';
+import { Problem } from '../../core/problem.ts';
 import { formatErrorMessage } from '../diagnostics.ts';
 import { EXIT_CODE } from '../exit-codes.ts';
 
@@ -19,11 +19,6 @@ export const USABLE_SHARE = 0.75;
  */
 const MEASURE_SHARE = 0.8;
 
-/** Shorter scripts parse quickly enough to need no estimate. */
-const ESTIMATE_FROM_CHARACTERS = MB;
-const LINES_PER_SAMPLE = 100;
-const GOLDEN_RATIO = (1 + Math.sqrt(5)) / 2;
-
 export function heapLimit(): number {
   const limit = getHeapStatistics().heap_size_limit;
   return Math.max(limit - YOUNG_GENERATION, limit / 4);
@@ -39,32 +34,6 @@ export const limitMb = (): number => Math.round(heapLimit() / MB);
 export const higherLimitSetting = (): string => `NODE_OPTIONS=--max-old-space-size=${4 * limitMb()}`;
 
 /**
- * Refuses a long script whose parsed form alone would fill the heap. The estimate comes from
- * parsing a sample of its lines. `copies` is the number of parsed forms that must fit.
- */
-export function checkScriptFitsInMemory(text: string, parse: (line: string) => unknown, copies: number = 1): Problem | undefined {
-  if (copies * text.length < ESTIMATE_FROM_CHARACTERS) return undefined;
-  const lines = text.split('\n');
-  // Sample lines at an irrational stride, which covers the file evenly even if its lines repeat in
-  // a pattern.
-  const sample = Array.from(
-    { length: Math.ceil(lines.length / LINES_PER_SAMPLE) },
-    (_, i) => lines[Math.floor(((i * GOLDEN_RATIO) % 1) * lines.length)] ?? '',
-  );
-  const before = liveBytes();
-  const parsed = sample.map((line) => parse(line)).map((result) => (isProblem(result) ? undefined : result));
-  const withSample = liveBytes();
-  parsed.fill(undefined);
-  // Other allocations, such as code compiled meanwhile, would count a hundredfold, so the sample
-  // counts only as far as dropping it frees memory again.
-  const sampleBytes = withSample - Math.max(before, liveBytes());
-  // The smaller ratio keeps one unusually long line in the sample from inflating the estimate.
-  const needed = before + copies * sampleBytes * Math.min(lines.length / parsed.length, text.length / sample.join('\n').length);
-  if (needed <= USABLE_SHARE * heapLimit()) return undefined;
-  return new Problem(`the script is too long for the memory limit of ${limitMb()} MB`, `split the script, or set ${higherLimitSetting()}`);
-}
-
-/**
  * Detects a nearly full heap, so that a command can be cancelled with a message and a complete
  * report.
  */
@@ -73,13 +42,15 @@ export class MemoryGuard {
   problem: Problem | undefined;
   private checkedMs = 0;
   private readonly advice: string;
+  private readonly margin: number;
 
   /**
    * `advice` is the first suggestion in the out-of-memory error, before the setting that raises the
-   * heap limit.
+   * heap limit. With a `margin`, a share of the heap, this guard trips before the others.
    */
-  constructor(advice = 'split the script, or set') {
+  constructor(advice = 'split the script, or set', margin = 0) {
     this.advice = advice;
+    this.margin = margin;
   }
 
   isFull(): boolean {
@@ -87,7 +58,7 @@ export class MemoryGuard {
     if (this.problem === undefined && nowMs - this.checkedMs >= CHECK_INTERVAL_MS) {
       this.checkedMs = nowMs;
       const limit = heapLimit();
-      if (getHeapStatistics().used_heap_size > MEASURE_SHARE * limit && liveBytes() > USABLE_SHARE * limit)
+      if (getHeapStatistics().used_heap_size > (MEASURE_SHARE - this.margin) * limit && liveBytes() > (USABLE_SHARE - this.margin) * limit)
         this.problem = new Problem(`the memory limit of ${limitMb()} MB is nearly reached`, `${this.advice} ${higherLimitSetting()}`);
     }
     return this.problem !== undefined;

@@ -11,7 +11,7 @@ import { DiskFiles, formatBackupNotice } from '../io/disk-files.ts';
 import { rejectUnmatchedPattern } from '../io/file-patterns.ts';
 import { type JobObserver, JobProgressMeter, runJob } from '../io/job-runner.ts';
 import { readLines } from '../io/line-splitter.ts';
-import { checkScriptFitsInMemory, MemoryGuard } from '../io/memory-guard.ts';
+import { MemoryGuard } from '../io/memory-guard.ts';
 import { describeSystemError, errorCodeOf, renderOptionsFor, waitForDrain } from '../io/output.ts';
 import { SignalHandler } from '../io/signals.ts';
 import { readText } from '../io/text-file.ts';
@@ -119,7 +119,6 @@ class ScriptRunner {
       }
       await loadSystems(text ?? '');
       this.deadlineMs = performance.now() + (this.options.limitMs ?? Number.POSITIVE_INFINITY);
-      this.memory.problem ??= checkScriptFitsInMemory(text ?? '', (line) => session.parse(line));
       const parsed = text === undefined ? undefined : await parseScript(session, text, file, () => this.isOverLimit);
       prepared.push({ file, session, parsed, remainingMs: this.deadlineMs - performance.now() });
     }
