@@ -9,7 +9,7 @@ import { addExportCommand } from './frontends/args/export.ts';
 import { addHelpCommand } from './frontends/args/help.ts';
 import { addHuntCommand } from './frontends/args/hunt.ts';
 import { addLabCommand } from './frontends/args/lab.ts';
-import { addMainCommands, openTextbook } from './frontends/args/main-commands.ts';
+import { addMainCommands, addRunCommand, openTextbook } from './frontends/args/main-commands.ts';
 import { addPacelcCommand } from './frontends/args/pacelc.ts';
 import { addPracticeCommands } from './frontends/args/practice.ts';
 import { addPresentCommand } from './frontends/args/present.ts';
@@ -67,13 +67,14 @@ function buildProgram(): Command {
   addLabCommand(program);
   addPresentCommand(program);
   addExportCommand(program);
+  addAuthorCommand(program);
+  addRunCommand(program);
   addBookCommands(program);
   addCheckCommand(program);
+  addHuntCommand(program);
   addCompareCommand(program);
   addPacelcCommand(program);
   addReproduceCommand(program);
-  addAuthorCommand(program);
-  addHuntCommand(program);
   addHelpCommand(program);
   // Set after the subcommands exist so that they do not inherit it. An excess argument here is an
   // unknown command.

@@ -117,3 +117,14 @@ describe('glyphs and colours', () => {
     expect(workspace.run(['run', '-'], 'set x 1\n', { FORCE_COLOR: '0' }).stdout).not.toContain('\u001b');
   });
 });
+
+it('groups every command in --help by who needs it', () => {
+  expect(workspace.run(['--help']).stdout.match(/^\w.*:$/gm)).toEqual([
+    'Options:',
+    'For learners:',
+    'For teachers and authors:',
+    'For testing and comparing systems:',
+    'For everyone:',
+    'Examples:',
+  ]);
+});

@@ -1,10 +1,11 @@
 import type { Command } from 'commander';
 import { expandPatterns } from '../io/file-patterns.ts';
-import { type GlobalOptions, loadLazyCommands, reportUsageError } from './shared.ts';
+import { type GlobalOptions, HELP_GROUP, loadLazyCommands, reportUsageError } from './shared.ts';
 
 export function addBookCommands(program: Command): void {
   program
     .command('verify')
+    .helpGroup(HELP_GROUP.teachers)
     .description('re-run recorded transcripts and chapters; show where the output differs')
     .argument('<file...>', 'transcripts, chapters or .cap scripts; a number selects a built-in chapter')
     .option('--update', 're-record the output, unless an expectation fails')
@@ -19,6 +20,7 @@ export function addBookCommands(program: Command): void {
     });
   program
     .command('systems')
+    .helpGroup(HELP_GROUP.everyone)
     .description('list the systems that can be simulated')
     .action(async (_: object, command: Command) => {
       const { listSystems } = await loadLazyCommands();
@@ -26,6 +28,7 @@ export function addBookCommands(program: Command): void {
     });
   program
     .command('chapters')
+    .helpGroup(HELP_GROUP.learners)
     .description('list the chapters, with your progress')
     .action(async (_: object, command: Command) => {
       const { ascii, book } = command.optsWithGlobals<GlobalOptions>();
@@ -34,6 +37,7 @@ export function addBookCommands(program: Command): void {
     });
   program
     .command('glossary')
+    .helpGroup(HELP_GROUP.learners)
     .description('define a term, or list all terms')
     .argument('[term...]', 'a term or one of its aliases; several words need no quotes')
     .addHelpText('after', '\nExamples:\n  cap-tutor glossary\n  cap-tutor glossary split brain\n')
@@ -45,7 +49,10 @@ export function addBookCommands(program: Command): void {
 }
 
 export function addAuthorCommand(program: Command): void {
-  const author = program.command('author').description('print the guide to writing chapters; also "author new" and "author check"');
+  const author = program
+    .command('author')
+    .helpGroup(HELP_GROUP.teachers)
+    .description('print the guide to writing chapters; also "author new" and "author check"');
   author.action(async () => {
     process.exitCode = (await loadLazyCommands()).printAuthorGuide();
   });

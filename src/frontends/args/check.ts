@@ -1,5 +1,5 @@
 import { type Command, Option } from 'commander';
-import { type GlobalOptions, reportUsageError } from './shared.ts';
+import { type GlobalOptions, HELP_GROUP, reportUsageError } from './shared.ts';
 
 /**
  * Duplicates the history parser's list of formats so that other commands can start without loading
@@ -51,6 +51,7 @@ Examples:
 export function addCheckCommand(program: Command): void {
   program
     .command('check')
+    .helpGroup(HELP_GROUP.testers)
     .description('check a recorded history against consistency models')
     .argument('[history]', 'a history from Jepsen, Porcupine or cap-tutor run --json; - is standard input')
     .option('--model <names>', 'comma-separated consistency models, and optionally a data type')

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { codeOption, loadCodeOption } from './lab.ts';
-import { type GlobalOptions, loadLazyCommands } from './shared.ts';
+import { type GlobalOptions, HELP_GROUP, loadLazyCommands } from './shared.ts';
 
 type CompareArgs = GlobalOptions & {
   readonly system?: readonly string[];
@@ -12,6 +12,7 @@ type CompareArgs = GlobalOptions & {
 export function addCompareCommand(program: Command): void {
   program
     .command('compare')
+    .helpGroup(HELP_GROUP.testers)
     .description('run a script on several systems, side by side; - is standard input')
     .argument('<script>', 'a file with one command per line; each system replaces the arguments of its use command')
     .option(

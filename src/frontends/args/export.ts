@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 import type { GlobalOptions } from './shared.ts';
+import { HELP_GROUP } from './shared.ts';
 
 const HELP = `
 The extension of the output selects the format. Speaker notes are left out.
@@ -19,6 +20,7 @@ type ExportArgs = GlobalOptions & { readonly output: string; readonly scene?: st
 export function addExportCommand(program: Command): void {
   program
     .command('export')
+    .helpGroup(HELP_GROUP.teachers)
     .description('write the book or a workshop as a web page or handout')
     .argument('[file]', 'a .cap or Markdown file, a built-in workshop or a chapter number (default: the whole book)')
     .requiredOption('-o, --output <file>', 'the file to write')

@@ -1,10 +1,11 @@
 import type { Command } from 'commander';
-import { type GlobalOptions, loadLazyCommands } from './shared.ts';
+import { type GlobalOptions, HELP_GROUP, loadLazyCommands } from './shared.ts';
 
 /** Registers `help`. A subcommand takes priority over a simulator topic of the same name. */
 export function addHelpCommand(program: Command): void {
   program
     .command('help')
+    .helpGroup(HELP_GROUP.everyone)
     .description('show help for a command, a system or a topic')
     .argument('[topic...]')
     .helpOption(false)

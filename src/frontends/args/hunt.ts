@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { codeOption, loadCodeOption } from './lab.ts';
-import { type GlobalOptions, loadLazyCommands, reportUsageError } from './shared.ts';
+import { type GlobalOptions, HELP_GROUP, loadLazyCommands, reportUsageError } from './shared.ts';
 
 type HuntArgs = GlobalOptions & {
   readonly [name in
@@ -45,6 +45,7 @@ Examples:
 export function addHuntCommand(program: Command): void {
   program
     .command('hunt')
+    .helpGroup(HELP_GROUP.testers)
     .description('search random operations and faults for a counterexample')
     .argument('<property...>', 'what to look for: "stale read", "not linearizable", "expect ..."')
     .option('--system <words>', 'the system and its options, as for the use command (default: etcd)')

@@ -2,7 +2,7 @@ import { type Command, Option } from 'commander';
 import { isProblem } from '../../core/problem.ts';
 import { reportProblem } from '../diagnostics.ts';
 import type { Code } from '../labs/index.ts';
-import { loadLazyCommands, reportUsageError } from './shared.ts';
+import { HELP_GROUP, loadLazyCommands, reportUsageError } from './shared.ts';
 
 const LAB_HELP = `
 Without a name, lists the labs. If NAME.js is missing, shows the task and writes
@@ -31,6 +31,7 @@ const MODES = {
 export function addLabCommand(program: Command): void {
   const lab = program
     .command('lab')
+    .helpGroup(HELP_GROUP.learners)
     .description('write your own store, and let the simulator break it')
     .argument('[name]', 'the lab, such as durable')
     .argument('[file]', 'your solution (default: NAME.js)');

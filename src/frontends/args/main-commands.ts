@@ -10,7 +10,7 @@ import { EXIT_CODE } from '../exit-codes.ts';
 import { expandPatterns } from '../io/file-patterns.ts';
 import { REPORT_FORMATS, runScriptFiles } from '../run/run.ts';
 import { codeOption, loadCodeOption } from './lab.ts';
-import { type GlobalOptions, loadLazyCommands, reportUsageError } from './shared.ts';
+import { type GlobalOptions, HELP_GROUP, loadLazyCommands, reportUsageError } from './shared.ts';
 
 export async function openTextbook(chapter: string | undefined, options: GlobalOptions, practice?: RoundOptions): Promise<void> {
   if (!process.stdin.isTTY || !process.stdout.isTTY || process.env['TERM'] === 'dumb') {
@@ -90,22 +90,28 @@ async function startRepl(options: ClusterArgs & GlobalOptions): Promise<void> {
   process.exitCode = await runRepl({ ascii: options.ascii === true, session });
 }
 
-/** Registers `learn`, `repl` and `run`. */
+/** Registers `learn` and `repl`. */
 export function addMainCommands(program: Command): void {
   program
     .command('learn')
+    .helpGroup(HELP_GROUP.learners)
     .description('open the textbook, where you left off or at a chapter')
     .argument('[place]', 'a chapter, section, exercise or file: 1, 1.3, cap-theorem/two-sides, talk.md')
     .addHelpText('after', '\nExamples:\n  cap-tutor learn\n  cap-tutor learn 1\n  cap-tutor learn 1.3\n  cap-tutor learn talk.md\n')
     .action((place: string | undefined, _: object, command: Command) => openTextbook(place, command.optsWithGlobals()));
   addClusterOptions(program.command('repl'))
+    .helpGroup(HELP_GROUP.learners)
     .description('start an interactive prompt on a simulated cluster')
     .addHelpText(
       'after',
       '\nExamples:\n  cap-tutor repl\n  cap-tutor repl --system cassandra --nodes a,b,c,d,e\n  echo "read x" | cap-tutor repl\n',
     )
     .action((_: object, command: Command) => startRepl(command.optsWithGlobals()));
+}
+
+export function addRunCommand(program: Command): void {
   addClusterOptions(program.command('run'))
+    .helpGroup(HELP_GROUP.testers)
     .description('run scripts; - is standard input')
     .argument('<script...>', 'files with one command per line')
     .addOption(new Option('--format <format>', 'output format').choices(REPORT_FORMATS))

@@ -1,10 +1,11 @@
 import type { Command } from 'commander';
 import type { PacelcArgs } from '../pacelc.ts';
-import { loadLazyCommands } from './shared.ts';
+import { HELP_GROUP, loadLazyCommands } from './shared.ts';
 
 export function addPacelcCommand(program: Command): void {
   program
     .command('pacelc')
+    .helpGroup(HELP_GROUP.testers)
     .description('run each system with and without a partition and report its PACELC class')
     .option('--systems <names...>', 'systems to measure, each in its main configurations (default: all)')
     .option('--system <words...>', 'a system with custom options, in quotes')

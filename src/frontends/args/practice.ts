@@ -4,7 +4,7 @@ import { clipInput } from '../../core/text.ts';
 import { parseSeed } from '../cluster-options.ts';
 import { openTextbook } from './main-commands.ts';
 import type { GlobalOptions } from './shared.ts';
-import { loadLazyCommands, reportUsageError } from './shared.ts';
+import { HELP_GROUP, loadLazyCommands, reportUsageError } from './shared.ts';
 
 interface PracticeArgs extends GlobalOptions {
   readonly list?: boolean;
@@ -35,6 +35,7 @@ const MAX_COUNT = 100_000;
 export function addPracticeCommands(program: Command): void {
   program
     .command('practice')
+    .helpGroup(HELP_GROUP.learners)
     .alias('quiz')
     .description('answer a round of new questions')
     .argument('[topic...]', 'a skill, a chapter, a glossary term, design or diagnosis')
@@ -46,6 +47,7 @@ export function addPracticeCommands(program: Command): void {
     .action((words: string[], _: object, command: Command) => practise(words.join(' ').trim(), command.optsWithGlobals()));
   program
     .command('progress')
+    .helpGroup(HELP_GROUP.learners)
     .description('show your results in chapters and skills, and what is due')
     .addOption(new Option('--json', 'print the results as one line of JSON').conflicts(['export', 'import']))
     .addOption(new Option('--export <file>', 'write your results to a file').conflicts('import'))

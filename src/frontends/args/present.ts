@@ -1,5 +1,5 @@
 import { type Command, Option } from 'commander';
-import { type GlobalOptions, reportUsageError } from './shared.ts';
+import { type GlobalOptions, HELP_GROUP, reportUsageError } from './shared.ts';
 
 const HELP = `
 Enter, Space, Right or PageDown goes forward; Left or PageUp goes back. Type a
@@ -34,6 +34,7 @@ async function present(file: string | undefined, scene: string | undefined, args
 export function addPresentCommand(program: Command): void {
   program
     .command('present')
+    .helpGroup(HELP_GROUP.teachers)
     .description('step through a script or chapter for an audience')
     .argument('[file]', 'a .cap or Markdown file, a built-in workshop or a chapter number')
     .argument('[scene]', 'the number or name of the scene to start at')

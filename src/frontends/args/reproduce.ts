@@ -1,9 +1,10 @@
 import type { Command } from 'commander';
-import { type GlobalOptions, loadLazyCommands } from './shared.ts';
+import { type GlobalOptions, HELP_GROUP, loadLazyCommands } from './shared.ts';
 
 export function addReproduceCommand(program: Command): void {
   program
     .command('reproduce')
+    .helpGroup(HELP_GROUP.testers)
     .description('compare simulated results with published figures')
     .argument('[finding]', 'staleness, overlap, elections, failovers, latency, trips or majorities (default: all)')
     .option('--json', 'print a JSON object for each number')

@@ -2,8 +2,15 @@ import { sanitizeForTerminal } from '../../core/text.ts';
 import { loadSystems } from '../../systems/index.ts';
 import { EXIT_CODE } from '../exit-codes.ts';
 
-// Options that every subcommand accepts.
+/** The headings of `--help`. They appear in the order in which their first subcommands are added. */
+export const HELP_GROUP = {
+  learners: 'For learners:',
+  teachers: 'For teachers and authors:',
+  testers: 'For testing and comparing systems:',
+  everyone: 'For everyone:',
+} as const;
 
+/** Options that every subcommand accepts. */
 export interface GlobalOptions {
   readonly ascii?: boolean;
   readonly book?: string;
