@@ -7,12 +7,13 @@ import { extname, resolve } from 'node:path';
 
 /** Part of the simulator, and so not loaded lazily. */
 const DEFAULT_SYSTEM = 'src/systems/etcd/index.ts';
-const SIMULATOR = ['src/commands/index.ts', 'src/view/render.ts', 'src/view/result-json.ts'];
+const SIMULATOR = ['src/commands/command-table.ts', 'src/view/render.ts', 'src/view/result-json.ts'];
 const COMMAND_LINE = [...SIMULATOR, 'src/frontends/run/run.ts', 'src/frontends/io/locale.ts', 'src/frontends/cluster-options.ts'];
 
 /** The targets of `import()`, and the modules that have always been loaded by then. */
 const LAZY_MODULES = [
   { filter: /src[\\/]systems[\\/][\w-]+[\\/]index\.ts$/, loaded: SIMULATOR },
+  { filter: /src[\\/]commands[\\/]analysis\.ts$/, loaded: SIMULATOR },
   {
     filter: /src[\\/]frontends[\\/](lazy-commands|io.glob|labs.index|present.present|export.export|tui.index|tui.ink.app)\.tsx?$/,
     loaded: COMMAND_LINE,

@@ -297,11 +297,13 @@ describe('the bundle', () => {
     expect(entriesLoadingTuiPackages(metafile)).toEqual([]);
   });
 
-  it('loads few files at start-up, and no data and no code of the book or of export', () => {
+  it('loads few files at start-up, and no data and no code of the book, export, the checkers, `why` or `hunt`', () => {
     const chunks = [...staticImportClosure(metafile.outputs, 'dist/cli.js')].filter((path) => path.startsWith('dist/'));
     expect(chunks.length, 'list new lazy imports in .build/startup-chunks.mjs').toBeLessThanOrEqual(8);
     const files = chunks.flatMap((chunk) => Object.keys(metafile.outputs[chunk]?.inputs ?? {}));
-    expect(files.filter((file) => /^src\/(book|reader|frontends\/(export|web))\//.test(file))).toEqual([]);
+    expect(
+      files.filter((file) => /^src\/(book|reader|checkers|hunt|play|commands\/why|why(?!\/text)|frontends\/(export|web))\//.test(file)),
+    ).toEqual([]);
     const imports = chunks.flatMap((chunk) => metafile.outputs[chunk]?.imports ?? []).map(({ path }) => path);
     expect(imports.filter((path) => DATA_NAMES.some((name) => path === `./${name}.js`))).toEqual([]);
   });

@@ -50,6 +50,8 @@ export class ExecutionContext<Session> {
   needsOutput = true;
   /** Status text for commands whose progress is not measured in virtual time. */
   progressText: string | undefined;
+  /** Set by a command that cannot continue until a module has loaded. */
+  waitingFor: Promise<unknown> | undefined;
   /** Results of background operations that finished while this command ran, in order. */
   readonly completions: ResultRecord[] = [];
   /** The commands that `load` has finished so far. */

@@ -228,3 +228,21 @@ it('points to the shipped example if a missing script has its name', () => {
   expect(code).toBe(2);
   expect(workspace.run(['run', /that name is (.*)/.exec(stderr)?.[1] ?? '']).code).toBe(0);
 });
+
+// Standard input always has all commands, whereas a file gets the analysis commands on demand.
+it.each([
+  ['a failed expectation', 'partition c\nset x 1\nread x@c\nexpect 1\nread x', 1, 'partition c'],
+  ['a failed expectation on another system', 'use cassandra\npartition c\nset x 1\nread x@c\nexpect 1', 1, 'What would change it'],
+  ['`why` on the last line', 'use redis\nset x 1\nwhy', 0, 'replica'],
+  ['`expect check`', 'set x 1\nexpect check linearizable\nread x', 0, '✓ check linearizable'],
+  ['`load`', 'set x 1\nload inner.cap', 0, 'linearizable'],
+])('gives a file the same output as standard input: %s', (_, text, code, part) => {
+  workspace.writeFile('inner.cap', 'check linearizable');
+  const result = workspace.run(['run', workspace.writeFile('on-demand.cap', text)]);
+  expect(result).toMatchObject({ code, stdout: expect.stringContaining(part) });
+  expect(result.stdout).toBe(workspace.run(['run', '-'], text).stdout);
+});
+
+it('suggests an analysis command for a typo in a file', () => {
+  expect(workspace.run(['run', workspace.writeFile('typo.cap', 'set x 1\nhistroy')]).stderr).toContain('did you mean history');
+});

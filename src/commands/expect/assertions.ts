@@ -1,4 +1,3 @@
-import type { RequestedModel } from '../../checkers/model-selection.ts';
 import { deepEqual } from '../../core/copy.ts';
 import type { OpId } from '../../core/ids.ts';
 import { compareCodeUnits } from '../../core/order.ts';
@@ -16,15 +15,12 @@ import type { Value } from '../../sim/process.ts';
 import { checkTrackedWrites } from '../../view/tracked-writes.ts';
 import type { ResultRecord } from '../../view/view-model.ts';
 import { readNameList } from '../arguments.ts';
-import { findFirstViolation } from '../check/first-violation.ts';
-import { parseSingleModel } from '../check/model-arguments.ts';
-import { checkSessionHistorySync } from '../check/session-history.ts';
 
 /**
  * `inapplicable` is set if the assertion is about a value and there is none, so that both it and
  * its negation fail.
  */
-interface AssertionResult {
+export interface AssertionResult {
   readonly holds: boolean;
   readonly inapplicable?: true;
   readonly actual: string;
@@ -53,10 +49,24 @@ export type Assertion =
   | { readonly kind: 'converged' }
   | { readonly kind: 'promises' }
   | { readonly kind: 'not'; readonly assertion: Assertion }
-  /** `by` is the operation whose result is expected to cause the first violation. */
-  | { readonly kind: 'check'; readonly requested: RequestedModel; readonly violated: boolean; readonly by?: OpId };
+  /** It carries its own evaluation, so that the other kinds do not need the checkers. */
+  | { readonly kind: 'check'; evaluate(context: CommandContext): AssertionResult };
 
-export function parseAssertion(reader: ArgumentReader, statement: Statement): Assertion | Problem {
+/** A parsed assertion with its source text. */
+export interface Expectation {
+  readonly assertion: Assertion;
+  readonly negated: boolean;
+  readonly source: string;
+}
+
+/** Parses the part after `check`. */
+export type ModelAssertionParser = (reader: ArgumentReader, statement: Statement) => Assertion | Problem;
+
+export function parseAssertion(
+  reader: ArgumentReader,
+  statement: Statement,
+  parseModelAssertion: ModelAssertionParser,
+): Assertion | Problem {
   const { at } = statement;
   if (at !== undefined) return parseReplicaAssertion(reader, at);
   if (reader.keyword('op') !== undefined) {
@@ -121,17 +131,6 @@ function parseLeaderAssertion(reader: ArgumentReader): Assertion | Problem {
   reader.keyword('in');
   const among = readNameList(reader);
   return among.length > 0 ? { kind: 'leader', among } : (reader.word('a node') as Problem);
-}
-
-function parseModelAssertion(reader: ArgumentReader, statement: Statement): Assertion | Problem {
-  const requested = parseSingleModel(reader, statement);
-  if (isProblem(requested)) return requested;
-  const violated = reader.keyword('violated') !== undefined;
-  if (!violated || reader.keyword('by') === undefined) return { kind: 'check', requested, violated };
-  if (requested.bound !== undefined)
-    return new Problem('"by" cannot be used with a staleness bound', 'remove "by" and the command number', statement.place);
-  const by = reader.integer('a command number', 1, 1_000_000_000);
-  return isProblem(by) ? by : { kind: 'check', requested, violated, by };
 }
 
 /** Parses the part after `op 5`, which may be negated: `op 5 not ok`. */
@@ -209,23 +208,10 @@ export function evaluateAssertion(context: CommandContext, assertion: Assertion)
       return isProblem(found) || found.inapplicable === true ? found : { ...found, holds: !found.holds };
     }
     case 'check':
-      return evaluateModel(context, assertion);
+      return assertion.evaluate(context);
     default:
       return evaluateResult(context, assertion);
   }
-}
-
-function evaluateModel(
-  context: CommandContext,
-  { requested, violated, by }: Extract<Assertion, { readonly kind: 'check' }>,
-): AssertionResult {
-  const verdict = checkSessionHistorySync(context.state, requested);
-  const { name } = requested.model;
-  if (verdict.valid === 'undecided') return { holds: false, actual: `undecided: ${verdict.reason ?? 'the step budget ran out'}` };
-  if (by === undefined || verdict.valid)
-    return { holds: verdict.valid !== violated, actual: `${name} ${verdict.valid ? 'holds' : 'is violated'}` };
-  const firstViolation = findFirstViolation(requested.model, verdict.operations);
-  return { holds: firstViolation === by, actual: `${name} is violated by command ${firstViolation ?? '?'}` };
 }
 
 type ResultAssertion = Extract<Assertion, { readonly op: OpId | undefined }>;

@@ -1,18 +1,11 @@
-import { isProblem, type Problem } from '../../core/problem.ts';
+import { isProblem, Problem } from '../../core/problem.ts';
 import { ArgumentReader } from '../../lang/argument-reader.ts';
 import type { Statement } from '../../lang/statement.ts';
 import { revealInvisible } from '../../lang/unicode-characters.ts';
-import type { Command, CommandResult } from '../../session/command.ts';
+import type { Command, CommandContext, CommandResult } from '../../session/command.ts';
 import { styled, textBlock } from '../../view/block.ts';
-import { explainTimelineEntry, findTimelineEntry } from '../why/explain-entry.ts';
-import { type Assertion, evaluateAssertion, parseAssertion, parseOptionAsAssertion } from './assertions.ts';
-
-/** A parsed assertion with its source text. */
-export interface Expectation {
-  readonly assertion: Assertion;
-  readonly negated: boolean;
-  readonly source: string;
-}
+import type { Analysis, AnalysisSource } from '../analysis-source.ts';
+import { type Expectation, evaluateAssertion, type ModelAssertionParser, parseAssertion, parseOptionAsAssertion } from './assertions.ts';
 
 /** A valid example for each kind of assertion, shown with syntax errors. */
 const EXAMPLES: Readonly<Record<string, string>> = {
@@ -32,11 +25,13 @@ function exampleFor(statement: Statement): string {
   return EXAMPLES[first?.text.toLowerCase() ?? ''] ?? 'expect ok';
 }
 
-function parseArgs(statement: Statement): Expectation | Problem {
+const refuseModelAssertion: ModelAssertionParser = () => new Problem('the checkers have not been loaded');
+
+function parseArgs(statement: Statement, parseModelAssertion: ModelAssertionParser): Expectation | Problem {
   const reader = new ArgumentReader(statement, exampleFor(statement));
   const negated = reader.keyword('not') !== undefined;
   const fromOption = reader.remaining === 0 ? parseOptionAsAssertion(statement) : undefined;
-  const assertion = fromOption ?? parseAssertion(reader, statement);
+  const assertion = fromOption ?? parseAssertion(reader, statement, parseModelAssertion);
   if (isProblem(assertion)) return assertion;
   const problem =
     reader.expectEnd() ??
@@ -46,11 +41,19 @@ function parseArgs(statement: Statement): Expectation | Problem {
   return { assertion, negated, source: statement.text.replace(/^\S+\s+/, '') };
 }
 
+function* awaitAnalysis(context: CommandContext, source: AnalysisSource): Generator<void, Analysis> {
+  while (source.loaded === undefined) {
+    context.waitingFor = source.load();
+    yield;
+  }
+  return source.loaded;
+}
+
 /**
  * Checks an assertion about the last client result or the cluster. If no value was read, an
  * assertion about the value fails, and so does its negation.
  */
-export const expectCommand: Command<Expectation> = {
+export const createExpectCommand = (analysis: AnalysisSource): Command<Expectation> => ({
   verb: 'expect',
   usage: [
     'expect ok | fail | unknown',
@@ -71,13 +74,14 @@ export const expectCommand: Command<Expectation> = {
   example: 'expect ok',
   group: 'check',
   changes: 'view',
-  parse: parseArgs,
+  parse: (statement) => parseArgs(statement, analysis.loaded?.parseModelAssertion ?? refuseModelAssertion),
   *run(context, { assertion, negated, source }): Generator<void, CommandResult | Problem> {
     const result = evaluateAssertion(context, assertion);
     if (isProblem(result)) return result;
     const held = result.inapplicable === true ? false : result.holds !== negated;
     const row = { held, expected: source, actual: result.actual };
     if (held) return { blocks: [textBlock([styled('✓', 'ok'), ` ${source}`])], row };
+    const { explainTimelineEntry, findTimelineEntry } = yield* awaitAnalysis(context, analysis);
     const entry = context.session.capabilities.quiet === true ? undefined : findTimelineEntry(context.session, result.op);
     const reasons = entry === undefined ? [] : (yield* explainTimelineEntry(context, entry, false)).blocks;
     return {
@@ -89,4 +93,4 @@ export const expectCommand: Command<Expectation> = {
       row,
     };
   },
-};
+});

@@ -1,7 +1,6 @@
 import { isProblem } from '../../core/problem.ts';
 import type { ExpectationChecker } from '../../hunt/target-violation.ts';
-import { evaluateAssertion } from '../expect/assertions.ts';
-import type { Expectation } from '../expect/expect.ts';
+import { type Expectation, evaluateAssertion } from '../expect/assertions.ts';
 
 /**
  * Evaluates `expect` commands during a hunt. Failures are not explained, because that would cost

@@ -17,11 +17,8 @@ import { legendBlock } from '../../view/cluster/symbols.ts';
 import { figureBlock } from '../../view/diagram/figure.ts';
 import { isDown, type NodeOverview } from '../../view/view-model.ts';
 import { noArgumentsParser, rejectExtraArguments } from '../arguments.ts';
-import { diagramCommand } from './diagram.ts';
-import { historyCommand } from './history.ts';
-import { statsCommand } from './stats.ts';
 
-const showCommand: Command<null> = {
+export const showCommand: Command<null> = {
   verb: 'show',
   aliases: ['status'],
   usage: ['show'],
@@ -36,7 +33,7 @@ const showCommand: Command<null> = {
   }),
 };
 
-const legendCommand: Command<null> = {
+export const legendCommand: Command<null> = {
   verb: 'legend',
   aliases: ['symbols'],
   usage: ['legend'],
@@ -67,7 +64,7 @@ function selectNodes(context: CommandContext, word: WordToken | null): readonly 
   return isProblem(machineId) ? machineId : [machineId];
 }
 
-const stateCommand: Command<WordToken | null> = {
+export const stateCommand: Command<WordToken | null> = {
   verb: 'state',
   usage: ['state', 'state b'],
   help: 'show the data and internal state of every node, or of one',
@@ -134,7 +131,7 @@ function renderLogTable(state: SessionState, node: NodeOverview, table: LogTable
   ];
 }
 
-const logCommand: Command<{ readonly word: WordToken | null; readonly last: number }> = {
+export const logCommand: Command<{ readonly word: WordToken | null; readonly last: number }> = {
   verb: 'log',
   usage: ['log', 'log b', 'log b last=2'],
   help: 'compare the logs of all nodes, or show that of one',
@@ -154,13 +151,3 @@ const logCommand: Command<{ readonly word: WordToken | null; readonly last: numb
     return isProblem(selected) ? selected : { blocks: renderLogs(context, selected, last) };
   }),
 };
-
-export const inspectionCommands: readonly Command[] = [
-  showCommand,
-  legendCommand,
-  stateCommand,
-  logCommand,
-  diagramCommand,
-  historyCommand,
-  statsCommand,
-] as readonly Command[];

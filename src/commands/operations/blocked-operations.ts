@@ -9,7 +9,8 @@ import { skipBlockedTime } from '../../sim/idle-skip.ts';
 import { TRACE_AWAITS, Trace } from '../../sim/trace.ts';
 import { detachTrace } from '../../sim/world.ts';
 import { textBlock } from '../../view/block.ts';
-import { clause, formatClauseAsText } from '../../why/index.ts';
+import { clause } from '../../why/text/clause.ts';
+import { formatClauseAsText } from '../../why/text/format-clause.ts';
 import { rejectExtraArguments } from '../arguments.ts';
 
 // Handles operations that block until another command runs, such as a request for a held lock or a

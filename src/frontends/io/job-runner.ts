@@ -45,6 +45,7 @@ export async function runJob(job: CommandJob, observer: JobObserver): Promise<Co
       }
       const step = job.step(EVENTS_PER_SLICE);
       if (step.done) return step.reply;
+      await step.waitingFor;
       if (performance.now() - startMs > PROGRESS_AFTER_MS) observer.onProgress?.(step);
     }
   } finally {

@@ -27,9 +27,14 @@ export interface ParsedScript {
 
 /**
  * Parses a whole script, tracking the system selected by each `use`. A script with problems must
- * not be run.
+ * not be run. `shouldStop` is asked before each line, with the number of problems so far.
  */
-export async function parseScript(session: SessionApi, text: string, file: string, shouldStop: () => boolean): Promise<ParsedScript> {
+export async function parseScript(
+  session: SessionApi,
+  text: string,
+  file: string,
+  shouldStop: (problems: number) => boolean,
+): Promise<ParsedScript> {
   const statements: LocatedStatement[] = [];
   const problems: { problem: Problem; origin: SourceLine }[] = [];
   const scope = { system: session.system };
@@ -37,7 +42,7 @@ export async function parseScript(session: SessionApi, text: string, file: strin
     const source = raw.endsWith('\r') ? raw.slice(0, -1) : raw;
     const origin = { file, line: i + 1, source };
     await yieldToEventLoop();
-    if (shouldStop()) return { statements: [], problems, stoppedAt: origin };
+    if (shouldStop(problems.length)) return { statements: [], problems, stoppedAt: origin };
     const parsed = session.parse(source, scope, { file, line: i + 1 });
     // A valid script runs whatever its name, so the extension matters only after an error.
     if (isProblem(parsed) && /\.(md|markdown)$/i.test(file)) {

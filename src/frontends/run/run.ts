@@ -1,5 +1,5 @@
 import { fstatSync } from 'node:fs';
-import { openSession } from '../../commands/index.ts';
+import { listCommands, openSessionWith } from '../../commands/command-table.ts';
 import { isProblem, Problem, type SourceSpan } from '../../core/problem.ts';
 import { formatDuration, US_PER_MS } from '../../core/units.ts';
 import { checkScriptVersion } from '../../session/script.ts';
@@ -17,6 +17,7 @@ import { SignalHandler } from '../io/signals.ts';
 import { readText } from '../io/text-file.ts';
 import { createJsonlReporter } from './jsonl.ts';
 import { createJunitReporter } from './junit.ts';
+import { LazyAnalysis } from './lazy-analysis.ts';
 import { type LocatedStatement, locateStatements, type ParsedScript, parseScript } from './parse-script.ts';
 import { type Reporter, withLoadedReplies } from './reporter.ts';
 import { createTapReporter } from './tap.ts';
@@ -58,6 +59,7 @@ class ScriptRunner {
   private readonly signals: SignalHandler;
   private readonly progress = new JobProgressMeter(process.stderr);
   private readonly memory = new MemoryGuard();
+  private readonly analysis = new LazyAnalysis();
   private readonly observer: JobObserver;
   private readonly exitCodes = new Set<number>();
   /** The wall-clock deadline of the current script. */
@@ -109,7 +111,6 @@ class ScriptRunner {
     const prepared: PreparedScript[] = [];
     await loadSystems(this.options.session.system ?? '');
     for (const file of this.options.scripts) {
-      const session = openSession({ ...this.options.session, files: new DiskFiles() });
       const text = file === '-' ? undefined : (rejectUnmatchedPattern(file) ?? readScriptFile(file));
       if (isProblem(text)) {
         this.reporter.begin(file, this.options.scripts.length > 1);
@@ -119,8 +120,7 @@ class ScriptRunner {
       }
       await loadSystems(text ?? '');
       this.deadlineMs = performance.now() + (this.options.limitMs ?? Number.POSITIVE_INFINITY);
-      const parsed = text === undefined ? undefined : await parseScript(session, text, file, () => this.isOverLimit);
-      prepared.push({ file, session, parsed, remainingMs: this.deadlineMs - performance.now() });
+      prepared.push({ file, ...(await this.openScript(file, text)), remainingMs: this.deadlineMs - performance.now() });
     }
     for (const { file, parsed } of prepared) {
       if (parsed === undefined || parsed.problems.length === 0) continue;
@@ -129,6 +129,21 @@ class ScriptRunner {
       this.reporter.end(undefined);
     }
     return this.exitCodes.size > 0 ? undefined : prepared;
+  }
+
+  /**
+   * Parses a script without the analysis commands if it can. Any error may be due to their absence,
+   * so the script is then parsed again with them. Standard input has no `text`, and may need them later.
+   */
+  private async openScript(file: string, text: string | undefined): Promise<Pick<PreparedScript, 'session' | 'parsed'>> {
+    if (text === undefined) await this.analysis.load();
+    const session = openSessionWith(listCommands(this.analysis), { ...this.options.session, files: new DiskFiles() });
+    const mayLackCommands = (problems: number): boolean => problems > 0 && this.analysis.loaded === undefined;
+    const shouldStop = (problems: number): boolean => this.isOverLimit || mayLackCommands(problems);
+    const parsed = text === undefined ? undefined : await parseScript(session, text, file, shouldStop);
+    if (!mayLackCommands(parsed?.problems.length ?? 0)) return { session, parsed };
+    await this.analysis.load();
+    return this.openScript(file, text);
   }
 
   private get isOverLimit(): boolean {

@@ -1,0 +1,33 @@
+import type { RequestedModel } from '../../checkers/model-selection.ts';
+import type { OpId } from '../../core/ids.ts';
+import { isProblem, Problem } from '../../core/problem.ts';
+import type { ArgumentReader } from '../../lang/argument-reader.ts';
+import type { Statement } from '../../lang/statement.ts';
+import type { CommandContext } from '../../session/command.ts';
+import { findFirstViolation } from '../check/first-violation.ts';
+import { parseSingleModel } from '../check/model-arguments.ts';
+import { checkSessionHistorySync } from '../check/session-history.ts';
+import type { Assertion, AssertionResult } from './assertions.ts';
+
+/** Parses the part after `expect check`: `linearizable violated by 7`. */
+export function parseModelAssertion(reader: ArgumentReader, statement: Statement): Assertion | Problem {
+  const requested = parseSingleModel(reader, statement);
+  if (isProblem(requested)) return requested;
+  const violated = reader.keyword('violated') !== undefined;
+  const namesCause = violated && reader.keyword('by') !== undefined;
+  if (namesCause && requested.bound !== undefined)
+    return new Problem('"by" cannot be used with a staleness bound', 'remove "by" and the command number', statement.place);
+  const by = namesCause ? reader.integer('a command number', 1, 1_000_000_000) : undefined;
+  return isProblem(by) ? by : { kind: 'check', evaluate: (context) => evaluateModel(context, requested, violated, by) };
+}
+
+/** `by` is the operation whose result is expected to cause the first violation. */
+function evaluateModel(context: CommandContext, requested: RequestedModel, violated: boolean, by: OpId | undefined): AssertionResult {
+  const verdict = checkSessionHistorySync(context.state, requested);
+  const { name } = requested.model;
+  if (verdict.valid === 'undecided') return { holds: false, actual: `undecided: ${verdict.reason ?? 'the step budget ran out'}` };
+  if (by === undefined || verdict.valid)
+    return { holds: verdict.valid !== violated, actual: `${name} ${verdict.valid ? 'holds' : 'is violated'}` };
+  const firstViolation = findFirstViolation(requested.model, verdict.operations);
+  return { holds: firstViolation === by, actual: `${name} is violated by command ${firstViolation ?? '?'}` };
+}
