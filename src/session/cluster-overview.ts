@@ -5,7 +5,7 @@ import { formatDuration } from '../core/units.ts';
 import { assertDefined } from '../core/unreachable.ts';
 import type { Machine } from '../sim/entities.ts';
 import type { NetworkFaultRule } from '../sim/network/network.ts';
-import type { NodeState } from '../systems/index.ts';
+import type { KeyFilter, NodeState } from '../systems/index.ts';
 import type { ClusterOverview, CutLink, NodeOverview } from '../view/view-model.ts';
 import { findStaleValues } from './stale-values.ts';
 import type { SessionState } from './state.ts';
@@ -16,16 +16,25 @@ export function buildClusterOverview(
   texts: ReadonlyMap<number, string>,
   nodes?: readonly NodeOverview[],
 ): ClusterOverview {
-  return { ...overviewWithoutNodes(state, texts), ...listNodes(state, nodes) };
+  return {
+    ...overviewWithoutNodes(state, texts),
+    ...(nodes === undefined ? listNodes(state) : { nodes, staleValues: findStaleValues(state, nodes) }),
+  };
 }
 
 /** The part of an overview that grows with the stored data. */
 export type NodeListing = Required<Pick<ClusterOverview, 'nodes' | 'staleValues'>>;
 
-export function listNodes(
-  state: SessionState,
-  nodes: readonly NodeOverview[] = state.nodes.map((name, i) => nodeOverview(state, name, i)),
-): NodeListing {
+const ALL_KEYS: KeyFilter = (data) => data;
+
+function filterFor(keys: ReadonlySet<string>): KeyFilter {
+  return <V>(data: ReadonlyMap<string, V>) => new Map([...keys].filter((key) => data.has(key)).map((key) => [key, data.get(key) as V]));
+}
+
+/** With `keys`, only those are looked up, so the cost does not depend on the others. */
+export function listNodes(state: SessionState, keys?: ReadonlySet<string>): NodeListing {
+  const filter = keys === undefined ? ALL_KEYS : filterFor(keys);
+  const nodes = state.nodes.map((name, i) => nodeOverview(state, name, i, filter));
   return { nodes, staleValues: findStaleValues(state, nodes) };
 }
 
@@ -102,13 +111,19 @@ function machineOf(state: SessionState, machineId: MachineId): Machine {
  * in.
  */
 export function inspectNode(state: SessionState, machineId: MachineId): NodeState {
-  const found = inspectExceptDetails(state, machineId);
+  const found = inspectExceptDetails(state, machineId, ALL_KEYS);
   return { ...found, details: found.details.map(([name, value]) => [substituteNodeNames(state, name), substituteNodeNames(state, value)]) };
 }
 
 /** Leaves the references in `details`, which an overview does not show. */
-function inspectExceptDetails(state: SessionState, machineId: MachineId): NodeState {
-  const found = state.system.inspect(machineOf(state, machineId), state.world.config as object, state.world.machines, state.world.nowUs);
+function inspectExceptDetails(state: SessionState, machineId: MachineId, filter: KeyFilter): NodeState {
+  const found = state.system.inspect(
+    machineOf(state, machineId),
+    state.world.config as object,
+    state.world.machines,
+    state.world.nowUs,
+    filter,
+  );
   const { note } = found;
   return {
     ...found,
@@ -132,9 +147,9 @@ export function nodeConditionOf(node: Machine): NodeOverview['condition'] {
   return node.paused ? 'paused' : 'up';
 }
 
-export function nodeOverview(state: SessionState, name: string, machineId: MachineId): NodeOverview {
+export function nodeOverview(state: SessionState, name: string, machineId: MachineId, filter: KeyFilter = ALL_KEYS): NodeOverview {
   const node = machineOf(state, machineId);
-  const nodeState = inspectExceptDetails(state, machineId);
+  const nodeState = inspectExceptDetails(state, machineId, filter);
   const unread = nodeState.entries.filter((held) => held.notYetVisible === true);
   // A fallback node may hold the same value for several replicas.
   const hints = [...new Map(nodeState.hints?.map((hint) => [JSON.stringify(hint), hint])).values()];

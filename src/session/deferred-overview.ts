@@ -12,6 +12,9 @@ import { replayCommand } from './timeline.ts';
 const MIN_DEFERRED_VALUES = 500;
 /** A screen shows a few overviews, and asks for each of them many times. */
 const MAX_CACHED_LISTINGS = 4;
+/** The number of keys that a node's box has room for, and how far back to look for them. */
+const RECENT_KEYS = 4;
+const RECENT_OPERATIONS = 100;
 
 /**
  * Captures an overview after each command of a long run. Listing every stored value each time would
@@ -22,24 +25,34 @@ export class OverviewRecorder {
   private segment: Segment | undefined;
 
   capture(session: SessionInternals): ClusterOverview {
-    const { state, head, commandTexts } = session;
-    const { segment } = this;
+    const { state, head, commandTexts, capabilities } = session;
     const rest = overviewWithoutNodes(state, commandTexts);
-    if (head !== undefined && segment?.covers(state, head) === true)
-      return {
-        ...rest,
-        get nodes(): NodeListing['nodes'] {
-          return segment.listAt(head).nodes;
-        },
-        get staleValues(): NodeListing['staleValues'] {
-          return segment.listAt(head).staleValues;
-        },
-      };
-    const listing = listNodes(state);
-    const values = sum(listing.nodes.map((node) => node.values.length));
-    this.segment = head === undefined || values < MIN_DEFERRED_VALUES ? undefined : new Segment(session, head, values);
-    return { ...rest, ...listing };
+    if (head === undefined || this.segment?.covers(state, head) !== true) {
+      const listing = listNodes(state);
+      const values = sum(listing.nodes.map((node) => node.values.length));
+      this.segment = head === undefined || values < MIN_DEFERRED_VALUES ? undefined : new Segment(session, head, values);
+      if (head === undefined || this.segment === undefined || capabilities.listsRecentKeys !== true) return { ...rest, ...listing };
+    }
+    const { segment } = this;
+    const listedKeys = capabilities.listsRecentKeys === true ? findRecentKeys(session) : undefined;
+    return {
+      ...rest,
+      ...(listedKeys === undefined ? {} : { listedKeys }),
+      get nodes(): NodeListing['nodes'] {
+        return segment.listAt(head, listedKeys).nodes;
+      },
+      get staleValues(): NodeListing['staleValues'] {
+        return segment.listAt(head, listedKeys).staleValues;
+      },
+    };
   }
+}
+
+function findRecentKeys({ state: { history, open }, capabilities }: SessionInternals): ReadonlySet<string> {
+  const operations = [...history.slice(Math.max(0, history.length - RECENT_OPERATIONS)), ...[...open.values()].map(({ call }) => call)];
+  const newestFirst = new Set(operations.flatMap(({ key }) => key ?? []).reverse());
+  const tracked = capabilities.trackedWrites?.map(({ key }) => key) ?? [];
+  return new Set([...[...newestFirst].slice(0, RECENT_KEYS), ...tracked]);
 }
 
 interface Position {
@@ -70,8 +83,8 @@ class Segment {
     return state === this.liveState && state.world.events === head.events && head.events - events + head.n - n <= this.maxCost;
   }
 
-  listAt(entry: TimelineEntry): NodeListing {
-    const listing = this.listings.get(entry) ?? listNodes(this.replayTo(entry));
+  listAt(entry: TimelineEntry, keys: ReadonlySet<string> | undefined): NodeListing {
+    const listing = this.listings.get(entry) ?? listNodes(this.replayTo(entry), keys);
     this.listings.set(entry, listing);
     const [oldest = entry] = this.listings.keys();
     if (this.listings.size > MAX_CACHED_LISTINGS) this.listings.delete(oldest);

@@ -18,6 +18,7 @@ import type { Outcome, Value } from '../sim/process.ts';
 import type {
   AlternativeCommand,
   ElectionState,
+  KeyFilter,
   LogTable,
   NodeState,
   OperationCall,
@@ -177,14 +178,14 @@ export interface ReplicaValueView {
  * Inspects a node of a leaderless quorum store: its own data and the hints that it stores for other
  * nodes.
  */
-export function inspectQuorumNode<K>(machine: Machine, process: string, view: (copy: K) => ReplicaValueView): NodeState {
+export function inspectQuorumNode<K>(machine: Machine, process: string, filter: KeyFilter, view: (copy: K) => ReplicaValueView): NodeState {
   const { memory, disk } = machine.process(process);
   const log = disk as Disk<QuorumLogRecord<K>>;
   // This is the state returned by `boot`, or undefined while the process is down.
   const state = memory as QuorumState<K> | undefined;
   const { valuesByKey, hints } =
     state === undefined ? recoverFromDisk(log) : { valuesByKey: state.data.map, hints: [...state.hints.map.values()] };
-  const keys = sortedByKey(valuesByKey).map(([key, copy]) => ({ key, ...view(copy) }));
+  const keys = sortedByKey(filter(valuesByKey)).map(([key, copy]) => ({ key, ...view(copy) }));
   const hintViews = hints.map(({ home, key, copy }) => ({ home, key, ...view(copy) }));
   const down = state === undefined ? [] : [...state.detector.downSinceUs.keys()].filter((peer) => !state.detector.isUp(peer));
   const role = state === undefined ? 'down' : 'replica';

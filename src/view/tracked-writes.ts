@@ -35,6 +35,7 @@ export function checkTrackedWrites(
   rows: Iterable<ResultRecord>,
   trackedWrites: readonly TrackedWrite[],
 ): readonly TrackedWriteStatus[] {
+  if (trackedWrites.length === 0) return [];
   const results = [...rows];
   const running = nodes.filter(({ condition }) => condition === 'up');
   return trackedWrites.flatMap((tracked): readonly TrackedWriteStatus[] => {

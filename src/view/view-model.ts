@@ -200,6 +200,8 @@ export interface ClusterOverview {
   }[];
   /** Blocked links that `sides` does not imply: those within a side, and all one-way cuts. */
   readonly cutLinks?: readonly CutLink[];
+  /** If set, the nodes may store other keys, which they do not list. */
+  readonly listedKeys?: ReadonlySet<string>;
   /** The stored values that an acknowledged write has replaced. A read of one would be stale. */
   readonly staleValues?: readonly { readonly node: string; readonly key: string }[];
 }

@@ -47,6 +47,14 @@ it.each<[string, (chapter: Chapter) => unknown]>([
   expect(countListed(1500) / countListed(150)).toBeLessThan(12);
 });
 
+it('lists only the recent keys of a large cluster on each screen of a .cast', () => {
+  const inspect = vi.spyOn(assertDefined(findSystem('etcd'), 'etcd is loaded'), 'inspect');
+  const cast = renderAsciicast('Talk', [parse(scriptWithKeys(160), 'keys.cap')]);
+  expect(inspect.mock.results.slice(-100).map(({ value }) => value.entries.length <= 8)).not.toContain(false);
+  expect(cast.slice(cast.lastIndexOf('k159'))).not.toMatch(/\+\d+ more/);
+  expect(cast).toContain('+ more');
+});
+
 it('copies no history for the static text of scenes without a question', () => {
   const chapter = parse(continuingLesson(12));
   const original = Session.prototype.captureHistory;

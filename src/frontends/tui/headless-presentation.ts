@@ -11,6 +11,8 @@ import { renderScreenText } from './views/frame.ts';
 
 export interface HeadlessOptions extends Partial<Pick<TuiState, 'size' | 'look'>> {
   readonly position?: PresentationPosition | undefined;
+  /** See `SessionOptions`. */
+  readonly listsRecentKeys?: boolean;
 }
 
 /**
@@ -24,10 +26,11 @@ export class HeadlessPresentation {
 
   constructor(
     chapter: Chapter,
-    { size = { columns: 80, rows: 24 }, look = { colour: false, ascii: false }, position }: HeadlessOptions = {},
+    { size = { columns: 80, rows: 24 }, look = { colour: false, ascii: false }, position, listsRecentKeys }: HeadlessOptions = {},
   ) {
+    const open = monitoredSessions(chapter.file);
     this.jobs = new JobRunner(
-      monitoredSessions(chapter.file),
+      (options) => open({ ...options, listsRecentKeys }),
       { ...NODE_HOST, nowMs: () => 0, schedule: (task) => void this.tasks.push(task) },
       (action) => this.apply(action),
     );

@@ -81,10 +81,11 @@ export interface InspectedRow {
  */
 export function inspectRows(
   rows: VersionedRows,
+  keys: Iterable<string>,
   txns: Iterable<{ readonly committing: boolean; readonly writes: SharedMap<string, RowValue> }>,
   unreplayed: Writes,
 ): readonly InspectedRow[] {
-  const visible = [...rows.map.keys()].sort(compareCodeUnits).flatMap((key) => {
+  const visible = [...keys].sort(compareCodeUnits).flatMap((key) => {
     const { value } = latestRowVersion(rows, key);
     return value === null ? [] : [{ key, value }];
   });

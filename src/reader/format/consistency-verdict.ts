@@ -81,7 +81,10 @@ export function renderVerdictLine(snapshot: ClusterSnapshot, knownTerms: Readonl
 
 /** True if no running node has a tracked write, or the last acknowledged value of some key. */
 function hasLostWrite({ overview, rows }: ClusterSnapshot, trackedWrites: readonly TrackedWrite[]): boolean {
-  const writes = rows.filter(({ outcome, kind, key }) => outcome === 'ok' && key !== undefined && kind !== 'read' && kind !== 'get');
+  const isListed = (key: string): boolean => overview.listedKeys?.has(key) ?? true;
+  const writes = rows.filter(
+    ({ outcome, kind, key }) => outcome === 'ok' && key !== undefined && isListed(key) && kind !== 'read' && kind !== 'get',
+  );
   const latest = [...new Map(writes.map((row) => [row.key, row])).values()]
     .filter(({ kind }) => kind === 'set')
     .slice(-MAX_WATCHED_KEYS)

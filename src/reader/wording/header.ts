@@ -84,6 +84,15 @@ function checkedModelsOf(part: PagePart): readonly string[] {
   return part.kind === 'exercise' ? statementsOf(part.interaction.cluster?.goal?.(part.exercise) ?? []).flatMap(checkedModelOf) : [];
 }
 
+/** A script's scene may have thousands of commands, and the header is drawn after each. */
+const checkedModels = new WeakMap<PagePart, readonly string[]>();
+
+function cachedModelsOf(part: PagePart): readonly string[] {
+  const models = checkedModels.get(part) ?? checkedModelsOf(part);
+  checkedModels.set(part, models);
+  return models;
+}
+
 /**
  * The models that the latest example or exercise checks, or else the section's next one.
  * Availability is under discussion in the chapter that defines it.
@@ -92,7 +101,7 @@ function verdictTopicOf(state: BookState): VerdictTopic {
   const { scenes, scene } = state.reading;
   const parts = state.link === undefined ? [...revealedParts(state.reading).toReversed(), ...(scenes[scene]?.parts ?? [])] : [];
   return {
-    models: parts.map(checkedModelsOf).find(({ length }) => length > 0) ?? [],
+    models: parts.map(cachedModelsOf).find(({ length }) => length > 0) ?? [],
     showsAvailability: scenes.some(({ newTerms }) => newTerms.some((term) => AVAILABILITY_TERMS.includes(term))),
     trackedWrites: isOutsideChapter(state) ? [] : trackedWritesOf(state),
   };

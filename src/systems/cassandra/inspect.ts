@@ -7,7 +7,7 @@ import { isEmptyRow, type LwwRow, NO_TIMESTAMP, newestTimestamp } from '../../pr
 import type { Disk } from '../../sim/disk.ts';
 import type { Machine } from '../../sim/entities.ts';
 import { describeVersions, formatNodeList, formatPeerLines } from '../helpers.ts';
-import type { LogTable, NodeState, StoredEntry } from '../system.ts';
+import type { KeyFilter, LogTable, NodeState, StoredEntry } from '../system.ts';
 import type { Hint } from './messages.ts';
 import type { CassandraConfig } from './options.ts';
 import { rowValue } from './row-values.ts';
@@ -15,10 +15,10 @@ import { type CassandraState, type CommitLogRecord, recoverState } from './state
 import { dataCentreName } from './topology.ts';
 
 /** Describes a node's state or, if it is down, the data that a restart would recover. */
-export function inspect(machine: Machine, config: object): NodeState {
+export function inspect(machine: Machine, config: object, _all: readonly Machine[], _nowUs: number, filter: KeyFilter): NodeState {
   const { memory, disk } = machine.process('cassandra');
   const log = disk as Disk<CommitLogRecord>;
-  const state = memory === undefined ? inspectDown(log) : inspectUp(memory as CassandraState, log, machine.self);
+  const state = memory === undefined ? inspectDown(log) : inspectUp(memory as CassandraState, log, machine.self, filter);
   const { ring } = config as CassandraConfig;
   const located = ring.dataCentreCount === 1 ? state : withDataCentre(state, dataCentreName(ring.dataCentreOf(machine.self)));
   return { ...located, log: () => buildLogTable(log) };
@@ -28,14 +28,15 @@ function withDataCentre(state: NodeState, dc: string): NodeState {
   return { ...state, stats: [['in', dc], ...state.stats], details: [['data centre', dc], ...state.details], json: { ...state.json, dc } };
 }
 
-function inspectUp(state: CassandraState, disk: Disk<CommitLogRecord>, self: MachineId): NodeState {
+function inspectUp(state: CassandraState, disk: Disk<CommitLogRecord>, self: MachineId, filter: KeyFilter): NodeState {
+  const table = filter(state.table.map);
   const hints = [...state.hints.map.values()];
   const down: MachineId[] = [];
   for (let peer = 0; peer < state.peers.downSinceUs.length; peer++) if (peer !== self && !state.peers.isUp(peer)) down.push(peer);
   const stats: NodeState['stats'][number][] = [];
   if (hints.length > 0) stats.push(['hints', String(hints.length)]);
   if (down.length > 0) stats.push(['down', formatNodeList(down), 'marked down:']);
-  const entries = storedEntries(state.table.map);
+  const entries = storedEntries(table);
   const tasks = state.tasks.values();
   const note = tasks.length === 0 ? undefined : `${formatCount(tasks.length, 'request')} pending`;
   return {
@@ -48,9 +49,9 @@ function inspectUp(state: CassandraState, disk: Disk<CommitLogRecord>, self: Mac
       down,
     ),
     ...(note === undefined ? {} : { note }),
-    details: detailRows(state, disk, hints, down),
+    details: [...keyRows(table), ...detailRows(state, disk, hints, down)],
     json: {
-      keys: keysToJson(state.table.map),
+      keys: keysToJson(table),
       hints: hints.map((hint) => ({ for: hint.target, key: hint.key, ts: newestTimestamp(hint.row) })),
       down,
       commitlog: disk.length,
@@ -100,7 +101,7 @@ function detailRows(
   hints: readonly Hint[],
   down: readonly MachineId[],
 ): NodeState['details'] {
-  const rows: [string, string][] = [...keyRows(state.table.map)];
+  const rows: [string, string][] = [];
   for (const [key, acceptor] of state.paxos.map) {
     const { promised, accepted, committed } = acceptor;
     const open = accepted.ballot.ts > committed.ballot.ts && !isEmptyRow(accepted.row) ? `, accepted ${accepted.ballot.ts}` : '';

@@ -39,7 +39,7 @@ export const cops: System = {
     describe: describeMessage,
   },
   configure: () => ({}),
-  inspect: (machine) => inspect(machine),
+  inspect,
   probeCopy,
   alternatives: alternativesOnOtherNodes,
   configurations: [{ with: '', usually: 'PA/EL' }],

@@ -1,17 +1,17 @@
 import { compareCodeUnits } from '../../core/order.ts';
 import { nodeReference } from '../../core/references.ts';
 import type { Machine } from '../../sim/entities.ts';
-import type { NodeState } from '../system.ts';
+import type { KeyFilter, NodeState } from '../system.ts';
 import { recoverState } from './server.ts';
 import { type CopsMessage, type CopsState, type CopsWrite, lamportTimeOf, originNodeOf } from './types.ts';
 
 /** Describes a data centre's visible and pending writes, recovered from disk if it is down. */
-export function inspect(machine: Machine): NodeState {
+export function inspect(machine: Machine, _config: object, _all: readonly Machine[], _nowUs: number, filter: KeyFilter): NodeState {
   const { memory, disk } = machine.process('cops');
   const records = disk.records as readonly CopsWrite[];
   const state = (memory as CopsState | undefined) ?? recoverState(machine.self, records);
   const role = memory === undefined ? 'down' : 'data centre';
-  const visible = [...state.visible.map.values()].sort((a, b) => compareCodeUnits(a.key, b.key));
+  const visible = [...filter(state.visible.map).values()].sort((a, b) => compareCodeUnits(a.key, b.key));
   const { pending } = state;
   return {
     role,

@@ -6,7 +6,7 @@ import { cachedPerDisk } from '../../protocols/write-tracking.ts';
 import type { Disk } from '../../sim/disk.ts';
 import type { Machine } from '../../sim/entities.ts';
 import { describeVersions } from '../helpers.ts';
-import type { CopyState, LogTable, NodeState, StoredEntry } from '../system.ts';
+import type { CopyState, KeyFilter, LogTable, NodeState, StoredEntry } from '../system.ts';
 import {
   abbreviateRevId,
   conflictingRevisions,
@@ -21,11 +21,11 @@ import {
 import type { CouchMessage, CouchState, DocumentEntry } from './types.ts';
 
 /** Describes a node's documents, read from disk if it is down. */
-export function inspect(machine: Machine): NodeState {
+export function inspect(machine: Machine, _config: object, _all: readonly Machine[], _nowUs: number, filter: KeyFilter): NodeState {
   const { memory, disk } = machine.process('couchdb');
   const state = memory as CouchState | undefined;
   const records = disk.records as readonly DocumentEntry[];
-  const docs = sortedByKey(state?.docs.map ?? new Map(records));
+  const docs = sortedByKey(filter(state?.docs.map ?? new Map(records)));
   const role = state === undefined ? 'down' : 'database';
   const conflictCount = docs.reduce((sum, [, tree]) => sum + conflictingRevisions(tree).length, 0);
   const unsyncedRows =

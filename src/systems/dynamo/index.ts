@@ -51,7 +51,7 @@ export const dynamo: System = {
     describe: describeMessage,
   },
   configure,
-  inspect: (machine) => inspectQuorumNode(machine, 'dynamo', toValueView),
+  inspect: (machine, _config, _all, _nowUs, filter) => inspectQuorumNode(machine, 'dynamo', filter, toValueView),
   probeCopy,
   owners: (key, config) => primaryReplicasOf(config as DynamoConfig, key),
   notableDefaults: [

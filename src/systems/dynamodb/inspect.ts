@@ -6,16 +6,16 @@ import { describeRaftMessage as describeLog } from '../../protocols/raft/message
 import type { RaftRecord } from '../../protocols/raft/types.ts';
 import type { Machine } from '../../sim/entities.ts';
 import { describeVersions, formatNodeList, inspectRaftElection, snapshotRaftLog } from '../helpers.ts';
-import type { LeaderProbe, NodeState } from '../system.ts';
+import type { KeyFilter, LeaderProbe, NodeState } from '../system.ts';
 import { replayLog } from './copies.ts';
 import { PARTITION_PROCESSES } from './partitions.ts';
 import type { DdbConfig, DdbMessage, ItemMutation, RegionState, ReplicaState, TimestampedItem } from './types.ts';
 
 /** Describes the state of a zone or region, read from disk if it is down. */
-export function inspect(machine: Machine, config: object): NodeState {
+export function inspect(machine: Machine, config: object, _all: readonly Machine[], _nowUs: number, filter: KeyFilter): NodeState {
   const { global, partitions } = config as DdbConfig;
-  if (global === 'MREC') return inspectRegion(machine);
-  const all = PARTITION_PROCESSES.slice(0, partitions).map((name) => inspectReplica(machine, name, config as DdbConfig));
+  if (global === 'MREC') return inspectRegion(machine, filter);
+  const all = PARTITION_PROCESSES.slice(0, partitions).map((name) => inspectReplica(machine, name, config as DdbConfig, filter));
   const first = all[0] as NodeState;
   if (partitions === 1) return first;
   return {
@@ -27,12 +27,12 @@ export function inspect(machine: Machine, config: object): NodeState {
   };
 }
 
-function inspectReplica(machine: Machine, partition: string, config: DdbConfig): NodeState {
+function inspectReplica(machine: Machine, partition: string, config: DdbConfig, filter: KeyFilter): NodeState {
   const { memory, disk } = machine.process(partition);
   const replica = memory as ReplicaState | undefined;
   const records = disk.records as readonly RaftRecord[];
   const { entries, state } = replayWal(records);
-  const items = sortedByKey(replica?.store.map ?? replayLog(disk, entries, Math.min(state.commit, entries.length)).state);
+  const items = sortedByKey(filter(replica?.store.map ?? replayLog(disk, entries, Math.min(state.commit, entries.length)).state));
   const isLeader = replica?.raft.role === 'leader';
   const role = replica === undefined ? 'down' : isLeader ? 'leader' : replica.raft.lead < 0 ? 'no leader' : 'replica';
   const term = replica?.raft.term ?? state.term;
@@ -65,11 +65,11 @@ function formatMutation({ kind, key, value, expected }: Omit<ItemMutation, 'regi
   return kind === 'delete' ? `delete ${key}` : `${kind} ${key} ${value}${condition}`;
 }
 
-function inspectRegion(machine: Machine): NodeState {
+function inspectRegion(machine: Machine, filter: KeyFilter): NodeState {
   const { memory: state, disk } = machine.process('region');
   const region = state as RegionState | undefined;
   const stored = disk.records as readonly TimestampedItem[];
-  const items = [...(region?.items.map ?? new Map(stored.map((item) => [item.key, item]))).values()].sort((a, b) =>
+  const items = [...filter(region?.items.map ?? new Map(stored.map((item) => [item.key, item]))).values()].sort((a, b) =>
     compareCodeUnits(a.key, b.key),
   );
   const role = region === undefined ? 'down' : 'region';

@@ -5,7 +5,7 @@ import { nodeReference } from '../../core/references.ts';
 import type { ReplicatedLog } from '../../core/replicated-log.ts';
 import { formatDuration } from '../../core/units.ts';
 import { recoverStore } from '../../protocols/etcd/copies.ts';
-import type { EtcdConfig, EtcdState, EtcdStore, EtcdWriteCommand } from '../../protocols/etcd/types.ts';
+import type { EtcdConfig, EtcdState, EtcdWriteCommand, KeyValue } from '../../protocols/etcd/types.ts';
 import { replayWal } from '../../protocols/raft/durability.ts';
 import { majoritySize } from '../../protocols/raft/follower-progress.ts';
 import { lastIndex, lastTerm } from '../../protocols/raft/log.ts';
@@ -15,22 +15,23 @@ import type { RaftEntry, RaftLog, RaftRecord, RaftState } from '../../protocols/
 import type { Disk } from '../../sim/disk.ts';
 import type { Machine } from '../../sim/entities.ts';
 import { inspectRaftElection, snapshotRaftLog } from '../helpers.ts';
-import type { LeaderProbe, NodeState, StoredEntry } from '../system.ts';
+import type { KeyFilter, LeaderProbe, NodeState, StoredEntry } from '../system.ts';
 
 /**
  * Returns a member's state for display. If the member is down, this is the state a restart would
  * recover from disk.
  */
-export function inspect(machine: Machine, config: object): NodeState {
+export function inspect(machine: Machine, config: object, _all: readonly Machine[], _nowUs: number, filter: KeyFilter): NodeState {
   const { memory, disk } = machine.process('etcd');
   // The process state is the value that `boot` returned, or undefined while the member is down.
   if (memory === undefined) return inspectDisk(disk as Disk<RaftRecord>);
   const election = inspectRaftElection((memory as EtcdState).raft, machine.self, config as EtcdConfig);
-  return { ...inspectMemory(memory as EtcdState, disk), election };
+  return { ...inspectMemory(memory as EtcdState, disk, filter), election };
 }
 
-function inspectMemory(memory: EtcdState, disk: Disk<unknown>): NodeState {
+function inspectMemory(memory: EtcdState, disk: Disk<unknown>, filter: KeyFilter): NodeState {
   const { raft, store } = memory;
+  const keys = sortedByKey(filter(store.keys.map));
   const granted = raft.votes.filter((vote) => vote === 1).length;
   const voteKind = raft.role === 'pre-candidate' ? 'pre-votes' : 'votes';
   const campaigning = raft.role === 'pre-candidate' || raft.role === 'candidate';
@@ -41,15 +42,15 @@ function inspectMemory(memory: EtcdState, disk: Disk<unknown>): NodeState {
       ['term', String(raft.term)],
       ['rev', String(store.rev)],
     ],
-    entries: [...storedValues(store), ...unappliedWrites(memory, disk)],
+    entries: [...storedValues(keys), ...unappliedWrites(memory, disk)],
     internals: {
       topic: 'term',
       lines: [`term ${raft.term}${campaigning || raft.vote < 0 || raft.lead >= 0 ? '' : `, voted ${nodeReference(raft.vote)}`}`],
     },
     logTopic: 'log',
     log: (isDetailed) => snapshotLog(raft.log.entries, raft.log.base, raft.commit, formatLogSummary(raft), isDetailed),
-    details: detailRows(memory),
-    json: toJson(memory),
+    details: detailRows(memory, keys),
+    json: toJson(memory, keys),
   };
   return {
     ...state,
@@ -72,8 +73,10 @@ export const leaderProbe: LeaderProbe = {
   },
 };
 
-function storedValues(store: EtcdStore): StoredEntry[] {
-  return sortedByKey(store.keys.map).map(([key, kv]) => ({ key, value: kv.value, version: `rev ${kv.mod}` }));
+type SortedKeys = readonly (readonly [string, KeyValue])[];
+
+function storedValues(keys: SortedKeys): StoredEntry[] {
+  return keys.map(([key, kv]) => ({ key, value: kv.value, version: `rev ${kv.mod}` }));
 }
 
 /**
@@ -90,7 +93,7 @@ function unappliedWrites({ raft }: EtcdState, { durable, records }: Disk<unknown
   });
 }
 
-function detailRows(memory: EtcdState): NodeState['details'] {
+function detailRows(memory: EtcdState, keys: SortedKeys): NodeState['details'] {
   const { raft, store } = memory;
   const rows: [string, string][] = [
     ['role', raft.role],
@@ -106,7 +109,7 @@ function detailRows(memory: EtcdState): NodeState['details'] {
   if (memory.pendingWrites.size > 0) rows.push(['writes waiting', String(memory.pendingWrites.size)]);
   const reads = memory.reads.batch.length + memory.reads.next.length;
   if (reads > 0) rows.push(['reads waiting', String(reads)]);
-  for (const [key, kv] of sortedByKey(store.keys.map)) {
+  for (const [key, kv] of keys) {
     const lease = store.leases.get(key);
     const ttl = lease === undefined ? '' : `, TTL ${formatDuration(lease.ttlUs)}`;
     rows.push([`key ${key}`, `${kv.value} (mod revision ${kv.mod}, version ${kv.version}${ttl})`]);
@@ -114,12 +117,11 @@ function detailRows(memory: EtcdState): NodeState['details'] {
   return rows;
 }
 
-function toJson(memory: EtcdState): Readonly<Record<string, Json>> {
+function toJson(memory: EtcdState, sortedKeys: SortedKeys): Readonly<Record<string, Json>> {
   const { raft, store } = memory;
   const keys: Record<string, Json> = {};
-  for (const { key } of storedValues(store)) {
-    const kv = store.keys.get(key);
-    if (kv !== undefined) keys[key] = { value: kv.value, create_revision: kv.create, mod_revision: kv.mod, version: kv.version };
+  for (const [key, kv] of sortedKeys) {
+    keys[key] = { value: kv.value, create_revision: kv.create, mod_revision: kv.mod, version: kv.version };
   }
   return {
     role: raft.role,
@@ -142,7 +144,7 @@ function inspectDisk(disk: Disk<RaftRecord>): NodeState {
       ['term', String(state.term)],
       ['rev', String(store.rev)],
     ],
-    entries: storedValues(store),
+    entries: storedValues(sortedByKey(store.keys.map)),
     internals: { topic: 'term', lines: [`term ${state.term}`] },
     logTopic: 'log',
     log: (isDetailed) => snapshotLog(entries, last - entries.length, state.commit, `commit index ${state.commit}`, isDetailed),

@@ -5,7 +5,7 @@ import { describeZkMessage as describeZooKeeper } from '../../protocols/zookeepe
 import type { ZkMessage, ZkState } from '../../protocols/zookeeper/types.ts';
 import type { Machine } from '../../sim/entities.ts';
 import { DOWN_NODE_STATE, formatNodeList } from '../helpers.ts';
-import type { LeaderProbe, NodeState } from '../system.ts';
+import type { KeyFilter, LeaderProbe, NodeState } from '../system.ts';
 import { editsInFile, type WalLease, type WalPacket } from './hdfs.ts';
 import { processNameOn } from './options.ts';
 import { regionFromEdits } from './region.ts';
@@ -14,13 +14,13 @@ import type { HBaseMessage, Region, RegionAssignment, RegionServerState, WalEdit
 const serverOf = (machine: Machine): RegionServerState | undefined =>
   machine.process('regionserver').memory as RegionServerState | undefined;
 
-export function inspect(machine: Machine, config: object): NodeState {
+export function inspect(machine: Machine, config: object, _all: readonly Machine[], _nowUs: number, filter: KeyFilter): NodeState {
   const process = processNameOn(machine.self, config);
   const { memory: state, disk, up } = machine.process(process);
   if (process === 'datanode') {
     const packets = disk.records as readonly WalPacket[];
     const region = regionFromEdits(editsInFile(packets, packets.at(-1)?.file ?? 0));
-    return buildNodeState(up ? process : 'down', { 'packets not flushed': String(disk.length - disk.durable) }, region);
+    return buildRegionState(up ? process : 'down', { 'packets not flushed': String(disk.length - disk.durable) }, filter, region);
   }
   if (!up) return DOWN_NODE_STATE;
   if (process === 'zookeeper') return buildNodeState(process, { 'region server znodes': String((state as ZkState).tree.nodes.size) });
@@ -33,7 +33,7 @@ export function inspect(machine: Machine, config: object): NodeState {
   const { wal, region, assignment } = state as RegionServerState;
   const role = wal?.online === true ? 'primary' : wal !== undefined ? 'opening' : region === undefined ? 'empty' : 'secondary';
   return {
-    ...buildNodeState(role, assignment === undefined ? {} : assignmentDetails(assignment), region),
+    ...buildRegionState(role, assignment === undefined ? {} : assignmentDetails(assignment), filter, region),
     protocolLines: assignment === undefined ? [] : [formatOwner(assignment)],
     ...(wal?.online === true ? { leaderTerm: wal.epoch } : {}),
   };
@@ -45,14 +45,18 @@ const assignmentDetails = ({ at }: RegionAssignment): Record<string, string> => 
   'region assigned to': at === NO_MACHINE ? 'no server' : formatNodeList([at]),
 });
 
-function buildNodeState(role: string, facts: Record<string, string>, region?: Region): NodeState {
-  const state: NodeState = { role, stats: [], entries: [], details: Object.entries({ role, ...facts }), json: { role } };
+function buildNodeState(role: string, facts: Record<string, string>): NodeState {
+  return { role, stats: [], entries: [], details: Object.entries({ role, ...facts }), json: { role } };
+}
+
+function buildRegionState(role: string, facts: Record<string, string>, filter: KeyFilter, region: Region | undefined): NodeState {
+  const state = buildNodeState(role, facts);
   if (region === undefined) return state;
   const { edits, rows } = region;
   return {
     ...state,
     stats: [['edits', String(edits.length)]],
-    entries: sortedByKey(rows.map).map(([key, value]) => ({ key, value })),
+    entries: sortedByKey(filter(rows.map)).map(([key, value]) => ({ key, value })),
     json: { role, edits: edits.length },
     log: () => ({
       columns: [

@@ -9,7 +9,7 @@ import { describeRaftMessage as describeRaft } from '../../protocols/raft/messag
 import type { RaftMessage } from '../../protocols/raft/types.ts';
 import type { Machine } from '../../sim/entities.ts';
 import { DOWN_NODE_STATE, formatNodeList } from '../helpers.ts';
-import type { CopyState, LeaderProbe, NodeState } from '../system.ts';
+import type { CopyState, KeyFilter, LeaderProbe, NodeState } from '../system.ts';
 import { checkpointedWatermark } from './broker.ts';
 import { consumedValue, consumeRecord } from './consumer.ts';
 import { type ControllerState, metadataAt } from './controller.ts';
@@ -23,7 +23,7 @@ const formatBrokers = (nodes: readonly MachineId[]): string => formatNodeList(no
  * Describes a broker or controller. A broker shows its whole log, including records above the high
  * watermark.
  */
-export function inspect(machine: Machine, config: object): NodeState {
+export function inspect(machine: Machine, config: object, _all: readonly Machine[], _nowUs: number, filter: KeyFilter): NodeState {
   if (machine.self >= (config as KafkaConfig).brokers) return inspectController(machine);
   const broker = brokerOf(machine);
   const { disk } = machine.process('broker');
@@ -40,7 +40,7 @@ export function inspect(machine: Machine, config: object): NodeState {
       ['records', String(records.length)],
       ...(leaderMetadata === undefined ? [] : [['in sync', formatBrokers(leaderMetadata.isr)] as const]),
     ],
-    entries: [...table.map.keys()].sort(compareCodeUnits).map((key) => ({ key, value: consumedValue(table, key) })),
+    entries: [...filter(table.map).keys()].sort(compareCodeUnits).map((key) => ({ key, value: consumedValue(table, key) })),
     protocolLines:
       metadata === undefined ? [] : [leaderState === undefined ? formatLeader(metadata) : `in sync ${formatBrokers(metadata.isr)}`],
     details: [

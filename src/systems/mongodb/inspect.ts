@@ -4,19 +4,19 @@ import { nodeReference } from '../../core/references.ts';
 import { ReplicatedLog } from '../../core/replicated-log.ts';
 import { createCopyLookup } from '../../protocols/log-shipping/copies.ts';
 import type { Machine } from '../../sim/entities.ts';
-import type { CopyState, ElectionState, LeaderProbe, NodeState } from '../system.ts';
+import type { CopyState, ElectionState, KeyFilter, LeaderProbe, NodeState } from '../system.ts';
 import { oplogShipping, readRollbackFile, recoverMember } from './oplog.ts';
 import { type MemberState, type MongoConfig, type MongoEnv, type MongoMessage, mongodTimers, type OplogOperation } from './types.ts';
 
 const runningMember = (machine: Machine): MemberState | undefined => machine.process('mongod').memory as MemberState | undefined;
 
 /** Describes a member's `rs.status()` fields and documents, read from disk if it is down. */
-export function inspect(machine: Machine, config: object, _all: readonly Machine[], nowUs: number): NodeState {
+export function inspect(machine: Machine, config: object, _all: readonly Machine[], nowUs: number, filter: KeyFilter): NodeState {
   const disk = machine.process('mongod').disk as MongoEnv['disk'];
   const member = runningMember(machine) ?? oplogShipping.recoverState(disk, recoverMember);
   const { term, log, commit, source } = member;
   const role = runningMember(machine)?.role ?? 'down';
-  const documents = sortedByKey([...member.documents.map].filter(([, value]) => value !== null));
+  const documents = sortedByKey([...filter(member.documents.map)].filter(([, value]) => value !== null));
   const removed = readRollbackFile(disk).map(formatOplogOperation);
   return {
     role,

@@ -10,7 +10,7 @@ import { describeSqlMessage } from '../../protocols/mvcc/sql-server.ts';
 import type { Disk } from '../../sim/disk.ts';
 import type { Machine } from '../../sim/entities.ts';
 import { describeShippedLog, formatReplicaLag } from '../helpers.ts';
-import type { CopyState, LeaderProbe, NodeState, StoredEntry } from '../system.ts';
+import type { CopyState, KeyFilter, LeaderProbe, NodeState, StoredEntry } from '../system.ts';
 import { binlog, loadErrantTransactions, recoverState } from './binlog.ts';
 import { replicaStatus, type StatusFields, secondsBehindSource, sourceStatus } from './replication-status.ts';
 import type { BinlogTransaction, CommitVersion, Gtid, MysqlConfig, MysqlEnv, MysqlMessage, MysqlState } from './types.ts';
@@ -52,7 +52,7 @@ function formatRanges(numbers: readonly number[]): string {
     .join(':');
 }
 
-export function inspect(machine: Machine, systemConfig: object, all: readonly Machine[], worldUs: number): NodeState {
+export function inspect(machine: Machine, systemConfig: object, all: readonly Machine[], worldUs: number, filter: KeyFilter): NodeState {
   const nowUs = machine.monotonicUs(worldUs);
   const config = systemConfig as MysqlConfig;
   const { state, up } = serverStateOf(machine);
@@ -74,7 +74,7 @@ export function inspect(machine: Machine, systemConfig: object, all: readonly Ma
     role,
     ...(up && isSource ? { leaderTerm: termNumberOf(state.term) } : {}),
     stats: [['gtid', gtids === '' ? 'none' : gtids]],
-    entries: storedValues(state, machine),
+    entries: storedValues(state, machine, filter),
     protocolLines: [
       ...(up && !isSource ? [formatReplicaLag(state, all, 'mysqld')] : []),
       ...(state.errants.length === 0 ? [] : [formatCount(state.errants.length, 'errant transaction')]),
@@ -88,9 +88,10 @@ export function inspect(machine: Machine, systemConfig: object, all: readonly Ma
   };
 }
 
-const storedValues = (state: MysqlState, { self }: Machine): readonly StoredEntry[] =>
+const storedValues = (state: MysqlState, { self }: Machine, filter: KeyFilter): readonly StoredEntry[] =>
   inspectRows(
     state.rows,
+    filter(state.rows.map).keys(),
     state.txns.values(),
     state.source === self
       ? []

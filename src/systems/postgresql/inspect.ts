@@ -11,7 +11,7 @@ import { describeSqlMessage } from '../../protocols/mvcc/sql-server.ts';
 import type { Disk } from '../../sim/disk.ts';
 import type { Machine } from '../../sim/entities.ts';
 import { describeShippedLog, formatReplicaLag } from '../helpers.ts';
-import type { CopyState, LeaderProbe, NodeState, StoredEntry } from '../system.ts';
+import type { CopyState, KeyFilter, LeaderProbe, NodeState, StoredEntry } from '../system.ts';
 import { recoverState } from './server/server.ts';
 import { type CommitRecord, currentTimeline, formatLsn, type PgConfig, type PgEnv, type PgMessage, type PgState } from './server/types.ts';
 import { wal } from './server/wal.ts';
@@ -65,7 +65,7 @@ function replicationStats(state: PgState, { standbys, names }: PgConfig): readon
   }));
 }
 
-export function inspect(machine: Machine, config: object, all: readonly Machine[]): NodeState {
+export function inspect(machine: Machine, config: object, all: readonly Machine[], _nowUs: number, filter: KeyFilter): NodeState {
   const { state, up } = serverStateOf(machine);
   const primary = state.source === machine.self;
   const role = !up ? 'down' : primary ? 'primary' : 'standby';
@@ -85,7 +85,7 @@ export function inspect(machine: Machine, config: object, all: readonly Machine[
       ['timeline', String(timeline)],
       ['lsn', lsn],
     ],
-    entries: storedValues(state, machine),
+    entries: storedValues(state, machine, filter),
     protocolLines: up && !primary ? [formatReplicaLag(state, all, 'postgres')] : [],
     ...(up && !primary && state.stream < 0 ? { note: 'not streaming' } : {}),
     ...(waiting.length > 0 ? { note: `${formatCount(waiting.length, 'commit')} waiting` } : {}),
@@ -97,14 +97,20 @@ export function inspect(machine: Machine, config: object, all: readonly Machine[
 }
 
 /** Inspects a standalone server, whose role is shown as `server` instead of `primary`. */
-export function inspectSingleNode(machine: Machine): NodeState {
+export function inspectSingleNode(
+  machine: Machine,
+  _config: object,
+  _all: readonly Machine[],
+  _nowUs: number,
+  filter: KeyFilter,
+): NodeState {
   const { state, up } = serverStateOf(machine);
   const json = { role: up ? 'server' : 'down', lsn: formatLsn(state.log.length), transactions: state.txns.size };
   const details = Object.entries(json).map(([name, value]) => [name, String(value)] as const);
   return {
     role: json.role,
     stats: [['lsn', json.lsn]],
-    entries: storedValues(state, machine),
+    entries: storedValues(state, machine, filter),
     protocolLines: formatTransactionLines(state),
     details,
     json,
@@ -155,9 +161,10 @@ function standbyDetails(state: PgState, { self }: Machine, config: PgConfig, all
   };
 }
 
-const storedValues = (state: PgState, { self }: Machine): readonly StoredEntry[] =>
+const storedValues = (state: PgState, { self }: Machine, filter: KeyFilter): readonly StoredEntry[] =>
   inspectRows(
     state.rows,
+    filter(state.rows.map).keys(),
     state.txns.values(),
     state.source === self ? [] : state.log.items.slice(state.applied, state.flushed).flatMap(({ change }) => change.writes),
   );

@@ -5,17 +5,17 @@ import { applyCounterResets, type CrdtItem, type DottedCrdt, itemsOfKind } from 
 import { formatVersionVector } from '../../protocols/version-vector.ts';
 import type { Machine } from '../../sim/entities.ts';
 import { describeVersions, formatSiblingRows } from '../helpers.ts';
-import type { NodeState } from '../system.ts';
+import type { KeyFilter, NodeState } from '../system.ts';
 import { readValue } from './data-types.ts';
 import { recoverState } from './server.ts';
 import type { ActiveActiveMessage, InstanceState, ReplicatedUpdate } from './types.ts';
 
 /** Describes an instance's keys or, if it is down, those that a restart would recover. */
-export function inspect(machine: Machine): NodeState {
+export function inspect(machine: Machine, _config: object, _all: readonly Machine[], _nowUs: number, filter: KeyFilter): NodeState {
   const { memory, disk } = machine.process('redis');
   const instance = (memory as InstanceState | undefined) ?? recoverState(machine.self, disk.records as readonly ReplicatedUpdate[]);
   const role = memory === undefined ? 'down' : 'instance';
-  const keys = sortedByKey(instance.keys.map);
+  const keys = sortedByKey(filter(instance.keys.map));
   return {
     role,
     stats: [],

@@ -5,7 +5,7 @@ import { ReplicatedLog } from '../../core/replicated-log.ts';
 import { createCopyLookup } from '../../protocols/log-shipping/copies.ts';
 import type { ReplicationLogEntry } from '../../protocols/log-shipping/index.ts';
 import type { Machine } from '../../sim/entities.ts';
-import type { CopyState, LeaderProbe, NodeState } from '../system.ts';
+import type { CopyState, KeyFilter, LeaderProbe, NodeState } from '../system.ts';
 import { shardOfNode } from './hash-slots.ts';
 import { logShipping } from './replication.ts';
 import type { SentinelMessage, SentinelReply, SentinelState } from './sentinel-state.ts';
@@ -20,7 +20,7 @@ import {
 } from './types.ts';
 
 /** Describes a server's state or, if it is down, the data that a restart would recover. */
-export function inspect(machine: Machine, config: object, all: readonly Machine[]): NodeState {
+export function inspect(machine: Machine, config: object, all: readonly Machine[], _nowUs: number, filter: KeyFilter): NodeState {
   const { fsync, sentinel, cluster } = config as RedisConfig;
   const { memory: state, disk } = machine.process('redis');
   const up = state !== undefined;
@@ -31,7 +31,7 @@ export function inspect(machine: Machine, config: object, all: readonly Machine[
   const master = redis.source === machine.self;
   const role = !up ? 'down' : master ? 'master' : 'replica';
   const link = master ? undefined : redis.stream === NO_OP || redis.needsFullResync ? 'down' : 'up';
-  const keys = [...redis.keys.map.values()].sort((a, b) => compareCodeUnits(a.key, b.key));
+  const keys = [...filter(redis.keys.map).values()].sort((a, b) => compareCodeUnits(a.key, b.key));
   const sentinelState = sentinel ? (machine.process('sentinel').memory as SentinelState | undefined) : undefined;
   return {
     role,

@@ -72,7 +72,8 @@ export const riak: System = {
     describe: describeMessage,
   },
   configure,
-  inspect: (machine, config) => inspectQuorumNode(machine, 'riak', (object: DottedCrdt) => toValueView(object, config as RiakConfig)),
+  inspect: (machine, config, _all, _nowUs, filter) =>
+    inspectQuorumNode(machine, 'riak', filter, (object: DottedCrdt) => toValueView(object, config as RiakConfig)),
   probeCopy,
   owners: (key, config) => [...new Set(primaryReplicasOf(config as RiakConfig, key))],
   notableDefaults: [

@@ -57,6 +57,8 @@ export interface StageNode {
    * the model is `complete`.
    */
   readonly values: readonly StageValue[];
+  /** True if the node may store more keys than `values` lists. */
+  readonly hasUnlistedKeys: boolean;
   readonly pods: readonly Pod[];
   /** The clock's offset and rate, such as `+5 s`. Empty if the clock is correct. */
   readonly skew: string;
@@ -166,6 +168,7 @@ function buildNode(node: NodeOverview, overview: ClusterOverview, content: Stage
     side: overview.sides.findIndex((side) => side.includes(name)),
     hidden: isMasked && holdsData && hiddenKey === undefined,
     values: isDown(node) && !complete ? [] : [...mask, ...valuesOf(node, stale, complete).filter(isVisible)],
+    hasUnlistedKeys: overview.listedKeys !== undefined && node.values.length > 0 && node.part === undefined,
     pods: (node.pods ?? []).filter(isVisible),
     skew: formatSkew(node),
     protocolLines:

@@ -130,12 +130,13 @@ export function boxBody(node: StageNode, keys: readonly string[], width: number,
   // Sorting keeps a key on the same line in every box.
   const shown = keys.slice(0, Math.min(MAX_KEYS_IN_BOX, height - role.length)).sort();
   const omitted = new Set(node.values.map(({ key }) => key).filter((key) => !shown.includes(key))).size;
-  const more: readonly Line[] = omitted === 0 ? [] : [[styled(`+${omitted} more`, 'dim')]];
+  const labels = node.hasUnlistedKeys ? ['+ more', '+'] : omitted === 0 ? [] : [`+${omitted} more`, `+${omitted}`];
+  const more = labels.slice(0, 1).map((text): Line => [styled(text, 'dim')]);
   const whole = [...role, ...shown.flatMap((key) => wrapValue(node, key, width)), ...more];
   if (whole.length <= height) return whole;
   const lines = [...role, ...shown.map((key) => keyValueLine(node, key, width))];
   const last = lines.at(-1) ?? [];
-  const counts = omitted === 0 ? [] : [` +${omitted} more`, ` +${omitted}`].map((text): Line => [...last, styled(text, 'dim')]);
+  const counts = labels.map((text): Line => [...last, styled(` ${text}`, 'dim')]);
   return [...lines.slice(0, -1), firstThatFits(counts, width) ?? last];
 }
 

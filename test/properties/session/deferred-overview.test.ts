@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { openSession } from '../../../src/commands/index.ts';
 import type { Session } from '../../../src/session/session.ts';
 import { propertyRunsPerCase } from '../../harness/run-counts.ts';
 import { anyScript, executeLine, openSeededSession, supportsVerb } from '../../harness/session-scripts.ts';
@@ -33,4 +34,16 @@ it.each(systems)('a captured overview of $title stays as it was, in whatever ord
     propertyRunsPerCase(100, systems.length, 2),
   );
   expect(deferred).toBeGreaterThan(0);
+});
+
+// Kubernetes stores workloads, of which a cluster has few.
+it.each(systems.filter(({ name }) => name !== 'kubernetes'))('an overview of $title can list only the recent keys', ({ name }) => {
+  const session = openSession({ system: name, listsRecentKeys: true });
+  for (let i = 0; i < 600 && !isDeferred(session.captureOverview()); i++) executeLine(session, `set k${i} v`);
+  executeLine(session, 'set k0 w; set last v');
+  const { nodes, listedKeys } = session.captureOverview();
+  expect([...listedKeys]).toEqual(['last', 'k0', expect.any(String), expect.any(String)]);
+  expect(nodes.map(({ values }) => values)).toEqual(
+    session.overview().nodes.map(({ values }) => values.filter(({ key }) => listedKeys.has(key))),
+  );
 });

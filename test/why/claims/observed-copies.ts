@@ -61,7 +61,7 @@ export function findWrite(replay: Replay, op: OpId, key: string): Write | undefi
 }
 
 export function inspectNode({ system, world }: SessionState, node: MachineId): NodeState {
-  return system.inspect(world.machines[node] as Machine, world.config as object, world.machines, world.nowUs);
+  return system.inspect(world.machines[node] as Machine, world.config as object, world.machines, world.nowUs, (data) => data);
 }
 
 export const shownValue = ({ entries }: NodeState, key: string): Value =>

@@ -61,13 +61,13 @@ function renderScreens(state: State): Screens {
   let firstNewRow = 0;
   for (let { part, line } = from; firstNewRow < bodyHeight && (part > 0 || line > 0); ) {
     line = line > 0 ? line - 1 : lastPieceOf(parts[--part]);
-    const piece = renderPiece(state, { part, line }, draw);
+    const piece = renderPiece(state, { part, line }, draw, bodyHeight);
     pieces.unshift(piece);
     firstNewRow += piece.rows.length;
   }
   for (let part = from.part; part < (reading.revealedCounts[reading.scene] ?? 0); part++)
     for (let line = part === from.part ? from.line : 0; line <= lastPieceOf(parts[part]); line++)
-      pieces.push(renderPiece(state, { part, line }, draw));
+      pieces.push(renderPiece(state, { part, line }, draw, bodyHeight));
   return paginate(joinPieces(pieces), firstNewRow, bodyHeight);
 }
 
@@ -80,7 +80,7 @@ function renderTitleSlide(state: State, draw: RowRenderer, height: number): read
   const narrow = createRowRenderer(Math.min(TITLE_SLIDE_WIDTH, draw.width), state.look);
   const title = narrow.wrap([styled(currentChapter(state).title, 'accent')]);
   const rule = narrow.line([styled('─'.repeat(maxOf(title.map(styledWidth))), 'dim')]);
-  const pieces = parts.map((_, part) => renderPiece(state, { part, line: 0 }, narrow));
+  const pieces = parts.map((_, part) => renderPiece(state, { part, line: 0 }, narrow, height));
   const text = joinPieces(pieces).rows;
   const spare = height - title.length - 2 - text.length;
   if (spare < 0) return undefined;
@@ -119,10 +119,10 @@ function asPiece(rows: readonly string[]): RenderedMarkdown {
   return { rows, blocks: row < 0 ? [] : [{ row, kind: 'paragraph' }] };
 }
 
-function renderPiece(state: State, at: PageLocation, draw: RowRenderer): RenderedMarkdown {
+function renderPiece(state: State, at: PageLocation, draw: RowRenderer, pageHeight: number): RenderedMarkdown {
   const part = currentScene(state.presentation).parts[at.part];
   if (part === undefined) return EMPTY_PIECE;
-  if (part.kind === 'run') return renderRunPiece(state, part, at, draw, pageLayoutOf(state).bodyHeight);
+  if (part.kind === 'run') return renderRunPiece(state, part, at, draw, pageHeight);
   const { rows, blocks } = part.kind === 'text' ? draw.prose(part.nodes) : asPiece(renderPart(state, part, draw));
   const next = currentScene(state.presentation).parts[at.part + 1];
   return { rows: next?.kind === 'text' && next.continuesList === true ? rows : [...rows, ''], blocks };
