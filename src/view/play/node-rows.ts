@@ -41,8 +41,8 @@ export class NodeContents {
   /** For each model, the topics of each node. */
   private readonly topics: readonly ReadonlyMap<string, Topics>[];
 
-  constructor(models: readonly StageModel[], command: string) {
-    const keys = chooseKeys(models, command);
+  constructor(models: readonly StageModel[], relevantKeys: readonly string[]) {
+    const keys = relevantKeys.length > 0 ? relevantKeys.slice(0, MAX_KEYS) : models.flatMap((model) => model.keys).slice(0, 1);
     this.topics = models.map(({ nodes }) => new Map(nodes.map((node) => [node.name, topicsOf(node, keys)])));
   }
 
@@ -80,23 +80,6 @@ export class NodeContents {
     const kept = new Set(all.toSorted((a, b) => a.rank - b.rank).slice(0, height));
     return all.filter((row) => kept.has(row));
   }
-}
-
-/** The keys that change or that the command names, or else the first one. */
-function chooseKeys(models: readonly StageModel[], command: string): readonly string[] {
-  const keys = [...new Set(models.flatMap((model) => model.keys))];
-  const seen = new Map<string, string>();
-  const changed = new Set<string>();
-  for (const [i, { nodes }] of models.entries())
-    for (const { name, values } of nodes.filter(({ condition }) => condition === 'up'))
-      for (const { key, kind, text } of values) {
-        const id = `${name} ${kind} ${key}`;
-        if (i > 0 && seen.get(id) !== text) changed.add(key);
-        seen.set(id, text);
-      }
-  const words = command.split(/[\s@=]+/);
-  const chosen = new Set([...keys.filter((key) => words.includes(key)), ...changed]);
-  return chosen.size === 0 ? keys.slice(0, 1) : [...chosen].slice(0, MAX_KEYS);
 }
 
 /** A line such as `term 3, voted c` breaks at its commas first. */

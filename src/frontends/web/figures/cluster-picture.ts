@@ -4,6 +4,7 @@ import type { GraphContent } from '../../../view/cluster/graph-layout.ts';
 import { arrivalOf } from '../../../view/cluster/graph-messages.ts';
 import { buildLogGrid, type LogGrid, logEndOf } from '../../../view/cluster/log-grid.ts';
 import { buildStageModel, type StageModel, type StageNode } from '../../../view/cluster/stage-model.ts';
+import { findRelevantKeys } from '../../../view/play/relevant-keys.ts';
 import type { ClusterOverview, Play, PlayMessage } from '../../../view/view-model.ts';
 import { labelWidth, measureText } from './text-fit.ts';
 
@@ -109,14 +110,7 @@ function prepare(play: Play, explainedTerms: ReadonlySet<string> | undefined): P
   const cached = preparedPlays.get(play);
   if (cached !== undefined && cached.termCount === explainedTerms?.size) return cached;
   const clusters = [play.before, ...play.steps.map(({ cluster }) => cluster)];
-  const entriesOf = ({ nodes }: ClusterOverview): readonly (readonly [id: string, key: string])[] =>
-    nodes.flatMap(({ name, values, unread = [], hints = [] }) =>
-      [...values, ...unread, ...hints].map(({ key, value }) => [JSON.stringify([name, key, value]), key] as const),
-    );
-  const initial = new Map(entriesOf(play.before));
-  const changed = clusters.flatMap(entriesOf).flatMap(([id, key]) => (initial.has(id) ? [] : [key]));
-  const keys = [...new Set([...play.command.split(/[\s@]+/), ...changed])];
-  const content = { keys, explainedTerms, logEnd: logEndOf(clusters.flatMap(({ nodes }) => nodes)) };
+  const content = { keys: findRelevantKeys(play), explainedTerms, logEnd: logEndOf(clusters.flatMap(({ nodes }) => nodes)) };
   const models = new Map(clusters.map((cluster) => [cluster, buildStageModel(cluster, content)]));
   const requests = play.steps.flatMap(({ messages, cluster }) =>
     messages.filter(({ from }) => cluster.nodes.every(({ name }) => name !== from)),
