@@ -17,7 +17,7 @@ import { JobRunner } from '../../src/reader/controller/job-runner.ts';
 import type { BookLocation } from '../../src/reader/controller/locations.ts';
 import { bookmarkedLocation, findLocation, openChapterAt, reconcileProgress } from '../../src/reader/controller/locations.ts';
 import type { SceneRunner } from '../../src/reader/playback/scene-runner.ts';
-import type { Moment } from '../../src/reader/practice/schedule.ts';
+import type { WallClockTime } from '../../src/reader/practice/schedule.ts';
 import { nextEnterAction } from '../../src/reader/state/navigation.ts';
 import { type Scene, takesCommands } from '../../src/reader/state/page-parts.ts';
 import { currentInteractivePart, playingRun, revealedParts, runStateOf } from '../../src/reader/state/reader-state.ts';
@@ -51,7 +51,7 @@ export interface ReaderOptions {
   /** Saved progress to resume from. */
   readonly progress?: ReaderProgress;
   readonly colour?: boolean;
-  readonly now?: Moment;
+  readonly now?: WallClockTime;
   /** Share a cache between readers of one chapter to simulate its examples only once. */
   readonly sceneCache?: SceneCache;
 }

@@ -14,7 +14,7 @@ import type { NodeComparison } from '../playback/compare-scenarios.ts';
 import type { PlayerAction, PlayerState } from '../playback/player.ts';
 import type { ClusterSnapshot, RunRecording } from '../playback/record-run.ts';
 import type { PracticeRound, QuestionRequest, RoundOptions } from '../practice/round.ts';
-import type { Moment } from '../practice/schedule.ts';
+import type { WallClockTime } from '../practice/schedule.ts';
 import type { PresentationScene, PresentationStep } from '../presentation/steps.ts';
 import type { SearchHit } from '../reference/search.ts';
 import type { BackgroundPart, ComparisonPart, ExercisePart, ReviewItem, RunPart, Scene } from '../state/page-parts.ts';
@@ -35,7 +35,7 @@ export interface BookState {
   readonly backStack: readonly NavigationEntry[];
   readonly activity: Activity;
   /** The time as last read from the host. */
-  readonly now: Moment;
+  readonly now: WallClockTime;
   readonly panel: SandboxPanel;
   /** While set, this sandbox is shown instead of `panel` and receives typed commands. */
   readonly link?: LinkSandbox;
@@ -290,7 +290,7 @@ export type BookAction =
       /** True if the command comes from a bookmark. */
       readonly isReplayed?: boolean;
     }
-  | { readonly type: 'date-read'; readonly now: Moment }
+  | { readonly type: 'date-read'; readonly now: WallClockTime }
   | { readonly type: 'start-practice'; readonly options: RoundOptions }
   | { readonly type: 'question-drawn'; readonly request: QuestionRequest; readonly question: Question }
   | { readonly type: 'review-drawn'; readonly items: readonly ReviewItem[] }
@@ -324,7 +324,7 @@ export type InitialStateOptions = Pick<
 > & {
   readonly notes: readonly CommandLogEntry[];
   /** Not needed for a presentation. */
-  readonly now?: Moment;
+  readonly now?: WallClockTime;
 };
 
 export function createInitialState({ notes, now = { day: 0, ms: 0 }, ...rest }: InitialStateOptions): BookState {

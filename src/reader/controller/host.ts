@@ -1,6 +1,6 @@
 import type { Problem } from '../../core/problem.ts';
 import type { FileAccess } from '../../session/types.ts';
-import type { Moment } from '../practice/schedule.ts';
+import type { WallClockTime } from '../practice/schedule.ts';
 
 /** The platform services that a front end supplies to the reader. */
 export interface ReaderHost {
@@ -9,7 +9,7 @@ export interface ReaderHost {
   /** A monotonic clock. It paces progress reports and never affects a result. */
   readonly nowMs: () => number;
   /** The date and time. They schedule practice and seed its rounds. */
-  readonly readDate: () => Moment;
+  readonly readDate: () => WallClockTime;
   /** Creates the check that detects a nearly full heap. Called once per simulation job. */
   readonly createMemoryGuard: () => MemoryCheck;
   /** Called between slices of the page's own simulations, which cannot be cancelled. */

@@ -6,7 +6,7 @@ import type { Chapter } from '../../book/types.ts';
 import type { SeededRandom } from '../../core/random.ts';
 import { assertDefined } from '../../core/unreachable.ts';
 import { contentSectionsOf } from '../reference/back-matter.ts';
-import type { Moment, SkillStatus } from './schedule.ts';
+import type { SkillStatus, WallClockTime } from './schedule.ts';
 import { daysUntilDue, recordOf, statusOf } from './schedule.ts';
 import type { Skill } from './skills.ts';
 import { listSkills, mixSkills, teachingSection } from './skills.ts';
@@ -15,7 +15,7 @@ import { listSkills, mixSkills, teachingSection } from './skills.ts';
 export interface Learner {
   readonly chapters: readonly Chapter[];
   readonly progress: ReaderProgress;
-  readonly now: Moment;
+  readonly now: WallClockTime;
 }
 
 export const skillsWithStatus = ({ progress, now }: Learner, skills: readonly Skill[], status: SkillStatus): readonly Skill[] =>

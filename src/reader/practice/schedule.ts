@@ -4,7 +4,7 @@ import type { ReaderProgress } from '../../book/progress.ts';
 import type { Skill } from './skills.ts';
 
 /** A point in time, as the front end reports it. */
-export interface Moment {
+export interface WallClockTime {
   /** The local date, in days since 1 January 1970. */
   readonly day: number;
   /** Milliseconds since 1970. */
@@ -15,7 +15,7 @@ const MS_PER_MINUTE = 60_000;
 const MS_PER_DAY = 24 * 60 * MS_PER_MINUTE;
 
 /** `offsetMinutes` is how far UTC is ahead of local time. */
-export function toMoment(ms: number, offsetMinutes: number): Moment {
+export function toMoment(ms: number, offsetMinutes: number): WallClockTime {
   return { day: Math.max(0, Math.floor((ms - offsetMinutes * MS_PER_MINUTE) / MS_PER_DAY)), ms: Math.max(0, ms) };
 }
 
@@ -48,7 +48,7 @@ export const describeDays = (days: number): string => (days <= 0 ? 'today' : day
 export const describeDueDate = (record: SkillRecord, today: number): string => describeDays(daysUntilDue(record, today));
 
 /** A miss resets the gap. A right answer lengthens it only if the skill was due, weak or new. */
-export function recordAnswer(progress: ReaderProgress, skill: Skill, isCorrect: boolean, now: Moment): ReaderProgress {
+export function recordAnswer(progress: ReaderProgress, skill: Skill, isCorrect: boolean, now: WallClockTime): ReaderProgress {
   const before = recordOf(progress, skill) ?? { level: 0, day: now.day, changed: 0, right: 0, wrong: 0 };
   const counted = { ...before, right: before.right + (isCorrect ? 1 : 0), wrong: before.wrong + (isCorrect ? 0 : 1) };
   // Nobody knows how long ago a record from the future was made, so its gap starts over.

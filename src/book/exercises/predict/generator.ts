@@ -5,7 +5,7 @@ import type { Question, QuestionGenerator, RecordedAnswers } from '../generator.
 import { type Combination, distance } from '../parameters.ts';
 import { describeChange, describeVariant, SIMILAR_CASE } from './describe.ts';
 import type { PredictExercise, Template } from './parse.ts';
-import { findFixedVariant, type UsableVariant, VariantRunner } from './variants.ts';
+import { findFixedVariant, TemplateRunner, type UsableVariant } from './variants.ts';
 
 /** The most variants that a draw runs in search of one answer, which may be rare or impossible. */
 const MAX_TRIES = 60;
@@ -14,7 +14,7 @@ const MAX_TRIES = 60;
 export const scenarioGenerator = (template: Template, recorded: RecordedAnswers = []): QuestionGenerator => ({
   source: 'scenario',
   *draw(seed, open) {
-    const runner = new VariantRunner(template, open);
+    const runner = new TemplateRunner(template, open);
     const random = new SeededRandom(seed, 'question');
     const record: AnswerRecord = new Map(template.vary.combinations.map((combination, i) => [combination, recorded[i]]));
     const indexes = template.choices.map((_, i) => i);
@@ -36,7 +36,7 @@ type AnswerRecord = ReadonlyMap<Combination, RecordedAnswers[number] | undefined
  * `combinations` that has it.
  */
 function* findWithRandomAnswer(
-  runner: VariantRunner,
+  runner: TemplateRunner,
   combinations: readonly Combination[],
   record: AnswerRecord,
   random: SeededRandom,
@@ -92,7 +92,7 @@ function* drawContrast(before: UsableVariant, series: Series, seed: number, open
     .filter((combination) => combination !== before.combination)
     .sort((a, b) => distance(a, before.combination) - distance(b, before.combination));
   // Only a template that fails `author check` has a single variant.
-  const after = (yield* findWithRandomAnswer(new VariantRunner(template, open), nearestFirst, series.record, random)) ?? before;
+  const after = (yield* findWithRandomAnswer(new TemplateRunner(template, open), nearestFirst, series.record, random)) ?? before;
   // In a loose contrast, a single change would reveal that the answer is the same.
   const lead = series.isLoose ? SIMILAR_CASE : describeChange(before, after);
   return toQuestion(after, series, random.uint32(), after === before ? '' : `${lead}\n\n`);

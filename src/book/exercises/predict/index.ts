@@ -10,7 +10,7 @@ import { parseHistoryExercise } from './judge.ts';
 import type { PredictExercise, Template } from './parse.ts';
 import { parsePredictExercise } from './parse.ts';
 import { validateTemplate } from './validate-template.ts';
-import { findFixedVariant, VariantRunner } from './variants.ts';
+import { findFixedVariant, TemplateRunner } from './variants.ts';
 
 export const predictKind: ExerciseKind<PredictExercise> = {
   id: 'predict',
@@ -41,7 +41,7 @@ const isTemplate = (exercise: PredictExercise): exercise is Template => exercise
 const templateOf = (exercise: PredictExercise): Template | undefined => (isTemplate(exercise) ? exercise : exercise.template);
 
 function prepareTemplate(template: Template, open: SessionFactory): PredictExercise | Problem {
-  const fixed = runToCompletion(findFixedVariant(new VariantRunner(template, open)));
+  const fixed = runToCompletion(findFixedVariant(new TemplateRunner(template, open)));
   return isProblem(fixed) ? fixed : fixed.variant;
 }
 

@@ -2,7 +2,7 @@ import { isProblem, Problem } from '../../../core/problem.ts';
 import type { SessionFactory, Task } from '../../types.ts';
 import { type Combination, formatCombination, MAX_BROKEN_VARIANTS, referencesIn, shuffleBySlug, variantProblem } from '../parameters.ts';
 import type { Template } from './parse.ts';
-import { findFixedVariant, isUsable, type UsableVariant, VariantRunner } from './variants.ts';
+import { findFixedVariant, isUsable, TemplateRunner, type UsableVariant } from './variants.ts';
 
 const SAMPLE_SIZE = 200;
 
@@ -11,8 +11,8 @@ const SAMPLE_SIZE = 200;
  * check` calls this for successive seeds, so it compares them all.
  */
 export function* validateTemplate(template: Template, open: SessionFactory, strict: boolean): Task<readonly Problem[]> {
-  const runner = new VariantRunner(template, open);
-  const neighbour = new VariantRunner(template, open, runner.seed > 1 ? runner.seed - 1 : runner.seed + 1);
+  const runner = new TemplateRunner(template, open);
+  const neighbour = new TemplateRunner(template, open, runner.seed > 1 ? runner.seed - 1 : runner.seed + 1);
   const problems: Problem[] = [];
   const examples = new Map<number, UsableVariant>();
   for (const [i, combination] of shuffleBySlug(template).entries()) {
@@ -35,7 +35,7 @@ export function* validateTemplate(template: Template, open: SessionFactory, stri
 }
 
 /** A variant that is broken on only one of the seeds depends on the seed too. */
-function* compareSeeds(combination: Combination, runners: readonly VariantRunner[]): Task<Problem | undefined> {
+function* compareSeeds(combination: Combination, runners: readonly TemplateRunner[]): Task<Problem | undefined> {
   const outcomes = new Map<string, number>();
   for (const runner of runners.toSorted((a, b) => a.seed - b.seed)) {
     const result = yield* runner.run(combination);

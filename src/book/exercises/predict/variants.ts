@@ -23,7 +23,7 @@ export type VariantResult = UsableVariant | 'excluded' | Problem;
 export const isUsable = (result: VariantResult): result is UsableVariant => result !== 'excluded' && !isProblem(result);
 
 /** Runs the variants of a template on one seed, each at most once. */
-export class VariantRunner {
+export class TemplateRunner {
   private static readonly resultsBySeed = new WeakMap<Template, Map<number, Map<Combination, VariantResult>>>();
   readonly template: Template;
   readonly seed: number;
@@ -34,9 +34,9 @@ export class VariantRunner {
     this.template = template;
     this.open = open;
     this.seed = seed;
-    const bySeed = VariantRunner.resultsBySeed.get(template) ?? new Map<number, Map<Combination, VariantResult>>();
+    const bySeed = TemplateRunner.resultsBySeed.get(template) ?? new Map<number, Map<Combination, VariantResult>>();
     this.results = bySeed.get(seed) ?? new Map();
-    VariantRunner.resultsBySeed.set(template, bySeed.set(seed, this.results));
+    TemplateRunner.resultsBySeed.set(template, bySeed.set(seed, this.results));
   }
 
   *run(combination: Combination): Task<VariantResult> {
@@ -119,7 +119,7 @@ function* findAnswer({ choices }: Variant, session: SessionApi): Task<number | P
 }
 
 /** Returns the variant that a lesson shows, or the first problem on the way to it. */
-export function* findFixedVariant(runner: VariantRunner): Task<UsableVariant | Problem> {
+export function* findFixedVariant(runner: TemplateRunner): Task<UsableVariant | Problem> {
   const { template } = runner;
   for (const combination of shuffleBySlug(template)) {
     const result = yield* runner.run(combination);
