@@ -34,7 +34,7 @@ export interface SkillRecord extends Extensible {
 type Tally = readonly [right: number, wrong: number];
 type Sources = Readonly<Record<string, Tally>>;
 
-const VERSION = 1;
+export const PRACTICE_VERSION = 1;
 const MAX_TALLY = 1_000_000_000;
 const MAX_SOURCES = 16;
 /** The entry that sums the sources beyond the limit. It sorts before every name. */
@@ -46,7 +46,7 @@ export const EMPTY_PRACTICE: PracticeProgress = { skills: new Map(), unreadable:
 export function parsePractice(value: unknown): PracticeProgress | undefined {
   if (!isRecord(value)) return undefined;
   const { version, skills: entries, writer, ...rest } = value;
-  if (version !== VERSION || !isRecord(entries)) return undefined;
+  if (version !== PRACTICE_VERSION || !isRecord(entries)) return undefined;
   const skills = new Map<string, SkillRecord>();
   const unreadable = new Map<string, unknown>();
   for (const [key, entry] of Object.entries(entries)) {
@@ -73,7 +73,7 @@ const isSources = (value: unknown): value is Sources =>
 
 export function practiceToJson({ skills, unreadable, writer, unknown }: PracticeProgress): object {
   const records = [...skills].map(([key, record]) => [key, flatten(record)]);
-  return { version: VERSION, writer, skills: Object.fromEntries([...unreadable, ...records]), ...unknown };
+  return { version: PRACTICE_VERSION, writer, skills: Object.fromEntries([...unreadable, ...records]), ...unknown };
 }
 
 /** The result does not depend on the order or number of merges. */

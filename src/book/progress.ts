@@ -88,7 +88,7 @@ export interface ExerciseProgress extends Extensible {
   readonly written?: WrittenProgress;
 }
 
-const VERSION = 1;
+export const PROGRESS_VERSION = 1;
 export const MAX_PROGRESS_SIZE = 4 * 1024 * 1024;
 const MAX_COUNT = 1_000_000;
 
@@ -183,7 +183,7 @@ export function serializeProgress(progress: ReaderProgress): string {
     };
   const at = progress.at && flatten(progress.at);
   const practice = progress.practice && practiceToJson(progress.practice);
-  return `${JSON.stringify({ version: VERSION, at, chapters, practice, ...progress.unknown }, null, 1)}\n`;
+  return `${JSON.stringify({ version: PROGRESS_VERSION, at, chapters, practice, ...progress.unknown }, null, 1)}\n`;
 }
 
 /** True if `serializeProgress` keeps unreadable practice results in place of the new ones. */
@@ -220,15 +220,15 @@ export function parseProgress(text: string): ProgressParseResult {
   }
   if (!isRecord(json)) return damaged('it is not a JSON object');
   const version = json['version'];
-  if (typeof version === 'number' && Number.isInteger(version) && version > VERSION) {
-    const what = `the progress file has version ${version}, but this program supports versions up to ${VERSION}`;
+  if (typeof version === 'number' && Number.isInteger(version) && version > PROGRESS_VERSION) {
+    const what = `the progress file has version ${version}, but this program supports versions up to ${PROGRESS_VERSION}`;
     return {
       progress: EMPTY_PROGRESS,
       problem: new Problem(what, 'it was left unchanged; update cap-tutor to continue where you stopped'),
       file: 'leave alone',
     };
   }
-  if (version !== VERSION) return damaged('its version is missing or wrong');
+  if (version !== PROGRESS_VERSION) return damaged('its version is missing or wrong');
   const progress = parseRecord(json);
   return typeof progress === 'string' ? damaged(progress) : { progress, file: 'fine' };
 }

@@ -66,3 +66,6 @@ export const capitalize = (text: string): string => text.charAt(0).toUpperCase()
 export function toPlainText(line: readonly (string | { readonly text: string })[]): string {
   return line.map((piece) => (typeof piece === 'string' ? piece : piece.text)).join('');
 }
+
+/** The numbers that readers may spell out, each at the index of its value. */
+export const NUMBER_WORDS: readonly string[] = 'zero one two three four five six seven eight nine ten eleven twelve thirteen'.split(' ');

@@ -1,3 +1,4 @@
+import { NUMBER_WORDS } from '../../core/text.ts';
 import type { SessionApi } from '../../session/types.ts';
 import { findSystemInfo, systems } from '../../systems/index.ts';
 import { type ClusterOverview, isDown } from '../../view/view-model.ts';
@@ -12,7 +13,6 @@ interface Slot {
   resolve(text: string): string | undefined;
 }
 
-const NUMBER_WORDS = ['zero', 'one', 'two', 'three', 'four', 'five', 'six', 'seven', 'eight', 'nine', 'ten'];
 const NUMBER = `\\d+|${NUMBER_WORDS.join('|')}`;
 const WORD = '[^\\s=+@&|*]+';
 const LEADER_WORDS = ['leader', 'primary', 'master'];

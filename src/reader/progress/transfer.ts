@@ -1,8 +1,9 @@
-import { withSources } from '../../book/practice-progress.ts';
+import { PRACTICE_VERSION, withSources } from '../../book/practice-progress.ts';
 import {
   losesPracticeResults,
   MAX_PROGRESS_SIZE,
   mergeProgress,
+  PROGRESS_VERSION,
   parseProgress,
   type ReaderProgress,
   serializeProgress,
@@ -65,8 +66,8 @@ export function parseExport(text: string, { title, chapters }: NamedBook, isWhol
   }
   if (!isRecord(json) || json['format'] !== FORMAT) return new Problem('it is not an export of progress', EXPORT_AGAIN);
   const { version, book, progress: results } = json;
-  const versions = [version, ...[results, isRecord(results) && results['practice']].filter(isRecord).map((part) => part['version'])];
-  if (versions.some((each) => typeof each === 'number' && each > VERSION)) return NEWER;
+  const practice = isRecord(results) ? results['practice'] : undefined;
+  if (isNewer(json, VERSION) || isNewer(results, PROGRESS_VERSION) || isNewer(practice, PRACTICE_VERSION)) return NEWER;
   const { title: ownTitle, chapters: titles } = isRecord(book) ? book : {};
   if (version !== VERSION || typeof ownTitle !== 'string' || !isRecord(titles) || !isRecord(results)) return DAMAGED;
   const shared = chapters.filter((chapter) =>
@@ -85,6 +86,8 @@ export function parseExport(text: string, { title, chapters }: NamedBook, isWhol
   const isUnreadable = progress.unknown?.['practice'] !== undefined || (progress.practice?.unreadable.size ?? 0) > 0;
   return file !== 'fine' || isUnreadable || countValues(JSON.parse(serializeProgress(progress))) < count ? DAMAGED : progress;
 }
+
+const isNewer = (part: unknown, known: number): boolean => isRecord(part) && typeof part['version'] === 'number' && part['version'] > known;
 
 /** Infinite if the nesting could overflow the stack. */
 function countValues(value: unknown, depth = 0): number {

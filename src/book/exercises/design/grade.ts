@@ -1,6 +1,7 @@
 import { checkRequestedModel, parseModel, resolveDataTypes } from '../../../checkers/model-selection.ts';
 import { isProblem, Problem } from '../../../core/problem.ts';
 import { runToCompletion } from '../../../core/run-to-completion.ts';
+import { NUMBER_WORDS } from '../../../core/text.ts';
 import { readHistory } from '../../../history/read.ts';
 import { parseCommandLine } from '../../parse/fields.ts';
 import { RunCache } from '../../run/cache.ts';
@@ -10,7 +11,6 @@ import type { PuzzleRules } from '../puzzle/rules.ts';
 import { optionLabel, toPuzzleResult } from '../puzzle/rules.ts';
 import type { DesignExercise, DesignIncident } from './parse.ts';
 import { substituteChoices } from './parse.ts';
-import { DIGIT_NAMES } from './view.ts';
 
 export const designRules: PuzzleRules<DesignExercise> = {
   picksEachOnce: false,
@@ -37,7 +37,7 @@ export function enumerateDesignAnswers({ choose }: DesignExercise): Answers {
 
 /** Drops case and separators, and spells out digits, as a question shows them. */
 const wordsOf = (text: string): readonly string[] =>
-  (text.toLowerCase().match(/[^\s,;:=/]+/g) ?? []).filter((word) => word !== 'and').map((word) => DIGIT_NAMES[Number(word)] ?? word);
+  (text.toLowerCase().match(/[^\s,;:=/]+/g) ?? []).filter((word) => word !== 'and').map((word) => NUMBER_WORDS[Number(word)] ?? word);
 
 /** Accepts a whole answer, as in `quorum, one` or `read=one write=quorum`, or the next setting's option. */
 function readOptionNames(design: DesignExercise, text: string, picks: readonly string[]): readonly string[] | Problem | undefined {

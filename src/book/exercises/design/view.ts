@@ -1,3 +1,4 @@
+import { NUMBER_WORDS } from '../../../core/text.ts';
 import type { Line } from '../../../view/block.ts';
 import type { PuzzleResult } from '../puzzle/rules.ts';
 import { matchesNearMiss, optionLabel } from '../puzzle/rules.ts';
@@ -8,8 +9,6 @@ import type { ViewPart } from '../view.ts';
 import { statusMark } from '../view.ts';
 import type { DesignExercise, DesignQuestion } from './parse.ts';
 
-export const DIGIT_NAMES = ['zero', 'one', 'two', 'three', 'four', 'five', 'six', 'seven', 'eight', 'nine'];
-
 /** The settings with the chosen options, then each incident with its result. */
 export function viewDesign({ kind, incidents }: DesignExercise, state: PuzzleState, verdict: readonly ViewPart[]): readonly ViewPart[] {
   const { choices, picks, result, attempts } = state;
@@ -17,7 +16,7 @@ export function viewDesign({ kind, incidents }: DesignExercise, state: PuzzleSta
   // After a wrong answer to an exercise, the next pick starts a new attempt.
   const activeStep = isQuestion && state.dismissed !== undefined ? -1 : result?.correct === false ? 0 : picks.length;
   // A digit beside the digit that selects it would be hard to read.
-  const labelOf = (text: string): string => (isQuestion && /^\d$/.test(text) ? (DIGIT_NAMES[Number(text)] ?? text) : optionLabel(text));
+  const labelOf = (text: string): string => (isQuestion && /^\d$/.test(text) ? (NUMBER_WORDS[Number(text)] ?? text) : optionLabel(text));
   const groups = (choices?.steps ?? []).map(({ name, options }, i) => ({
     label: name,
     options: options.map(({ id, text }) => ({ text: labelOf(text), enabled: i === activeStep, picked: picks[i] === id })),

@@ -1,3 +1,4 @@
+import { commandNamed } from '../../../commands/index.ts';
 import { type CommandAdvice, type Definitions, interpretLine } from '../../../commands/prompt/interpret.ts';
 import { isProblem, Problem } from '../../../core/problem.ts';
 import type { Glossary } from '../../../glossary/glossary.ts';
@@ -14,9 +15,6 @@ import { runStatement } from '../../run/statements.ts';
 import type { CommandLine, Task } from '../../types.ts';
 import { hasRunAll } from '../hints.ts';
 import type { ClientAccess } from '../interaction.ts';
-
-/** Commands whose output does not depend on the state of the cluster. */
-const REFERENCE_VERBS: readonly string[] = ['help', 'glossary'];
 
 /** A cluster as a real client sees it: requests, their replies and their latencies. */
 export class Client implements ClientAccess {
@@ -59,7 +57,7 @@ export class Client implements ClientAccess {
       const reply = yield* runStatement(this.session, statement);
       if (reply.problem === undefined) this.typed.push(statement);
       if (reply.problem !== undefined) blocks.push(...problemBlocks(reply.problem, source));
-      else if (REFERENCE_VERBS.includes(statement.verb)) blocks.push(...reply.blocks);
+      else if (reply.isReference === true) blocks.push(...reply.blocks);
       else blocks.push(...this.describeReply(reply, statements.length > 1).map((line) => textBlock(line)));
     }
     return { blocks, isRefused: false };
@@ -96,7 +94,7 @@ export class Client implements ClientAccess {
   }
 
   private allows(verb: string): boolean {
-    return verb === 'wait' || REFERENCE_VERBS.includes(verb) || this.operations.includes(verb);
+    return verb === 'wait' || commandNamed(verb)?.isReference === true || this.operations.includes(verb);
   }
 
   /** Late replies to the reader's earlier operations come first. */

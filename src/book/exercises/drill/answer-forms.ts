@@ -1,3 +1,4 @@
+import { NUMBER_WORDS } from '../../../core/text.ts';
 /** How a question is answered: by picking a choice, or by typing. */
 export interface AnswerForm {
   readonly choices?: readonly string[];
@@ -20,8 +21,6 @@ function tokensOf(text: string, ignored: readonly string[]): readonly string[] {
   const tokens = text.toLowerCase().match(/\p{L}+|\p{N}+/gu) ?? [];
   return tokens.filter((token) => !ignored.includes(token));
 }
-
-const NUMBER_WORDS = 'zero one two three four five six seven eight nine ten eleven twelve thirteen'.split(' ');
 
 /** Accepts `3`, `three`, and a number with a label or unit, such as `R = 3` or `3 nodes`. */
 export const numberForm: AnswerForm = {
