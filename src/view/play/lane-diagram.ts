@@ -11,6 +11,7 @@ import { type Arrow, arrowHeight, drawArrow, NUMBER_WIDTH, toArrows } from './ar
 import { drawCaptions } from './captions.ts';
 import { dividerColumns, type Lane, layOutLanes } from './lanes.ts';
 import { NodeContents } from './node-rows.ts';
+import { findRelevantKeys } from './relevant-keys.ts';
 
 /** Boxes narrower than this have no space between their borders and their text. */
 const PADDED_WIDTH = 17;
@@ -35,7 +36,7 @@ export class LaneDiagram {
     const clusters = [play.before, ...play.steps.map(({ cluster }) => cluster)];
     const logEnd = logEndOf(clusters.flatMap(({ nodes }) => nodes));
     this.models = clusters.map((cluster) => buildStageModel(cluster, { explainedTerms, logEnd }));
-    this.contents = new NodeContents(this.models, play.command);
+    this.contents = new NodeContents(this.models, findRelevantKeys(play));
     const changes = new Map<string, number>();
     for (const name of this.models.flatMap((_, i) => this.contents.changedNodes(i))) changes.set(name, (changes.get(name) ?? 0) + 1);
     this.lanes = layOutLanes(play, this.models, changes, width);
