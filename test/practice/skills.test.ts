@@ -54,7 +54,9 @@ describe.each(readdirSync(folder).filter((name) => name.endsWith('.md')))('the s
       if (question.hasLooseContrast !== true) expect(contrast.key).not.toBe(question.key);
       if (skill.generator.source === 'scenario') expect(contrast.exercise.question).toMatch(/^\*\*One change:/);
       if (skill.generator.source === 'drill')
-        expect(drillInteraction.view(contrast.exercise, drillInteraction.initial).question).toMatch(/^\*\*One change:\*\* \S.*\.\n/);
+        expect(drillInteraction.view(contrast.exercise, drillInteraction.initial, 'keyboard').question).toMatch(
+          /^\*\*One change:\*\* \S.*\.\n/,
+        );
     }
   });
 });

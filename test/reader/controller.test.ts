@@ -44,7 +44,11 @@ function openReader(place?: string, progress = EMPTY_PROGRESS, memoryProblem?: P
   const tasks: (() => void)[] = [];
   const schedule = (task: () => void): void => void tasks.push(task);
   const createMemoryGuard = () => ({ isFull: () => memoryProblem !== undefined, problem: memoryProblem });
-  const jobs: JobRunner = new JobRunner(openSession, { schedule, nowMs: () => 0, createMemoryGuard }, (action) => store.dispatch(action));
+  const jobs: JobRunner = new JobRunner(
+    openSession,
+    { schedule, nowMs: () => 0, readDate: () => ({ day: 0, ms: 0 }), createMemoryGuard },
+    (action) => store.dispatch(action),
+  );
   const store = new BookStore<BookState, BookAction, BookEffect>(createInitialState({ ...position, problems: [], notes: [] }), {
     reduce: reduceBook,
     performEffect: (effect, state) => jobs.perform(effect, state),

@@ -20,7 +20,9 @@ function prepareQuestion({ exercise }): void {
   const part = exercisePart(exercise);
   if (part.kind === 'run') runToCompletion(recordRun(openSession(), part));
   else if (part.interaction.cluster !== undefined)
-    runToCompletion(part.interaction.cluster.open(exercise, openSession, { state: 'open', attempts: 0, hints: 0 }).start());
+    runToCompletion(
+      part.interaction.cluster.open(exercise, openSession, { state: 'open', attempts: 0, hints: 0, sawSolution: false }).start(),
+    );
 }
 
 /**

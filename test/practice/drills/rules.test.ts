@@ -5,6 +5,7 @@ import { drillInteraction } from '../../../src/book/exercises/drill/interaction.
 import { questionOf } from '../../../src/book/exercises/drill/parse.ts';
 import { DRILLS } from '../../../src/book/exercises/drill/rules/index.ts';
 import { parseExercise } from '../../../src/book/parse/exercise.ts';
+import { openSession } from '../../../src/commands/index.ts';
 import { runToCompletion } from '../../../src/core/run-to-completion.ts';
 import { renderExercise } from '../../../src/frontends/tui/views/exercise.ts';
 import { createRowRenderer } from '../../../src/frontends/tui/views/renderer.ts';
@@ -15,10 +16,10 @@ const SEEDS = Array.from({ length: 200 }, (_, seed) => seed);
 /** Each question with its contrast. They need no session. */
 function drawAll(skill: string) {
   const generator = drillKind.generator(parseExercise(['kind: drill', `skill: ${skill}`], 1));
-  const withText = (question) => ({ exercise: question.exercise, ...runToCompletion(question.describe()) });
+  const withText = (question) => ({ exercise: question.exercise, ...runToCompletion(question.describe(openSession)) });
   return SEEDS.map((seed) => {
-    const question = runToCompletion(generator.draw(seed));
-    return [withText(question), withText(runToCompletion(question.contrast()))];
+    const question = runToCompletion(generator.draw(seed, openSession));
+    return [withText(question), withText(runToCompletion(question.contrast(openSession)))];
   });
 }
 

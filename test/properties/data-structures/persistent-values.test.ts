@@ -111,7 +111,7 @@ describe('the versions of a growing value share memory', () => {
   }
 
   it('in a cart', () => {
-    expect(slotsPerAppend<StoredValue>(null, (cart, element) => updateCart([cart], 'add', element))).toBeLessThan(100);
+    expect(slotsPerAppend<StoredValue>(null, (cart, element) => updateCart([cart], { action: 'add', item: element }))).toBeLessThan(100);
   });
 
   it('in an observed-remove set', () => {
