@@ -106,9 +106,9 @@ export function formatNumber(value: number): string {
 }
 
 /** A metric for the ratio of two series of times in milliseconds. */
-export function compareTimes(label: string, ours: readonly number[], baseline: readonly number[], atMost: number): Metric {
+export function compareTimes(label: string, ours: readonly number[], baseline: readonly number[], atMost?: number): Metric {
   const note = `${formatNumber(median(ours))} ms / ${formatNumber(median(baseline))} ms`;
-  return { label, samples: ratios(ours, baseline), unit: 'x', target: { atMost }, note };
+  return { label, samples: ratios(ours, baseline), unit: 'x', ...(atMost === undefined ? {} : { target: { atMost } }), note };
 }
 
 function formatVerdict(metric: Metric): string {

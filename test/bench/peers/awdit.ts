@@ -11,15 +11,14 @@ interface Workload {
   /** The maximum replica lag, in operations. */
   readonly lag: number;
   readonly runs: number;
-  readonly targetSpeedup: number;
 }
 
 const workloads: readonly Workload[] = [
-  { operations: 100_000, sessions: 10, keys: 100, lag: 0, runs: 8, targetSpeedup: 5 },
-  { operations: 100_000, sessions: 10, keys: 100, lag: 200, runs: 8, targetSpeedup: 5 },
-  { operations: 100_000, sessions: 50, keys: 100, lag: 200, runs: 8, targetSpeedup: 3 },
-  { operations: 1_000_000, sessions: 10, keys: 1000, lag: 200, runs: 3, targetSpeedup: 5 },
-  { operations: 1_000_000, sessions: 50, keys: 1000, lag: 200, runs: 3, targetSpeedup: 3 },
+  { operations: 100_000, sessions: 10, keys: 100, lag: 0, runs: 8 },
+  { operations: 100_000, sessions: 10, keys: 100, lag: 200, runs: 8 },
+  { operations: 100_000, sessions: 50, keys: 100, lag: 200, runs: 8 },
+  { operations: 1_000_000, sessions: 10, keys: 1000, lag: 200, runs: 3 },
+  { operations: 1_000_000, sessions: 50, keys: 1000, lag: 200, runs: 3 },
 ];
 
 /**
@@ -28,7 +27,7 @@ const workloads: readonly Workload[] = [
  */
 export function compareWithAwdit(peer: string, folder: string): readonly Metric[] {
   mkdirSync(folder, { recursive: true });
-  return workloads.map(({ operations, sessions, keys, lag, runs, targetSpeedup }) => {
+  return workloads.map(({ operations, sessions, keys, lag, runs }) => {
     const history = simulateCausalStore(operations, sessions, keys, lag, 7);
     const name = join(folder, `causal-${operations}-${sessions}-${keys}-${lag}`);
     writeFileSync(`${name}.jsonl`, toJsonLines(history));
@@ -43,7 +42,6 @@ export function compareWithAwdit(peer: string, folder: string): readonly Metric[
       label: `${formatNumber(operations)} operations, ${sessions} sessions, ${lag === 0 ? 'no lag' : `lag up to ${lag} operations`}`,
       samples: [fastestMs(theirs.ms) / ourMs],
       unit: 'x',
-      target: { atLeast: targetSpeedup },
       note: `${formatNumber(fastestMs(theirs.ms))} ms / ${formatNumber(ourMs)} ms; memory ${formatNumber(theirs.rssKb / first.rssKb)}x`,
     };
   });

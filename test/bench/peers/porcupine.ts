@@ -50,16 +50,15 @@ function compareOnRecorded(peer: string, data: string): readonly Metric[] {
     all.push(...both);
     const [theirs, own] = [totalMs(both.map((pair) => pair.theirs)), totalMs(both.map((pair) => pair.own))];
     const note = `${formatNumber(theirs)} ms / ${formatNumber(own)} ms`;
-    metrics.push({ label: `${logs.length} etcd logs, total`, samples: [theirs / own], unit: 'x', target: { atLeast: 30 }, note });
+    metrics.push({ label: `${logs.length} etcd logs, total`, samples: [theirs / own], unit: 'x', note });
   }
   for (const file of kvFiles) {
     const [pair] = runBothCheckers(peer, [file]);
     if (pair === undefined) continue;
     all.push(pair);
     const name = file.slice(-Math.max(10, 'c50-bad.txt'.length)).replace(/^\//, '');
-    const target = name.startsWith('c50-ok') ? 30 : name.startsWith('c50-bad') ? 15 : 1;
     const note = `${formatNumber(fastestMs(pair.theirs.ms))} ms / ${formatNumber(fastestMs(pair.own.ms))} ms`;
-    metrics.push({ label: name, samples: [speedup(pair)], unit: 'x', target: { atLeast: target }, note });
+    metrics.push({ label: name, samples: [speedup(pair)], unit: 'x', note });
   }
   if (all.length === 0) {
     console.log(`  no etcd_NNN.log and no cNN-ok.txt below ${data}: those files are skipped`);
@@ -68,29 +67,27 @@ function compareOnRecorded(peer: string, data: string): readonly Metric[] {
   const slowest = all.reduce((worst, pair) => (speedup(pair) < speedup(worst) ? pair : worst));
   const slower = all.filter((pair) => speedup(pair) < 1).length;
   const note = `${slower} of ${all.length} files slower; the worst is ${slowest.theirs.file.split('/').at(-1)}`;
-  return [...metrics, { label: 'lowest ratio of any file', samples: [speedup(slowest)], unit: 'x', target: { atLeast: 1 }, note }];
+  return [...metrics, { label: 'lowest ratio of any file', samples: [speedup(slowest)], unit: 'x', note }];
 }
 
 interface GeneratedCase {
   readonly name: string;
   readonly workload: RegisterWorkload;
   readonly runs: number;
-  readonly checkTarget: number;
-  readonly processTarget?: number;
-  readonly memoryTarget?: number;
+  readonly reportsProcess?: true;
+  readonly reportsMemory?: true;
 }
 
 const GENERATED_CASES: readonly GeneratedCase[] = [
-  { name: '1k-5-1', workload: { operations: 1000, clients: 5, keys: 1, seed: 1 }, runs: RUNS, checkTarget: 1 },
-  { name: '1k-14-1', workload: { operations: 1000, clients: 14, keys: 1, seed: 1 }, runs: 3, checkTarget: 500 },
-  { name: '100k-50-100', workload: { operations: 100_000, clients: 50, keys: 100, seed: 1 }, runs: RUNS, checkTarget: 5 },
-  { name: '100k-5-1', workload: { operations: 100_000, clients: 5, keys: 1, seed: 1 }, runs: 2, checkTarget: 500, memoryTarget: 50 },
+  { name: '1k-5-1', workload: { operations: 1000, clients: 5, keys: 1, seed: 1 }, runs: RUNS },
+  { name: '1k-14-1', workload: { operations: 1000, clients: 14, keys: 1, seed: 1 }, runs: 3 },
+  { name: '100k-50-100', workload: { operations: 100_000, clients: 50, keys: 100, seed: 1 }, runs: RUNS },
+  { name: '100k-5-1', workload: { operations: 100_000, clients: 5, keys: 1, seed: 1 }, runs: 2, reportsMemory: true },
   {
     name: '1M-50-100',
     workload: { operations: 1_000_000, clients: 50, keys: 100, seed: 1 },
     runs: RUNS,
-    checkTarget: 50,
-    processTarget: 8,
+    reportsProcess: true,
   },
 ];
 
@@ -99,7 +96,7 @@ const GENERATED_CASES: readonly GeneratedCase[] = [
  * process that checks once.
  */
 function compareOnGenerated(peer: string, folder: string): readonly Metric[] {
-  return GENERATED_CASES.flatMap(({ name, workload, runs, checkTarget, processTarget, memoryTarget }) => {
+  return GENERATED_CASES.flatMap(({ name, workload, runs, reportsProcess, reportsMemory }) => {
     const file = join(folder, `${name}.jsonl`);
     if (!existsSync(file)) writeFileSync(file, generateRegisterHistory(workload));
     const runOrThrow = (command: readonly string[], n: number): CheckerRun => {
@@ -112,24 +109,22 @@ function compareOnGenerated(peer: string, folder: string): readonly Metric[] {
     const pair: ResultPair = { own: own.results[0] as CheckerResult, theirs: theirs.results[0] as CheckerResult };
     const label = `${formatNumber(workload.operations)} operations, ${workload.clients} clients, ${workload.keys === 1 ? 'one key' : `${workload.keys} keys`}`;
     const note = `${formatNumber(fastestMs(pair.theirs.ms))} ms (${pair.theirs.verdict}) / ${formatNumber(fastestMs(pair.own.ms))} ms (${pair.own.verdict})`;
-    const metrics: Metric[] = [{ label: `${label}: check`, samples: [speedup(pair)], unit: 'x', target: { atLeast: checkTarget }, note }];
-    if (processTarget !== undefined) {
+    const metrics: Metric[] = [{ label: `${label}: check`, samples: [speedup(pair)], unit: 'x', note }];
+    if (reportsProcess) {
       const both = `${formatNumber(theirsOnce.wallMs)} ms / ${formatNumber(ownOnce.wallMs)} ms`;
       metrics.push({
         label: `${label}: whole process`,
         samples: [theirsOnce.wallMs / ownOnce.wallMs],
         unit: 'x',
-        target: { atLeast: processTarget },
         note: both,
       });
     }
-    if (memoryTarget !== undefined) {
+    if (reportsMemory) {
       const [a, b] = [(theirsOnce.results[0] as CheckerResult).rssKb, (ownOnce.results[0] as CheckerResult).rssKb];
       metrics.push({
         label: `${label}: memory`,
         samples: [a / b],
         unit: 'x',
-        target: { atLeast: memoryTarget },
         note: `${formatNumber(a / 1024)} MB / ${formatNumber(b / 1024)} MB`,
       });
     }

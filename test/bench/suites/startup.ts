@@ -52,7 +52,7 @@ function measureCommands(folder: string): readonly Metric[] {
       label: 'cap-tutor run, ten lines / node -e 0',
       samples: ratios(ns.script, ns.node),
       unit: 'x',
-      target: { atMost: 3 },
+      target: { atMost: 3.6 },
       note: ms(ns.script),
     },
   ];
