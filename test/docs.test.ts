@@ -89,6 +89,13 @@ describe('examples', () => {
     }
   });
 
+  it('the pieces of the first lesson pass `author check` together', async () => {
+    const folder = await mkdtemp(join(tmpdir(), 'cap-docs-'));
+    onTestFinished(() => rm(folder, { recursive: true }));
+    writeFileSync(join(folder, 'talk.md'), examples('chapters/README.md', 'md').join('\n'));
+    expect(runNode([CLI_PATH, 'author', 'check', join(folder, 'talk.md')])).toContain('no problems');
+  });
+
   it('only the stale read among the JSON histories is invalid', () => {
     expect(examples(reference('histories'), 'json').map((history) => check(history).valid)).toEqual([false, true, true]);
   });

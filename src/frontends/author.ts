@@ -1,3 +1,4 @@
+import { join } from 'node:path';
 import { MarkdownDocument } from '../book/markdown/document.ts';
 import { isBookFence } from '../book/markdown/source-runs.ts';
 import { parseChapter } from '../book/parse/chapter.ts';
@@ -9,10 +10,11 @@ import { findUnrecordedPictures, validatePictures } from '../book/validate/pictu
 import { pushAll } from '../core/arrays.ts';
 import { isProblem, Problem } from '../core/problem.ts';
 import { sanitizeForTerminal } from '../core/text.ts';
-import { formatDiagnostic, formatErrorMessage, formatWarning, reportProblem } from './diagnostics.ts';
+import { formatDiagnostic, formatWarning, reportProblem } from './diagnostics.ts';
 import { EXIT_CODE, mostSevereExitCode } from './exit-codes.ts';
 import { createFile, explainWriteError } from './io/atomic-write.ts';
-import { authorGuidePath, findOrderWarnings } from './io/book-folder.ts';
+import { findOrderWarnings } from './io/book-folder.ts';
+import { builtInChaptersFolder } from './io/built-in-files.ts';
 import { rejectUnmatchedPattern } from './io/file-patterns.ts';
 import { LESSON_EXTENSION, readLessonText, resolveLessonPath } from './io/lesson-file.ts';
 import { clearLessonProgress, monitoredSessions } from './io/lesson-progress.ts';
@@ -20,12 +22,14 @@ import { exitIfMemoryIsFull } from './io/memory-guard.ts';
 import { errorCodeOf } from './io/output.ts';
 import { readText } from './io/text-file.ts';
 
-/** Implements `cap-tutor author`: prints the guide to writing chapters. */
+/** Implements `cap-tutor author`: prints the guide to a first lesson, then the reference. */
 export function printAuthorGuide(): number {
-  const text = readText(authorGuidePath());
-  if (isProblem(text)) process.stderr.write(formatErrorMessage(text));
-  else process.stdout.write(text);
-  return isProblem(text) ? EXIT_CODE.usage : EXIT_CODE.ok;
+  for (const page of ['README.md', 'reference/lessons.md']) {
+    const text = readText(join(builtInChaptersFolder(), page));
+    if (isProblem(text)) return reportProblem(text);
+    process.stdout.write(`${text}\n`);
+  }
+  return EXIT_CODE.ok;
 }
 
 /** Implements `cap-tutor author new`: writes a starter file, and never replaces a file. */

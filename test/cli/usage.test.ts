@@ -66,7 +66,7 @@ describe('cap-tutor author', () => {
   it('prints the guide and reports a failed expectation with its line', () => {
     const guide = workspace.run(['author']);
     expect([guide.stderr, guide.code]).toEqual(['', 0]);
-    expect(guide.stdout).toMatch(/^# How to write a chapter/);
+    expect(guide.stdout).toMatch(/^# Write your first lesson\n.*\n# Lesson reference\n/s);
     const front = '---\ntitle: T\nslug: t\nminutes: 1\nsummary: S\n---\n';
     const file = workspace.writeFile(
       '01-t.md',

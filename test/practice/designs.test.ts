@@ -16,8 +16,8 @@ import { findSkills, listSkills } from '../../src/reader/practice/skills.ts';
 import { book, type HeadlessReader, readerAt, reopen } from '../tui/headless-reader.ts';
 import { lessonWith } from './scenario-fixtures.ts';
 
-const guide = readFileSync(new URL('../../chapters/README.md', import.meta.url), 'utf8');
-/** The example in the chapter guide. */
+const guide = readFileSync(new URL('../../chapters/reference/lessons.md', import.meta.url), 'utf8');
+/** The example in the lesson reference. */
 const TEMPLATE = /```yaml\n(kind: design\nslug: write-level\n.*?)\n```/s.exec(guide)[1];
 
 function changed(from: string | RegExp, to: string): string {

@@ -138,8 +138,8 @@ describe('the errors in a template', () => {
     expect(check(QUORUM_READ, true)).toEqual([]);
   });
 
-  it('are none for the example in the guide', () => {
-    const guide = readFileSync(new URL('../../chapters/README.md', import.meta.url), 'utf8');
+  it('are none for the example in the lesson reference', () => {
+    const guide = readFileSync(new URL('../../chapters/reference/lessons.md', import.meta.url), 'utf8');
     const [, example] = /### Scenarios with parameters.*?```yaml\n(.*?)\n```/s.exec(guide);
     expect(check(example, true)).toEqual([]);
   });

@@ -11,8 +11,6 @@ import { isFile, LESSON_EXTENSION, listWorkshops, readLessonText, selectLessonFi
 import { exitIfMemoryIsFull } from './memory-guard.ts';
 import { describeSystemError } from './output.ts';
 
-export const authorGuidePath = (): string => join(builtInChaptersFolder(), 'README.md');
-
 export interface LoadedBook extends Book {
   /** The source of each chapter, by its `file`. */
   readonly texts: ReadonlyMap<string, string>;
