@@ -108,6 +108,7 @@ describe('--code', () => {
     const found = run('hunt stale read --code store.js --jobs 1');
     expect(found).toMatchObject({ code: 1, stderr: '', stdout: expect.stringContaining('use mine') });
     expect(run('hunt stale read --code store.js --jobs 2')).toEqual(found);
+    expect(run('hunt stale read --code store.js -o found.cap').stdout).toContain('cap-tutor run found.cap --code store.js\n');
     const compared = run('compare - --code store.js --systems mine,etcd', 'partition c\nset x 1\nread x@c\n');
     expect(compared).toMatchObject({ code: 0, stdout: expect.stringMatching(/read x@c .*stale/i) });
   });

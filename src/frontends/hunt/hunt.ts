@@ -140,10 +140,7 @@ async function reportResult(
   else {
     const lines = script ?? (end.kind === 'none' ? describeNoViolation(hunt, end, tally).flatMap(wrapAsComment) : []);
     await print(lines.map((line) => `${sanitizeForTerminal(line)}\n`).join(''));
-    if (script !== undefined && args.output !== undefined && !isProblem(written))
-      await print(
-        `# written to ${clipInput(sanitizeForTerminal(args.output), 200)}: cap-tutor run ${clipInput(sanitizeForTerminal(args.output), 200)}\n`,
-      );
+    if (script !== undefined && args.output !== undefined && !isProblem(written)) await print(formatReplayHint(args.output, args.code));
   }
   // Reported last, so that a failed write does not lose the counterexample.
   if (isProblem(written)) return reportUsageError(written);
@@ -169,4 +166,9 @@ class HuntProgressMeter extends ProgressMeter {
   showShrinking(lines: number, tries: number): void {
     this.draw(`found; shrinking: ${formatThousands(lines)} commands left, ${formatThousands(tries)} attempts`);
   }
+}
+
+function formatReplayHint(output: string, code: Code | undefined): string {
+  const show = (path: string): string => clipInput(sanitizeForTerminal(path), 200);
+  return `# written to ${show(output)}: cap-tutor run ${show(output)}${code === undefined ? '' : ` --code ${show(code.file)}`}\n`;
 }
