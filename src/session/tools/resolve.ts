@@ -21,6 +21,19 @@ export function resolveWithTools(
   scope: ParseScope,
   resolve: (statement: Statement) => ResolvedStatement | Problem,
 ): ResolvedStatement | Problem {
+  const resolved = resolveOrTranslate(typed, system, state, scope, resolve);
+  const note = system.tools?.find(({ ownVerbs }) => ownVerbs === true)?.noteOn?.(originalTextOf(typed));
+  if (isProblem(resolved) || note === undefined) return resolved;
+  return { ...resolved, tool: { typed, node: undefined, endpoints: undefined, check: () => undefined, ...resolved.tool, note } };
+}
+
+function resolveOrTranslate(
+  typed: Statement,
+  system: System,
+  state: SessionState,
+  scope: ParseScope,
+  resolve: (statement: Statement) => ResolvedStatement | Problem,
+): ResolvedStatement | Problem {
   const native = typed.syntaxError ?? resolve(typed);
   if (!isProblem(native) && system.tools?.some(({ precedes }) => precedes?.test(typed.text)) !== true) return native;
   const nodes = scope.nodes ?? state.nodes;

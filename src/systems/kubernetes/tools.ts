@@ -1,10 +1,31 @@
 import type { Tool } from '../system.ts';
 
+const GO_DURATION = /^(?:0|(?:[\d.]+(?:[nuµμm]?s|m|h))+)$/;
+
+/** Names the first flag that runs here, although the real kubectl refuses it. */
+function noteRefusedFlag(command: string): string | undefined {
+  if (!/(?:^|[\s:/])(?:kubectl|k)\s/.test(command)) return undefined;
+  const verb = /\s(apply|replace)\s/.exec(command)?.[1];
+  for (const [, flag = '', value = ''] of command.matchAll(/\s--([\w-]+)(?:[=\s]+["']?(?!--)([^\s"'@]+))?/g)) {
+    if (verb !== undefined && ['replicas', 'image', 'kind'].includes(flag))
+      return `The real kubectl ${verb} has no --${flag}: it reads that field from the manifest.`;
+    if (/^(?:resourceVersion|rv|level|wait-timeout|max-time|o|n)$/i.test(flag)) return `The real kubectl has no --${flag}.`;
+    if (verb === 'replace' && flag === 'grace-period' && Number(value) >= 0)
+      return 'The real kubectl replace takes --grace-period only with --force.';
+    if (flag.endsWith('timeout') && !GO_DURATION.test(value) && !/^\d+$/.test(value))
+      return `The real kubectl refuses --${flag}=${value}: its units are ns, us, ms, s, m and h.`;
+    if (['force', 'wait'].includes(flag) && /^(?:yes|no|on|off)$/i.test(value) && command.includes(`--${flag}=`))
+      return `The real kubectl refuses --${flag}=${value}: write true or false.`;
+  }
+  return undefined;
+}
+
 export const tools: readonly Tool[] = [
   {
     programs: ['kubectl', 'k'],
     syntax: 'shell',
     ownVerbs: true,
+    noteOn: noteRefusedFlag,
     ports: [6443],
     precedes:
       /\b(?:kubectl|k) (?:.* )?(?:-s|--server|--insecure-skip-tls-verify|--token|--context|--kubeconfig|--timeout|--wait|drain|delete (?:.* )?po(?:ds?)?)\b/i,
