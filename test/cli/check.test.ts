@@ -77,6 +77,11 @@ describe('check', () => {
     expect(code).toBe(1);
   });
 
+  it('does not take the holder of a lock in run --json for a fencing token', () => {
+    const run = workspace.run(['run', '--json', '-'], 'use zookeeper; lock job; unlock job; lock job');
+    expect(workspace.run(['check', '-'], run.stdout)).toMatchObject({ code: 0, stdout: expect.stringContaining('as a lock: 3 operations') });
+  });
+
   it('accepts the output of run --json', () => {
     const run = workspace.run(
       ['run', '--json', '-'],

@@ -1,5 +1,5 @@
 import { microOpEffectOf, operationEffectOf } from '../classify-operations.ts';
-import { CAS, OK, OTHER, READ, TXN, UNKNOWN } from '../columns.ts';
+import { ACQUIRE, CAS, OK, OTHER, READ, TXN, UNKNOWN } from '../columns.ts';
 import type { EventParser } from '../parse/event-parser.ts';
 import { NONE } from '../parse/event-value-parser.ts';
 import type { HistoryBuilder } from '../storage/builder.ts';
@@ -87,7 +87,8 @@ export class ResultRowParser {
       txn: record.txn === NONE || record.txn === NO_VALUE ? undefined : record.txn,
       ops,
       pending: status === UNKNOWN && events.fields.has('pending'),
-      value: kind === 'delete' || (effect === READ && status !== OK) ? NO_VALUE : this.toSessionValue(values.value),
+      // The value of a `lock` names its holder, and is not a fencing token.
+      value: kind === 'delete' || effect === ACQUIRE || (effect === READ && status !== OK) ? NO_VALUE : this.toSessionValue(values.value),
       expected,
       line,
       status,
