@@ -44,6 +44,7 @@ export class FactRecorder {
     const first = this.lastRow + 1;
     this.lastRow = trace.length;
     if (world === undefined || first > trace.length) return;
+    const hasNewWrite = this.knownWrites < trace.writes.length;
     for (; this.knownWrites < trace.writes.length; this.knownWrites++) this.addAttempt(trace, this.knownWrites);
     let isRoutine = true;
     const faults: number[] = [];
@@ -59,6 +60,9 @@ export class FactRecorder {
     }
     const machine = world.machines[trace.machine[first] as MachineId];
     if (machine !== undefined) this.probe(machine, first, atUs, true, isRoutine);
+    // A write that changes nothing takes the log entry of an earlier one, which other nodes may have already.
+    if (hasNewWrite && this.probes.leaderProbe !== undefined)
+      for (const each of world.machines) if (!this.settled.has(each.self)) this.probe(each, first, atUs, true);
   }
 
   private addAttempt(trace: Trace, position: number): void {
