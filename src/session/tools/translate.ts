@@ -47,6 +47,23 @@ export interface Translation {
 
 /** Translates a command of one of the system's tools. Returns undefined for any other text. */
 export function translateCommand(source: string, system: System, caller: Caller): Translation | Problem | undefined {
+  const asTyped = translateAsTyped(source, system, caller);
+  if (!isProblem(asTyped)) return asTyped;
+  const notes: string[] = [];
+  let respelled = source;
+  for (const { from, to, note } of system.tools?.flatMap(({ respellings = [] }) => respellings) ?? []) {
+    const next = respelled.replace(from, to);
+    if (next === respelled) continue;
+    respelled = next;
+    notes.push(note);
+    const result = translateAsTyped(respelled, system, caller);
+    if (result !== undefined && !isProblem(result))
+      return { ...result, form: { ...result.form, note: [result.form.note ?? '', ...notes].join(' ').trim() } };
+  }
+  return asTyped;
+}
+
+function translateAsTyped(source: string, system: System, caller: Caller): Translation | Problem | undefined {
   const [head = '', environment = '', name = ''] = PROGRAM.exec(source) ?? [];
   const tools = system.tools ?? [];
   const program = tools.find(({ programs }) => programs.includes(name.toLowerCase()));
@@ -216,6 +233,7 @@ function translateQueries(tool: Tool, args: ToolArguments, system: System, calle
   for (const [i, text] of [...args.words.map((word) => word.text), bindings['database'] ?? ''].entries()) {
     const meaning = positionalAddress !== 'none' && positionalAddress.test(text) ? 'host' : tool.positionals?.[i];
     if (text === '') continue;
+    if (meaning === 'host' && i === args.words.length) delete bindings['database'];
     if (meaning !== undefined) bindings[meaning] = text;
     else if (i < args.words.length)
       return new Problem(`unexpected argument "${clipInput(text)}"`, `nearest equivalents: ${tool.otherwise}`);

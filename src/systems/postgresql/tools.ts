@@ -90,6 +90,7 @@ function checkRewind(target: ToolTarget): Problem | undefined {
     : undefined;
 }
 
+const DOUBLE_QUOTES_NOTE = 'PostgreSQL needs single quotes around a string.';
 const STAGED_NOTE = 'SELECT pg_reload_conf() applies it.';
 const STAGED = { note: STAGED_NOTE, variant: noteSetting(STAGED_NOTE), check: checkAlterSystem };
 
@@ -126,6 +127,27 @@ export const tools: readonly Tool[] = [
       '-U --username PGUSER PGPASSWORD': 'ignored',
     },
     checkQueries,
+    respellings: [
+      { from: /^([^"']*) -h (?=postgres(?:ql)?:)/, to: '$1 -d ', note: 'psql takes a URL with -d, not -h.' },
+      { from: /^([^"']*PGHOST=[\w.-]+):(?=\d)/, to: '$1 PGPORT=', note: 'psql takes the port from PGPORT.' },
+      {
+        from: /^([^"']*?) (?:-h )?([\w.-]+):(?=\d+(?: |$))/,
+        to: '$1 -h $2 -p ',
+        note: 'psql takes the host with -h and the port with -p.',
+      },
+      { from: /^([^"']*psql) ([\w.-]+)\/(?=\w)/, to: '$1 -h $2 ', note: 'psql takes the host with -h.' },
+      { from: /^([^"']*) -1(?= -)/, to: '$1', note: 'This ran without the transaction of -1.' },
+      { from: /\\g(?=["']?$)/i, to: '', note: 'psql has no \\G, and accepts \\g only at its prompt.' },
+      {
+        from: /^([^"]*"ALTER SYSTEM [^";]*); *(?=SELECT pg_reload_conf\(\);?")/i,
+        to: '$1" -c "',
+        note: 'PostgreSQL needs a -c of its own for ALTER SYSTEM.',
+      },
+      { from: /^([^']*\bSET \w+(?: ?= ?| TO ))([\d.]+[a-z]+)/i, to: "$1'$2'", note: 'PostgreSQL needs single quotes around a unit.' },
+      // The second pattern is for a query that the shell's single quotes enclose.
+      { from: /(?<=[=(,] ?)(?<!'.*)"([^"'\\]*)"/g, to: "'$1'", note: DOUBLE_QUOTES_NOTE },
+      { from: /(?<=[=(,] ?)(?<=^[^']* -c '[^']*)"([^"'\\]*)"/g, to: `'"'$1'"'`, note: DOUBLE_QUOTES_NOTE },
+    ],
     harmless: '-A -t -At -tA -x -X -q -w -W',
     otherwise: 'set, read, delete, config, promote, follow, state',
     forms: [
@@ -226,6 +248,13 @@ export const tools: readonly Tool[] = [
     flags: { '-D --target-pgdata': 'directory', '--source-server': 'source' },
     flagLimits: { '--source-server': { value: CONNECTION_STRING } },
     flagRemedies: { '--source-server': "give a connection string: --source-server='host=b'" },
+    respellings: [
+      {
+        from: /--source-server[= ]["']?([\w.-]+(?::\d+)?)["']?(?= |$)/,
+        to: '--source-server=postgresql://$1',
+        note: "pg_rewind needs a connection string, such as --source-server='host=b'.",
+      },
+    ],
     harmless: '-P --progress',
     otherwise: 'follow a b',
     forms: [

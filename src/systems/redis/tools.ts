@@ -1,5 +1,5 @@
 import { CLUSTER_WIDE_NOTE, checkRealSetting, STATE_VIEW_NOTE } from '../helpers.ts';
-import type { Options, Tool, ToolForm, ToolTarget } from '../system.ts';
+import type { Options, Respelling, Tool, ToolForm, ToolTarget } from '../system.ts';
 
 const SENTINEL_PORT = 26379;
 const MASTER_NAME = 'mymaster';
@@ -49,6 +49,13 @@ const noted = (fixed: string, ...objections: readonly Objection[]): Pick<ToolFor
 /** With Sentinels or in a Redis Cluster, our client looks up the master. redis-cli does not. */
 const findsMaster = (settings: Options): boolean => settings['sentinel'] === 'true' || settings['cluster-enabled'] === 'true';
 
+/** Matches `from` among the flags of redis-cli or straight after them. Its groups start at `$2`. */
+const respellFlag = (from: RegExp, to: string, note: string): Respelling => ({
+  from: new RegExp(`^([^"']*?redis-cli +(?:-\\S+ +(?:[^-\\s]\\S* +)?)*?)${from.source}`, 'i'),
+  to: `$1${to}`,
+  note,
+});
+
 export const tools: readonly Tool[] = [
   {
     programs: ['redis-cli'],
@@ -66,6 +73,14 @@ export const tools: readonly Tool[] = [
       '-n -r -i -t': 'unsupported',
     },
     flagLimits: { '-u': { value: /^rediss?:\/\// } },
+    respellings: [
+      respellFlag(/(-[hpua]|--user|--pass)=/, '$2 ', 'redis-cli needs a space between a flag and its value.'),
+      respellFlag(/-h (?=rediss?:)/, '-u ', 'redis-cli takes a URL with -u, not -h.'),
+      respellFlag(/-h ([\w.-]+):(?=\d)/, '-h $2 -p ', 'redis-cli takes the port with -p.'),
+      respellFlag(/-u (?!\S*:\/\/)/, '-u redis://', 'redis-cli needs redis:// before the address.'),
+      respellFlag(/(?=SENTINEL )/, `-p ${SENTINEL_PORT} `, `A real Sentinel needs -p ${SENTINEL_PORT}.`),
+      respellFlag(/-p 26379(?!.* SENTINEL )/, '-p 6379', "This used the node's Redis server, not its Sentinel."),
+    ],
     defaults: { wait: '0' },
     staysLocal: findsMaster,
     redirects: { flag: '-c', setting: 'cluster-enabled' },
