@@ -35,6 +35,9 @@ class SlowestFirstSequencer extends BaseSequencer {
   }
 }
 
+/** Simulations allocate many short-lived objects. */
+const LARGE_YOUNG_GENERATION = ['--min-semi-space-size=32', '--max-semi-space-size=32'];
+
 const root = fileURLToPath(new URL('..', import.meta.url));
 
 export default defineConfig(({ mode }) => ({
@@ -52,6 +55,14 @@ export default defineConfig(({ mode }) => ({
         // Modules outside the front ends are stateless, so test files can share them. Reloading and
         // warming up the program for each file would add about half the suite's running time.
         isolate: false,
+        // Node loads src itself, through harness/typescript-hooks.mjs.
+        server: { deps: { external: [/\/src\/(?!.*\/test\/)/] } },
+        execArgv: [
+          '--import',
+          new URL('harness/register-typescript.mjs', import.meta.url).href,
+          '--enable-source-maps',
+          ...LARGE_YOUNG_GENERATION,
+        ],
         // Tests bound their work by steps, not time, so this timeout only catches hangs, even on a
         // busy machine.
         testTimeout: 600_000,
