@@ -10,14 +10,16 @@ const DEFAULT_SYSTEM = 'src/systems/etcd/index.ts';
 const SIMULATOR = ['src/commands/command-table.ts', 'src/view/render.ts', 'src/view/result-json.ts'];
 const COMMAND_LINE = [...SIMULATOR, 'src/frontends/run/run.ts', 'src/frontends/io/locale.ts', 'src/frontends/cluster-options.ts'];
 
-/** The targets of `import()`, and the modules that have always been loaded by then. */
+const SUBCOMMANDS = [...COMMAND_LINE, 'src/frontends/lazy-commands.ts'];
+const TEXTBOOK = [...COMMAND_LINE, 'src/frontends/tui/index.ts'];
+
+/** The targets of `import()`, and the modules that have been loaded by then, or that they mostly need. */
 const LAZY_MODULES = [
   { filter: /src[\\/]systems[\\/][\w-]+[\\/]index\.ts$/, loaded: SIMULATOR },
   { filter: /src[\\/]commands[\\/]analysis\.ts$/, loaded: SIMULATOR },
-  {
-    filter: /src[\\/]frontends[\\/](lazy-commands|io.glob|labs.index|present.present|export.export|tui.index|tui.ink.app)\.tsx?$/,
-    loaded: COMMAND_LINE,
-  },
+  { filter: /src[\\/]frontends[\\/](lazy-commands|io.glob|tui.index)\.ts$/, loaded: COMMAND_LINE },
+  { filter: /src[\\/]frontends[\\/](labs.index|present.present)\.ts$/, loaded: SUBCOMMANDS },
+  { filter: /src[\\/]frontends[\\/](export.export|tui.ink.app)\.tsx?$/, loaded: TEXTBOOK },
 ];
 
 export const mergeStartupChunks = {
