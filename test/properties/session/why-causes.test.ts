@@ -2,7 +2,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { isUsable, VariantRunner } from '../../../src/book/exercises/predict/variants.ts';
+import { isUsable, TemplateRunner } from '../../../src/book/exercises/predict/variants.ts';
 import { parseLesson } from '../../../src/book/parse/lesson.ts';
 import { openSession } from '../../../src/commands/index.ts';
 import { SeededRandom } from '../../../src/core/random.ts';
@@ -164,7 +164,7 @@ describe('why names the causes of bad results', () => {
       );
     let checked = 0;
     for (const template of templates) {
-      const runner = new VariantRunner(template, openSession, 1);
+      const runner = new TemplateRunner(template, openSession, 1);
       for (const combination of new SeededRandom(30, 'variants').shuffle(template.vary.combinations).slice(0, 2)) {
         const usable = runToCompletion(runner.run(combination));
         if (!isUsable(usable)) continue;
