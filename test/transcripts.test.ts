@@ -8,7 +8,7 @@ import { listDocumentPages, listTranscripts, replayTranscriptFile } from './harn
  * them.
  */
 
-const replayOnce = memoize(replayTranscriptFile);
+const replayOnce = memoize((path: string) => replayTranscriptFile(path));
 
 describe.each(listTranscripts())('%s', (path) => {
   it('matches its recorded output and meets its expectations', async () => {
@@ -21,7 +21,7 @@ describe.each(listTranscripts())('%s', (path) => {
 
 describe.each(listDocumentPages())('%s', (path) => {
   it('has up-to-date transcripts', async () => {
-    const { diff, failures } = await replayTranscriptFile(path);
+    const { diff, failures } = await replayTranscriptFile(path, false);
     expect(failures).toEqual([]);
     expect(diff).toBe('');
   });

@@ -52,16 +52,16 @@ export interface TranscriptResult {
 
 /**
  * Replays a file as `cap-tutor verify` does. With UPDATE=1 it re-records the output, unless an
- * expectation failed: expectations must be changed by hand.
+ * expectation failed: expectations must be changed by hand. Finding the `rules` takes a second replay.
  */
-export async function replayTranscriptFile(path: string): Promise<TranscriptResult> {
+export async function replayTranscriptFile(path: string, findsRules = true): Promise<TranscriptResult> {
   const before = readProjectFile(path);
   const rules = new Set<string>();
   const result = (await replayTranscript(before, path, {
     open: openSession,
     run: (job) => Promise.resolve(runJobToCompletion(job)),
     onClusterEnd: (session) => {
-      for (const rule of firedRuleIds(session as Session)) rules.add(`${session.system} ${rule}`);
+      if (findsRules) for (const rule of firedRuleIds(session as Session)) rules.add(`${session.system} ${rule}`);
     },
   })) as ReplayResult;
   const failures = [
