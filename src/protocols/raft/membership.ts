@@ -1,5 +1,6 @@
-import type { MachineId } from '../../core/ids.ts';
+import { type MachineId, NO_MACHINE } from '../../core/ids.ts';
 import { compareNumbers } from '../../core/order.ts';
+import { becomeFollower } from './election.ts';
 import { newProgress, setVoters } from './follower-progress.ts';
 import { entryAt, lastIndex, termAt } from './log.ts';
 import { maybeCommit, sendAppend } from './replication.ts';
@@ -37,6 +38,8 @@ export function applyMemberChange(env: RaftEnv, raft: RaftState, effects: RaftEf
   const rest = raft.voters.filter((voter) => voter !== member);
   setVoters(raft, joins ? [...rest, member].sort(compareNumbers) : rest);
   raft.votes[member] = 0;
+  // A removed leader must not count itself towards a quorum (dissertation, section 4.2.2). etcd exits instead.
+  if (raft.role === 'leader' && !joins && member === env.self) becomeFollower(env, raft, effects, raft.term, NO_MACHINE);
   if (raft.role === 'leader') {
     const next = lastIndex(raft.log) + 1;
     while (raft.progress.length < member) raft.progress.push(newProgress(next));

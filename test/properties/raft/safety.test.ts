@@ -42,3 +42,17 @@ it('drops a membership change while another is in progress', () => {
   expect(lab.runUntilDone(second)).toMatchObject({ status: 'unknown', error: 'etcdserver: request timed out' });
   expect(lab.memory(0)?.raft.voters).toEqual([0, 1, 2, 3]);
 });
+
+it('lets no leader commit after it has applied its own removal', () => {
+  const steps = [
+    { do: 'leave', node: 0 },
+    { do: 'join', node: 1 },
+    { do: 'partition', groups: [1, 0, 0, 0, 0] },
+    { do: 'set', node: 0 },
+    { do: 'set', node: 0 },
+    { do: 'wait', ms: 926 },
+    { do: 'join', node: 0 },
+    { do: 'pause', node: 0, ms: 10 },
+  ] as const;
+  expect(runSchedule({ size: 3, seed: 0, options: {}, steps }).violations).toEqual([]);
+});
