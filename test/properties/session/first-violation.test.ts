@@ -49,7 +49,8 @@ describe('the operation reported as violating a model', () => {
           violations++;
         }
       }),
-      { numRuns: 60 },
+      // Few random scripts have a violation, and with some seeds none does.
+      { numRuns: 60, examples: [[1, ['set x 1', 'partition c', 'set x 2', 'read x@c level=ONE']]] },
     );
     expect(violations).toBeGreaterThan(0);
   });
