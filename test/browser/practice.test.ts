@@ -13,7 +13,8 @@ test('a round starts from the header, leads to the teaching section and back, an
 
   await button(/^Read \d/).click();
   await button('Back to practice').waitFor();
-  expect(await page.locator('.book-notice').textContent()).toBe('');
+  // A message would stay until it is dismissed, but the progress of a long scene goes away.
+  await expect.poll(() => page.locator('.book-notice').textContent()).toBe('');
   await page.goBack();
   await button('The same case with one change').click();
   await main.getByText('one change · 1 of 10').waitFor();
