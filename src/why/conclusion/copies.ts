@@ -21,6 +21,11 @@ export function claimCopies(
   return { kind: 'copies', write: write.op, key: write.key, nodes, state, atUs };
 }
 
+/** Claims that each of the nodes has not applied a write: it either lacks the write or has only stored it. */
+export function claimNotApplied(life: WriteLife, nodes: readonly MachineId[], atUs: number): readonly Claim[] {
+  return nodes.map((node) => claimCopies(life, [node], life.stateOn(node) === 'stored' ? 'not visible' : 'missing', atUs));
+}
+
 export function claimFate({ write }: WriteLife, fate: Extract<Claim, { kind: 'commit' }>['fate'], atUs: number): Claim {
   return { kind: 'commit', write: write.op, key: write.key, fate, atUs };
 }

@@ -6,7 +6,7 @@ import { APPLIED } from '../facts/write-life.ts';
 import { type Clause, clause, commandsCitedBy, nodesIn } from '../text/clause.ts';
 import { findOperationReasons, summarizeReasons } from '../trace/protocol-decisions.ts';
 import type { OperationToExplain } from '../types.ts';
-import { claimCopies } from './copies.ts';
+import { claimNotApplied } from './copies.ts';
 import { groupObstacles } from './obstacles.ts';
 
 // What had become of another operation that stood in the way of the one being explained.
@@ -58,6 +58,6 @@ export function describeExpectedWrite({ facts, expected }: OperationToExplain): 
   const [life, ...others] = facts.writes.filter(({ write }) => write.value === expected);
   if (life === undefined || others.length > 0 || life.write.status !== 'unknown') return [];
   if (life.changes.some(({ after }) => after !== undefined && APPLIED.includes(after))) return [];
-  const claim = claimCopies(life, facts.replicasOf(life.write.key), 'not visible', facts.now.atUs);
-  return [clause('{earlier:command} had not taken effect', { earlier: life.write.op }, claim)];
+  const claims = claimNotApplied(life, facts.replicasOf(life.write.key), facts.now.atUs);
+  return [clause('{earlier:command} had not taken effect', { earlier: life.write.op }, ...claims)];
 }

@@ -11,6 +11,7 @@ import { type Conclusion, NO_CONCLUSION, namesElection } from './conclusion.ts';
 import {
   claimCopies,
   claimFate,
+  claimNotApplied,
   describeAcknowledgement,
   describeDrops,
   describeLateOverwrite,
@@ -186,10 +187,7 @@ function describeEffect(
     if (late.length > 0) return clause('{took:clause} on {first:nodes}, and reached {late:nodes} later', { took, first, late });
     return effect.isExact ? clause('{took:clause}, after {us:time}', { took, us: effect.atUs - callUs }) : took;
   }
-  const claims = [
-    claimCopies(life, visible, 'visible', atUs),
-    ...others.map((node) => claimCopies(life, [node], life.stateOn(node) === 'stored' ? 'not visible' : 'missing', atUs)),
-  ];
+  const claims = [claimCopies(life, visible, 'visible', atUs), ...claimNotApplied(life, others, atUs)];
   // Under a leader, a copy on a minority can still be rolled back.
   const hasLeaders = facts.leadership.periods.length > 0;
   const isCommitted = leadersOf(builder, key, row).some(({ node }) => applied.includes(node)) && applied.length > others.length;

@@ -6,7 +6,7 @@ import { isThoroughMode } from '../../harness/run-counts.ts';
 import { anySeed } from '../../harness/session-scripts.ts';
 import { systems } from '../../harness/systems.ts';
 import { isContradiction, NO_EVIDENCE } from './check-claim.ts';
-import { checkRandomIncident } from './explained-claims.ts';
+import { checkRandomIncident, checkScript } from './explained-claims.ts';
 
 const SCENES_PER_SYSTEM = isThoroughMode ? 40 : 3;
 
@@ -36,5 +36,21 @@ describe('the claims of `why` and of the end of `play` in random scenes', () => 
     const confirmed = claims.filter(({ verdict }) => verdict === undefined).length;
     const unchecked = claims.filter(({ verdict }) => verdict === NO_EVIDENCE).length;
     expect(confirmed, `${confirmed} confirmed, ${unchecked} without evidence`).toBeGreaterThanOrEqual(min);
+  });
+});
+
+describe('the claims about a write that has not taken effect', () => {
+  it.each([
+    [
+      'use cassandra seed=709; set x 1; settle; partition a; wait 100ms; ana: cas x 1 2 @a; wait 15s; repair; ben: cas x 2 3 @b',
+      'had not taken effect',
+    ],
+    ['use zookeeper seed=721; set x 1; settle; crash a; ana: cas x 1 2; wait 1m; ben: cas x 2 3 @b', 'had not taken effect'],
+    ['use hbase seed=321; set x 1; settle; ana: delete x @a &; partition a; wait 2m', 'no read sees it'],
+    ['use hbase seed=195; set x 1; settle; ana: set x 2 &; partition a; wait 2m', 'no read sees it'],
+  ])('are not contradicted after %s', (script, phrase) => {
+    const claims = checkScript(script).filter(({ sentence }) => sentence.includes(phrase));
+    expect(claims).not.toEqual([]);
+    expect(claims.filter(({ verdict }) => isContradiction(verdict))).toEqual([]);
   });
 });

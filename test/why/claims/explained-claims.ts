@@ -7,7 +7,7 @@ import type { Claim } from '../../../src/why/text/claim.ts';
 import { claimsOf } from '../../../src/why/text/clause.ts';
 import { formatClauseAsText, type Naming } from '../../../src/why/text/format-clause.ts';
 import { checkClaim, type Verdict } from './check-claim.ts';
-import { runRandomIncident } from './random-sessions.ts';
+import { runRandomIncident, runScript } from './random-sessions.ts';
 
 export interface CheckedClaim {
   /** Ends with the `why` or `play` that made the claim. */
@@ -35,6 +35,12 @@ function checkExplanation(session: Session, entry: TimelineEntry, script: string
       verdict: checkClaim(session, claim),
     })),
   );
+}
+
+/** Explains every command of a script at its end. */
+export function checkScript(script: string): readonly CheckedClaim[] {
+  const session = runScript(script);
+  return session.path().flatMap((entry) => checkExplanation(session, entry, script));
 }
 
 /** Explains every command of a random incident at its end, and each operation also as soon as it has run. */
