@@ -7,7 +7,13 @@ import { extname, resolve } from 'node:path';
 
 /** Part of the simulator, and so not loaded lazily. */
 const DEFAULT_SYSTEM = 'src/systems/etcd/index.ts';
-const SIMULATOR = ['src/commands/command-table.ts', 'src/view/render.ts', 'src/view/result-json.ts'];
+const SIMULATOR = [
+  'src/commands/command-table.ts',
+  'src/view/render.ts',
+  'src/view/result-json.ts',
+  'src/core/shipped-data.ts',
+  'src/core/detect-text-encoding.ts',
+];
 const COMMAND_LINE = [...SIMULATOR, 'src/frontends/run/run.ts', 'src/frontends/io/locale.ts', 'src/frontends/cluster-options.ts'];
 
 const SUBCOMMANDS = [...COMMAND_LINE, 'src/frontends/lazy-commands.ts'];
@@ -17,7 +23,7 @@ const TEXTBOOK = [...COMMAND_LINE, 'src/frontends/tui/index.ts'];
 const LAZY_MODULES = [
   { filter: /src[\\/]systems[\\/][\w-]+[\\/]index\.ts$/, loaded: SIMULATOR },
   { filter: /src[\\/]commands[\\/]analysis\.ts$/, loaded: SIMULATOR },
-  { filter: /src[\\/]frontends[\\/](lazy-commands|io.glob|tui.index)\.ts$/, loaded: COMMAND_LINE },
+  { filter: /src[\\/]frontends[\\/](lazy-commands|io.glob|repl.book-search|tui.index)\.ts$/, loaded: COMMAND_LINE },
   { filter: /src[\\/]frontends[\\/](labs.index|present.present)\.ts$/, loaded: SUBCOMMANDS },
   { filter: /src[\\/]frontends[\\/](export.export|tui.ink.app)\.tsx?$/, loaded: TEXTBOOK },
 ];
