@@ -33,6 +33,11 @@ export const clientRules = defineRules({
 
 export const clientTimers = timerKinds({ clientTimeout: 'once', retry: 'once' });
 
+interface ParallelCall {
+  readonly call: OpId;
+  readonly at: MachineId;
+}
+
 export interface PendingRequest<Q, S> {
   readonly op: OpId;
   readonly request: Q;
@@ -56,7 +61,7 @@ export interface PendingRequest<Q, S> {
   refusals: number;
   silence: boolean;
   /** The unanswered calls of a request that was sent to several servers at once. */
-  calls: readonly OpId[];
+  calls: readonly ParallelCall[];
   /**
    * Per-request state for the system-specific client code, such as the phase of a
    * read-modify-write.
@@ -183,7 +188,12 @@ const CLOSE_DESCRIPTIONS: Readonly<Record<CloseReason, string>> = {
 };
 
 /** Shared to avoid an allocation, since few requests make parallel calls. */
-const NO_CALLS: readonly OpId[] = [];
+const NO_CALLS: readonly ParallelCall[] = [];
+
+/** The server that a call went to. Undefined if the request no longer waits for that call. */
+function serverAwaitedOn(pending: PendingRequest<unknown, unknown>, call: OpId): MachineId | undefined {
+  return pending.call === call ? pending.at : pending.calls.find((other) => other.call === call)?.at;
+}
 
 class ClientLibrary<Q, A, C, S> implements Process<ClientState<Q, S>, never, ClientInvocation<Q> | Outcome, C> {
   private readonly dialect: ClientDialect<Q, A, C, S>;
@@ -231,7 +241,7 @@ class ClientLibrary<Q, A, C, S> implements Process<ClientState<Q, S>, never, Cli
     const timeoutUs = dialect.timeoutUs(request);
     if (timeoutUs > 0) effects.timer(clientTimers.clientTimeout, op, timeoutUs, timeoutUs);
     if (targets !== undefined) {
-      pending.calls = targets.map((at) => this.send(env, memory, effects, Object.assign(pending, { at })));
+      pending.calls = targets.map((at) => ({ call: this.send(env, memory, effects, Object.assign(pending, { at })), at }));
       return;
     }
     if (memory.unresponsive.length > 0 && !pinned) this.skipUnresponsive(env, memory, effects, pending);
@@ -243,7 +253,8 @@ class ClientLibrary<Q, A, C, S> implements Process<ClientState<Q, S>, never, Cli
     if (pending === undefined) return;
     if (memory.unresponsive.length > 0)
       memory.unresponsive = memory.unresponsive.filter((server) => server !== (pending.call === call ? pending.at : pending.home));
-    if (pending.call !== call && !pending.calls.includes(call)) return;
+    const at = serverAwaitedOn(pending, call);
+    if (at === undefined) return;
     const action =
       pending.directoryProcess === undefined
         ? this.dialect.handleReply(reply as A, pending, env, effects.because)
@@ -255,8 +266,8 @@ class ClientLibrary<Q, A, C, S> implements Process<ClientState<Q, S>, never, Cli
     }
     if ('again' in action) this.retry(env, memory, effects, pending, action);
     else {
-      if (pending.calls.length > 0) pending.calls = pending.calls.filter((other) => other !== call);
-      if (action.status !== 'ok') this.complete(memory, effects, pending, { serverResponded: true, ...action });
+      if (pending.calls.length > 0) pending.calls = pending.calls.filter((other) => other.call !== call);
+      if (action.status !== 'ok') this.complete(memory, effects, Object.assign(pending, { at }), { serverResponded: true, ...action });
       else if (pending.calls.length === 0) this.complete(memory, effects, pending, action);
     }
   }
@@ -275,6 +286,7 @@ class ClientLibrary<Q, A, C, S> implements Process<ClientState<Q, S>, never, Cli
       this.send(env, memory, effects, pending);
       return;
     }
+    pending.at = pending.calls[0]?.at ?? pending.at;
     effects.because?.(clientRules.timedOut, { limit: this.dialect.timeoutUs(pending.request), server: pending.at });
     this.complete(memory, effects, pending, { status: 'unknown', error: this.dialect.errorText('clientTimeout', pending.request) });
   }
@@ -287,8 +299,10 @@ class ClientLibrary<Q, A, C, S> implements Process<ClientState<Q, S>, never, Cli
       this.cancel(memory, effects, pending);
       return;
     }
-    if (pending.call !== call && !pending.calls.includes(call)) return;
+    const at = serverAwaitedOn(pending, call);
+    if (at === undefined) return;
     const error = dialect.errorText(reason, pending.request);
+    pending.at = at;
     pending.call = NO_OP;
     if (reason === 'silent') {
       effects.because?.(clientRules.silent, { server: pending.at, limit: this.callTimeouts(env).silenceUs ?? 0 });
