@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { exportChapter, LAPTOP, openPage } from './harness.ts';
+import { exportChapter, LAPTOP, openPage, seedPractice } from './harness.ts';
 
 const LESSON = `# Talk
 Opening.
@@ -32,6 +32,7 @@ test('the section that teaches a skill opens at its start', async () => {
   const lesson = `Opening.\n## Clocks\n${'A paragraph.\n\n'.repeat(25)}${question}\n${drill}`;
   const page = await openPage(await exportChapter(lesson), { viewport: LAPTOP });
   const prompt = page.getByRole('textbox', { name: 'Command', exact: true });
+  await seedPractice(page);
   await prompt.fill('practice');
   await prompt.press('Enter');
   await page.getByRole('button', { name: 'Show the answer' }).click();

@@ -14,6 +14,8 @@ export const PHONE = { width: 390, height: 844 };
 export const LAPTOP = { width: 1366, height: 650 };
 export const DESKTOP = { width: 1440, height: 900 };
 
+const PRACTICE_TIME_MS = 1_798_000_000_000;
+
 const pathFor = (key: string): string => join(inject('exportDirectory'), createHash('sha256').update(key).digest('hex').slice(0, 16));
 
 /** Runs `cap-tutor export ARGS`, unless an earlier test has, and returns the page's file URL. */
@@ -51,6 +53,11 @@ export interface PageOptions extends BrowserContextOptions {
   readonly expectedErrors?: RegExp;
   /** The URL of a page in a frame, which may be requested too. */
   readonly embeds?: string;
+}
+
+/** A practice round takes its seed from the time, so this fixes the date. Timers keep running. */
+export async function seedPractice(page: Page, seed = 1): Promise<void> {
+  await page.clock.setFixedTime(PRACTICE_TIME_MS + seed);
 }
 
 export async function waitUntilReady(page: Page): Promise<void> {

@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
-import { exportPage, openPage, PHONE, waitUntilReady } from './harness.ts';
+import { exportPage, openPage, PHONE, seedPractice, waitUntilReady } from './harness.ts';
 
 test('a round starts from the header, leads to the teaching section and back, and is remembered', async () => {
   const page = await openPage(await exportPage(), { viewport: PHONE });
+  await seedPractice(page);
   const main = page.getByRole('main');
   const button = (name: string | RegExp) => main.getByRole('button', { name });
   await page.getByRole('banner').getByRole('button', { name: 'Practice' }).click();
@@ -29,9 +30,23 @@ test('a round starts from the header, leads to the teaching section and back, an
   expect(await chapters.evaluate((table) => table.scrollWidth - table.clientWidth)).toBe(0);
 });
 
+test('a skill without a contrasting case offers a similar one', async () => {
+  const page = await openPage(await exportPage());
+  await seedPractice(page, 7);
+  const main = page.getByRole('main');
+  await page.getByRole('banner').getByRole('button', { name: 'Practice' }).click();
+  await main.getByRole('button', { name: 'Show the answer' }).click();
+  await main.getByRole('button', { name: 'A similar case' }).waitFor();
+  const title = await main.getByRole('heading', { level: 1 }).innerText();
+  await main.getByRole('button', { name: 'A similar case' }).click();
+  await main.getByRole('button', { name: 'Show the answer' }).waitFor();
+  expect(await main.getByRole('heading', { level: 1 }).innerText()).toBe(title);
+});
+
 test('a drill has its title once, and commands are suggested only after the answer', async () => {
   const page = await openPage(`${await exportPage()}#1`);
   const prompt = page.getByRole('textbox', { name: 'Command', exact: true });
+  await seedPractice(page);
   await prompt.fill('practice vector-timestamps');
   await prompt.press('Enter');
   await page.getByRole('button', { name: 'Check answer' }).waitFor();

@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { CliWorkspace } from '../harness/cli-workspace.ts';
 import { TemporaryHome } from '../harness/terminal.ts';
 import { seriousFindings } from './accessibility.ts';
-import { exportPage, openPage, PHONE, waitUntilReady } from './harness.ts';
+import { exportPage, openPage, PHONE, seedPractice, waitUntilReady } from './harness.ts';
 
 function openTerminal() {
   const [workspace, home] = [new CliWorkspace(), new TemporaryHome()];
@@ -38,6 +38,7 @@ test('results travel between the terminal and a phone, and a bad file changes no
   file.progress.chapters['one-seat'] = { exercises: { reply: { ...solved, written: { answers: [{ revision: 1, text }], points: {} } } } };
   file.progress.practice = { version: 1, skills: { 'quorum-read': { level: 1, day: 5, changed: 1, right: 2, wrong: 1 } } };
   const page = await openPage(await exportPage(), { viewport: PHONE });
+  await seedPractice(page);
   await page.getByRole('banner').getByRole('button', { name: 'Practice' }).click();
   await page.getByRole('button', { name: 'Show the answer' }).click();
   await page.getByRole('button', { name: /^Read \d/ }).waitFor();

@@ -97,7 +97,7 @@ describe.skipIf(process.platform === 'win32')('under a file-size limit', () => {
 
   it.each([
     [['learn', 'c-answers'], 'Your progress', '1'],
-    [['practice', 'quorum-read'], 'Your progress', '1'],
+    [['practice', 'quorum-read', '--seed', '1'], 'Your progress', '1'],
     [['present', 'talk.md'], 'Your position for --resume and --notes', keys.enter],
     [['repl'], 'Your command history', `show${keys.enter}`],
   ])('%j warns, keeps running, restores the terminal and reports the loss', async (args, subject, input) => {
@@ -168,7 +168,7 @@ describe.skipIf(process.platform !== 'linux')('a screen that saves as it goes', 
   });
 
   it('says what was lost if the folder becomes read-only midway', async () => {
-    const term = open(['practice', 'quorum-read']);
+    const term = open(['practice', 'quorum-read', '--seed', '1']);
     await term.waitForText('your guess');
     await expect.poll(() => readState('progress.json'), { timeout: 60_000 }).not.toBe('');
     setFault(READ_ONLY);
@@ -207,7 +207,7 @@ describe.skipIf(process.platform !== 'linux')('a screen that saves as it goes', 
 
   it('does not claim practice results that a newer release keeps out of the file', async () => {
     storeProgress('{"version":1,"chapters":{},"practice":{"version":99}}');
-    const term = open(['practice', 'quorum-read']);
+    const term = open(['practice', 'quorum-read', '--seed', '1']);
     await term.waitForText('your guess');
     term.send('1');
     await term.waitForText('Your practice results cannot be saved');
@@ -216,7 +216,7 @@ describe.skipIf(process.platform !== 'linux')('a screen that saves as it goes', 
   });
 
   it('does not claim practice results if nothing was answered', async () => {
-    const term = open(['practice', 'quorum-read']);
+    const term = open(['practice', 'quorum-read', '--seed', '1']);
     await term.waitForText('your guess');
     expect(await quit(term)).toMatch(/^`cap-tutor progress` shows/);
   });

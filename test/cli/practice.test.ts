@@ -49,7 +49,7 @@ describe('practice --json', () => {
 
 describe('practice in a terminal', () => {
   async function answerOnce(): Promise<TestTerminal> {
-    const term = startCapTutor(['practice', 'quorum-read'], home, { cols: 80, rows: 24 });
+    const term = startCapTutor(['practice', 'quorum-read', '--seed', '1'], home, { cols: 80, rows: 24 });
     await term.waitForText('your guess');
     term.send('1');
     await term.waitForText('learn opens');

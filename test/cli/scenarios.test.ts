@@ -27,7 +27,7 @@ describe("a host's template", () => {
   });
 
   it('gives practice new questions, whose scripts pass', () => {
-    const { stdout } = workspace.run(['--book', write('all.md', TEMPLATE), 'practice', '--json', '--count', '3']);
+    const { stdout } = workspace.run(['--book', write('all.md', TEMPLATE), 'practice', '--json', '--seed', '1', '--count', '3']);
     const rows = stdout
       .trimEnd()
       .split('\n')
