@@ -2,6 +2,7 @@ import { isProblem } from '../core/problem.ts';
 import { normalizeCommandLine } from './normalize.ts';
 import { OPENING_QUOTE } from './normalize-quotes.ts';
 import { isWellFormedUnicode, quote } from './quoted-strings.ts';
+import { OPTION_NAME } from './scanner.ts';
 import type { Statement, WordToken } from './statement.ts';
 import { withAsciiDashes } from './unicode-characters.ts';
 
@@ -40,20 +41,26 @@ function joinWords(statement: Statement, format: (word: WordToken) => string): s
   const parts: string[] = [];
   if (client !== undefined) parts.push(`${client.name.text}${client.home === undefined ? '' : `@${client.home.text}`}:`);
   parts.push(statement.verb);
-  let placed = at === undefined;
+  const nodeIndex = at === undefined ? undefined : findNodePosition(statement.words);
   statement.words.forEach((word, i) => {
-    // In `x@c = apple` the node must precede the `=`; otherwise `x = apple` would parse as an
-    // option.
-    if (!placed && !word.quoted && word.text === '=' && !(statement.words[i - 1]?.quoted ?? false)) {
+    if (i === nodeIndex) {
       if (i > 0) parts[parts.length - 1] += `@${at?.text}`;
       else parts.push(`@${at?.text}`);
-      placed = true;
     }
     parts.push(format(word));
   });
   for (const option of statement.options) parts.push(`${option.name.text}=${format(option.value)}`);
-  if (!placed) parts.push(`@${at?.text}`);
+  if (at !== undefined && nodeIndex === undefined) parts.push(`@${at.text}`);
   return parts.join(' ') + (statement.background ? ' &' : '');
+}
+
+/**
+ * The index of the `=` that the node precedes, if any. In `x@c = apple` it must, because `x = apple`
+ * would parse as an option.
+ */
+function findNodePosition(words: readonly WordToken[]): number | undefined {
+  const signs = words.flatMap((word, i) => (!word.quoted && word.text === '=' && words[i - 1]?.quoted !== true ? [i] : []));
+  return signs.find((i) => OPTION_NAME.test(words[i - 1]?.text ?? '')) ?? signs[0];
 }
 
 /** A statement's text, with the `&` of a background operation. */

@@ -36,7 +36,7 @@ const SETTING = /'([^']*)'(?=$|[\s;&])/y;
 // as in `r= w=2`.
 const NO_VALUE = /(?<=\s)#|(?<=\S=\s+)[A-Za-z][\w.-]*=/y;
 const AFTER_QUOTE = /$|[\s;&|=@]|->|[!<>]=/y;
-const OPTION_NAME = /^-{0,2}[A-Za-z][A-Za-z0-9_.-]*$/;
+export const OPTION_NAME = /^-{0,2}[A-Za-z][A-Za-z0-9_.-]*$/;
 
 /**
  * Splits one line into tokens with source positions. Every pattern is sticky and consumes its

@@ -101,7 +101,7 @@ describe('for any line', () => {
           expect(reparsed.map(withoutPositions)).toEqual([withoutPositions(s)]);
         }
       }),
-      { numRuns: 5000 },
+      { numRuns: 5000, examples: [['set|=set@b='], ['expect 1 = x@b = 2']] },
     );
   });
 });
