@@ -85,7 +85,9 @@ export class FactRecorder {
     this.settled.add(node);
     for (const life of this.started) {
       const states = life.attempts.map(({ version }) => probeCopy(machine, life.write.key, version, this.world?.config as object));
-      const [before, after] = [life.stateOn(node), STATES_BY_PREFERENCE.find((state) => states.includes(state))];
+      const [before, found] = [life.stateOn(node), STATES_BY_PREFERENCE.find((state) => states.includes(state))];
+      // A node that is down reports what recovery would apply, which takes effect only at its restart.
+      const after = !machine.up && before === 'stored' && found !== undefined ? before : found;
       if (after !== before) life.changes.push({ node, before, after, row, atUs, isExact });
       // A node that is down changes only through a fault.
       if (after !== 'visible' && after !== 'superseded' && machine.up) this.settled.delete(node);

@@ -114,7 +114,7 @@ function checkCommit(replay: Replay, { write: op, key, fate, atUs }: ClaimOf<'co
     // A MySQL replica keeps a local write in its log after an earlier one has overwritten it.
     const shown = shownValue(inspectNode(state, node), key);
     const isOverwritten =
-      state.system.name === 'mysql' && writesTo(replay, key).some((other) => other.op < write.op && other.value === shown);
+      state.system.name === 'mysql' && writesTo(replay, key).some((other) => other.op < write.op && (other.value ?? null) === shown);
     return isOverwritten && copy.isVisible === false ? undefined : compareCopy(copy, 'missing', name);
   };
   switch (fate) {

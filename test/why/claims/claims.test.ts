@@ -39,7 +39,7 @@ describe('the claims of `why` and of the end of `play` in random scenes', () => 
   });
 });
 
-describe('the claims about a write that has not taken effect', () => {
+describe('the claims about a write that was late to take effect, or never did', () => {
   it.each([
     [
       'use cassandra seed=709; set x 1; settle; partition a; wait 100ms; ana: cas x 1 2 @a; wait 15s; repair; ben: cas x 2 3 @b',
@@ -48,6 +48,13 @@ describe('the claims about a write that has not taken effect', () => {
     ['use zookeeper seed=721; set x 1; settle; crash a; ana: cas x 1 2; wait 1m; ben: cas x 2 3 @b', 'had not taken effect'],
     ['use hbase seed=321; set x 1; settle; ana: delete x @a &; partition a; wait 2m', 'no read sees it'],
     ['use hbase seed=195; set x 1; settle; ana: set x 2 &; partition a; wait 2m', 'no read sees it'],
+    ['use rdbms seed=110; set x 1; settle; ana: set x 2 &; ben: read x; crash a; wait 2s', 'no read sees it'],
+    [
+      'use rdbms seed=110; set x 1; settle; ana: set x 2 &; ben: read x; crash a; wait 2s; restart; wait 15s',
+      'took effect anyway, after 2 s',
+    ],
+    ['use rdbms seed=110; set x 1; settle; ana: set x 2 &; ben: read x; crash a; wait 1s; powerloss a; restart', 'has not taken effect'],
+    ['use mysql; set x 1; settle; cut a b; delete x; ben: set x 2 @b; heal; wait 1m; read x', 'is now lost'],
   ])('are not contradicted after %s', (script, phrase) => {
     const claims = checkScript(script).filter(({ sentence }) => sentence.includes(phrase));
     expect(claims).not.toEqual([]);
