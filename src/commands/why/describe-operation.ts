@@ -20,9 +20,11 @@ import { listDefaultsInEffect, listDiskRecoveries } from './system-facts.ts';
 const FOLLOWED_WRITES = 12;
 
 /** The writes that a command can have affected, and that explanations follow. */
-export function recentWritesBefore({ state }: CommandContext, n: number): readonly Operation[] {
+export function recentWritesBefore({ state }: CommandContext, { n, endUs }: TimelineEntry): readonly Operation[] {
   const earlier = operationHistoryOf(state).filter(({ id, status }) => id < n && status !== 'fail');
-  return listWrites(state, earlier).slice(-FOLLOWED_WRITES);
+  const recent = listWrites(state, earlier).slice(-FOLLOWED_WRITES);
+  // A write that returned only after the command had not been acknowledged yet.
+  return recent.map((write) => (write.returnUs > endUs ? { ...write, status: 'unknown' } : write));
 }
 
 /** Collects what the history and a traced replay say about a client operation. */
@@ -51,7 +53,7 @@ export function* describeOperation(
   const run = yield* observeRun(context, entry, {
     ...end,
     traceInFull: [entry, ...session.path().filter((other) => related.includes(other.n))],
-    writes: isAdministrative ? recentWritesBefore(context, n) : [...recent, ...own],
+    writes: isAdministrative ? recentWritesBefore(context, entry) : [...recent, ...own],
     comparesValues: isAdministrative,
   });
   const { facts } = run;

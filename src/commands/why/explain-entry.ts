@@ -74,7 +74,7 @@ function renderExplanation(
 
 function* describeCommand(context: CommandContext, entry: TimelineEntry, end: ReplayEnd): Generator<void, CommandToExplain & ObservedRun> {
   const { session } = context;
-  const writes = recentWritesBefore(context, entry.n);
+  const writes = recentWritesBefore(context, entry);
   return {
     ...(yield* observeRun(context, entry, {
       ...end,

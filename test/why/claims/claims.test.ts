@@ -5,6 +5,7 @@ import { memoize } from '../../harness/memoize.ts';
 import { isThoroughMode } from '../../harness/run-counts.ts';
 import { anySeed } from '../../harness/session-scripts.ts';
 import { systems } from '../../harness/systems.ts';
+import { why } from '../why-text.ts';
 import { isContradiction, NO_EVIDENCE } from './check-claim.ts';
 import { checkRandomIncident, checkScript } from './explained-claims.ts';
 
@@ -55,9 +56,16 @@ describe('the claims about a write that was late to take effect, or never did', 
     ],
     ['use rdbms seed=110; set x 1; settle; ana: set x 2 &; ben: read x; crash a; wait 1s; powerloss a; restart', 'has not taken effect'],
     ['use mysql; set x 1; settle; cut a b; delete x; ben: set x 2 @b; heal; wait 1m; read x', 'is now lost'],
+    ['use redis-active-active; partition a; ana: add x 1 @a; ben: add x 1 @c; ana: read x @c', 'had not received'],
   ])('are not contradicted after %s', (script, phrase) => {
     const claims = checkScript(script).filter(({ sentence }) => sentence.includes(phrase));
     expect(claims).not.toEqual([]);
     expect(claims.filter(({ verdict }) => isContradiction(verdict))).toEqual([]);
   });
+});
+
+it('does not say that a lost write had been acknowledged if only a later retry was', () => {
+  const script = 'kafka seed=428; append x v1; settle; ana: append x v2 @a &; crash b; ben: read x @a; powerloss a; wait 1m';
+  expect(why(`${script}; why 7 #`)).toContain('(command 4), whose outcome was unknown, was discarded');
+  expect(why(`${script}; why 8 #`)).toContain('(command 4) was acknowledged after');
 });

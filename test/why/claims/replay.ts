@@ -119,8 +119,10 @@ export class Replay {
    */
   firstReceiptUs(op: OpId, machine: MachineId): number {
     const { trace, session } = this;
-    const { words } = (session.path().find(({ n }) => n === op)?.args ?? {}) as { readonly words?: Readonly<Record<string, string>> };
-    const [key, value] = [words?.['key'], words?.['value']];
+    const entry = session.path().find(({ n }) => n === op);
+    const { words } = (entry?.args ?? {}) as { readonly words?: Readonly<Record<string, string>> };
+    // Increments repeat their amounts, so a value does not identify one.
+    const [key, value] = [words?.['key'], entry?.statement.verb === 'add' ? undefined : words?.['value']];
     const isOfOperation = (row: number): boolean =>
       trace.op[row] === op || (key !== undefined && value !== undefined && containsWrite(trace.data[row], key, value));
     const calledUs = this.stateBefore(op)?.world.nowUs ?? 0;
