@@ -242,7 +242,9 @@ describe('the project root', () => {
   const generated = ['node_modules', 'dist', 'coverage']; // Not committed.
 
   it('contains only the expected entries', () => {
-    const unexpected = readdirSync(PROJECT_ROOT).filter((name) => !name.startsWith('.') && ![...allowed, ...generated].includes(name));
+    // `npm pack` leaves its tarball here, and git ignores it.
+    const entries = readdirSync(PROJECT_ROOT).filter((name) => !/^cap-tutor-.*\.tgz$/.test(name));
+    const unexpected = entries.filter((name) => !name.startsWith('.') && ![...allowed, ...generated].includes(name));
     expect(unexpected).toEqual([]);
   });
 
