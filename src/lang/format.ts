@@ -55,8 +55,8 @@ function joinWords(statement: Statement, format: (word: WordToken) => string): s
 }
 
 /**
- * The index of the `=` that the node precedes, if any. In `x@c = apple` it must, because `x = apple`
- * would parse as an option.
+ * The index of the `=` before which `@node` is written, or undefined to write it last. In
+ * `x@c = apple` the node must come first, because `x = apple` would parse as an option.
  */
 function findNodePosition(words: readonly WordToken[]): number | undefined {
   const signs = words.flatMap((word, i) => (!word.quoted && word.text === '=' && words[i - 1]?.quoted !== true ? [i] : []));

@@ -191,7 +191,7 @@ const CLOSE_DESCRIPTIONS: Readonly<Record<CloseReason, string>> = {
 const NO_CALLS: readonly ParallelCall[] = [];
 
 /** The server that a call went to. Undefined if the request no longer waits for that call. */
-function serverAwaitedOn(pending: PendingRequest<unknown, unknown>, call: OpId): MachineId | undefined {
+function findAwaitedServer(pending: PendingRequest<unknown, unknown>, call: OpId): MachineId | undefined {
   return pending.call === call ? pending.at : pending.calls.find((other) => other.call === call)?.at;
 }
 
@@ -253,7 +253,7 @@ class ClientLibrary<Q, A, C, S> implements Process<ClientState<Q, S>, never, Cli
     if (pending === undefined) return;
     if (memory.unresponsive.length > 0)
       memory.unresponsive = memory.unresponsive.filter((server) => server !== (pending.call === call ? pending.at : pending.home));
-    const at = serverAwaitedOn(pending, call);
+    const at = findAwaitedServer(pending, call);
     if (at === undefined) return;
     const action =
       pending.directoryProcess === undefined
@@ -286,6 +286,7 @@ class ClientLibrary<Q, A, C, S> implements Process<ClientState<Q, S>, never, Cli
       this.send(env, memory, effects, pending);
       return;
     }
+    // If the request went to several servers, report the first that has not replied.
     pending.at = pending.calls[0]?.at ?? pending.at;
     effects.because?.(clientRules.timedOut, { limit: this.dialect.timeoutUs(pending.request), server: pending.at });
     this.complete(memory, effects, pending, { status: 'unknown', error: this.dialect.errorText('clientTimeout', pending.request) });
@@ -299,7 +300,7 @@ class ClientLibrary<Q, A, C, S> implements Process<ClientState<Q, S>, never, Cli
       this.cancel(memory, effects, pending);
       return;
     }
-    const at = serverAwaitedOn(pending, call);
+    const at = findAwaitedServer(pending, call);
     if (at === undefined) return;
     const error = dialect.errorText(reason, pending.request);
     pending.at = at;

@@ -23,7 +23,7 @@ const FOLLOWED_WRITES = 12;
 export function recentWritesBefore({ state }: CommandContext, { n, endUs }: TimelineEntry): readonly Operation[] {
   const earlier = operationHistoryOf(state).filter(({ id, status }) => id < n && status !== 'fail');
   const recent = listWrites(state, earlier).slice(-FOLLOWED_WRITES);
-  // A write that returned only after the command had not been acknowledged yet.
+  // If a write was still pending when the command ended, its outcome was unknown at that time.
   return recent.map((write) => (write.returnUs > endUs ? { ...write, status: 'unknown' } : write));
 }
 
