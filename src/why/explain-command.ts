@@ -6,7 +6,7 @@ import { describeDiskRecovery } from './causes/defaults-and-recovery.ts';
 import { describeLeaderChanges } from './causes/leader-changes.ts';
 import { summarizeCommand } from './command-summary.ts';
 import { concludeCommand } from './conclusion/conclude-command.ts';
-import { ExplanationBuilder } from './explanation-builder.ts';
+import { IndexedRun } from './indexed-run.ts';
 import { type Clause, clause } from './text/clause.ts';
 import { count, formatNameList, line, quoteCommand, styledSpan, tree } from './text/format.ts';
 import { truncateTrees } from './text/truncate-tree.ts';
@@ -21,27 +21,23 @@ import type { CommandToExplain, Explanation } from './types.ts';
  */
 export function explainCommand(input: CommandToExplain): Explanation {
   const index = new TraceIndex(input.trace);
-  const builder = new ExplanationBuilder(input, index);
+  const run = new IndexedRun(input, index);
   const { before, after } = input.facts;
   const faults = index.faults.filter((row) => row > before.row && row <= after.row && index.trace.fault(row).command === input.n);
   const [fault] = faults;
   const first = fault ?? before.row + 1;
-  const last = fault === undefined ? after.row : lastRowOfFault(builder, faults);
+  const last = fault === undefined ? after.row : lastRowOfFault(run, faults);
   const lost = index.losses.filter((row) => index.trace.loss(row).command === input.n);
   const roots = [
-    ...explainLostMessages(builder, lost),
-    ...explainClusterEvents(builder, first, last, before.atUs),
-    ...(fault === undefined ? listFinishedOperations(builder, input, first, last) : []),
+    ...explainLostMessages(run, lost),
+    ...explainClusterEvents(run, first, last, before.atUs),
+    ...(fault === undefined ? listFinishedOperations(run, input, first, last) : []),
   ];
-  const sentences = summarizeCommand(builder, input, lost, first, last);
-  if (roots.length === 0 && input.isWait === true) roots.push(...sentences.map((sentence) => tree(builder.format(sentence))));
+  const sentences = summarizeCommand(run, input, lost, first, last);
+  if (roots.length === 0 && input.isWait === true) roots.push(...sentences.map((sentence) => tree(run.format(sentence))));
   return {
-    sentences: [
-      ...describeDiskLoss(builder, input, faults),
-      ...sentences,
-      ...describeDiskRecovery(builder, findWipesBehind(builder, input, faults)),
-    ],
-    blamed: builder.blamed,
+    sentences: [...describeDiskLoss(run, input, faults), ...sentences, ...describeDiskRecovery(run, findWipesBehind(run, input, faults))],
+    blamed: run.blamed,
     headline: headline(input, fault !== undefined, roots.length),
     roots: truncateTrees(roots),
     gaps: input.gaps === true,
@@ -50,21 +46,21 @@ export function explainCommand(input: CommandToExplain): Explanation {
 
 /** The sentences with which a replay of the command ends. */
 export function concludeCommandReplay(input: CommandToExplain): readonly Clause[] {
-  const builder = new ExplanationBuilder(input, new TraceIndex(input.trace));
-  return concludeCommand(builder, input.isWait === true);
+  const run = new IndexedRun(input, new TraceIndex(input.trace));
+  return concludeCommand(run, input.isWait === true);
 }
 
-function describeDiskLoss({ index }: ExplanationBuilder, { n }: CommandToExplain, faults: readonly number[]): readonly Clause[] {
+function describeDiskLoss({ index }: IndexedRun, { n }: CommandToExplain, faults: readonly number[]): readonly Clause[] {
   const nodes = faults.map((row) => index.trace.fault(row)).flatMap((fault) => (fault.what === 'wipe' ? fault.nodes : []));
   if (nodes.length === 0) return [];
   return [clause('{n:quote} stopped {nodes:nodes} and erased the data directory, including what had been flushed', { n, nodes })];
 }
 
 /** The command itself, and the wipes of the nodes that it failed to start. */
-function findWipesBehind(builder: ExplanationBuilder, { n }: CommandToExplain, faults: readonly number[]): readonly number[] {
-  const { trace } = builder.index;
+function findWipesBehind(run: IndexedRun, { n }: CommandToExplain, faults: readonly number[]): readonly number[] {
+  const { trace } = run.index;
   const refused = faults.filter((row) => trace.fault(row).what === 'refused start');
-  return [n, ...refused.flatMap((row) => builder.faults.on(trace.machine[row] as MachineId, ['down'], row)?.command ?? [])];
+  return [n, ...refused.flatMap((row) => run.faults.on(trace.machine[row] as MachineId, ['down'], row)?.command ?? [])];
 }
 
 function headline(input: CommandToExplain, fault: boolean, lines: number): Line {
@@ -83,7 +79,7 @@ function headline(input: CommandToExplain, fault: boolean, lines: number): Line 
  * The last trace row attributed to a fault: up to the next network change for a network fault, or
  * the next fault on one of its nodes for a node fault.
  */
-function lastRowOfFault({ index }: ExplanationBuilder, own: readonly number[]): number {
+function lastRowOfFault({ index }: IndexedRun, own: readonly number[]): number {
   const { trace } = index;
   const lastOwn = own.at(-1) ?? 0;
   // A refused start changes nothing, so later events are not its effects.
@@ -99,31 +95,31 @@ function lastRowOfFault({ index }: ExplanationBuilder, own: readonly number[]): 
  * Summarizes the messages lost, such as `28 messages lost on links a–c and b–c, 24 of them
  * periodic`.
  */
-function explainLostMessages(builder: ExplanationBuilder, lost: readonly number[]): readonly TreeNode[] {
-  const { index } = builder;
+function explainLostMessages(run: IndexedRun, lost: readonly number[]): readonly TreeNode[] {
+  const { index } = run;
   if (lost.length === 0) return [];
-  const groups = builder.groupLosses(lost);
+  const groups = run.groupLosses(lost);
   const heartbeats = lost.filter((row) => index.trace.kind[index.trace.cause[row] as number] === TRACE_HEARTBEAT).length;
   const periodic = heartbeats === 0 ? '' : `, ${heartbeats === lost.length ? 'all' : heartbeats} of them periodic`;
   const down = groups.every(({ loss }) => loss.why === 'down' || loss.why === 'off');
-  const where = down ? `on the way to ${builder.names([...new Set(groups.map(({ to }) => to))])}` : `on ${builder.formatLinks(groups)}`;
+  const where = down ? `on the way to ${run.names([...new Set(groups.map(({ to }) => to))])}` : `on ${run.formatLinks(groups)}`;
   const head = line(`${count(lost.length, 'message')} `, styledSpan('lost', 'lost'), ` ${where}${periodic}`);
   const ops = [...new Set(lost.map((row) => index.trace.op[row] as OpId).filter((op) => op !== 0))];
-  const children = ops.slice(0, 3).map((op) => tree(line(`including messages for `, builder.citeCommand(op))));
+  const children = ops.slice(0, 3).map((op) => tree(line(`including messages for `, run.citeCommand(op))));
   return [tree(head, children)];
 }
 
-function explainClusterEvents(builder: ExplanationBuilder, first: number, last: number, fromUs: number): readonly TreeNode[] {
+function explainClusterEvents(run: IndexedRun, first: number, last: number, fromUs: number): readonly TreeNode[] {
   const repairs = mergeReasonsAcrossNodes(
-    builder,
-    groupRepeatedReasons(builder, findReasons(builder, first, last, ['repaired', 'progressed', 'dropped'])),
+    run,
+    groupRepeatedReasons(run, findReasons(run, first, last, ['repaired', 'progressed', 'dropped'])),
   ).slice(0, 4);
-  return [...describeLeaderChanges(builder, undefined, first, last, fromUs), ...repairs.map((repair) => tree(repair))];
+  return [...describeLeaderChanges(run, undefined, first, last, fromUs), ...repairs.map((repair) => tree(repair))];
 }
 
 /** Lists the other operations that finished during the command. */
-function listFinishedOperations(builder: ExplanationBuilder, input: CommandToExplain, first: number, last: number): readonly TreeNode[] {
-  const { kind, op } = builder.index.trace;
+function listFinishedOperations(run: IndexedRun, input: CommandToExplain, first: number, last: number): readonly TreeNode[] {
+  const { kind, op } = run.index.trace;
   const ended: OpId[] = [];
   for (let row = first; row <= last; row++) if (kind[row] === TRACE_FINISHED && op[row] !== input.n) ended.push(op[row] as OpId);
   if (ended.length === 0) return [];

@@ -6,8 +6,8 @@ import type { Line, TreeNode } from '../view/block.ts';
 import { explainStaleRead, findPurgingCommand } from './causes/missed-write.ts';
 import { explainFailure, explainSuccess, explainUnknownOutcome } from './causes/operation-outcomes.ts';
 import { describeLoss } from './conclusion/write-fate.ts';
-import { ExplanationBuilder } from './explanation-builder.ts';
 import { lifeOf } from './facts/run-facts.ts';
+import { IndexedRun } from './indexed-run.ts';
 import { summarizeEnding, summarizeOperation } from './operation-summary.ts';
 import type { Clause } from './text/clause.ts';
 import { describeOutcome, line, quoteCommand, styledSpan, tree } from './text/format.ts';
@@ -22,9 +22,9 @@ import type { Explanation, OperationToExplain } from './types.ts';
  * is a bug in that system.
  */
 export function explainOperation(input: OperationToExplain): Explanation {
-  const { builder, fullBuilder, finished } = createBuilders(input);
-  const fullIndex = fullBuilder.index;
-  const causes = truncateTrees([...buildCauseTrees(builder, input, finished), ...explainLaterEffects(input, fullIndex, finished)]);
+  const { run, wholeRun, finished } = createBuilders(input);
+  const fullIndex = wholeRun.index;
+  const causes = truncateTrees([...buildCauseTrees(run, input, finished), ...explainLaterEffects(input, fullIndex, finished)]);
   const roots =
     causes.length > 0
       ? causes
@@ -33,11 +33,11 @@ export function explainOperation(input: OperationToExplain): Explanation {
             line(isUnsent(fullIndex, input) ? 'the client rejected the request without sending it' : 'the operation has had no effect yet'),
           ),
         ];
-  const sentences = summarizeOperation(builder, fullBuilder, input);
-  const purgedBy = input.missedWrite === undefined ? NO_OP : findPurgingCommand(builder, input, input.missedWrite.op);
+  const sentences = summarizeOperation(run, wholeRun, input);
+  const purgedBy = input.missedWrite === undefined ? NO_OP : findPurgingCommand(run, input, input.missedWrite.op);
   return {
     sentences,
-    blamed: builder.blamed,
+    blamed: run.blamed,
     ...(purgedBy === NO_OP ? {} : { purgedBy }),
     headline: headline(input),
     roots,
@@ -47,49 +47,49 @@ export function explainOperation(input: OperationToExplain): Explanation {
 
 /** The sentences with which a replay of the operation ends. */
 export function concludeOperationReplay(input: OperationToExplain): readonly Clause[] {
-  const { builder, fullBuilder } = createBuilders(input);
-  return summarizeEnding(builder, fullBuilder, input);
+  const { run, wholeRun } = createBuilders(input);
+  return summarizeEnding(run, wholeRun, input);
 }
 
-function createBuilders(input: OperationToExplain): { builder: ExplanationBuilder; fullBuilder: ExplanationBuilder; finished: number } {
+function createBuilders(input: OperationToExplain): { run: IndexedRun; wholeRun: IndexedRun; finished: number } {
   const fullIndex = new TraceIndex(input.trace);
   const finished = fullIndex.lastRowOfKind(input.op, TRACE_FINISHED);
   // Events after the operation finished are irrelevant, unless its write was lost later.
   const index = finished === 0 || input.writeLost === true ? fullIndex : new TraceIndex(input.trace, finished);
-  return { builder: new ExplanationBuilder(input, index), fullBuilder: new ExplanationBuilder(input, fullIndex), finished };
+  return { run: new IndexedRun(input, index), wholeRun: new IndexedRun(input, fullIndex), finished };
 }
 
-function explainLoss(builder: ExplanationBuilder, { facts, key }: OperationToExplain, write: OpId): readonly TreeNode[] {
-  return describeLoss(builder, write, lifeOf(facts, write, key), builder.index.lastRow).map((reason) => tree(builder.format(reason)));
+function explainLoss(run: IndexedRun, { facts, key }: OperationToExplain, write: OpId): readonly TreeNode[] {
+  return describeLoss(run, write, lifeOf(facts, write, key), run.index.lastRow).map((reason) => tree(run.format(reason)));
 }
 
 function isUnsent(index: TraceIndex, { op, outcome }: OperationToExplain): boolean {
   return outcome?.status === 'fail' && !index.rowsOfOperation(op).some((row) => index.trace.kind[row] === TRACE_SENT);
 }
 
-function buildCauseTrees(builder: ExplanationBuilder, input: OperationToExplain, finished: number): readonly TreeNode[] {
+function buildCauseTrees(run: IndexedRun, input: OperationToExplain, finished: number): readonly TreeNode[] {
   const status = input.outcome?.status;
   switch (status) {
     case undefined:
     case 'unknown':
-      return explainUnknownOutcome(builder, input, finished);
+      return explainUnknownOutcome(run, input, finished);
     case 'fail':
-      return explainFailure(builder, input, finished);
+      return explainFailure(run, input, finished);
     case 'ok': {
       const { missedWrite } = input;
       if (missedWrite !== undefined) {
-        const losses = missedWrite.isLost === true ? explainLoss(builder, input, missedWrite.op) : [];
-        return [...explainStaleRead(builder, input, missedWrite, losses), ...explainSuccess(builder, input, finished, 2)];
+        const losses = missedWrite.isLost === true ? explainLoss(run, input, missedWrite.op) : [];
+        return [...explainStaleRead(run, input, missedWrite, losses), ...explainSuccess(run, input, finished, 2)];
       }
       if (input.writeLost === true) {
-        const lost = explainLoss(builder, input, input.op);
+        const lost = explainLoss(run, input, input.op);
         const head = line(
           'the write was acknowledged, but no node has it now',
           lost.length === 0 ? '; the trace does not show what removed it' : '',
         );
-        return [tree(head, lost), ...explainSuccess(builder, input, finished, 2)];
+        return [tree(head, lost), ...explainSuccess(run, input, finished, 2)];
       }
-      return explainSuccess(builder, input, finished, 6);
+      return explainSuccess(run, input, finished, 6);
     }
     default:
       return unreachable(status);
@@ -99,11 +99,11 @@ function buildCauseTrees(builder: ExplanationBuilder, input: OperationToExplain,
 /** Reports whether an operation with an unknown outcome later took effect or was discarded. */
 function explainLaterEffects(input: OperationToExplain, fullIndex: TraceIndex, finished: number): readonly TreeNode[] {
   if (finished === 0 || input.outcome?.status !== 'unknown') return [];
-  const builder = new ExplanationBuilder(input, fullIndex);
-  const later = findOperationReasons(builder, input.op, ['stored', 'answered', 'dropped', 'repaired']).filter((row) => row > finished);
-  return groupRepeatedReasons(builder, later)
+  const run = new IndexedRun(input, fullIndex);
+  const later = findOperationReasons(run, input.op, ['stored', 'answered', 'dropped', 'repaired']).filter((row) => row > finished);
+  return groupRepeatedReasons(run, later)
     .slice(-2)
-    .map((group) => tree(line(styledSpan('later, ', 'dim'), formatReasonGroup(builder, group, input.callUs))));
+    .map((group) => tree(line(styledSpan('later, ', 'dim'), formatReasonGroup(run, group, input.callUs))));
 }
 
 function headline(input: OperationToExplain): Line {

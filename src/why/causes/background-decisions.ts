@@ -1,7 +1,7 @@
 import type { MachineId } from '../../core/ids.ts';
 import type { DecisionScope, RuleFacts, Symptom } from '../../sim/explanation-rules.ts';
 import { TRACE_REASON } from '../../sim/trace.ts';
-import type { ExplanationBuilder } from '../explanation-builder.ts';
+import type { IndexedRun } from '../indexed-run.ts';
 import { isSlowOperation, type OperationToExplain } from '../types.ts';
 
 const MAX_DECISIONS = 2;
@@ -11,27 +11,27 @@ const MAX_DECISIONS = 2;
  * election, and blames the commands behind them. Only the latest decision on each topic up to
  * `lastRow` counts.
  */
-export function findDecidingReasons(builder: ExplanationBuilder, input: OperationToExplain, lastRow: number): readonly number[] {
-  const { trace } = builder.index;
-  const involved = new Set(builder.index.rowsOfOperation(input.op).map((row) => trace.machine[row]));
+export function findDecidingReasons(run: IndexedRun, input: OperationToExplain, lastRow: number): readonly number[] {
+  const { trace } = run.index;
+  const involved = new Set(run.index.rowsOfOperation(input.op).map((row) => trace.machine[row]));
   const symptom = symptomOf(input);
   const symptoms: readonly Symptom[] = input.missedWrite?.isLost === true ? [symptom, 'lost'] : [symptom];
-  const own = findOwnReasons(builder, input);
+  const own = findOwnReasons(run, input);
   const concerns = (row: number, { local, sharedFact }: DecisionScope, facts: RuleFacts): boolean =>
     (facts['key'] ?? input.key) === input.key &&
     (local !== true || involved.has(trace.machine[row])) &&
     (sharedFact === undefined ||
       (facts[sharedFact] !== undefined && own.some((other) => trace.because(other).facts[sharedFact] === facts[sharedFact])));
-  const rows = findStandingDecisions(builder, lastRow, concerns)
+  const rows = findStandingDecisions(run, lastRow, concerns)
     .filter((row) => symptoms.some((seen) => trace.because(row).rule.decides?.explains?.includes(seen)))
     .slice(-MAX_DECISIONS);
-  for (const row of [...rows, ...(symptom === 'ok' ? [] : own)]) blameCausesOf(builder, row);
+  for (const row of [...rows, ...(symptom === 'ok' ? [] : own)]) blameCausesOf(run, row);
   return rows;
 }
 
 /** The rows of the latest decision on each topic up to a row, among those that `concerns` accepts. */
 export function findStandingDecisions(
-  { index: { trace, reasons } }: ExplanationBuilder,
+  { index: { trace, reasons } }: IndexedRun,
   lastRow: number,
   concerns: (row: number, scope: DecisionScope, facts: RuleFacts) => boolean = () => true,
 ): readonly number[] {
@@ -47,7 +47,7 @@ export function findStandingDecisions(
   return [...latest.values()];
 }
 
-function findOwnReasons({ index }: ExplanationBuilder, { op }: OperationToExplain): readonly number[] {
+function findOwnReasons({ index }: IndexedRun, { op }: OperationToExplain): readonly number[] {
   return index.rowsOfOperation(op).filter((row) => index.trace.kind[row] === TRACE_REASON);
 }
 
@@ -59,25 +59,25 @@ export function symptomOf(input: OperationToExplain): Symptom {
 }
 
 /** Blames the commands that a reason identifies through its `causedBy` and `unreachable` facts. */
-export function blameCausesOf(builder: ExplanationBuilder, row: number): void {
-  const { trace } = builder.index;
+export function blameCausesOf(run: IndexedRun, row: number): void {
+  const { trace } = run.index;
   const { causedBy, unreachable = [] } = trace.because(row).facts;
-  if (typeof causedBy === 'number') builder.blame('command', trace.operationOf(causedBy), []);
+  if (typeof causedBy === 'number') run.blame('command', trace.operationOf(causedBy), []);
   if (typeof unreachable === 'string') return;
-  for (const peer of [unreachable].flat()) blameUnreachable(builder, trace.machine[row] as MachineId, peer, row);
+  for (const peer of [unreachable].flat()) blameUnreachable(run, trace.machine[row] as MachineId, peer, row);
 }
 
 /** Blames the fault that kept `self` from hearing from `peer` at a trace row, if there is one. */
-function blameUnreachable(builder: ExplanationBuilder, self: MachineId, peer: MachineId, row: number): void {
-  const fault = builder.faults.on(peer, ['down', 'off', 'paused'], row);
+function blameUnreachable(run: IndexedRun, self: MachineId, peer: MachineId, row: number): void {
+  const fault = run.faults.on(peer, ['down', 'off', 'paused'], row);
   if (fault !== undefined) {
-    builder.blame(fault.kind, fault.command, [peer]);
+    run.blame(fault.kind, fault.command, [peer]);
     return;
   }
-  const { trace, losses } = builder.index;
+  const { trace, losses } = run.index;
   const touches = (lost: number, node: MachineId): boolean => trace.machine[lost] === node || trace.peer[lost] === node;
   const candidates = losses.filter((lost) => lost <= row && touches(lost, peer) && ['cut', 'loss'].includes(trace.loss(lost).why));
   // The peer may report through a third node, as a kubelet does through an API server.
   const lost = candidates.findLast((candidate) => touches(candidate, self)) ?? candidates.at(-1);
-  if (lost !== undefined) builder.explainLosses(builder.groupLosses([lost]));
+  if (lost !== undefined) run.explainLosses(run.groupLosses([lost]));
 }

@@ -10,8 +10,8 @@ import {
   TRACE_TIMER,
 } from '../../sim/trace.ts';
 import type { Line } from '../../view/block.ts';
-import type { ExplanationBuilder } from '../explanation-builder.ts';
 import { findObstacle, type Obstacle } from '../facts/waits.ts';
+import type { IndexedRun } from '../indexed-run.ts';
 import type { ObstacleKind } from '../text/claim.ts';
 import { count, line, styledSpan } from '../text/format.ts';
 
@@ -37,10 +37,10 @@ export interface SegmentTotal extends PathSegment {
 const MIN_HELD_UP_US = 1000;
 
 /** The causal chain of trace rows from an operation's completion back to its invocation. */
-export function criticalPathOf(builder: ExplanationBuilder, finished: number, op: OpId): readonly number[] {
-  const { trace } = builder.index;
+export function criticalPathOf(run: IndexedRun, finished: number, op: OpId): readonly number[] {
+  const { trace } = run.index;
   const result: number[] = [];
-  for (const row of builder.index.causalChain(finished)) {
+  for (const row of run.index.causalChain(finished)) {
     result.push(row);
     if (trace.kind[row] === TRACE_INVOKED && trace.op[row] === op) break;
   }
@@ -51,10 +51,10 @@ export function criticalPathOf(builder: ExplanationBuilder, finished: number, op
  * Attributes an operation's latency to the links, flushes and timers on its critical path, largest
  * first. Periodic work that began before the invocation counts only from the invocation.
  */
-export function latencyBreakdownOf(builder: ExplanationBuilder, path: readonly number[], callUs: number): readonly SegmentTotal[] {
+export function latencyBreakdownOf(run: IndexedRun, path: readonly number[], callUs: number): readonly SegmentTotal[] {
   const result = new Map<string, SegmentTotal>();
   for (let i = 0; i + 1 < path.length; i++) {
-    const segment = segmentOf(builder, path[i] as number, path[i + 1] as number, callUs);
+    const segment = segmentOf(run, path[i] as number, path[i + 1] as number, callUs);
     if (segment === undefined || segment.us <= 0) continue;
     const key = `${segment.kind} ${Math.min(segment.from, segment.to)} ${Math.max(segment.from, segment.to)} ${segment.name} ${segment.obstacle?.fault.command}`;
     const existing = result.get(key);
@@ -66,13 +66,13 @@ export function latencyBreakdownOf(builder: ExplanationBuilder, path: readonly n
   return [...result.values()].sort((x, y) => y.us - x.us || x.row - y.row);
 }
 
-function segmentOf(builder: ExplanationBuilder, row: number, cause: number, callUs: number): PathSegment | undefined {
-  const { trace } = builder.index;
-  const period = { first: cause, last: row, fromUs: Math.max(callUs, builder.timeUs(cause)), toUs: builder.timeUs(row) };
+function segmentOf(run: IndexedRun, row: number, cause: number, callUs: number): PathSegment | undefined {
+  const { trace } = run.index;
+  const period = { first: cause, last: row, fromUs: Math.max(callUs, run.timeUs(cause)), toUs: run.timeUs(row) };
   const us = period.toUs - period.fromUs;
   const [to, op] = [trace.machine[row] as MachineId, trace.op[row] as OpId];
   const obstacleAt = (node: MachineId, waiter: MachineId, kinds: readonly ObstacleKind[]): Obstacle | undefined =>
-    us < MIN_HELD_UP_US ? undefined : findObstacle(builder, waiter, node, period, op, kinds);
+    us < MIN_HELD_UP_US ? undefined : findObstacle(run, waiter, node, period, op, kinds);
   const from = trace.peer[row] as MachineId;
   switch (trace.kind[row]) {
     case TRACE_REQUEST:
@@ -80,19 +80,19 @@ function segmentOf(builder: ExplanationBuilder, row: number, cause: number, call
     case TRACE_RESPONSE: {
       const obstacle = obstacleAt(to, from, ['off', 'down', 'cut', 'paused', 'delay', 'slow', 'loss']);
       // On a faulty link, the end that asked is the one that waited, whichever way the message went.
-      const rows = builder.index.rowsOfOperation(op);
+      const rows = run.index.rowsOfOperation(op);
       const isReply = trace.machine[rows.find((other) => trace.machine[other] === from || trace.machine[other] === to) ?? cause] === to;
       const isReversed = isReply && obstacle?.fault.nodes.length === 2;
       return { kind: 'link', from, to, name: '', us, row, obstacle: isReversed ? { ...obstacle, waiter: to, node: from } : obstacle };
     }
     case TRACE_CALL_CLOSED: {
       const obstacle = obstacleAt(from, to, ['off', 'down', 'cut', 'paused', 'delay', 'loss']) ?? obstacleAt(to, from, ['paused', 'slow']);
-      return { kind: 'timer', from: to, to, name: `connection to ${builder.name(from)}`, us, row, obstacle };
+      return { kind: 'timer', from: to, to, name: `connection to ${run.name(from)}`, us, row, obstacle };
     }
     case TRACE_FLUSH_DONE:
       return { kind: 'flush', from: to, to, name: '', us, row, obstacle: obstacleAt(to, to, ['paused', 'slow disk']) };
     case TRACE_TIMER: {
-      const name = builder.context.timers[trace.ref[row] as number]?.name ?? 'timer';
+      const name = run.context.timers[trace.ref[row] as number]?.name ?? 'timer';
       return { kind: 'timer', from: to, to, name, us, row, obstacle: obstacleAt(to, to, ['paused']) };
     }
     default:
@@ -104,25 +104,25 @@ function segmentOf(builder: ExplanationBuilder, row: number, cause: number, call
  * Formats an operation's latency by cause, such as `where the time went: a–b 1 ms · disk flush on b
  * 0.5 ms`. Returns undefined if no segment is significant.
  */
-export function formatLatencyBreakdown(builder: ExplanationBuilder, segments: readonly SegmentTotal[]): Line | undefined {
+export function formatLatencyBreakdown(run: IndexedRun, segments: readonly SegmentTotal[]): Line | undefined {
   const total = segments.reduce((sum, segment) => sum + segment.us, 0);
   const significant = segments.filter((segment) => segment.us * 12 >= total).slice(0, 4);
   if (significant.length === 0) return undefined;
-  const parts = significant.flatMap((segment, i) => [...(i === 0 ? [] : [' · ']), ...formatSegment(builder, segment)]);
+  const parts = significant.flatMap((segment, i) => [...(i === 0 ? [] : [' · ']), ...formatSegment(run, segment)]);
   return line(styledSpan('where the time went', 'dim'), ': ', parts);
 }
 
-function formatSegment(builder: ExplanationBuilder, segment: SegmentTotal): Line {
-  const name = segmentName(builder, segment);
-  const cause = segment.obstacle === undefined ? undefined : line(' because of ', builder.citeFault(segment.obstacle.fault));
+function formatSegment(run: IndexedRun, segment: SegmentTotal): Line {
+  const name = segmentName(run, segment);
+  const cause = segment.obstacle === undefined ? undefined : line(' because of ', run.citeFault(segment.obstacle.fault));
   return line(`${name} ${formatDuration(segment.us)}`, cause);
 }
 
-function segmentName(builder: ExplanationBuilder, segment: SegmentTotal): string {
-  const name = builder.name(segment.from);
+function segmentName(run: IndexedRun, segment: SegmentTotal): string {
+  const name = run.name(segment.from);
   switch (segment.kind) {
     case 'link':
-      return `${segment.times > 1 ? `${count(segment.times, 'message')} ` : ''}${name}–${builder.name(segment.to)}`;
+      return `${segment.times > 1 ? `${count(segment.times, 'message')} ` : ''}${name}–${run.name(segment.to)}`;
     case 'flush':
       return `disk flush on ${name}`;
     case 'timer':

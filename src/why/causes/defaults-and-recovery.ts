@@ -1,4 +1,4 @@
-import type { ExplanationBuilder } from '../explanation-builder.ts';
+import type { IndexedRun } from '../indexed-run.ts';
 import { type Clause, clause, codeQuotedBy, withNestedClauses } from '../text/clause.ts';
 import type { DefaultInEffect, LostUpdate } from '../types.ts';
 
@@ -9,18 +9,18 @@ const MAX_DEFAULTS = 2;
  * unless the sentences have already quoted them.
  */
 export function findDecidingOptions(
-  builder: ExplanationBuilder,
+  run: IndexedRun,
   sentences: readonly Clause[],
   own: readonly number[] = [],
   situation: readonly DefaultInEffect['when'][] = [],
 ): readonly DefaultInEffect[] {
-  const recorded = own.map((row) => builder.index.trace.because(row).rule);
+  const recorded = own.map((row) => run.index.trace.because(row).rule);
   const quoted = sentences.flatMap(codeQuotedBy).flatMap((settings) => settings.split(' ').map((setting) => setting.split('=')[0]));
   // A bare limit makes sense only after the sentence that mentions it.
   const applies = (option: DefaultInEffect): boolean =>
     sentences.some((sentence) => citesRuleOf(sentence, option)) ||
     (option.consequence !== undefined && recorded.some(({ id }) => option.rules.includes(id)));
-  return (builder.context.defaults ?? [])
+  return (run.context.defaults ?? [])
     .filter((option) => applies(option) && (option.when === undefined || situation.includes(option.when)))
     .filter(({ option }) => !quoted.includes(option))
     .slice(0, MAX_DEFAULTS);
@@ -51,8 +51,8 @@ export function describeDefault({ option, value, consequence, isDefault }: Defau
 }
 
 /** Says which write a commit overwrote, and that its isolation level allowed this. */
-export function describeLostUpdate(builder: ExplanationBuilder, { key, overwritten }: LostUpdate): readonly Clause[] {
-  const isolation = builder.context.defaults?.find(({ option, isDefault }) => option === 'isolation' && isDefault)?.value;
+export function describeLostUpdate(run: IndexedRun, { key, overwritten }: LostUpdate): readonly Clause[] {
+  const isolation = run.context.defaults?.find(({ option, isDefault }) => option === 'isolation' && isDefault)?.value;
   const level =
     isolation === undefined ? clause('its isolation level') : clause('the default {setting:code}', { setting: `isolation=${isolation}` });
   return [
@@ -68,7 +68,7 @@ export function describeLostUpdate(builder: ExplanationBuilder, { key, overwritt
 }
 
 /** Gives the usual recovery for a node that one of the commands wiped, if it is still down. */
-export function describeDiskRecovery(builder: ExplanationBuilder, commands: readonly number[]): readonly Clause[] {
-  const recovery = builder.context.diskRecoveries?.find(({ wipe }) => commands.includes(wipe));
+export function describeDiskRecovery(run: IndexedRun, commands: readonly number[]): readonly Clause[] {
+  const recovery = run.context.diskRecoveries?.find(({ wipe }) => commands.includes(wipe));
   return recovery === undefined ? [] : [clause('to recover {node:node}, {advice}', { node: recovery.node, advice: recovery.advice })];
 }

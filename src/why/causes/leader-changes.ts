@@ -4,7 +4,7 @@ import { formatDuration } from '../../core/units.ts';
 import type { ExplanationRule } from '../../sim/explanation-rules.ts';
 import { TRACE_AWAITS, TRACE_LOST, TRACE_MESSAGE } from '../../sim/trace.ts';
 import type { Line, TreeNode } from '../../view/block.ts';
-import type { ExplanationBuilder } from '../explanation-builder.ts';
+import type { IndexedRun } from '../indexed-run.ts';
 import { durationsIn, nodesIn } from '../text/clause.ts';
 import { count, describeFrequency, line, styledSpan, tree } from '../text/format.ts';
 import { findBackgroundReasons, groupRepeatedReasons, type ReasonGroup } from '../trace/protocol-decisions.ts';
@@ -29,20 +29,20 @@ const IN_FLIGHT_MARGIN_US = 1000;
  * to `fromUs`.
  */
 export function describeLeaderChanges(
-  builder: ExplanationBuilder,
+  run: IndexedRun,
   machineIds: ReadonlySet<MachineId> | undefined,
   first: number,
   last: number,
   fromUs: number,
   effects: readonly ExplanationRule['effect'][] = CLUSTER_EVENT_EFFECTS,
 ): readonly TreeNode[] {
-  const all = groupRepeatedReasons(builder, findBackgroundReasons(builder, machineIds, first, last, effects));
+  const all = groupRepeatedReasons(run, findBackgroundReasons(run, machineIds, first, last, effects));
   const byRule = groupBy(all, ({ rule }) => rule.id);
   const listed = all.filter((group) => isListed(group, byRule.get(group.rule.id) ?? []));
   const rest = [...byRule.values()]
     .filter((similar) => similar.length > MAX_SIMILAR_EVENTS)
-    .map((similar) => summarizeUnlisted(builder, similar, fromUs));
-  return [...listed.map((group) => explainClusterEvent(builder, group.rows, fromUs)), ...rest];
+    .map((similar) => summarizeUnlisted(run, similar, fromUs));
+  return [...listed.map((group) => explainClusterEvent(run, group.rows, fromUs)), ...rest];
 }
 
 /**
@@ -55,14 +55,14 @@ function isListed(group: ReasonGroup, similar: readonly ReasonGroup[]): boolean 
   return similar.length <= MAX_SIMILAR_EVENTS || similar.indexOf(group) < 2;
 }
 
-function summarizeUnlisted(builder: ExplanationBuilder, similar: readonly ReasonGroup[], fromUs: number): TreeNode {
-  const lastUs = maxOf(similar.map(({ rows }) => builder.timeUs(rows[0] ?? 0)));
-  const last = similar.findLast(({ rows }) => builder.timeUs(rows[0] ?? 0) === lastUs) as ReasonGroup;
+function summarizeUnlisted(run: IndexedRun, similar: readonly ReasonGroup[], fromUs: number): TreeNode {
+  const lastUs = maxOf(similar.map(({ rows }) => run.timeUs(rows[0] ?? 0)));
+  const last = similar.findLast(({ rows }) => run.timeUs(rows[0] ?? 0) === lastUs) as ReasonGroup;
   return tree(
     line(
       styledSpan('and ', 'dim'),
       `${count(similar.length - 2, 'similar event')}, the last after ${formatDuration(lastUs - fromUs)}: `,
-      builder.formatReason(last.rows[0] ?? 0),
+      run.formatReason(last.rows[0] ?? 0),
     ),
   );
 }
@@ -71,13 +71,13 @@ function summarizeUnlisted(builder: ExplanationBuilder, similar: readonly Reason
  * Describes an event that one node recorded at `rows`, using the time and text of the first
  * occurrence and the number of repeats.
  */
-export function explainClusterEvent(builder: ExplanationBuilder, rows: readonly number[], fromUs: number): TreeNode {
+export function explainClusterEvent(run: IndexedRun, rows: readonly number[], fromUs: number): TreeNode {
   const row = rows[0] ?? 0;
-  const afterUs = builder.timeUs(row) - fromUs;
+  const afterUs = run.timeUs(row) - fromUs;
   const when = afterUs < 0 ? `${formatDuration(-afterUs)} earlier: ` : `after ${formatDuration(afterUs)}: `;
-  const frequency = describeFrequency(rows.map((item) => builder.timeUs(item)));
-  const head = line(styledSpan(when, 'dim'), builder.formatReason(row), frequency === '' ? '' : ` (${frequency})`);
-  const children: Line[] = [describeVotes(builder, row), describeLostIncoming(builder, row), describeLostOutgoing(builder, row)].filter(
+  const frequency = describeFrequency(rows.map((item) => run.timeUs(item)));
+  const head = line(styledSpan(when, 'dim'), run.formatReason(row), frequency === '' ? '' : ` (${frequency})`);
+  const children: Line[] = [describeVotes(run, row), describeLostIncoming(run, row), describeLostOutgoing(run, row)].filter(
     (item) => item !== undefined,
   );
   return tree(
@@ -90,29 +90,29 @@ export function explainClusterEvent(builder: ExplanationBuilder, rows: readonly 
  * Describes the quorum reached in the handler that recorded this event, such as the votes that
  * elected a leader.
  */
-function describeVotes(builder: ExplanationBuilder, row: number): Line | undefined {
-  const { index } = builder;
+function describeVotes(run: IndexedRun, row: number): Line | undefined {
+  const { index } = run;
   const handler = index.handlerOf(row);
   const inHandler = handler === 0 ? [] : index.effectsOf(handler).filter((item) => index.trace.kind[item] === TRACE_AWAITS);
-  const met = collectQuorumWaits(builder, inHandler).filter((item) => isQuorumMet(item) && item.need.have.length > 0);
+  const met = collectQuorumWaits(run, inHandler).filter((item) => isQuorumMet(item) && item.need.have.length > 0);
   const last = met.at(-1);
-  return last === undefined ? undefined : line(`${describeAwaitedResponses(builder, last)}: ${formatResponseCount(builder, last)}`);
+  return last === undefined ? undefined : line(`${describeAwaitedResponses(run, last)}: ${formatResponseCount(run, last)}`);
 }
 
 /**
  * Describes the messages to this node that were lost within the timeout named by the rule. For a
  * failure detection, only messages from the suspected nodes count.
  */
-function describeLostIncoming(builder: ExplanationBuilder, row: number): Line | undefined {
-  const lost = findLostIncoming(builder, row);
+function describeLostIncoming(run: IndexedRun, row: number): Line | undefined {
+  const lost = findLostIncoming(run, row);
   if (lost.length === 0) return undefined;
-  const { trace } = builder.index;
-  const groups = builder.groupLosses(lost);
+  const { trace } = run.index;
+  const groups = run.groupLosses(lost);
   const peers = [...new Set(lost.map((lostRow) => trace.peer[lostRow] as MachineId))];
   const self = trace.machine[row] as MachineId;
   return line(
-    `${count(lost.length, 'message')} from ${builder.names(peers)} to ${builder.name(self)} ${lost.length === 1 ? 'was' : 'were'} `,
-    builder.explainLosses(groups),
+    `${count(lost.length, 'message')} from ${run.names(peers)} to ${run.name(self)} ${lost.length === 1 ? 'was' : 'were'} `,
+    run.explainLosses(groups),
   );
 }
 
@@ -120,40 +120,40 @@ function describeLostIncoming(builder: ExplanationBuilder, row: number): Line | 
  * Describes the lost messages that the node sent on detecting a failure, if a different fault
  * caused their loss.
  */
-function describeLostOutgoing(builder: ExplanationBuilder, row: number): Line | undefined {
-  const { index } = builder;
+function describeLostOutgoing(run: IndexedRun, row: number): Line | undefined {
+  const { index } = run;
   const { trace } = index;
   if (trace.because(row).rule.effect !== 'detected') return undefined;
-  const alreadyBlamed = new Set(findLostIncoming(builder, row).map((lostRow) => trace.loss(lostRow).command));
+  const alreadyBlamed = new Set(findLostIncoming(run, row).map((lostRow) => trace.loss(lostRow).command));
   const lost = index
     .effectsOf(index.handlerOf(row))
     .filter((lostRow) => trace.kind[lostRow] === TRACE_LOST && !alreadyBlamed.has(trace.loss(lostRow).command));
   if (lost.length === 0) return undefined;
   const peers = [...new Set(lost.map((lostRow) => trace.machine[lostRow] as MachineId))];
-  return line(`its messages to ${builder.names(peers)} were `, builder.explainLosses(builder.groupLosses(lost)));
+  return line(`its messages to ${run.names(peers)} were `, run.explainLosses(run.groupLosses(lost)));
 }
 
-function findLostIncoming(builder: ExplanationBuilder, row: number): readonly number[] {
-  const { trace, losses } = builder.index;
+function findLostIncoming(run: IndexedRun, row: number): readonly number[] {
+  const { trace, losses } = run.index;
   const self = trace.machine[row] as MachineId;
   const { rule } = trace.because(row);
-  const named = rule.effect === 'detected' ? nodesIn(builder.reasonAt(row)).filter((proc) => proc !== self) : [];
-  const windowUs = maxOf(durationsIn(builder.reasonAt(row)), 0);
+  const named = rule.effect === 'detected' ? nodesIn(run.reasonAt(row)).filter((proc) => proc !== self) : [];
+  const windowUs = maxOf(durationsIn(run.reasonAt(row)), 0);
   // Without a timeout to bound the search, look for lost messages only if the event is a failure
   // detection, starting from the peer's last delivered message.
   if (windowUs === 0 && rule.effect !== 'detected') return [];
-  const sinceUs = windowUs === 0 ? 0 : builder.timeUs(row) - windowUs - IN_FLIGHT_MARGIN_US;
-  const lastReceived = windowUs === 0 ? lastReceivedByPeer(builder, self, row) : new Map<MachineId, number>();
+  const sinceUs = windowUs === 0 ? 0 : run.timeUs(row) - windowUs - IN_FLIGHT_MARGIN_US;
+  const lastReceived = windowUs === 0 ? lastReceivedByPeer(run, self, row) : new Map<MachineId, number>();
   return losses.filter((lost) => {
     const peer = trace.peer[lost] as MachineId;
-    if (lost > row || trace.machine[lost] !== self || peer >= builder.context.machineCount || builder.timeUs(lost) < sinceUs) return false;
+    if (lost > row || trace.machine[lost] !== self || peer >= run.context.machineCount || run.timeUs(lost) < sinceUs) return false;
     return lost > (lastReceived.get(peer) ?? 0) && (named.length === 0 || named.includes(peer));
   });
 }
 
 /** For each peer, the last row before `before` in which the node handled a message from it. */
-function lastReceivedByPeer(builder: ExplanationBuilder, self: MachineId, before: number): ReadonlyMap<MachineId, number> {
-  const { kind, machine, peer } = builder.index.trace;
+function lastReceivedByPeer(run: IndexedRun, self: MachineId, before: number): ReadonlyMap<MachineId, number> {
+  const { kind, machine, peer } = run.index.trace;
   const result = new Map<MachineId, number>();
   for (let row = before - 1; row > 0; row--) {
     if (kind[row] !== TRACE_MESSAGE || machine[row] !== self) continue;
@@ -168,13 +168,13 @@ function lastReceivedByPeer(builder: ExplanationBuilder, self: MachineId, before
  * and quorum checks.
  */
 export function explainUnmetBackgroundQuorums(
-  builder: ExplanationBuilder,
+  run: IndexedRun,
   machineIds: ReadonlySet<MachineId>,
   first: number,
   last: number,
   seen: Set<number>,
 ): readonly TreeNode[] {
-  const { index } = builder;
+  const { index } = run;
   const { trace } = index;
   const rows = index.reasons.filter(
     (row) =>
@@ -184,8 +184,8 @@ export function explainUnmetBackgroundQuorums(
       trace.op[row] === NO_OP &&
       machineIds.has(trace.machine[row] as MachineId),
   );
-  return collectQuorumWaits(builder, rows)
+  return collectQuorumWaits(run, rows)
     .filter((wait) => !isQuorumMet(wait) && !seen.has(lastRowOfWait(wait)))
     .slice(-2)
-    .map((wait) => explainUnmetQuorum(builder, wait, 1, seen));
+    .map((wait) => explainUnmetQuorum(run, wait, 1, seen));
 }

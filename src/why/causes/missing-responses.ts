@@ -5,8 +5,8 @@ import { formatDuration } from '../../core/units.ts';
 import { unreachable } from '../../core/unreachable.ts';
 import { TRACE_REASON } from '../../sim/trace.ts';
 import type { Line, TreeNode } from '../../view/block.ts';
-import type { ExplanationBuilder, LostMessageGroup } from '../explanation-builder.ts';
 import { type MissingReply, traceMissingReply } from '../facts/waits.ts';
+import type { IndexedRun, LostMessageGroup } from '../indexed-run.ts';
 import { count, describeFrequency, line, styledSpan, tree } from '../text/format.ts';
 import { type DeliveryStatus, describeUndelivered, explainSlowDelivery } from '../trace/message-delivery.ts';
 import type { QuorumWait } from '../trace/quorum-waits.ts';
@@ -25,7 +25,7 @@ interface PeerCause {
 type ExplainWait = (inner: QuorumWait) => TreeNode;
 
 export function explainMissingResponses(
-  builder: ExplanationBuilder,
+  run: IndexedRun,
   wait: QuorumWait,
   missing: readonly MachineId[],
   seen: Set<number>,
@@ -33,7 +33,7 @@ export function explainMissingResponses(
 ): readonly TreeNode[] {
   const causes: PeerCause[] = [];
   for (const peer of missing) {
-    const cause = explainPeer(builder, wait, peer, seen, explainWait);
+    const cause = explainPeer(run, wait, peer, seen, explainWait);
     const same = cause.children.length > 0 ? undefined : causes.find((other) => other.key === cause.key && other.children.length === 0);
     if (same === undefined) causes.push(cause);
     else {
@@ -44,46 +44,40 @@ export function explainMissingResponses(
   return causes.map((cause) => tree(cause.render(cause.peers, cause.lost), cause.children));
 }
 
-function explainPeer(
-  builder: ExplanationBuilder,
-  wait: QuorumWait,
-  peer: MachineId,
-  seen: Set<number>,
-  explainWait: ExplainWait,
-): PeerCause {
-  const requester = builder.name(wait.proc);
-  const missing = traceMissingReply(builder, wait, peer, seen);
+function explainPeer(run: IndexedRun, wait: QuorumWait, peer: MachineId, seen: Set<number>, explainWait: ExplainWait): PeerCause {
+  const requester = run.name(wait.proc);
+  const missing = traceMissingReply(run, wait, peer, seen);
   switch (missing.stage) {
     case 'own part':
       return simpleCause('self', peer, () => line(`${requester} itself was not ready`));
     case 'not asked':
-      return explainNoRequest(builder, wait, peer);
+      return explainNoRequest(run, wait, peer);
     case 'request undelivered':
     case 'reply undelivered':
-      return explainUndelivered(builder, requester, peer, missing.delivery);
+      return explainUndelivered(run, requester, peer, missing.delivery);
     case 'waiting': {
       const nested = explainWait(missing.inner);
-      const head = line(styledSpan(builder.name(peer), 'node'), ' received the request; ', nested.line);
+      const head = line(styledSpan(run.name(peer), 'node'), ' received the request; ', nested.line);
       return simpleCause(`waits ${peer}`, peer, () => head, nested.children);
     }
     case 'received':
-      return explainAfterDelivery(builder, missing);
+      return explainAfterDelivery(run, missing);
     default:
       return unreachable(missing);
   }
 }
 
 /** Explains a request to the peer, or its reply, that was lost or is still on its way. */
-function explainUndelivered(builder: ExplanationBuilder, requester: string, peer: MachineId, delivery: DeliveryStatus): PeerCause {
+function explainUndelivered(run: IndexedRun, requester: string, peer: MachineId, delivery: DeliveryStatus): PeerCause {
   const isRequest = delivery.to === peer;
   if (delivery.lost.length === 0) {
-    const status = describeUndelivered(builder, delivery);
+    const status = describeUndelivered(run, delivery);
     return simpleCause(`underway ${isRequest} ${toPlainText(status)}`, peer, (peers) =>
-      line(isRequest ? `the request from ${requester} to ` : 'the reply from ', `${builder.names(peers)} `, status),
+      line(isRequest ? `the request from ${requester} to ` : 'the reply from ', `${run.names(peers)} `, status),
     );
   }
-  const lost = [...builder.groupLosses(delivery.lost)];
-  const frequency = describeFrequency(delivery.sent.map((row) => builder.timeUs(row)));
+  const lost = [...run.groupLosses(delivery.lost)];
+  const frequency = describeFrequency(delivery.sent.map((row) => run.timeUs(row)));
   const [one, several] = isRequest ? ['message was', 'messages were'] : ['reply was', 'replies were'];
   return {
     key: `lost ${isRequest} ${lossKey(lost)} ${frequency}`,
@@ -91,9 +85,9 @@ function explainUndelivered(builder: ExplanationBuilder, requester: string, peer
     lost,
     render: (peers, groups) =>
       line(
-        isRequest ? `${requester} asked ${builder.names(peers)}` : `${builder.names(peers)} replied`,
+        isRequest ? `${requester} asked ${run.names(peers)}` : `${run.names(peers)} replied`,
         `${frequency === '' ? '' : ` ${frequency}`}, but the ${isSingle(groups) ? one : several} `,
-        builder.explainLosses(groups),
+        run.explainLosses(groups),
       ),
     children: [],
   };
@@ -111,28 +105,28 @@ function simpleCause(key: string, peer: MachineId, render: PeerCause['render'], 
  * No request was sent to the peer, so infer the state of the link from other traffic between the
  * two nodes.
  */
-function explainNoRequest(builder: ExplanationBuilder, wait: QuorumWait, peer: MachineId): PeerCause {
-  const { index } = builder;
+function explainNoRequest(run: IndexedRun, wait: QuorumWait, peer: MachineId): PeerCause {
+  const { index } = run;
   const since = index.handlerOf(wait.rows[0] ?? 0);
   const lost = index.losses.filter((row) => {
     const { machine, peer: from } = index.trace;
     return row >= since && ((machine[row] === wait.proc && from[row] === peer) || (machine[row] === peer && from[row] === wait.proc));
   });
-  const requester = builder.name(wait.proc);
+  const requester = run.name(wait.proc);
   const recent = lost.slice(-8);
-  const outage = recent.length === 0 ? builder.faults.on(peer, ['down', 'off']) : undefined;
+  const outage = recent.length === 0 ? run.faults.on(peer, ['down', 'off']) : undefined;
   if (outage !== undefined) {
-    const cause = builder.citeFault(outage);
-    return simpleCause(`down ${outage.command}`, peer, (peers) => line(`${builder.names(peers)} had been down since `, cause));
+    const cause = run.citeFault(outage);
+    return simpleCause(`down ${outage.command}`, peer, (peers) => line(`${run.names(peers)} had been down since `, cause));
   }
-  if (recent.length === 0) return simpleCause('unasked', peer, (peers) => line(`${requester} sent no request to ${builder.names(peers)}`));
-  const groups = [...builder.groupLosses(recent)];
+  if (recent.length === 0) return simpleCause('unasked', peer, (peers) => line(`${requester} sent no request to ${run.names(peers)}`));
+  const groups = [...run.groupLosses(recent)];
   return {
     key: `unasked ${lossKey(groups)}`,
     peers: [peer],
     lost: groups,
     render: (peers, all) =>
-      line(`${requester} sent no request to ${builder.names(peers)}; other messages between them were `, builder.explainLosses(all)),
+      line(`${requester} sent no request to ${run.names(peers)}; other messages between them were `, run.explainLosses(all)),
     children: [],
   };
 }
@@ -143,39 +137,39 @@ function lossKey(groups: readonly LostMessageGroup[]): string {
 
 /** The request was delivered, so explain what the peer did with it. */
 function explainAfterDelivery(
-  builder: ExplanationBuilder,
+  run: IndexedRun,
   { request: outbound, reply: inbound, handlers }: Extract<MissingReply, { stage: 'received' }>,
 ): PeerCause {
   const peer = outbound.to;
-  const name = builder.name(peer);
+  const name = run.name(peer);
   const lossNote = outbound.lost.length === 0 ? '' : ` (${count(outbound.lost.length, 'other message')} lost)`;
-  if (outbound.lost.length > 0) builder.explainLosses(builder.groupLosses(outbound.lost));
-  const late = describeLateReply(builder, outbound, inbound);
+  if (outbound.lost.length > 0) run.explainLosses(run.groupLosses(outbound.lost));
+  const late = describeLateReply(run, outbound, inbound);
   if (late !== undefined) return simpleCause(`late ${peer}`, peer, () => line(`${name} replied `, late, lossNote));
-  const reason = lastReasonIn(builder, handlers) ?? lastReasonIn(builder, inbound.handled);
+  const reason = lastReasonIn(run, handlers) ?? lastReasonIn(run, inbound.handled);
   if (reason !== undefined) return simpleCause(`said ${peer}`, peer, () => line(`${name} received the request; `, reason, lossNote));
-  const outage = builder.faults
-    .during(peer, outbound.handled.at(-1) ?? 0, builder.index.lastRow)
+  const outage = run.faults
+    .during(peer, outbound.handled.at(-1) ?? 0, run.index.lastRow)
     .findLast(({ kind }) => kind === 'down' || kind === 'off');
   if (outage !== undefined) {
-    const cause = builder.citeFault(outage);
+    const cause = run.citeFault(outage);
     return simpleCause(`fell ${outage.command}`, peer, (peers) =>
-      line(`${builder.names(peers)} received the request but went down before replying because of `, cause),
+      line(`${run.names(peers)} received the request but went down before replying because of `, cause),
     );
   }
   const description = inbound.handled.length > 0 ? 'replied, but not with the response needed' : 'received the request but had not replied';
-  return simpleCause(description, peer, (peers) => line(`${builder.names(peers)} ${description}${lossNote}`));
+  return simpleCause(description, peer, (peers) => line(`${run.names(peers)} ${description}${lossNote}`));
 }
 
 /**
  * Describes a late reply and its cause: "only after 3 s, delayed by `delay b c 3s` (command 4)".
  */
-function describeLateReply(builder: ExplanationBuilder, outbound: DeliveryStatus, inbound: DeliveryStatus): Line | undefined {
-  const requestRow = outbound.sent.find((row) => builder.index.deliveryOf(row) > 0);
+function describeLateReply(run: IndexedRun, outbound: DeliveryStatus, inbound: DeliveryStatus): Line | undefined {
+  const requestRow = outbound.sent.find((row) => run.index.deliveryOf(row) > 0);
   const replyRow = inbound.handled[0];
   if (requestRow === undefined || replyRow === undefined) return undefined;
-  const cause = explainSlowDelivery(builder, outbound);
-  const us = builder.timeUs(replyRow) - builder.timeUs(requestRow);
+  const cause = explainSlowDelivery(run, outbound);
+  const us = run.timeUs(replyRow) - run.timeUs(requestRow);
   return cause === undefined || us < LATE_US ? undefined : line(`only after ${formatDuration(us)}, `, cause);
 }
 
@@ -183,9 +177,9 @@ function describeLateReply(builder: ExplanationBuilder, outbound: DeliveryStatus
 const LATE_US = 20_000;
 
 /** The text of the last protocol decision recorded by any of these event handlers. */
-function lastReasonIn(builder: ExplanationBuilder, handlers: readonly number[]): Line | undefined {
-  const { trace } = builder.index;
-  const rows = handlers.flatMap((handler) => builder.index.effectsOf(handler)).filter((row) => trace.kind[row] === TRACE_REASON);
+function lastReasonIn(run: IndexedRun, handlers: readonly number[]): Line | undefined {
+  const { trace } = run.index;
+  const rows = handlers.flatMap((handler) => run.index.effectsOf(handler)).filter((row) => trace.kind[row] === TRACE_REASON);
   const last = rows.at(-1);
-  return last === undefined ? undefined : builder.formatReason(last);
+  return last === undefined ? undefined : run.formatReason(last);
 }

@@ -15,8 +15,8 @@ import {
   TRACE_TIMER,
 } from '../../sim/trace.ts';
 import type { TreeNode } from '../../view/block.ts';
-import type { ExplanationBuilder } from '../explanation-builder.ts';
 import { findUnmetWaits } from '../facts/waits.ts';
+import type { IndexedRun } from '../indexed-run.ts';
 import { nodesIn } from '../text/clause.ts';
 import { line, styledSpan, tree } from '../text/format.ts';
 import { classifyDeliveries, describeUndelivered } from '../trace/message-delivery.ts';
@@ -44,45 +44,35 @@ import {
  * Explains a successful operation: the protocol's steps, the quorums reached and where the time
  * went.
  */
-export function explainSuccess(
-  builder: ExplanationBuilder,
-  input: OperationToExplain,
-  finished: number,
-  limit: number,
-): readonly TreeNode[] {
+export function explainSuccess(run: IndexedRun, input: OperationToExplain, finished: number, limit: number): readonly TreeNode[] {
   const result: TreeNode[] = [];
-  const waits = collectQuorumWaits(builder, builder.index.rowsOfOperation(input.op)).filter((item) => item.need.of.length > 1);
-  const path = criticalPathOf(builder, finished, input.op);
+  const waits = collectQuorumWaits(run, run.index.rowsOfOperation(input.op)).filter((item) => item.need.of.length > 1);
+  const path = criticalPathOf(run, finished, input.op);
   const onPath = new Set(path);
-  const groups = groupRepeatedReasons(builder, findOperationReasons(builder, input.op)).filter(
+  const groups = groupRepeatedReasons(run, findOperationReasons(run, input.op)).filter(
     ({ rule }) => input.writeLost !== true || rule.effect !== 'dropped',
   );
-  const relevant = groups.filter((item) => item.rows.some((row) => onPath.has(builder.index.handlerOf(row))));
-  const steps = mergeReasonsAcrossNodes(builder, relevant.length > 0 ? relevant : groups);
+  const relevant = groups.filter((item) => item.rows.some((row) => onPath.has(run.index.handlerOf(row))));
+  const steps = mergeReasonsAcrossNodes(run, relevant.length > 0 ? relevant : groups);
   // If the protocol took many steps, show only the first and last ones. For a stale read or lost
   // write, show only the first ones.
   const shown = [...steps.slice(0, limit), ...(limit > 2 ? steps.slice(limit).slice(-3) : [])];
   for (const step of shown) result.push(tree(step));
   // Lost messages are reported, but their faults are not blamed if the result was correct and fast
   // anyway.
-  const blamedBefore = builder.blamed.length;
+  const blamedBefore = run.blamed.length;
   for (const item of waits.slice(-limit)) {
     if (isQuorumMet(item) && relevant.length === 0)
       result.push(
-        tree(
-          line(
-            `${builder.name(item.proc)} waited for ${describeAwaitedResponses(builder, item)} and got ${formatResponseCount(builder, item)}`,
-          ),
-        ),
+        tree(line(`${run.name(item.proc)} waited for ${describeAwaitedResponses(run, item)} and got ${formatResponseCount(run, item)}`)),
       );
     pushAll(
       result,
-      explainUnreachablePeers(builder, item).map((cause) => tree(line('not required: ', cause.line), cause.children)),
+      explainUnreachablePeers(run, item).map((cause) => tree(line('not required: ', cause.line), cause.children)),
     );
   }
-  if (input.missedWrite === undefined && input.writeLost !== true && !isSlowOperation(input)) builder.blamed.length = blamedBefore;
-  const time =
-    input.missedWrite === undefined ? formatLatencyBreakdown(builder, latencyBreakdownOf(builder, path, input.callUs)) : undefined;
+  if (input.missedWrite === undefined && input.writeLost !== true && !isSlowOperation(input)) run.blamed.length = blamedBefore;
+  const time = input.missedWrite === undefined ? formatLatencyBreakdown(run, latencyBreakdownOf(run, path, input.callUs)) : undefined;
   if (time !== undefined) result.push(tree(time));
   return result;
 }
@@ -91,37 +81,37 @@ export function explainSuccess(
  * Explains a definite failure: which node rejected the operation and why, or which connection
  * failed.
  */
-export function explainFailure(builder: ExplanationBuilder, input: OperationToExplain, finished: number): readonly TreeNode[] {
-  const { index } = builder;
+export function explainFailure(run: IndexedRun, input: OperationToExplain, finished: number): readonly TreeNode[] {
+  const { index } = run;
   const { trace } = index;
-  const onPath = new Set(criticalPathOf(builder, finished, input.op));
-  const refused = findOperationReasons(builder, input.op, ['refused']);
+  const onPath = new Set(criticalPathOf(run, finished, input.op));
+  const refused = findOperationReasons(run, input.op, ['refused']);
   const chosen = refused.findLast((row) => onPath.has(index.handlerOf(row))) ?? refused.at(-1);
-  const broken = explainBrokenConnection(builder, [...onPath]);
+  const broken = explainBrokenConnection(run, [...onPath]);
   if (chosen === undefined)
-    return [...(broken.length > 0 ? broken : explainUndeliveredClientMessages(builder, input)), ...otherReasons(builder, input).flat()];
+    return [...(broken.length > 0 ? broken : explainUndeliveredClientMessages(run, input)), ...otherReasons(run, input).flat()];
   const proc = trace.machine[chosen] as MachineId;
-  const named = nodesIn(builder.reasonAt(chosen));
-  const detected = findBackgroundReasons(builder, new Set([proc]), 1, chosen, ['detected', 'stepped-down']);
+  const named = nodesIn(run.reasonAt(chosen));
+  const detected = findBackgroundReasons(run, new Set([proc]), 1, chosen, ['detected', 'stepped-down']);
   const latest = new Map<string, number>();
   for (const row of detected) {
-    latest.set(`${trace.because(row).rule.effect} ${nodesIn(builder.reasonAt(row)).join()}`, row);
+    latest.set(`${trace.because(row).rule.effect} ${nodesIn(run.reasonAt(row)).join()}`, row);
   }
-  const children = [...latest.values()].slice(-4).map((row) => explainClusterEvent(builder, [row], input.callUs));
+  const children = [...latest.values()].slice(-4).map((row) => explainClusterEvent(run, [row], input.callUs));
   const before = groupRepeatedReasons(
-    builder,
-    findOperationReasons(builder, input.op).filter((row) => row < chosen && trace.kind[row] === TRACE_REASON),
+    run,
+    findOperationReasons(run, input.op).filter((row) => row < chosen && trace.kind[row] === TRACE_REASON),
   );
-  const unmet = findUnmetWaits(builder, input.op)
+  const unmet = findUnmetWaits(run, input.op)
     .slice(0, 1)
-    .map((wait) => explainUnmetQuorum(builder, wait, 1, new Set()));
-  const down = named.length > 0 || detected.length > 0 ? [] : explainUnmetBackgroundQuorums(builder, new Set([proc]), 1, chosen, new Set());
+    .map((wait) => explainUnmetQuorum(run, wait, 1, new Set()));
+  const down = named.length > 0 || detected.length > 0 ? [] : explainUnmetBackgroundQuorums(run, new Set([proc]), 1, chosen, new Set());
   return [
-    tree(line(builder.formatReason(chosen)), [
+    tree(line(run.formatReason(chosen)), [
       ...children,
       ...unmet,
       ...down,
-      ...before.slice(-2).map((group) => tree(formatReasonGroup(builder, group, input.callUs))),
+      ...before.slice(-2).map((group) => tree(formatReasonGroup(run, group, input.callUs))),
     ]),
     ...broken,
   ];
@@ -131,33 +121,33 @@ export function explainFailure(builder: ExplanationBuilder, input: OperationToEx
  * Explains a pending or indeterminate operation: the unmet quorum and what happened to each missing
  * response.
  */
-export function explainUnknownOutcome(builder: ExplanationBuilder, input: OperationToExplain, finished: number): readonly TreeNode[] {
-  const { index } = builder;
-  const path = finished === 0 ? [] : criticalPathOf(builder, finished, input.op);
+export function explainUnknownOutcome(run: IndexedRun, input: OperationToExplain, finished: number): readonly TreeNode[] {
+  const { index } = run;
+  const path = finished === 0 ? [] : criticalPathOf(run, finished, input.op);
   const seen = new Set<number>();
-  const unmet = findUnmetWaits(builder, input.op);
+  const unmet = findUnmetWaits(run, input.op);
   const first = unmet[0];
   const main =
     first === undefined
       ? undefined
       : explainUnmetQuorums(
-          builder,
+          run,
           unmet.filter((wait) => wait.proc === first.proc),
           3,
           seen,
         );
   const rest = unmet.filter((wait) => wait.proc !== first?.proc && !seen.has(lastRowOfWait(wait)));
-  const others = rest.slice(-2).map((wait) => explainUnmetQuorum(builder, wait, 1, seen));
-  const machineIds = involvedServers(builder, input);
+  const others = rest.slice(-2).map((wait) => explainUnmetQuorum(run, wait, 1, seen));
+  const machineIds = involvedServers(run, input);
   const called = index.rowsOfOperation(input.op)[0] ?? index.rowAt(input.callUs);
   const background = [
-    ...explainUnmetBackgroundQuorums(builder, machineIds, called, index.lastRow, seen),
-    ...explainConcurrentEvents(builder, input, machineIds, called),
+    ...explainUnmetBackgroundQuorums(run, machineIds, called, index.lastRow, seen),
+    ...explainConcurrentEvents(run, input, machineIds, called),
   ];
-  const timeout = explainTimeout(builder, input, path);
-  const connectionErrors = explainBrokenConnection(builder, path);
-  const broken = connectionErrors.length > 0 ? connectionErrors : explainUndeliveredClientMessages(builder, input);
-  const reasons = otherReasons(builder, input, main !== undefined);
+  const timeout = explainTimeout(run, input, path);
+  const connectionErrors = explainBrokenConnection(run, path);
+  const broken = connectionErrors.length > 0 ? connectionErrors : explainUndeliveredClientMessages(run, input);
+  const reasons = otherReasons(run, input, main !== undefined);
   if (main === undefined) return [...broken, ...reasons.flat(), ...background, ...timeout];
   const [early, late] = reasons;
   // If there are many background events, put the operation's ending first so that truncation keeps
@@ -167,10 +157,10 @@ export function explainUnknownOutcome(builder: ExplanationBuilder, input: Operat
 }
 
 /** The servers that handled an event for this operation. */
-function involvedServers(builder: ExplanationBuilder, input: OperationToExplain): ReadonlySet<MachineId> {
-  const { trace } = builder.index;
-  const rows = builder.index.rowsOfOperation(input.op).filter((row) => (trace.kind[row] as number) <= TRACE_MESSAGE);
-  return new Set(rows.map((row) => trace.machine[row] as MachineId).filter((proc) => !builder.isClient(proc)));
+function involvedServers(run: IndexedRun, input: OperationToExplain): ReadonlySet<MachineId> {
+  const { trace } = run.index;
+  const rows = run.index.rowsOfOperation(input.op).filter((row) => (trace.kind[row] as number) <= TRACE_MESSAGE);
+  return new Set(rows.map((row) => trace.machine[row] as MachineId).filter((proc) => !run.isClient(proc)));
 }
 
 /**
@@ -178,17 +168,17 @@ function involvedServers(builder: ExplanationBuilder, input: OperationToExplain)
  * repeat faults already blamed.
  */
 function explainConcurrentEvents(
-  builder: ExplanationBuilder,
+  run: IndexedRun,
   input: OperationToExplain,
   machineIds: ReadonlySet<MachineId>,
   first: number,
 ): readonly TreeNode[] {
-  const existing = new Set(builder.blamed.map(({ command }) => command));
-  const found = describeLeaderChanges(builder, machineIds, first, builder.index.lastRow, input.callUs, ['detected']);
-  const isNew = builder.blamed.some(({ command }) => !existing.has(command));
+  const existing = new Set(run.blamed.map(({ command }) => command));
+  const found = describeLeaderChanges(run, machineIds, first, run.index.lastRow, input.callUs, ['detected']);
+  const isNew = run.blamed.some(({ command }) => !existing.has(command));
   const detected = isNew || existing.size === 0 ? found.slice(-2) : [];
   return [
-    ...describeLeaderChanges(builder, machineIds, first, builder.index.lastRow, input.callUs, ['elected', 'stepped-down']).slice(-3),
+    ...describeLeaderChanges(run, machineIds, first, run.index.lastRow, input.callUs, ['elected', 'stepped-down']).slice(-3),
     ...detected,
   ];
 }
@@ -199,20 +189,20 @@ function explainConcurrentEvents(
  * explanation covers.
  */
 function otherReasons(
-  builder: ExplanationBuilder,
+  run: IndexedRun,
   input: OperationToExplain,
   hasQuorumTree = false,
 ): readonly [early: readonly TreeNode[], late: readonly TreeNode[]] {
-  const { trace } = builder.index;
-  const waited = builder.index.rowsOfOperation(input.op).find((row) => trace.kind[row] === TRACE_AWAITS) ?? 0;
-  const rows = findOperationReasons(builder, input.op).filter((row) => {
+  const { trace } = run.index;
+  const waited = run.index.rowsOfOperation(input.op).find((row) => trace.kind[row] === TRACE_AWAITS) ?? 0;
+  const rows = findOperationReasons(run, input.op).filter((row) => {
     const { effect } = trace.because(row).rule;
     return effect !== 'stored' && !(hasQuorumTree && effect === 'waited');
   });
-  const groups = groupRepeatedReasons(builder, rows).slice(-3);
-  const isEarly = (group: ReasonGroup): boolean => builder.index.handlerOf(group.rows[0] ?? 0) <= builder.index.handlerOf(waited);
+  const groups = groupRepeatedReasons(run, rows).slice(-3);
+  const isEarly = (group: ReasonGroup): boolean => run.index.handlerOf(group.rows[0] ?? 0) <= run.index.handlerOf(waited);
   const lines = (part: readonly ReasonGroup[]): readonly TreeNode[] =>
-    part.map((group) => tree(formatReasonGroup(builder, group, input.callUs)));
+    part.map((group) => tree(formatReasonGroup(run, group, input.callUs)));
   return [lines(groups.filter(isEarly)), lines(groups.filter((group) => !isEarly(group)))];
 }
 
@@ -220,13 +210,13 @@ function otherReasons(
  * Reports which node or client timed out, if a timer ended the operation without recording a
  * reason.
  */
-function explainTimeout(builder: ExplanationBuilder, input: OperationToExplain, path: readonly number[]): readonly TreeNode[] {
-  const { index } = builder;
+function explainTimeout(run: IndexedRun, input: OperationToExplain, path: readonly number[]): readonly TreeNode[] {
+  const { index } = run;
   const timerRow = path.find((row) => index.trace.kind[row] === TRACE_TIMER);
   if (timerRow === undefined) return [];
   if (index.effectsOf(timerRow).some((row) => index.trace.kind[row] === TRACE_REASON)) return [];
-  const name = builder.name(index.trace.machine[timerRow] as MachineId);
-  return [tree(line(`${name} gave up after ${formatDuration(builder.timeUs(timerRow) - input.callUs)}`))];
+  const name = run.name(index.trace.machine[timerRow] as MachineId);
+  return [tree(line(`${name} gave up after ${formatDuration(run.timeUs(timerRow) - input.callUs)}`))];
 }
 
 const CONNECTION_FAILURES: Readonly<Record<CloseReason, string>> = {
@@ -238,35 +228,35 @@ const CONNECTION_FAILURES: Readonly<Record<CloseReason, string>> = {
 };
 
 /** Reports a broken or refused connection on the operation's critical path. */
-function explainBrokenConnection(builder: ExplanationBuilder, path: readonly number[]): readonly TreeNode[] {
-  const { index } = builder;
+function explainBrokenConnection(run: IndexedRun, path: readonly number[]): readonly TreeNode[] {
+  const { index } = run;
   const { trace } = index;
   const row = path.find((candidate) => trace.kind[candidate] === TRACE_CALL_CLOSED) ?? 0;
   if (row === 0) return [];
   const server = trace.peer[row] as MachineId;
   const cause = trace.cause[row] as number;
-  const name = builder.name(server);
+  const name = run.name(server);
   if (trace.kind[cause] === TRACE_FAULT) {
     const { command } = trace.fault(cause);
-    builder.blame('down', command, [server]);
-    return [tree(line(`the process handling the request on ${name} was killed by `, builder.citeCommand(command)))];
+    run.blame('down', command, [server]);
+    return [tree(line(`the process handling the request on ${name} was killed by `, run.citeCommand(command)))];
   }
   const lost = -index.deliveryOf(cause);
   const failure = CONNECTION_FAILURES[CLOSE_REASONS[trace.ref[row] as number] ?? 'closed'];
   const loss = lost > 0 ? trace.loss(lost) : undefined;
   if (loss === undefined || lost <= 0) return [tree(line(`${name} ${failure}`))];
-  const why = builder.explainLosses(builder.groupLosses([lost]));
-  if (loss.why === 'off') return [tree(line(`${name} ${failure} because it had no power after `, builder.citeCommand(loss.command)))];
+  const why = run.explainLosses(run.groupLosses([lost]));
+  if (loss.why === 'off') return [tree(line(`${name} ${failure} because it had no power after `, run.citeCommand(loss.command)))];
   if (loss.why !== 'down') return [tree(line(`${name} ${failure}: the request was `, why))];
-  return [tree(line(`${name} ${failure} because it was `, styledSpan('down', 'down'), ' after ', builder.citeCommand(loss.command)))];
+  return [tree(line(`${name} ${failure} because it was `, styledSpan('down', 'down'), ' after ', run.citeCommand(loss.command)))];
 }
 
 /**
  * Reports requests and replies between the client and the servers that were lost or are still in
  * flight.
  */
-function explainUndeliveredClientMessages(builder: ExplanationBuilder, input: OperationToExplain): readonly TreeNode[] {
-  const { index } = builder;
+function explainUndeliveredClientMessages(run: IndexedRun, input: OperationToExplain): readonly TreeNode[] {
+  const { index } = run;
   const { trace } = index;
   const rows = index.rowsOfOperation(input.op);
   const called = rows.find((row) => trace.kind[row] === TRACE_INVOKED);
@@ -277,28 +267,26 @@ function explainUndeliveredClientMessages(builder: ExplanationBuilder, input: Op
   const result: TreeNode[] = [];
   for (const server of new Set(requests.map((row) => trace.peer[row] as MachineId))) {
     const outbound = classifyDeliveries(
-      builder,
+      run,
       client,
       server,
       requests.filter((row) => trace.peer[row] === server),
     );
     const inbound = classifyDeliveries(
-      builder,
+      run,
       server,
       client,
       replies.filter((row) => trace.machine[row] === server),
     );
-    const name = builder.name(server);
+    const name = run.name(server);
     if (outbound.handled.length === 0 && outbound.lost.length > 0)
-      result.push(tree(line(`the request to ${name} was `, builder.explainLosses(builder.groupLosses(outbound.lost)))));
+      result.push(tree(line(`the request to ${name} was `, run.explainLosses(run.groupLosses(outbound.lost)))));
     else if (outbound.handled.length === 0 && outbound.inFlight.length > 0)
-      result.push(tree(line(`the request to ${name} `, describeUndelivered(builder, outbound))));
+      result.push(tree(line(`the request to ${name} `, describeUndelivered(run, outbound))));
     else if (inbound.lost.length > 0 && inbound.handled.length === 0)
-      result.push(
-        tree(line(styledSpan(name, 'node'), ' replied, but the reply was ', builder.explainLosses(builder.groupLosses(inbound.lost)))),
-      );
+      result.push(tree(line(styledSpan(name, 'node'), ' replied, but the reply was ', run.explainLosses(run.groupLosses(inbound.lost)))));
     else if (inbound.inFlight.length > 0 && inbound.handled.length === 0)
-      result.push(tree(line(`the reply from ${name} `, describeUndelivered(builder, inbound))));
+      result.push(tree(line(`the reply from ${name} `, describeUndelivered(run, inbound))));
   }
   return result;
 }

@@ -1,10 +1,10 @@
 import { groupBy } from '../../core/arrays.ts';
 import { deepEqual } from '../../core/copy.ts';
 import type { MachineId } from '../../core/ids.ts';
-import type { ExplanationBuilder } from '../explanation-builder.ts';
 import type { LeaderPeriod } from '../facts/leadership.ts';
 import type { Snapshot } from '../facts/run-facts.ts';
 import { HELD, type WriteLife } from '../facts/write-life.ts';
+import type { IndexedRun } from '../indexed-run.ts';
 import { type Clause, clause, condenseClauses } from '../text/clause.ts';
 import type { OperationToExplain } from '../types.ts';
 
@@ -15,27 +15,27 @@ const MAX_NAMED_NODES = 5;
 const MAX_NAMED_VALUES = 3;
 
 /** The replicas of a key, except those that are down and keep nothing on a disk of their own. */
-export function listComparedReplicas({ context, faults }: ExplanationBuilder, key: string, snapshot: Snapshot): readonly MachineId[] {
+export function listComparedReplicas({ context, faults }: IndexedRun, key: string, snapshot: Snapshot): readonly MachineId[] {
   const isBlank = (node: MachineId): boolean =>
     faults.on(node, ['down', 'off'], snapshot.row) !== undefined && snapshot.valuesOn(node).size === 0;
   return context.facts.replicasOf(key).filter((node) => !isBlank(node));
 }
 
 /** Those replicas, grouped by their value. */
-function groupReplicas(builder: ExplanationBuilder, key: string, snapshot: Snapshot): readonly (readonly MachineId[])[] {
+function groupReplicas(run: IndexedRun, key: string, snapshot: Snapshot): readonly (readonly MachineId[])[] {
   const valueOn = (node: MachineId): string => JSON.stringify(snapshot.valuesOn(node).get(key)?.value ?? null);
-  return [...groupBy(listComparedReplicas(builder, key, snapshot), valueOn).values()];
+  return [...groupBy(listComparedReplicas(run, key, snapshot), valueOn).values()];
 }
 
-export function replicasDiffer(builder: ExplanationBuilder, key: string, snapshot: Snapshot): boolean {
-  return groupReplicas(builder, key, snapshot).length > 1;
+export function replicasDiffer(run: IndexedRun, key: string, snapshot: Snapshot): boolean {
+  return groupReplicas(run, key, snapshot).length > 1;
 }
 
 /** "x is now 2 on a and b (down), and 1 on c". */
-export function describeValues(builder: ExplanationBuilder, key: string, snapshot: Snapshot): readonly Clause[] {
-  const groups = groupReplicas(builder, key, snapshot);
+export function describeValues(run: IndexedRun, key: string, snapshot: Snapshot): readonly Clause[] {
+  const groups = groupReplicas(run, key, snapshot);
   if (groups.length === 0 || groups.length > MAX_NAMED_VALUES) return [];
-  const { isOpaque, writes } = builder.context.facts;
+  const { isOpaque, writes } = run.context.facts;
   // A learner's code may keep its values elsewhere, or in a form of its own.
   const stored = groups.map(([node]) => snapshot.valuesOn(node as MachineId).get(key)?.value ?? null).filter((value) => value !== null);
   if (isOpaque && (stored.length === 0 || !stored.every((value) => writes.some(({ write }) => write.value === value)))) return [];
@@ -43,25 +43,25 @@ export function describeValues(builder: ExplanationBuilder, key: string, snapsho
     const shown = snapshot.valuesOn(nodes[0] as MachineId).get(key);
     const claim = { kind: 'value', key, nodes, value: shown?.value ?? null, atUs: snapshot.atUs } as const;
     const where =
-      nodes.length > 2 && nodes.length === builder.context.facts.replicasOf(key).length
+      nodes.length > 2 && nodes.length === run.context.facts.replicasOf(key).length
         ? [clause('every replica')]
-        : nameNodes(builder, nodes, snapshot);
+        : nameNodes(run, nodes, snapshot);
     return clause('{value:value} on {where:clause}', { value: shown?.format() ?? 'absent', where }, claim);
   });
   const list = values.reduce((earlier, next, i) =>
     clause(i === values.length - 1 ? '{earlier:clause}, and {next:clause}' : '{earlier:clause}, {next:clause}', { earlier, next }),
   );
-  return [clause(isNow(builder, snapshot) ? '{key} is now {list:clause}' : '{key} was then {list:clause}', { key, list })];
+  return [clause(isNow(run, snapshot) ? '{key} is now {list:clause}' : '{key} was then {list:clause}', { key, list })];
 }
 
-function isNow({ context }: ExplanationBuilder, { row, atUs }: Snapshot): boolean {
+function isNow({ context }: IndexedRun, { row, atUs }: Snapshot): boolean {
   return context.facts.reachesPresent && row === context.facts.now.row && atUs === context.facts.now.atUs;
 }
 
-function nameNodes(builder: ExplanationBuilder, nodes: readonly MachineId[], { row }: Snapshot): readonly Clause[] {
+function nameNodes(run: IndexedRun, nodes: readonly MachineId[], { row }: Snapshot): readonly Clause[] {
   if (nodes.length > MAX_NAMED_NODES) return [clause('{nodes:nodes}', { nodes })];
   const down = nodes.filter((node) =>
-    builder.faults.active(['down', 'off'], row).some((fault) => fault.nodes[0] === node && fault.process === undefined),
+    run.faults.active(['down', 'off'], row).some((fault) => fault.nodes[0] === node && fault.process === undefined),
   );
   // Those that are down come first, so that the mark cannot be read as applying to the others.
   return [
@@ -71,10 +71,10 @@ function nameNodes(builder: ExplanationBuilder, nodes: readonly MachineId[], { r
 }
 
 /** The values that changed during the command, for systems and writes that are not followed. */
-export function describeChangedValues(builder: ExplanationBuilder): readonly Clause[] {
-  const { before, after, replicasOf } = builder.context.facts;
+export function describeChangedValues(run: IndexedRun): readonly Clause[] {
+  const { before, after, replicasOf } = run.context.facts;
   const changes: Clause[] = [];
-  for (let node = 0; node < builder.context.machineCount; node++) {
+  for (let node = 0; node < run.context.machineCount; node++) {
     const [old, current] = [before.valuesOn(node), after.valuesOn(node)];
     for (const key of new Set([...old.keys(), ...current.keys()])) {
       const value = current.get(key)?.value;
@@ -83,7 +83,7 @@ export function describeChangedValues(builder: ExplanationBuilder): readonly Cla
       const source =
         value === undefined ? undefined : replicasOf(key).find((other) => deepEqual(before.valuesOn(other).get(key)?.value, value));
       const change = clause('{key} changed from {from:value} to {to:value} on {node:each}', { key, from, to, node });
-      changes.push(source === undefined ? change : describeCatchUp(builder, change, node, source));
+      changes.push(source === undefined ? change : describeCatchUp(run, change, node, source));
     }
   }
   const keys = [...new Set(changes.map(({ facts }) => facts['key']))];
@@ -93,7 +93,7 @@ export function describeChangedValues(builder: ExplanationBuilder): readonly Cla
 }
 
 /** Adds the last fault that had separated a node from the one whose value it has now taken. */
-function describeCatchUp({ faults, context }: ExplanationBuilder, change: Clause, node: MachineId, source: MachineId): Clause {
+function describeCatchUp({ faults, context }: IndexedRun, change: Clause, node: MachineId, source: MachineId): Clause {
   const { row } = context.facts.before;
   const outages = faults.during(node, 0, row).filter(({ kind }) => kind === 'down' || kind === 'off' || kind === 'paused');
   const fault = [...outages, ...faults.onLink(node, source, 0, row)].sort((a, b) => a.endRow - b.endRow || a.row - b.row).at(-1);
@@ -105,13 +105,13 @@ function describeCatchUp({ faults, context }: ExplanationBuilder, change: Clause
 }
 
 /** The nodes that lead the key's replicas after a row, with the latest to take over last. */
-export function leadersOf({ context: { facts } }: ExplanationBuilder, key: string, row: number): readonly LeaderPeriod[] {
+export function leadersOf({ context: { facts } }: IndexedRun, key: string, row: number): readonly LeaderPeriod[] {
   const replicas = facts.replicasOf(key);
   return facts.leadership.leadersAt(row).filter(({ node }) => replicas.includes(node));
 }
 
 /** "b became primary through `promote b` (command 4)". */
-export function describeTakeover({ context, index }: ExplanationBuilder, { node, takeoverRow }: LeaderPeriod, verb: string): Clause {
+export function describeTakeover({ context, index }: IndexedRun, { node, takeoverRow }: LeaderPeriod, verb: string): Clause {
   const command = index.trace.op[takeoverRow] as number;
   const facts = { node, verb, title: context.facts.leaderTitle, command };
   const isOrdered = context.facts.adminCommands.includes(command);
@@ -119,25 +119,23 @@ export function describeTakeover({ context, index }: ExplanationBuilder, { node,
 }
 
 /** Reports that a running node to which a request went had ceased to be the leader. */
-export function describeFormerLeader(builder: ExplanationBuilder, { outcome, key, callUs, op }: OperationToExplain): readonly Clause[] {
-  const { leadership, leaderTitle: title, replicasOf } = builder.context.facts;
+export function describeFormerLeader(run: IndexedRun, { outcome, key, callUs, op }: OperationToExplain): readonly Clause[] {
+  const { leadership, leaderTitle: title, replicasOf } = run.context.facts;
   const node = outcome?.node;
-  const row = builder.index.rowsOfOperation(op)[0] ?? builder.index.rowAt(callUs);
+  const row = run.index.rowsOfOperation(op)[0] ?? run.index.rowAt(callUs);
   const former = leadership.periods.findLast((period) => period.node === node && period.row <= row);
-  const { lastRow } = builder.index;
-  if (node === undefined || former === undefined || former.endRow > lastRow || builder.faults.on(node, ['down', 'off']) !== undefined)
+  const { lastRow } = run.index;
+  if (node === undefined || former === undefined || former.endRow > lastRow || run.faults.on(node, ['down', 'off']) !== undefined)
     return [];
   const successor = leadership.leadersAt(lastRow).findLast((period) => key === undefined || replicasOf(key).includes(period.node));
   if (successor?.node === node) return [];
   if (successor === undefined) return [clause('{node:node} had stepped down as {title}', { node, title })];
-  const claim = { kind: 'leaders', nodes: [successor.node], atUs: builder.timeUs(lastRow) } as const;
-  return [
-    clause('{takeover:clause} in place of {node:node}', { node, takeover: describeTakeover(builder, successor, 'had become') }, claim),
-  ];
+  const claim = { kind: 'leaders', nodes: [successor.node], atUs: run.timeUs(lastRow) } as const;
+  return [clause('{takeover:clause} in place of {node:node}', { node, takeover: describeTakeover(run, successor, 'had become') }, claim)];
 }
 
 /** Reports that a blamed fault stopped the last leader, and that none had taken over by the end of the trace. */
-export function describeVacancy({ context, faults, index, blamedCommands }: ExplanationBuilder): readonly Clause[] {
+export function describeVacancy({ context, faults, index, blamedCommands }: IndexedRun): readonly Clause[] {
   const { leadership, leaderTitle: title } = context.facts;
   const last = leadership.periods.findLast(({ row }) => row <= index.lastRow);
   const outage = last && faults.on(last.node, ['down', 'off'], last.endRow);
@@ -150,11 +148,10 @@ export function describeVacancy({ context, faults, index, blamedCommands }: Expl
 }
 
 /** Reports that a deposed leader's copy of a write cannot last. After a manual failover, that is up to the operator. */
-export function describeDoomedCopy(builder: ExplanationBuilder, life: WriteLife): readonly Clause[] {
-  const { now, adminCommands } = builder.context.facts;
-  const [old, current] = leadersOf(builder, life.write.key, now.row).slice(-2);
-  if (old === undefined || current === undefined || adminCommands.includes(builder.index.trace.op[current.takeoverRow] as number))
-    return [];
+export function describeDoomedCopy(run: IndexedRun, life: WriteLife): readonly Clause[] {
+  const { now, adminCommands } = run.context.facts;
+  const [old, current] = leadersOf(run, life.write.key, now.row).slice(-2);
+  if (old === undefined || current === undefined || adminCommands.includes(run.index.trace.op[current.takeoverRow] as number)) return [];
   const isDoomed = life.origin?.node === old.node && life.nodesWith(HELD).includes(old.node) && life.stateOn(current.node) === undefined;
   return isDoomed
     ? [clause('{old:node} will discard the write once it follows {current:node}', { old: old.node, current: current.node })]
@@ -162,17 +159,17 @@ export function describeDoomedCopy(builder: ExplanationBuilder, life: WriteLife)
 }
 
 /** Reports a split brain. A paused node is left out, because it serves nobody. */
-export function describeRivalLeaders(builder: ExplanationBuilder, key: string, snapshot: Snapshot): readonly Clause[] {
+export function describeRivalLeaders(run: IndexedRun, key: string, snapshot: Snapshot): readonly Clause[] {
   const { row, atUs } = snapshot;
   const isPaused = (node: MachineId): boolean =>
-    builder.faults.during(node, row, row).some(({ kind, toUs }) => kind === 'paused' && toUs > atUs);
-  const nodes = leadersOf(builder, key, row).flatMap(({ node }) => (isPaused(node) ? [] : [node]));
+    run.faults.during(node, row, row).some(({ kind, toUs }) => kind === 'paused' && toUs > atUs);
+  const nodes = leadersOf(run, key, row).flatMap(({ node }) => (isPaused(node) ? [] : [node]));
   if (nodes.length < 2) return [];
   const facts = {
     nodes: nodes.toSorted((a, b) => a - b),
     all: nodes.length === 2 ? 'both' : 'all',
-    act: isNow(builder, snapshot) ? 'act' : 'acted',
-    title: builder.context.facts.leaderTitle,
+    act: isNow(run, snapshot) ? 'act' : 'acted',
+    title: run.context.facts.leaderTitle,
   };
   return [clause('{nodes:nodes} {all} {act} as the {title} (split brain)', facts, { kind: 'leaders', nodes, atUs })];
 }

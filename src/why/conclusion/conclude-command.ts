@@ -4,9 +4,9 @@ import { compareNumbers } from '../../core/order.ts';
 import { TRACE_FAULT, TRACE_FINISHED, TRACE_INVOKED } from '../../sim/trace.ts';
 import { findStandingDecisions } from '../causes/background-decisions.ts';
 import { describeDefault } from '../causes/defaults-and-recovery.ts';
-import type { ExplanationBuilder } from '../explanation-builder.ts';
 import { findObstacle, MESSAGE_OBSTACLES, periodBetween } from '../facts/waits.ts';
 import type { CopyChange, WriteLife } from '../facts/write-life.ts';
+import type { IndexedRun } from '../indexed-run.ts';
 import { type Clause, claimsOf, clause } from '../text/clause.ts';
 import { summarizeReasons } from '../trace/protocol-decisions.ts';
 import {
@@ -36,32 +36,32 @@ const CONVERGENCE_US = 500_000;
  * What a fault, wait or administrative command did to earlier writes, and the state that it left:
  * a lost write, a replica that caught up, replicas that still differ, or two leaders.
  */
-export function concludeCommand(builder: ExplanationBuilder, isWait: boolean): readonly Clause[] {
-  const { facts } = builder.context;
+export function concludeCommand(run: IndexedRun, isWait: boolean): readonly Clause[] {
+  const { facts } = run.context;
   const { before, after } = facts;
   const changesOf = (life: WriteLife): readonly CopyChange[] => life.changes.filter(({ row }) => row > before.row && row <= after.row);
   const earlier = facts.writes.filter(({ attempts }) => attempts.some(({ row }) => row <= after.row));
   const losses = describeLosses(
-    builder,
+    run,
     earlier.filter((life) => changesOf(life).length > 0),
   );
-  const stranded = losses.length > 0 ? [] : describeStrandedWrite(builder, earlier);
+  const stranded = losses.length > 0 ? [] : describeStrandedWrite(run, earlier);
   const key = (earlier.findLast((life) => changesOf(life).length > 0) ?? earlier.at(-1))?.write.key;
   if (key === undefined) return [];
   // After a loss, the replicas' values show what took its place.
-  const gains = losses.length > 0 ? [] : mergeCatchUps(earlier.flatMap((life) => describeGains(builder, life, changesOf(life))));
+  const gains = losses.length > 0 ? [] : mergeCatchUps(earlier.flatMap((life) => describeGains(run, life, changesOf(life))));
   const events = [...stranded, ...losses, ...gains.slice(-MAX_WRITES)];
-  const rivals = describeRivalLeaders(builder, key, after);
+  const rivals = describeRivalLeaders(run, key, after);
   const hasWaited = isWait && (after.atUs - before.atUs >= CONVERGENCE_US || after.atUs === before.atUs);
-  const isDivergent = replicasDiffer(builder, key, after) && (hasWaited || rivals.length > 0 || events.length > 0);
-  const values = isDivergent || losses.length > 0 ? describeValues(builder, key, after) : [];
-  const reason = isDivergent && hasWaited && rivals.length + stranded.length === 0 ? describeDivergence(builder, earlier, key) : [];
+  const isDivergent = replicasDiffer(run, key, after) && (hasWaited || rivals.length > 0 || events.length > 0);
+  const values = isDivergent || losses.length > 0 ? describeValues(run, key, after) : [];
+  const reason = isDivergent && hasWaited && rivals.length + stranded.length === 0 ? describeDivergence(run, earlier, key) : [];
   return [...events, ...reason, ...rivals, ...values];
 }
 
 /** Reports the pending writes that were acknowledged during the command. */
-export function describeAcknowledgedDuring(builder: ExplanationBuilder): readonly Clause[] {
-  const { index, context } = builder;
+export function describeAcknowledgedDuring(run: IndexedRun): readonly Clause[] {
+  const { index, context } = run;
   const { before, after, writes } = context.facts;
   const ops = new Set(writes.flatMap(({ write }) => (write.status === 'ok' ? [write.op] : [])));
   return [...ops]
@@ -69,37 +69,37 @@ export function describeAcknowledgedDuring(builder: ExplanationBuilder): readonl
       const finished = index.lastRowOfKind(op, TRACE_FINISHED);
       const invoked = index.lastRowOfKind(op, TRACE_INVOKED);
       if (invoked === 0 || finished <= before.row || finished > after.row) return [];
-      const tookUs = builder.timeUs(finished) - builder.timeUs(invoked);
+      const tookUs = run.timeUs(finished) - run.timeUs(invoked);
       return [clause('{op:command} was acknowledged after {tookUs:time}', { op, tookUs }, { kind: 'time', op, tookUs })];
     })
     .slice(-MAX_WRITES);
 }
 
 /** Reports the writes whose last visible or stored copy went during the command. */
-function describeLosses(builder: ExplanationBuilder, lives: readonly WriteLife[]): readonly Clause[] {
-  const { before, after } = builder.context.facts;
+function describeLosses(run: IndexedRun, lives: readonly WriteLife[]): readonly Clause[] {
+  const { before, after } = run.context.facts;
   const isDuring = (row: number): boolean => row > before.row && row <= after.row;
   const gone = lives
     .filter((life) => life.nodesWith(['visible', 'stored', 'hinted'], after.row).length === 0)
     // A purged tombstone is no lost write.
-    .filter((life) => life.write.value !== null || life.firstEffect === undefined || isKeyPresent(builder, life));
+    .filter((life) => life.write.value !== null || life.firstEffect === undefined || isKeyPresent(run, life));
   const removed = gone.filter((life) => isDuring(life.lossBy(after.row)?.row ?? 0)).slice(-MAX_WRITES);
   const overruled = gone
-    .filter((life) => life.lossBy(after.row) === undefined && !wasSeenBySuccessor(life, builder.context.facts.writes))
+    .filter((life) => life.lossBy(after.row) === undefined && !wasSeenBySuccessor(life, run.context.facts.writes))
     .flatMap((life) => {
-      const reasons = summarizeReasons(builder, findDiscardReasons(builder, life.write.op, life).filter(isDuring)).slice(-1);
-      if (reasons.length === 0) return [describeLateOverwrite(builder, life, before.row, after.row)].filter(({ length }) => length > 0);
+      const reasons = summarizeReasons(run, findDiscardReasons(run, life.write.op, life).filter(isDuring)).slice(-1);
+      if (reasons.length === 0) return [describeLateOverwrite(run, life, before.row, after.row)].filter(({ length }) => length > 0);
       return [[...describeEnds([life], 'overwritten', after.atUs), ...reasons]];
     });
   const last = removed.at(-1);
   if (last === undefined) return overruled.slice(-MAX_WRITES).flat();
   const drops = last.dropsBy(after.row).filter(({ row }) => isDuring(row));
   const nodes = drops.map(({ node }) => node).sort(compareNumbers);
-  const failover = describeFailover(builder, last);
+  const failover = describeFailover(run, last);
   const causes =
     removed.length > 1 && failover.length > 0
       ? [clause('{nodes:nodes} discarded them on rejoining', { nodes })]
-      : describeDrops(builder, last, drops);
+      : describeDrops(run, last, drops);
   return [...describeEnds(removed, 'lost', after.atUs), ...failover, ...causes];
 }
 
@@ -126,41 +126,41 @@ function describeEnds(lives: readonly WriteLife[], verb: 'lost' | 'overwritten',
 }
 
 /** Names the node that took over without a write, and the fault that kept the write from it. */
-function describeFailover(builder: ExplanationBuilder, life: WriteLife): readonly Clause[] {
-  const { after } = builder.context.facts;
-  const leader = findLeaderWithout(builder, life, after.row);
+function describeFailover(run: IndexedRun, life: WriteLife): readonly Clause[] {
+  const { after } = run.context.facts;
+  const leader = findLeaderWithout(run, life, after.row);
   if (leader === undefined || life.origin === undefined) return [];
   const { node, row } = life.origin;
-  const period = periodBetween(builder, Math.min(row, leader.takeoverRow), Math.max(row, leader.takeoverRow));
-  const obstacle = findObstacle(builder, leader.node, node, period, NO_OP, MESSAGE_OBSTACLES);
-  const takeover = describeTakeover(builder, leader, 'had become');
-  const [cause] = describeObstacles(builder, obstacle === undefined ? [] : [obstacle]);
+  const period = periodBetween(run, Math.min(row, leader.takeoverRow), Math.max(row, leader.takeoverRow));
+  const obstacle = findObstacle(run, leader.node, node, period, NO_OP, MESSAGE_OBSTACLES);
+  const takeover = describeTakeover(run, leader, 'had become');
+  const [cause] = describeObstacles(run, obstacle === undefined ? [] : [obstacle]);
   return [cause === undefined ? takeover : clause('{takeover:clause} while {cause:clause}', { takeover, cause })];
 }
 
 /** Reports an acknowledged write that a node lacked when it took over during the command. */
-function describeStrandedWrite(builder: ExplanationBuilder, lives: readonly WriteLife[]): readonly Clause[] {
-  const { before, after } = builder.context.facts;
+function describeStrandedWrite(run: IndexedRun, lives: readonly WriteLife[]): readonly Clause[] {
+  const { before, after } = run.context.facts;
   for (const life of lives.toReversed()) {
     const { op, key, status } = life.write;
-    const leader = leadersOf(builder, key, after.row).at(-1);
+    const leader = leadersOf(run, key, after.row).at(-1);
     if (status !== 'ok' || leader === undefined || leader.takeoverRow <= before.row || life.stateOn(leader.node, after.row) !== undefined)
       continue;
     if (life.nodesWith(['visible'], after.row).length === 0) continue;
-    const facts = { node: leader.node, title: builder.context.facts.leaderTitle, op };
+    const facts = { node: leader.node, title: run.context.facts.leaderTitle, op };
     const claim = claimCopies(life, [leader.node], 'missing', after.atUs);
     return [clause('{node:node} became {title} without {op:command}, which had been acknowledged', facts, claim)];
   }
   return [];
 }
 
-function isKeyPresent({ context: { facts } }: ExplanationBuilder, { write: { key } }: WriteLife): boolean {
+function isKeyPresent({ context: { facts } }: IndexedRun, { write: { key } }: WriteLife): boolean {
   return facts.replicasOf(key).some((node) => facts.after.valuesOn(node).has(key));
 }
 
 /** Reports a write that took effect during the command, or that replicas caught up on. */
-function describeGains(builder: ExplanationBuilder, life: WriteLife, changes: readonly CopyChange[]): readonly Clause[] {
-  const { before, after, replicasOf } = builder.context.facts;
+function describeGains(run: IndexedRun, life: WriteLife, changes: readonly CopyChange[]): readonly Clause[] {
+  const { before, after, replicasOf } = run.context.facts;
   const { op, key, status } = life.write;
   const isNew = (node: MachineId): boolean => life.stateOn(node, after.row) === 'visible' && !hasShown(node);
   // A node that was down may hide a write again without having lost it.
@@ -169,7 +169,7 @@ function describeGains(builder: ExplanationBuilder, life: WriteLife, changes: re
     return last?.after === 'visible' || last?.after === 'superseded';
   };
   const nodes = replicasOf(key).filter(isNew);
-  const finished = builder.index.lastRowOfKind(op, TRACE_FINISHED);
+  const finished = run.index.lastRowOfKind(op, TRACE_FINISHED);
   const claim = claimCopies(life, nodes, 'visible', after.atUs);
   if (finished > before.row && finished <= after.row && status === 'ok') return [];
   if (nodes.length === 0) {
@@ -188,12 +188,12 @@ function describeGains(builder: ExplanationBuilder, life: WriteLife, changes: re
   }
   const lacked = nodes.filter((node) => life.stateOn(node, before.row) !== 'stored');
   if (lacked.length === 0) return [clause('{ops:command} became visible on {nodes:nodes}', { nodes, ops: [op] }, claim)];
-  return [describeCatchUp(builder, life, lacked, changes[0]?.row ?? after.row)];
+  return [describeCatchUp(run, life, lacked, changes[0]?.row ?? after.row)];
 }
 
 /** Says that nodes have received a write at a row, and what had kept it from them. */
-function describeCatchUp(builder: ExplanationBuilder, life: WriteLife, nodes: readonly MachineId[], row: number): Clause {
-  const { before, after } = builder.context.facts;
+function describeCatchUp(run: IndexedRun, life: WriteLife, nodes: readonly MachineId[], row: number): Clause {
+  const { before, after } = run.context.facts;
   const { op, status } = life.write;
   const claim = claimCopies(life, nodes, 'visible', after.atUs);
   const isAcknowledged = status === 'ok';
@@ -201,18 +201,16 @@ function describeCatchUp(builder: ExplanationBuilder, life: WriteLife, nodes: re
     ? '{nodes:nodes} caught up on {ops:command}'
     : '{ops:command}, whose {ops?outcome was|outcomes were} unknown, reached {nodes:nodes}';
   const which = (verb: string): string => (isAcknowledged ? `which {nodes?it|they} had ${verb}` : `which had ${verb} {ops?it|them}`);
-  const erasures = life
-    .dropsBy(before.row)
-    .filter((drop) => nodes.includes(drop.node) && builder.index.trace.kind[drop.row] === TRACE_FAULT);
+  const erasures = life.dropsBy(before.row).filter((drop) => nodes.includes(drop.node) && run.index.trace.kind[drop.row] === TRACE_FAULT);
   if (erasures.length === nodes.length) {
-    const commands = [...new Set(erasures.map((drop) => builder.index.trace.fault(drop.row).command))];
+    const commands = [...new Set(erasures.map((drop) => run.index.trace.fault(drop.row).command))];
     return clause(`${caughtUp}, ${which('lost')} in {commands:command}`, { nodes, ops: [op], commands }, claim);
   }
   const missed = nodes.filter((node) => life.changes.every((change) => change.node !== node || change.row > before.row));
-  const obstacles = findReplicationObstacles(builder, life.origin, missed, row);
+  const obstacles = findReplicationObstacles(run, life.origin, missed, row);
   const commands = [...new Set(obstacles.map(({ fault }) => fault.command))];
   if (commands.length === 0 || obstacles.length < nodes.length) return clause(caughtUp, { nodes, ops: [op] }, claim);
-  const claims = describeObstacles(builder, obstacles).flatMap(claimsOf);
+  const claims = describeObstacles(run, obstacles).flatMap(claimsOf);
   const wasOnItsWay = obstacles.every(({ fault }) => fault.delayUs < Number.POSITIVE_INFINITY);
   const cause = wasOnItsWay ? 'after a delay caused by' : `${which('missed')} because of`;
   return clause(`${caughtUp}, ${cause} {commands:command}`, { nodes, ops: [op], commands }, claim, ...claims);
@@ -228,10 +226,10 @@ function mergeCatchUps(gains: readonly Clause[]): readonly Clause[] {
 }
 
 /** Says why some replicas still lack the key's latest write after a wait. */
-function describeDivergence(builder: ExplanationBuilder, lives: readonly WriteLife[], key: string): readonly Clause[] {
-  const { after, repairCommand } = builder.context.facts;
+function describeDivergence(run: IndexedRun, lives: readonly WriteLife[], key: string): readonly Clause[] {
+  const { after, repairCommand } = run.context.facts;
   const lackOf = (life: WriteLife): readonly MachineId[] =>
-    listComparedReplicas(builder, key, after).filter((node) => (life.stateOn(node, after.row) ?? 'hinted') === 'hinted');
+    listComparedReplicas(run, key, after).filter((node) => (life.stateOn(node, after.row) ?? 'hinted') === 'hinted');
   const life = lives.findLast(
     (each) => each.write.key === key && each.nodesWith(['visible'], after.row).length > 0 && lackOf(each).length > 0,
   );
@@ -240,16 +238,16 @@ function describeDivergence(builder: ExplanationBuilder, lives: readonly WriteLi
   const nodes = lackOf(life);
   const facts = { nodes, op: life.write.op };
   const lack = clause('{nodes:nodes} still lacked {op:command}', facts, claimCopies(life, nodes, 'missing', after.atUs));
-  const option = builder.context.defaults?.find(({ when }) => when === 'diverged');
+  const option = run.context.defaults?.find(({ when }) => when === 'diverged');
   if (option !== undefined) return [lack, describeDefault(option)];
-  const { trace } = builder.index;
+  const { trace } = run.index;
   const decisions = findStandingDecisions(
-    builder,
+    run,
     after.row,
     (row, { local }) => local === true && nodes.includes(trace.machine[row] as MachineId),
   ).filter((row) => trace.because(row).rule.decides?.explains?.includes('stale'));
-  const obstacles = findReplicationObstacles(builder, { node: holder, row: after.row }, nodes, after.row, after.atUs);
-  if (obstacles.length > 0) return [withObstacles(builder, lack, nodes, obstacles)];
-  if (decisions.length > 0) return [lack, ...summarizeReasons(builder, decisions, 'decisionSummary').slice(-1)];
+  const obstacles = findReplicationObstacles(run, { node: holder, row: after.row }, nodes, after.row, after.atUs);
+  if (obstacles.length > 0) return [withObstacles(run, lack, nodes, obstacles)];
+  if (decisions.length > 0) return [lack, ...summarizeReasons(run, decisions, 'decisionSummary').slice(-1)];
   return [repairCommand === undefined ? lack : clause('{lack:clause}, which {repairCommand:code} would copy', { lack, repairCommand })];
 }

@@ -1,10 +1,10 @@
 import { groupBy } from '../../core/arrays.ts';
 import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
 import { TRACE_FAULT, TRACE_FINISHED, TRACE_REASON, TRACE_REPLIED, type TracedFault } from '../../sim/trace.ts';
-import type { ExplanationBuilder } from '../explanation-builder.ts';
 import type { LeaderPeriod } from '../facts/leadership.ts';
 import { findObstacle, MESSAGE_OBSTACLES, OBSTACLES, type Obstacle, periodBetween } from '../facts/waits.ts';
 import { type CopyChange, HELD, type WriteLife } from '../facts/write-life.ts';
+import type { IndexedRun } from '../indexed-run.ts';
 import type { Claim } from '../text/claim.ts';
 import { type Clause, clause } from '../text/clause.ts';
 import { summarizeReasons } from '../trace/protocol-decisions.ts';
@@ -31,8 +31,8 @@ export function claimFate({ write }: WriteLife, fate: Extract<Claim, { kind: 'co
 }
 
 /** "was acknowledged when only a had it", judged at the server's reply. */
-export function describeAcknowledgement(builder: ExplanationBuilder, life: WriteLife | undefined): Clause {
-  const { index, context } = builder;
+export function describeAcknowledgement(run: IndexedRun, life: WriteLife | undefined): Clause {
+  const { index, context } = run;
   const finished = life === undefined ? 0 : index.lastRowOfKind(life.write.op, TRACE_FINISHED);
   if (life === undefined || finished === 0 || life.changes.some(({ isExact, row }) => !isExact && row <= finished))
     return clause('was acknowledged');
@@ -44,13 +44,13 @@ export function describeAcknowledgement(builder: ExplanationBuilder, life: Write
   if (life.nodesWith(['superseded'], row).length > 0) return clause('was acknowledged');
   if (nodes.length === 0) return clause('was acknowledged before any node had it');
   const others = context.facts.replicasOf(life.write.key).filter((node) => !nodes.includes(node));
-  const atUs = builder.timeUs(row);
+  const atUs = run.timeUs(row);
   const template = others.length === 0 ? 'was acknowledged when {nodes:nodes} had it' : 'was acknowledged when only {nodes:nodes} had it';
   return clause(template, { nodes }, claimCopies(life, nodes, 'held', atUs), claimCopies(life, others, 'missing', atUs));
 }
 
 /** True if every replica had received a write that a wipe then erased. How early it was acknowledged is then beside the point. */
-export function wasWipedAfterReplication({ index: { trace }, context }: ExplanationBuilder, life: WriteLife | undefined): boolean {
+export function wasWipedAfterReplication({ index: { trace }, context }: IndexedRun, life: WriteLife | undefined): boolean {
   if (life === undefined) return false;
   const isWipe = ({ row }: CopyChange): boolean => trace.kind[row] === TRACE_FAULT && trace.fault(row).what === 'wipe';
   const hasReceived = (node: MachineId): boolean => life.changes.some((change) => change.node === node);
@@ -62,31 +62,31 @@ export function wasWipedAfterReplication({ index: { trace }, context }: Explanat
  * system does not replicate by itself, no fault did.
  */
 export function findReplicationObstacles(
-  builder: ExplanationBuilder,
+  run: IndexedRun,
   origin: Pick<CopyChange, 'node' | 'row'> | undefined,
   nodes: readonly MachineId[],
   last: number,
   toUs?: number,
 ): readonly Obstacle[] {
-  if (origin === undefined || origin.row > last || !replicatesByItself(builder)) return [];
-  const { findings } = builder.context;
-  const period = periodBetween(builder, origin.row, last, toUs);
+  if (origin === undefined || origin.row > last || !replicatesByItself(run)) return [];
+  const { findings } = run.context;
+  const period = periodBetween(run, origin.row, last, toUs);
   // The fault that was in effect when the write was made comes first, however soon it ended.
-  const outset = periodBetween(builder, origin.row, origin.row);
+  const outset = periodBetween(run, origin.row, origin.row);
   return nodes.flatMap((node) => {
     if (node === origin.node) return [];
     const obstacles = [
-      findObstacle(builder, origin.node, node, outset, NO_OP, ['off', 'down', 'cut', 'paused', 'loss']),
-      findObstacle(builder, origin.node, node, period, NO_OP, MESSAGE_OBSTACLES),
-      findObstacle(builder, origin.node, node, outset, NO_OP, ['delay', 'slow']),
-      findObstacle(builder, origin.node, node, period, NO_OP, OBSTACLES),
-      findObstacle(builder, origin.node, origin.node, period, NO_OP, ['off', 'down', 'paused', 'slow disk']),
+      findObstacle(run, origin.node, node, outset, NO_OP, ['off', 'down', 'cut', 'paused', 'loss']),
+      findObstacle(run, origin.node, node, period, NO_OP, MESSAGE_OBSTACLES),
+      findObstacle(run, origin.node, node, outset, NO_OP, ['delay', 'slow']),
+      findObstacle(run, origin.node, node, period, NO_OP, OBSTACLES),
+      findObstacle(run, origin.node, origin.node, period, NO_OP, ['off', 'down', 'paused', 'slow disk']),
     ];
     return obstacles.find((obstacle) => obstacle !== undefined && (findings?.causes.includes(obstacle.fault.command) ?? true)) ?? [];
   });
 }
 
-function replicatesByItself({ index, context }: ExplanationBuilder): boolean {
+function replicatesByItself({ index, context }: IndexedRun): boolean {
   const { trace } = index;
   for (let row = 1; row <= trace.length; row++) {
     const isBetweenNodes = Math.max(trace.machine[row] as number, trace.peer[row] as number) < context.machineCount;
@@ -96,10 +96,10 @@ function replicatesByItself({ index, context }: ExplanationBuilder): boolean {
 }
 
 /** The rows of the rules by which nodes discarded a write, or preferred another to it. */
-export function findDiscardReasons(builder: ExplanationBuilder, op: OpId, life: WriteLife | undefined): readonly number[] {
-  const { trace, reasons } = builder.index;
+export function findDiscardReasons(run: IndexedRun, op: OpId, life: WriteLife | undefined): readonly number[] {
+  const { trace, reasons } = run.index;
   // Under a leader, a write is superseded by a later one, not by the loss of a conflict.
-  const hasConflicts = builder.context.facts.leadership.periods.length === 0;
+  const hasConflicts = run.context.facts.leadership.periods.length === 0;
   const ends =
     life?.changes.filter(
       ({ before, after }) => before !== undefined && (after === undefined || (after === 'superseded' && hasConflicts)),
@@ -110,14 +110,14 @@ export function findDiscardReasons(builder: ExplanationBuilder, op: OpId, life: 
     return typeof named === 'number' ? trace.operationOf(named) : (trace.op[row] as OpId);
   };
   const own = discards.filter((row) => subjectOf(row) === op);
-  return own.length > 0 ? own : discards.filter((row) => ends.some((end) => end.row === builder.index.handlerOf(row)));
+  return own.length > 0 ? own : discards.filter((row) => ends.some((end) => end.row === run.index.handlerOf(row)));
 }
 
 /** How many trace rows back a repair can be from the copy that it made. */
 const MAX_REPAIR_DISTANCE = 6;
 
 /** The rows of the repairs, such as hinted handoff, that made these changes. */
-export function findRepairsBehind({ index }: ExplanationBuilder, changes: readonly CopyChange[]): readonly number[] {
+export function findRepairsBehind({ index }: IndexedRun, changes: readonly CopyChange[]): readonly number[] {
   const { trace } = index;
   const gains = changes.filter(({ after, isExact, row }) => after === 'visible' && isExact && row <= index.lastRow);
   const handlers = new Set(gains.flatMap(({ row }) => index.causalChain(row).slice(0, MAX_REPAIR_DISTANCE)));
@@ -127,12 +127,7 @@ export function findRepairsBehind({ index }: ExplanationBuilder, changes: readon
 }
 
 /** Reports an acknowledged write that an earlier one overwrote, because that was applied after it. */
-export function describeLateOverwrite(
-  { context: { facts } }: ExplanationBuilder,
-  life: WriteLife,
-  first: number,
-  last: number,
-): readonly Clause[] {
+export function describeLateOverwrite({ context: { facts } }: IndexedRun, life: WriteLife, first: number, last: number): readonly Clause[] {
   const { op, key, status } = life.write;
   const end = life.changes.find(({ before, row }) => before === 'visible' && row > first && row <= last);
   if (status !== 'ok' || end === undefined || life.nodesWith(['visible'], last).length > 0) return [];
@@ -150,54 +145,53 @@ const LOSSES_BY_FAULT: Readonly<Partial<Record<TracedFault['what'], string>>> = 
 };
 
 /** Says what removed the write from each of the nodes in `drops`: a fault, or a rule. */
-export function describeDrops(builder: ExplanationBuilder, life: WriteLife, drops: readonly CopyChange[]): readonly Clause[] {
-  const { trace } = builder.index;
+export function describeDrops(run: IndexedRun, life: WriteLife, drops: readonly CopyChange[]): readonly Clause[] {
+  const { trace } = run.index;
   const faultAt = ({ row, isExact }: CopyChange): TracedFault | undefined =>
     isExact && trace.kind[row] === TRACE_FAULT && trace.fault(row).what in LOSSES_BY_FAULT ? trace.fault(row) : undefined;
   return [...groupBy(drops, (drop) => faultAt(drop)?.command).values()].flatMap((same) => {
     const nodes = same.map(({ node }) => node).sort((a, b) => a - b);
     const claims = same.flatMap(({ node, atUs, isExact }) => (isExact ? [claimCopies(life, [node], 'missing', atUs)] : []));
     const fault = faultAt(same[0] as CopyChange);
-    const isSameTime = (row: number): boolean => fault === undefined || same.some(({ atUs }) => atUs === builder.timeUs(row));
-    const rows = findDiscardReasons(builder, life.write.op, life).filter(
+    const isSameTime = (row: number): boolean => fault === undefined || same.some(({ atUs }) => atUs === run.timeUs(row));
+    const rows = findDiscardReasons(run, life.write.op, life).filter(
       (row) => nodes.includes(trace.machine[row] as MachineId) && isSameTime(row),
     );
-    const stated = summarizeReasons(builder, rows).slice(-1);
+    const stated = summarizeReasons(run, rows).slice(-1);
     if (stated.length > 0) return stated;
     if (fault === undefined) return [clause('{nodes:nodes} discarded the write', { nodes }, ...claims)];
-    builder.blame(fault.what === 'power loss' ? 'off' : 'down', fault.command, nodes);
+    run.blame(fault.what === 'power loss' ? 'off' : 'down', fault.command, nodes);
     return [clause(LOSSES_BY_FAULT[fault.what] ?? '', { nodes, command: fault.command }, ...claims)];
   });
 }
 
 /** Finds a node that lacked the write and took over after it was made, or had already done so. */
-export function findLeaderWithout(builder: ExplanationBuilder, life: WriteLife, row: number): LeaderPeriod | undefined {
+export function findLeaderWithout(run: IndexedRun, life: WriteLife, row: number): LeaderPeriod | undefined {
   const { origin, write } = life;
   // A write that a replica accepted would not have reached a new leader anyway.
-  if (origin === undefined || !leadersOf(builder, write.key, origin.row).some(({ node }) => node === origin.node)) return undefined;
-  const { leadership, replicasOf } = builder.context.facts;
+  if (origin === undefined || !leadersOf(run, write.key, origin.row).some(({ node }) => node === origin.node)) return undefined;
+  const { leadership, replicasOf } = run.context.facts;
   const isRival = ({ node }: LeaderPeriod): boolean =>
     node !== origin.node &&
     replicasOf(write.key).includes(node) &&
     life.changes.every((change) => change.node !== node || change.row > row || change.after === 'superseded');
   const later = leadership.periods.find((period) => period.takeoverRow > origin.row && period.takeoverRow <= row && isRival(period));
-  const [old, current] = leadersOf(builder, write.key, origin.row).slice(-2);
+  const [old, current] = leadersOf(run, write.key, origin.row).slice(-2);
   return later ?? (old?.node === origin.node && current !== undefined && isRival(current) ? current : undefined);
 }
 
 /** Reports that leader. If `isIntroduced`, an earlier sentence has named it. */
-export function describeLeaderWithout(builder: ExplanationBuilder, life: WriteLife, row: number, isIntroduced: boolean): readonly Clause[] {
+export function describeLeaderWithout(run: IndexedRun, life: WriteLife, row: number, isIntroduced: boolean): readonly Clause[] {
   const { origin } = life;
-  const leader = findLeaderWithout(builder, life, row);
+  const leader = findLeaderWithout(run, life, row);
   if (origin === undefined || leader === undefined) return [];
   if (leader.takeoverRow <= origin.row) {
-    const takeover = describeTakeover(builder, leader, 'had already become');
+    const takeover = describeTakeover(run, leader, 'had already become');
     const claim = { kind: 'leaders', nodes: [origin.node, leader.node], atUs: origin.atUs } as const;
     return [clause('{node:node} accepted the write although {takeover:clause}', { node: origin.node, takeover }, claim)];
   }
-  const claim = claimCopies(life, [leader.node], 'missing', builder.timeUs(leader.takeoverRow));
-  if (!isIntroduced)
-    return [clause('{takeover:clause} without the write', { takeover: describeTakeover(builder, leader, 'became') }, claim)];
+  const claim = claimCopies(life, [leader.node], 'missing', run.timeUs(leader.takeoverRow));
+  if (!isIntroduced) return [clause('{takeover:clause} without the write', { takeover: describeTakeover(run, leader, 'became') }, claim)];
   // The rule by which a node discarded the write says that the new leader lacked it.
   const isDiscarded = life.dropsBy(row).some((drop) => drop.row > leader.takeoverRow);
   return isDiscarded ? [] : [clause('{node:node} did not have the write', { node: leader.node }, claim)];

@@ -2,8 +2,8 @@ import { groupBy } from '../../core/arrays.ts';
 import type { MachineId } from '../../core/ids.ts';
 import { compareNumbers } from '../../core/order.ts';
 import { TRACE_REASON } from '../../sim/trace.ts';
-import type { ExplanationBuilder } from '../explanation-builder.ts';
 import type { Obstacle } from '../facts/waits.ts';
+import type { IndexedRun } from '../indexed-run.ts';
 import type { ObstacleKind } from '../text/claim.ts';
 import { type Clause, clause } from '../text/clause.ts';
 import { summarizeReasons } from '../trace/protocol-decisions.ts';
@@ -27,13 +27,13 @@ export interface HeldUpNodes {
 }
 
 /** Groups obstacles by their fault, and blames it. */
-export function groupObstacles(builder: ExplanationBuilder, obstacles: readonly Obstacle[]): readonly HeldUpNodes[] {
+export function groupObstacles(run: IndexedRun, obstacles: readonly Obstacle[]): readonly HeldUpNodes[] {
   return [...groupBy(obstacles, ({ fault }) => `${fault.kind} ${fault.command}`).values()].map((same) => {
     const { waiter, fault } = same[0] as Obstacle;
     const { kind, command, process } = fault;
-    for (const obstacle of same) builder.blame(kind, command, obstacle.fault.nodes);
+    for (const obstacle of same) run.blame(kind, command, obstacle.fault.nodes);
     const nodes = [...new Set(same.map(({ node }) => node))].sort(compareNumbers);
-    const facts = { nodes, command, waiter: nameWaiter(builder, waiter), process: process ?? '' };
+    const facts = { nodes, command, waiter: nameWaiter(run, waiter), process: process ?? '' };
     const claims = same.map(({ node, period: { fromUs, toUs }, ...obstacle }) => ({
       kind: 'obstacle' as const,
       waiter: obstacle.waiter,
@@ -48,16 +48,16 @@ export function groupObstacles(builder: ExplanationBuilder, obstacles: readonly 
 }
 
 /** One clause for each fault: "b and c were cut off from a by `partition a` (command 3)". */
-export function describeObstacles(builder: ExplanationBuilder, obstacles: readonly Obstacle[]): readonly Clause[] {
-  return groupObstacles(builder, obstacles).map((group) => clause('{nodes:nodes} {predicate:clause}', { ...group }));
+export function describeObstacles(run: IndexedRun, obstacles: readonly Obstacle[]): readonly Clause[] {
+  return groupObstacles(run, obstacles).map((group) => clause('{nodes:nodes} {predicate:clause}', { ...group }));
 }
 
 /** "the client waited 20 s for a, which was paused by `pause a` (command 3)". `took` is the duration. */
-export function describeWaitFor(builder: ExplanationBuilder, obstacles: readonly Obstacle[], took?: Clause): readonly Clause[] {
+export function describeWaitFor(run: IndexedRun, obstacles: readonly Obstacle[], took?: Clause): readonly Clause[] {
   const [first] = obstacles;
   if (first === undefined) return [];
-  const groups = groupObstacles(builder, obstacles);
-  const waiter = nameWaiter(builder, first.waiter);
+  const groups = groupObstacles(run, obstacles);
+  const waiter = nameWaiter(run, first.waiter);
   const waited = took === undefined ? clause('waited') : clause('waited {took:clause}', { took });
   if (obstacles.length === 1 && first.waiter === first.node && first.fault.kind === 'slow disk') {
     const facts = { waiter, waited, command: first.fault.command };
@@ -71,9 +71,9 @@ export function describeWaitFor(builder: ExplanationBuilder, obstacles: readonly
   }
   // A slow node holds up the replies to it as well, and a crashed one refuses a client at once, so
   // neither is waited for.
-  const isRefused = first.fault.kind === 'down' && builder.isClient(first.waiter);
+  const isRefused = first.fault.kind === 'down' && run.isClient(first.waiter);
   if (first.waiter === first.node || first.fault.kind === 'slow' || isRefused) {
-    const causes = describeObstacles(builder, obstacles);
+    const causes = describeObstacles(run, obstacles);
     return causes.map((cause, i) =>
       i > 0 || took === undefined ? cause : clause('the operation took {took:clause}: {cause:clause}', { took, cause }),
     );
@@ -88,13 +88,8 @@ export function describeWaitFor(builder: ExplanationBuilder, obstacles: readonly
 }
 
 /** Adds the faults behind a statement about some nodes: "c lacks the write: it was down after …". */
-export function withObstacles(
-  builder: ExplanationBuilder,
-  statement: Clause,
-  nodes: readonly MachineId[],
-  obstacles: readonly Obstacle[],
-): Clause {
-  const groups = groupObstacles(builder, obstacles).slice(0, 2);
+export function withObstacles(run: IndexedRun, statement: Clause, nodes: readonly MachineId[], obstacles: readonly Obstacle[]): Clause {
+  const groups = groupObstacles(run, obstacles).slice(0, 2);
   if (groups.length === 0) return statement;
   const isSameSubject =
     groups.length === 1 && groups[0]?.nodes.length === nodes.length && groups[0].nodes.every((node) => nodes.includes(node));
@@ -105,8 +100,8 @@ export function withObstacles(
 }
 
 /** Reports that a blamed node is still down because it refused to start. */
-export function describeRefusedStart(builder: ExplanationBuilder): readonly Clause[] {
-  const { index, blamed, faults } = builder;
+export function describeRefusedStart(run: IndexedRun): readonly Clause[] {
+  const { index, blamed, faults } = run;
   const row = index.faults.findLast((candidate) => {
     const node = index.trace.machine[candidate] as MachineId;
     const outage = faults.on(node, ['down', 'off']);
@@ -116,11 +111,11 @@ export function describeRefusedStart(builder: ExplanationBuilder): readonly Clau
   return row === undefined
     ? []
     : summarizeReasons(
-        builder,
+        run,
         index.effectsOf(row).filter((effect) => index.trace.kind[effect] === TRACE_REASON),
       );
 }
 
-export function nameWaiter(builder: ExplanationBuilder, machine: MachineId): Clause {
-  return builder.isClient(machine) ? clause('the client') : clause('{machine:node}', { machine });
+export function nameWaiter(run: IndexedRun, machine: MachineId): Clause {
+  return run.isClient(machine) ? clause('the client') : clause('{machine:node}', { machine });
 }

@@ -1,8 +1,8 @@
 import type { MachineId, OpId } from '../../core/ids.ts';
 import { TRACE_SENT } from '../../sim/trace.ts';
-import type { ExplanationBuilder } from '../explanation-builder.ts';
 import { lifeOf } from '../facts/run-facts.ts';
 import { APPLIED, type CopyChange, HELD, type WriteLife } from '../facts/write-life.ts';
+import type { IndexedRun } from '../indexed-run.ts';
 import { type Clause, clause, condenseClauses } from '../text/clause.ts';
 import { summarizeReasons } from '../trace/protocol-decisions.ts';
 import { isSlowOperation, type OperationToExplain, SLOW_OPERATION_US } from '../types.ts';
@@ -22,21 +22,21 @@ import {
 } from './copies.ts';
 import { withObstacles } from './obstacles.ts';
 
-// What became of an operation's write. The builder has the whole trace.
+// What became of an operation's write. The run has the whole trace.
 
 const MAX_LOSS_REASONS = 2;
 
 /** Says what removed a write, up to a row. Without its life, only rules and confirmed outages can. */
-export function describeLoss(builder: ExplanationBuilder, op: OpId, life: WriteLife | undefined, row: number): readonly Clause[] {
+export function describeLoss(run: IndexedRun, op: OpId, life: WriteLife | undefined, row: number): readonly Clause[] {
   const drops = life?.dropsBy(row) ?? [];
-  if (life !== undefined && drops.length > 0) return describeDrops(builder, life, drops).slice(-MAX_LOSS_REASONS);
-  const discards = findDiscardReasons(builder, op, life).filter((discard) => discard <= row);
-  const summaries = summarizeReasons(builder, discards);
-  const stated = (summaries.length > 0 ? summaries : condenseClauses(discards.map((discard) => builder.reasonAt(discard)))).slice(-1);
-  const outage = builder.faults.nodeFaults.findLast(
-    ({ kind, command }) => (kind === 'down' || kind === 'off') && command > op && builder.context.findings?.causes.includes(command),
+  if (life !== undefined && drops.length > 0) return describeDrops(run, life, drops).slice(-MAX_LOSS_REASONS);
+  const discards = findDiscardReasons(run, op, life).filter((discard) => discard <= row);
+  const summaries = summarizeReasons(run, discards);
+  const stated = (summaries.length > 0 ? summaries : condenseClauses(discards.map((discard) => run.reasonAt(discard)))).slice(-1);
+  const outage = run.faults.nodeFaults.findLast(
+    ({ kind, command }) => (kind === 'down' || kind === 'off') && command > op && run.context.findings?.causes.includes(command),
   );
-  if (life?.origin !== undefined || outage === undefined) return stated.length > 0 ? [...stated, ...describeClockFaults(builder)] : [];
+  if (life?.origin !== undefined || outage === undefined) return stated.length > 0 ? [...stated, ...describeClockFaults(run)] : [];
   const template =
     outage.kind === 'off'
       ? 'the write had not been flushed to disk before {command:command}'
@@ -45,15 +45,15 @@ export function describeLoss(builder: ExplanationBuilder, op: OpId, life: WriteL
 }
 
 /** Reports the clock faults that, as replays have confirmed, changed the winner under last-write-wins. */
-function describeClockFaults(builder: ExplanationBuilder): readonly Clause[] {
-  const causes = builder.context.findings?.causes;
+function describeClockFaults(run: IndexedRun): readonly Clause[] {
+  const causes = run.context.findings?.causes;
   // Suspect them all, so that the replays try each.
-  for (const { kind, command, nodes } of builder.faults.active(['skew', 'drift'])) builder.blame(kind, command, nodes);
-  const faults = builder.faults.nodeFaults.filter(
+  for (const { kind, command, nodes } of run.faults.active(['skew', 'drift'])) run.blame(kind, command, nodes);
+  const faults = run.faults.nodeFaults.filter(
     ({ kind, command }) => (kind === 'skew' || kind === 'drift') && causes?.includes(command) === true,
   );
   return faults.slice(-2).map(({ kind, command, nodes, amount = 0 }) => {
-    builder.blame(kind, command, nodes);
+    run.blame(kind, command, nodes);
     return clause('the clock on {nodes:nodes} was {error} because of {command:command}', {
       nodes,
       command,
@@ -63,53 +63,53 @@ function describeClockFaults(builder: ExplanationBuilder): readonly Clause[] {
 }
 
 /** The split brain, if there is one, the replicas' values, and what the split means for an acknowledged write. */
-export function describeKeyNow(builder: ExplanationBuilder, key: string | undefined, acknowledged?: WriteLife): readonly Clause[] {
+export function describeKeyNow(run: IndexedRun, key: string | undefined, acknowledged?: WriteLife): readonly Clause[] {
   if (key === undefined) return [];
-  const { now } = builder.context.facts;
-  const outlook = acknowledged === undefined ? [] : describeDoomedCopy(builder, acknowledged);
-  return [...describeRivalLeaders(builder, key, now), ...describeValues(builder, key, now), ...outlook];
+  const { now } = run.context.facts;
+  const outlook = acknowledged === undefined ? [] : describeDoomedCopy(run, acknowledged);
+  return [...describeRivalLeaders(run, key, now), ...describeValues(run, key, now), ...outlook];
 }
 
 /** Concludes an acknowledged write that was lost, or that a fault or failover has kept from a replica. */
-export function concludeAcknowledgedWrite(builder: ExplanationBuilder, input: OperationToExplain, stated: readonly Clause[]): Conclusion {
+export function concludeAcknowledgedWrite(run: IndexedRun, input: OperationToExplain, stated: readonly Clause[]): Conclusion {
   const { facts, op } = input;
   const life = lifeOf(facts, op);
   const { row, atUs } = facts.now;
-  const acknowledged = describeAcknowledgement(builder, life);
-  const failover = life === undefined ? [] : describeLeaderWithout(builder, life, row, namesElection(stated));
+  const acknowledged = describeAcknowledgement(run, life);
+  const failover = life === undefined ? [] : describeLeaderWithout(run, life, row, namesElection(stated));
   const key = life?.write.key ?? input.key;
   if (input.writeLost === true) {
-    const causes = describeLoss(builder, op, life, row);
-    const loss = causes.length > 0 || life === undefined ? causes : describeLateOverwrite(builder, life, 0, row);
+    const causes = describeLoss(run, op, life, row);
+    const loss = causes.length > 0 || life === undefined ? causes : describeLateOverwrite(run, life, 0, row);
     const claims = life === undefined ? [] : [claimFate(life, 'lost', atUs)];
     const template =
       life?.attempts.length === 0
         ? 'the write was reported as successful, but no node has stored it'
         : 'the write {acknowledged:clause}, but is now lost';
-    const mattered = life?.dropsBy().length !== 0 && !wasWipedAfterReplication(builder, life);
+    const mattered = life?.dropsBy().length !== 0 && !wasWipedAfterReplication(run, life);
     const told = clause(template, { acknowledged: mattered ? acknowledged : clause('was acknowledged') }, ...claims);
-    return { told: [told], reasons: [...failover, ...loss], now: describeKeyNow(builder, key) };
+    return { told: [told], reasons: [...failover, ...loss], now: describeKeyNow(run, key) };
   }
   if (life?.origin === undefined || key === undefined) return NO_CONCLUSION;
-  const overwrite = findDiscardReasons(builder, op, life).length > 0 ? [] : describeLateOverwrite(builder, life, 0, row);
-  if (overwrite.length > 0) return { ...NO_CONCLUSION, now: [...overwrite, ...describeKeyNow(builder, key)] };
+  const overwrite = findDiscardReasons(run, op, life).length > 0 ? [] : describeLateOverwrite(run, life, 0, row);
+  if (overwrite.length > 0) return { ...NO_CONCLUSION, now: [...overwrite, ...describeKeyNow(run, key)] };
   const hasSiblings = (node: MachineId): boolean =>
     life.stateOn(node) === 'visible' && facts.now.valuesOn(node).get(key)?.isSiblings === true;
-  if (facts.replicasOf(key).some(hasSiblings)) return { ...NO_CONCLUSION, now: describeKeyNow(builder, key) };
+  if (facts.replicasOf(key).some(hasSiblings)) return { ...NO_CONCLUSION, now: describeKeyNow(run, key) };
   const lacking = facts.replicasOf(key).filter((node) => life.stateOn(node) === undefined || life.stateOn(node) === 'hinted');
   if (lacking.length === 0) return NO_CONCLUSION;
   if (failover.length > 0) {
     const told = stated.some(({ rule }) => rule?.effect === 'answered')
       ? []
       : [clause('the write {acknowledged:clause}', { acknowledged })];
-    return { told, reasons: failover, now: describeKeyNow(builder, key, life) };
+    return { told, reasons: failover, now: describeKeyNow(run, key, life) };
   }
   // A replica that keeps its data on other nodes, as in HDFS, loses nothing with its memory.
   if (life.nodesWith(['stored']).some((node) => !facts.replicasOf(key).includes(node))) return NO_CONCLUSION;
   const drops = life.dropsBy().filter(({ node }) => lacking.includes(node));
   const missed = lacking.filter((node) => drops.every((drop) => drop.node !== node));
-  const blamed = builder.blamed.length;
-  const obstacles = findReplicationObstacles(builder, life.origin, missed, row, atUs);
+  const blamed = run.blamed.length;
+  const obstacles = findReplicationObstacles(run, life.origin, missed, row, atUs);
   const statement = clause(
     '{nodes:nodes} {nodes?does|do} not have the write',
     { nodes: lacking },
@@ -118,17 +118,17 @@ export function concludeAcknowledgedWrite(builder: ExplanationBuilder, input: Op
   // A write that is merely on its way is no news.
   const isBlocked = obstacles.some(({ fault }) => fault.delayUs === Number.POSITIVE_INFINITY);
   const now = [
-    ...describeDrops(builder, life, drops),
-    ...(drops.length > 0 ? describeValues(builder, key, facts.now) : []),
-    ...(drops.length === 0 && isBlocked && !isSlowOperation(input) ? [withObstacles(builder, statement, lacking, obstacles)] : []),
+    ...describeDrops(run, life, drops),
+    ...(drops.length > 0 ? describeValues(run, key, facts.now) : []),
+    ...(drops.length === 0 && isBlocked && !isSlowOperation(input) ? [withObstacles(run, statement, lacking, obstacles)] : []),
   ];
   // These faults did not affect the result, so there is nothing to remedy.
-  builder.blamed.length = blamed;
+  run.blamed.length = blamed;
   return { ...NO_CONCLUSION, now };
 }
 
 /** Says what has become of a write whose outcome is unknown, or that is still pending. */
-export function describeUncertainWrite(builder: ExplanationBuilder, input: OperationToExplain, isIntroduced: boolean): readonly Clause[] {
+export function describeUncertainWrite(run: IndexedRun, input: OperationToExplain, isIntroduced: boolean): readonly Clause[] {
   const { facts, op } = input;
   const life = lifeOf(facts, op);
   if (life === undefined || (life.origin === undefined && input.outcome === undefined)) return [];
@@ -137,29 +137,29 @@ export function describeUncertainWrite(builder: ExplanationBuilder, input: Opera
   if (life.attempts.length === 0 && input.gaps === true)
     return [clause('what became of the write is unknown, because the run is too long to trace')];
   if (life.origin === undefined) {
-    const { index } = builder;
+    const { index } = run;
     const isUnderway = (sent: number): boolean => index.trace.kind[sent] === TRACE_SENT && index.deliveryOf(sent) === 0;
     const receivers = index
       .rowsOfOperation(op)
       .filter(isUnderway)
       .map((sent) => index.trace.peer[sent] as MachineId);
-    const nodes = [...new Set(receivers)].filter((node) => builder.faults.on(node, ['paused', 'slow']) !== undefined);
+    const nodes = [...new Set(receivers)].filter((node) => run.faults.on(node, ['paused', 'slow']) !== undefined);
     const template =
       nodes.length === 0 ? 'no node has the write' : 'no node has the write yet, but the request is still queued at {nodes:nodes}';
     return [clause(template, { nodes }, claimCopies(life, facts.replicasOf(key), 'missing', atUs))];
   }
-  const failover = describeLeaderWithout(builder, life, row, isIntroduced);
+  const failover = describeLeaderWithout(run, life, row, isIntroduced);
   const effect = life.firstEffect;
   if (life.lossBy() !== undefined) {
     const template = effect === undefined ? 'the write has not taken effect' : 'the write was visible for a time, but is now lost';
     const end = clause(template, {}, claimCopies(life, facts.replicasOf(key), 'missing', atUs));
-    return [...failover, ...describeLoss(builder, op, life, row), end];
+    return [...failover, ...describeLoss(run, op, life, row), end];
   }
   if (effect !== undefined) {
-    const hasRival = failover.length > 0 || describeRivalLeaders(builder, key, facts.now).length > 0;
-    return [describeEffect(builder, life, effect, input), ...failover, ...(hasRival ? describeKeyNow(builder, key) : [])];
+    const hasRival = failover.length > 0 || describeRivalLeaders(run, key, facts.now).length > 0;
+    return [describeEffect(run, life, effect, input), ...failover, ...(hasRival ? describeKeyNow(run, key) : [])];
   }
-  if (life.nodesWith(APPLIED).length > 0) return [...describeLoss(builder, op, life, row), ...describeKeyNow(builder, key)];
+  if (life.nodesWith(APPLIED).length > 0) return [...describeLoss(run, op, life, row), ...describeKeyNow(run, key)];
   const nodes = life.nodesWith(HELD);
   const claims = [claimCopies(life, nodes, 'not visible', atUs), claimFate(life, 'undecided', atUs)];
   const stored = clause('{nodes:nodes} {nodes?has|have} stored the write, but no read sees it', { nodes }, ...claims);
@@ -167,12 +167,7 @@ export function describeUncertainWrite(builder: ExplanationBuilder, input: Opera
 }
 
 /** Says where a write that was not acknowledged has taken effect. */
-function describeEffect(
-  builder: ExplanationBuilder,
-  life: WriteLife,
-  effect: CopyChange,
-  { facts, outcome, callUs }: OperationToExplain,
-): Clause {
+function describeEffect(run: IndexedRun, life: WriteLife, effect: CopyChange, { facts, outcome, callUs }: OperationToExplain): Clause {
   const { key } = life.write;
   const { row, atUs } = facts.now;
   const claim = claimFate(life, 'took effect', effect.atUs);
@@ -190,7 +185,7 @@ function describeEffect(
   const claims = [claimCopies(life, visible, 'visible', atUs), ...claimNotApplied(life, others, atUs)];
   // Under a leader, a copy on a minority can still be rolled back.
   const hasLeaders = facts.leadership.periods.length > 0;
-  const isCommitted = leadersOf(builder, key, row).some(({ node }) => applied.includes(node)) && applied.length > others.length;
+  const isCommitted = leadersOf(run, key, row).some(({ node }) => applied.includes(node)) && applied.length > others.length;
   const where = { took, visible, others };
   if (hasLeaders && !isCommitted)
     return clause('{visible:nodes} {visible?has|have} applied the write, but {others:nodes} {others?has|have} not', where, ...claims);

@@ -1,6 +1,6 @@
 import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
 import { TRACE_HEARTBEAT, TRACE_INVOKED, TRACE_REPLIED, TRACE_REQUEST, TRACE_SENT } from '../../sim/trace.ts';
-import type { ExplanationBuilder } from '../explanation-builder.ts';
+import type { IndexedRun } from '../indexed-run.ts';
 import type { ObstacleKind } from '../text/claim.ts';
 import { classifyDeliveries, type DeliveryStatus } from '../trace/message-delivery.ts';
 import { collectQuorumWaits, findRequestsToPeer, isQuorumMet, lastRowOfWait, type QuorumWait } from '../trace/quorum-waits.ts';
@@ -32,8 +32,8 @@ export const MESSAGE_OBSTACLES: readonly ObstacleKind[] = OBSTACLES.filter((kind
 /** A fault is named only if it accounts for this share of a wait, or still blocks it at the end. */
 const MIN_SHARE = 0.25;
 
-export function periodBetween(builder: ExplanationBuilder, first: number, last: number, toUs: number = builder.timeUs(last)): Period {
-  return { first, last, fromUs: builder.timeUs(first), toUs };
+export function periodBetween(run: IndexedRun, first: number, last: number, toUs: number = run.timeUs(last)): Period {
+  return { first, last, fromUs: run.timeUs(first), toUs };
 }
 
 /**
@@ -41,17 +41,17 @@ export function periodBetween(builder: ExplanationBuilder, first: number, last: 
  * confirmed, or else the one that accounts for the most time. `op` locates a client.
  */
 export function findObstacle(
-  builder: ExplanationBuilder,
+  run: IndexedRun,
   waiter: MachineId,
   node: MachineId,
   period: Period,
   op: OpId,
   kinds: readonly ObstacleKind[] = OBSTACLES,
 ): Obstacle | undefined {
-  const { faults, context } = builder;
+  const { faults, context } = run;
   const { first, last, fromUs, toUs } = period;
-  const [from, to] = [builder.linkEndpoint(waiter, node, op), builder.linkEndpoint(node, waiter, op)];
-  const isPlaced = [waiter, node].some((end) => builder.isClient(end) && faults.isPlacedByPartition(end, last));
+  const [from, to] = [run.linkEndpoint(waiter, node, op), run.linkEndpoint(node, waiter, op)];
+  const isPlaced = [waiter, node].some((end) => run.isClient(end) && faults.isPlacedByPartition(end, last));
   const viaHost = isPlaced || (from === waiter && to === node) ? [] : faults.onLink(from, to, first, last);
   const overlapUs = (fault: Fault): number => Math.min(toUs, fault.toUs) - Math.max(fromUs, fault.fromUs);
   const candidates = [...faults.during(node, first, last), ...faults.onLink(waiter, node, first, last), ...viaHost]
@@ -72,16 +72,16 @@ export interface ClientAttempt {
 }
 
 /** The client's own waits, in order. `toUs` is when the operation ended, or now. */
-export function findClientAttempts(builder: ExplanationBuilder, op: OpId, toUs: number): readonly ClientAttempt[] {
-  const { trace, lastRow } = builder.index;
-  const client = trace.machine[builder.index.lastRowOfKind(op, TRACE_INVOKED)] as MachineId;
-  const starts = builder.index
+export function findClientAttempts(run: IndexedRun, op: OpId, toUs: number): readonly ClientAttempt[] {
+  const { trace, lastRow } = run.index;
+  const client = trace.machine[run.index.lastRowOfKind(op, TRACE_INVOKED)] as MachineId;
+  const starts = run.index
     .rowsOfOperation(op)
     .filter((row) => trace.kind[row] === TRACE_SENT && trace.machine[row] === client && trace.peer[row] !== client)
     .filter((row, i, sent) => i === 0 || trace.peer[row] !== trace.peer[sent[i - 1] as number]);
   return starts.map((row, i) => {
-    const next = starts.slice(i + 1).find((later) => builder.timeUs(later) > builder.timeUs(row));
-    const period = next === undefined ? periodBetween(builder, row, lastRow, toUs) : periodBetween(builder, row, next);
+    const next = starts.slice(i + 1).find((later) => run.timeUs(later) > run.timeUs(row));
+    const period = next === undefined ? periodBetween(run, row, lastRow, toUs) : periodBetween(run, row, next);
     return { client, server: trace.peer[row] as MachineId, period };
   });
 }
@@ -90,18 +90,18 @@ export function findClientAttempts(builder: ExplanationBuilder, op: OpId, toUs: 
  * The operation's unmet quorums in time order, starting with those of the server that last received
  * the request.
  */
-export function findUnmetWaits(builder: ExplanationBuilder, op: OpId): readonly QuorumWait[] {
-  const { trace } = builder.index;
-  const coordinator = trace.machine[builder.index.lastRowOfKind(op, TRACE_REQUEST)];
-  const unmet = collectQuorumWaits(builder, builder.index.rowsOfOperation(op))
+export function findUnmetWaits(run: IndexedRun, op: OpId): readonly QuorumWait[] {
+  const { trace } = run.index;
+  const coordinator = trace.machine[run.index.lastRowOfKind(op, TRACE_REQUEST)];
+  const unmet = collectQuorumWaits(run, run.index.rowsOfOperation(op))
     .filter((wait) => !isQuorumMet(wait))
     .sort((x, y) => lastRowOfWait(x) - lastRowOfWait(y));
   return [...unmet.filter((wait) => wait.proc === coordinator), ...unmet.filter((wait) => wait.proc !== coordinator)];
 }
 
 /** A node that waits only for itself is blocked on a local resource, such as a lock. */
-export function findLocalWait(builder: ExplanationBuilder, op: OpId): QuorumWait | undefined {
-  return findUnmetWaits(builder, op).findLast(({ proc, need }) => need.of.length === 1 && need.of[0] === proc);
+export function findLocalWait(run: IndexedRun, op: OpId): QuorumWait | undefined {
+  return findUnmetWaits(run, op).findLast(({ proc, need }) => need.of.length === 1 && need.of[0] === proc);
 }
 
 export function missingPeersOf({ need }: QuorumWait): readonly MachineId[] {
@@ -123,16 +123,16 @@ export type MissingReply =
     };
 
 /** Follows a request to a peer and back. `seen` holds the last rows of the waits to leave out. */
-export function traceMissingReply(builder: ExplanationBuilder, wait: QuorumWait, peer: MachineId, seen: ReadonlySet<number>): MissingReply {
+export function traceMissingReply(run: IndexedRun, wait: QuorumWait, peer: MachineId, seen: ReadonlySet<number>): MissingReply {
   if (peer === wait.proc) return { stage: 'own part' };
-  const sent = findRequestsToPeer(builder, wait, peer);
+  const sent = findRequestsToPeer(run, wait, peer);
   if (sent.length === 0) return { stage: 'not asked' };
-  const request = classifyDeliveries(builder, wait.proc, peer, sent);
+  const request = classifyDeliveries(run, wait.proc, peer, sent);
   if (request.handled.length === 0) return { stage: 'request undelivered', delivery: request };
-  const inner = findUnmetWaits(builder, wait.op).findLast((other) => other.proc === peer && !seen.has(lastRowOfWait(other)));
+  const inner = findUnmetWaits(run, wait.op).findLast((other) => other.proc === peer && !seen.has(lastRowOfWait(other)));
   if (inner !== undefined) return { stage: 'waiting', inner };
-  const handlers = followSelfMessages(builder, request.handled);
-  const reply = classifyDeliveries(builder, peer, wait.proc, findReplies(builder, wait, peer, handlers));
+  const handlers = followSelfMessages(run, request.handled);
+  const reply = classifyDeliveries(run, peer, wait.proc, findReplies(run, wait, peer, handlers));
   if (reply.sent.length > 0 && reply.handled.length === 0) return { stage: 'reply undelivered', delivery: reply };
   return { stage: 'received', request, reply, handlers };
 }
@@ -141,20 +141,20 @@ export function traceMissingReply(builder: ExplanationBuilder, wait: QuorumWait,
  * Returns the given handler rows and those that they triggered through messages from the node to
  * itself.
  */
-function followSelfMessages(builder: ExplanationBuilder, arrived: readonly number[]): readonly number[] {
-  const { trace } = builder.index;
+function followSelfMessages(run: IndexedRun, arrived: readonly number[]): readonly number[] {
+  const { trace } = run.index;
   const result = [...arrived];
   for (let i = 0; i < result.length && result.length < 200; i++) {
-    for (const row of builder.index.effectsOf(result[i] as number)) {
-      const end = builder.index.isMessage(row) && trace.peer[row] === trace.machine[row] ? builder.index.deliveryOf(row) : 0;
+    for (const row of run.index.effectsOf(result[i] as number)) {
+      const end = run.index.isMessage(row) && trace.peer[row] === trace.machine[row] ? run.index.deliveryOf(row) : 0;
       if (end > 0 && !result.includes(end)) result.push(end);
     }
   }
   return result;
 }
 
-function findReplies(builder: ExplanationBuilder, wait: QuorumWait, peer: MachineId, handlers: readonly number[]): readonly number[] {
-  const { index } = builder;
+function findReplies(run: IndexedRun, wait: QuorumWait, peer: MachineId, handlers: readonly number[]): readonly number[] {
+  const { index } = run;
   const { trace } = index;
   const isReply = (row: number): boolean =>
     trace.machine[row] === peer &&

@@ -1,6 +1,6 @@
 import type { MachineId, OpId } from '../../core/ids.ts';
 import type { Line } from '../../view/block.ts';
-import type { ExplanationBuilder } from '../explanation-builder.ts';
+import type { IndexedRun } from '../indexed-run.ts';
 import { line, styledSpan } from '../text/format.ts';
 
 /** Messages from one machine to another, classified as handled, lost or in flight. */
@@ -16,12 +16,12 @@ export interface DeliveryStatus {
   readonly inFlight: readonly number[];
 }
 
-export function classifyDeliveries(builder: ExplanationBuilder, from: MachineId, to: MachineId, sent: readonly number[]): DeliveryStatus {
+export function classifyDeliveries(run: IndexedRun, from: MachineId, to: MachineId, sent: readonly number[]): DeliveryStatus {
   const handled: number[] = [];
   const lost: number[] = [];
   const inFlight: number[] = [];
   for (const row of sent) {
-    const end = builder.index.deliveryOf(row);
+    const end = run.index.deliveryOf(row);
     if (end > 0) handled.push(end);
     else if (end < 0) lost.push(-end);
     else inFlight.push(row);
@@ -33,22 +33,22 @@ export function classifyDeliveries(builder: ExplanationBuilder, from: MachineId,
  * Describes messages that have neither arrived nor been lost: "is queued at b, paused by `pause b`
  * (command 4)".
  */
-export function describeUndelivered(builder: ExplanationBuilder, delivery: DeliveryStatus): Line {
-  const name = styledSpan(builder.name(delivery.to), 'node');
-  const paused = builder.faults.on(delivery.to, ['paused']);
-  if (paused !== undefined) return line('is queued at ', name, ', paused by ', builder.citeFault(paused));
-  const cause = explainSlowDelivery(builder, delivery);
+export function describeUndelivered(run: IndexedRun, delivery: DeliveryStatus): Line {
+  const name = styledSpan(run.name(delivery.to), 'node');
+  const paused = run.faults.on(delivery.to, ['paused']);
+  if (paused !== undefined) return line('is queued at ', name, ', paused by ', run.citeFault(paused));
+  const cause = explainSlowDelivery(run, delivery);
   if (cause === undefined) return line('is still in flight');
-  return line(builder.faults.on(delivery.to, ['slow']) === undefined ? 'is still in flight' : line('is queued at ', name), ', ', cause);
+  return line(run.faults.on(delivery.to, ['slow']) === undefined ? 'is still in flight' : line('is queued at ', name), ', ', cause);
 }
 
 /** Names the fault that slows these messages, if any: "slowed by `slow c 2s` (command 5)". */
-export function explainSlowDelivery(builder: ExplanationBuilder, { from, to, sent }: DeliveryStatus): Line | undefined {
-  const slow = builder.faults.on(to, ['slow']);
-  if (slow !== undefined) return line('slowed by ', builder.citeFault(slow));
-  const row = sent.at(-1) ?? builder.index.lastRow;
-  const op = builder.index.trace.op[row] as OpId;
-  const onLink = builder.faults.onLink(builder.linkEndpoint(from, to, op), builder.linkEndpoint(to, from, op), row, row);
+export function explainSlowDelivery(run: IndexedRun, { from, to, sent }: DeliveryStatus): Line | undefined {
+  const slow = run.faults.on(to, ['slow']);
+  if (slow !== undefined) return line('slowed by ', run.citeFault(slow));
+  const row = sent.at(-1) ?? run.index.lastRow;
+  const op = run.index.trace.op[row] as OpId;
+  const onLink = run.faults.onLink(run.linkEndpoint(from, to, op), run.linkEndpoint(to, from, op), row, row);
   const delay = onLink.find(({ kind }) => kind === 'delay');
-  return delay === undefined ? undefined : line('delayed by ', builder.citeFault(delay));
+  return delay === undefined ? undefined : line('delayed by ', run.citeFault(delay));
 }

@@ -3,8 +3,8 @@ import { formatDuration } from '../../core/units.ts';
 import type { ExplanationRule } from '../../sim/explanation-rules.ts';
 import { TRACE_REASON } from '../../sim/trace.ts';
 import type { Line } from '../../view/block.ts';
-import type { ExplanationBuilder } from '../explanation-builder.ts';
 import { lifeOf } from '../facts/run-facts.ts';
+import type { IndexedRun } from '../indexed-run.ts';
 import type { Claim } from '../text/claim.ts';
 import { type Clause, condenseClauses, individualNodesIn } from '../text/clause.ts';
 import { describeFrequency, line, styledSpan } from '../text/format.ts';
@@ -24,14 +24,14 @@ export interface ReasonGroup {
  * Groups recorded protocol decisions by node, rule and the nodes they mention, in order of first
  * occurrence.
  */
-export function groupRepeatedReasons(builder: ExplanationBuilder, rows: readonly number[]): readonly ReasonGroup[] {
-  const { trace } = builder.index;
+export function groupRepeatedReasons(run: IndexedRun, rows: readonly number[]): readonly ReasonGroup[] {
+  const { trace } = run.index;
   const result = new Map<string, { proc: MachineId; rule: ExplanationRule; rows: number[] }>();
   for (const row of rows) {
     if (trace.kind[row] !== TRACE_REASON) continue;
     const { rule } = trace.because(row);
     const proc = trace.machine[row] as MachineId;
-    const key = `${proc} ${rule.id} ${individualNodesIn(builder.reasonAt(row)).join()}`;
+    const key = `${proc} ${rule.id} ${individualNodesIn(run.reasonAt(row)).join()}`;
     const existing = result.get(key);
     if (existing === undefined) result.set(key, { proc, rule, rows: [row] });
     else existing.rows.push(row);
@@ -43,37 +43,33 @@ export function groupRepeatedReasons(builder: ExplanationBuilder, rows: readonly
  * Formats the group's last reason with its frequency. With `sinceUs`, prefixes the time of the
  * first occurrence.
  */
-export function formatReasonGroup(builder: ExplanationBuilder, reason: ReasonGroup, sinceUs?: number): Line {
+export function formatReasonGroup(run: IndexedRun, reason: ReasonGroup, sinceUs?: number): Line {
   const last = reason.rows.at(-1) as number;
-  const frequency = describeFrequency(reason.rows.map((row) => builder.timeUs(row)));
+  const frequency = describeFrequency(reason.rows.map((row) => run.timeUs(row)));
   const first = reason.rows[0] as number;
-  const when = sinceUs === undefined ? '' : `after ${formatDuration(builder.timeUs(first) - sinceUs)}: `;
-  return line(styledSpan(when, 'dim'), builder.formatReason(last), frequency === '' ? '' : ` (${frequency})`);
+  const when = sinceUs === undefined ? '' : `after ${formatDuration(run.timeUs(first) - sinceUs)}: `;
+  return line(styledSpan(when, 'dim'), run.formatReason(last), frequency === '' ? '' : ` (${frequency})`);
 }
 
 /**
  * The trace rows of the protocol decisions recorded for an operation, optionally filtered by their
  * effect.
  */
-export function findOperationReasons(
-  builder: ExplanationBuilder,
-  op: OpId,
-  effects?: readonly ExplanationRule['effect'][],
-): readonly number[] {
-  const { trace } = builder.index;
-  return builder.index
+export function findOperationReasons(run: IndexedRun, op: OpId, effects?: readonly ExplanationRule['effect'][]): readonly number[] {
+  const { trace } = run.index;
+  return run.index
     .rowsOfOperation(op)
     .filter((row) => trace.kind[row] === TRACE_REASON && (effects === undefined || effects.includes(trace.because(row).rule.effect)));
 }
 
 /** The rows in a range that record decisions with these effects, for any operation or none. */
 export function findReasons(
-  builder: ExplanationBuilder,
+  run: IndexedRun,
   first: number,
   last: number,
   effects: readonly ExplanationRule['effect'][],
 ): readonly number[] {
-  const { trace, reasons } = builder.index;
+  const { trace, reasons } = run.index;
   return reasons.filter(
     (row) => row >= first && row <= last && trace.kind[row] === TRACE_REASON && effects.includes(trace.because(row).rule.effect),
   );
@@ -81,27 +77,25 @@ export function findReasons(
 
 /** Those among them that are unrelated to any operation, optionally of some nodes only. */
 export function findBackgroundReasons(
-  builder: ExplanationBuilder,
+  run: IndexedRun,
   machineIds: ReadonlySet<MachineId> | undefined,
   first: number,
   last: number,
   effects: readonly ExplanationRule['effect'][],
 ): readonly number[] {
-  const { op, machine } = builder.index.trace;
-  return findReasons(builder, first, last, effects).filter(
-    (row) => op[row] === NO_OP && (machineIds?.has(machine[row] as MachineId) ?? true),
-  );
+  const { op, machine } = run.index.trace;
+  return findReasons(run, first, last, effects).filter((row) => op[row] === NO_OP && (machineIds?.has(machine[row] as MachineId) ?? true));
 }
 
 /**
  * Formats reasons, merging those that differ only in the reporting node:
  * `a, b and c ignored version 5: it holds 9`.
  */
-export function mergeReasonsAcrossNodes(builder: ExplanationBuilder, reasons: readonly ReasonGroup[]): readonly Line[] {
-  const clauses = reasons.map(({ rows }) => builder.reasonAt(rows.at(-1) as number));
+export function mergeReasonsAcrossNodes(run: IndexedRun, reasons: readonly ReasonGroup[]): readonly Line[] {
+  const clauses = reasons.map(({ rows }) => run.reasonAt(rows.at(-1) as number));
   return condenseClauses(clauses).map((merged) => {
     const single = reasons[clauses.indexOf(merged)];
-    return single === undefined ? builder.format(merged) : formatReasonGroup(builder, single);
+    return single === undefined ? run.format(merged) : formatReasonGroup(run, single);
   });
 }
 
@@ -111,20 +105,20 @@ export type SummaryForm = 'summary' | 'unansweredSummary' | 'decisionSummary' | 
  * The plain-language text of each reason that has one. A repeated reason takes the position of its
  * last occurrence, and similar ones are merged: `a and b kept the other value`.
  */
-export function summarizeReasons(builder: ExplanationBuilder, rows: readonly number[], form: SummaryForm = 'summary'): readonly Clause[] {
+export function summarizeReasons(run: IndexedRun, rows: readonly number[], form: SummaryForm = 'summary'): readonly Clause[] {
   const clauses = rows.flatMap((row): readonly Clause[] => {
-    const { rule, facts } = builder.index.trace.because(row);
+    const { rule, facts } = run.index.trace.because(row);
     const template = form === 'decisionSummary' || form === 'staleSummary' ? (rule[form] ?? rule.summary) : rule[form];
-    return template === undefined ? [] : [{ template, facts, rule, claims: claimsOfReason(builder, row) }];
+    return template === undefined ? [] : [{ template, facts, rule, claims: claimsOfReason(run, row) }];
   });
   return condenseClauses(clauses.toReversed()).toReversed();
 }
 
-function claimsOfReason(builder: ExplanationBuilder, row: number): readonly Claim[] {
-  const { trace } = builder.index;
+function claimsOfReason(run: IndexedRun, row: number): readonly Claim[] {
+  const { trace } = run.index;
   const { rule, facts } = trace.because(row);
   const holders = facts[rule.holders ?? ''];
-  const write = lifeOf(builder.context.facts, trace.op[row] as OpId)?.write;
+  const write = lifeOf(run.context.facts, trace.op[row] as OpId)?.write;
   if (write === undefined || holders === undefined || typeof holders === 'string') return [];
-  return [{ kind: 'copies', write: write.op, key: write.key, nodes: [holders].flat(), state: 'held', atUs: builder.timeUs(row) }];
+  return [{ kind: 'copies', write: write.op, key: write.key, nodes: [holders].flat(), state: 'held', atUs: run.timeUs(row) }];
 }

@@ -23,7 +23,7 @@ export interface LostMessageGroup {
  * Shared state while building one explanation: the trace context, its index and the faults blamed
  * so far.
  */
-export class ExplanationBuilder {
+export class IndexedRun {
   readonly context: RunToExplain;
   readonly index: TraceIndex;
   readonly blamed: BlamedFault[] = [];
