@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { cpSync, readFileSync, realpathSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, realpathSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
@@ -7,27 +7,50 @@ import { serializeProgress } from '../src/book/progress.ts';
 import { seedOf } from '../src/core/random.ts';
 import { loadProgress, ProgressStorage } from '../src/frontends/web/state/progress-storage.ts';
 import { CliWorkspace } from './harness/cli-workspace.ts';
+import { expectFieldsKept } from './harness/json-fields.ts';
 import { keys, PROJECT_ROOT, startCapTutor, TemporaryHome, TestTerminal } from './harness/terminal.ts';
 import { book, HeadlessReader } from './tui/headless-reader.ts';
 
-// Opens the progress, lesson, presentation, practice output and browser storage of 4934a00c (0.3.0).
+// Opens the progress, lesson, presentation, practice output and browser storage of each release since 0.3.0.
 
-const FOLDER = join(PROJECT_ROOT, 'test/compat/4934a00c');
+/** What each release's files contain, and how they were made. */
+const SAMPLES = [
+  {
+    release: '4934a00c',
+    bookPractice: [
+      { right: 1, wrong: 1 },
+      { right: 0, wrong: 1 },
+    ],
+    lesson: { file: 'progress-9c0dcbc3.json', done: 4, written: { given: 1, points: 2, covered: 1 }, resumesAt: 'c was alone.' },
+    lessonPracticeArgs: ['--count', '3'],
+    page: { resumesAt: '> ana: cas left 10 9', solution: ['ben: cas left 10 9'] },
+    practiceFiles: ['practice.jsonl'],
+  },
+  {
+    release: '424b6a70',
+    bookPractice: [
+      { right: 0, wrong: 1 },
+      { right: 1, wrong: 0 },
+    ],
+    lesson: { file: 'progress-d5114643.json', done: 2, written: { given: 0 }, resumesAt: 'Losing one node can lose acknowledged writes.' },
+    lessonPracticeArgs: ['write-level', '--count', '2'],
+    page: { resumesAt: 'It cannot reach the hall', solution: ['learn eight-left', 'ana: cas left 10 9', 'ben: cas left 10 9'] },
+    practiceFiles: ['practice.jsonl', 'practice-design.jsonl'],
+  },
+];
+
 const readJson = (...path: string[]) => JSON.parse(readFileSync(join(...path), 'utf8'));
 const parseJsonLines = (text: string) =>
   text
     .trim()
     .split('\n')
     .map((line) => JSON.parse(line));
-const releasedRows = (name: string) => parseJsonLines(readFileSync(join(FOLDER, name), 'utf8'));
 
 let workspace: CliWorkspace;
 let home: TemporaryHome;
 beforeEach(() => {
   workspace = new CliWorkspace();
   home = new TemporaryHome();
-  cpSync(FOLDER, workspace.path, { recursive: true });
-  cpSync(join(FOLDER, 'state'), home.stateFolder, { recursive: true });
 });
 afterEach(() => {
   vi.unstubAllGlobals();
@@ -36,6 +59,13 @@ afterEach(() => {
   home.remove();
 });
 
+/** The program changes only the state folder, so the workspace keeps the files as they were released. */
+function copyRelease(release: string): void {
+  cpSync(join(PROJECT_ROOT, 'test/compat', release), workspace.path, { recursive: true });
+  cpSync(join(workspace.path, 'state'), home.stateFolder, { recursive: true });
+}
+
+const releasedRows = (name: string) => parseJsonLines(readFileSync(join(workspace.path, name), 'utf8'));
 const lessonPath = (): string => realpathSync(join(workspace.path, 'lesson.md'));
 const open = (...args: string[]): TestTerminal => startCapTutor(args, home, { cwd: workspace.path, cols: 100, rows: 40 });
 
@@ -50,10 +80,12 @@ async function quit(term: TestTerminal): Promise<void> {
   expect((await term.waitForExit()).code).toBe(0);
 }
 
-describe('stored progress', () => {
+describe.each(SAMPLES)('the stored progress of $release', ({ release, bookPractice, lesson, page }) => {
+  beforeEach(() => copyRelease(release));
+
   /** The file's results must survive the session; the bookmark may move. */
   function expectResultsKept(name: string, releasedName: string = name): void {
-    const { at, ...results } = readJson(FOLDER, 'state', releasedName);
+    const { at, ...results } = readJson(workspace.path, 'state', releasedName);
     expect(readJson(home.stateFolder, name)).toMatchObject({ ...results, at: { chapter: at.chapter, section: at.section } });
   }
 
@@ -63,10 +95,7 @@ describe('stored progress', () => {
     const [progress] = runJson('progress');
     expect(progress.chapters[0]).toMatchObject({ slug: 'one-seat', done: 3, right: 1 });
     expect(progress.written).toMatchObject({ given: 1, points: 3, covered: 1 });
-    expect(practised(progress)).toEqual([
-      { right: 1, wrong: 1 },
-      { right: 0, wrong: 1 },
-    ]);
+    expect(practised(progress)).toEqual(bookPractice);
   });
 
   it('resumes inside the unfinished exercise, and keeps every result', async () => {
@@ -77,8 +106,9 @@ describe('stored progress', () => {
       .poll(() => readJson(home.stateFolder, 'progress.json').chapters['fine-print'].exercises['eight-left'], { timeout: 60_000 })
       .toMatchObject({ state: 'solved', hints: 1 });
     await quit(term);
-    const { chapters, practice } = readJson(FOLDER, 'state/progress.json');
-    expect(readJson(home.stateFolder, 'progress.json')).toMatchObject({ chapters: { 'one-seat': chapters['one-seat'] }, practice });
+    const { chapters, practice } = readJson(workspace.path, 'state/progress.json');
+    const { 'fine-print': _, ...otherChapters } = chapters;
+    expect(readJson(home.stateFolder, 'progress.json')).toMatchObject({ chapters: otherChapters, practice });
   });
 
   it("resumes a folder's book from progress-books.json", async () => {
@@ -90,22 +120,22 @@ describe('stored progress', () => {
     expectResultsKept('progress-books.json');
   });
 
-  it('resumes a single lesson, with its written answer and its own skill', async () => {
+  it('resumes a single lesson, with its answers and its own skill', async () => {
     // The file is named after the lesson's real path. The first expectation pins the hash.
     expect(seedOf('lesson.md').toString(16)).toBe('9e04e268');
     const name = `progress-${seedOf(lessonPath()).toString(16)}.json`;
-    renameSync(join(home.stateFolder, 'progress-9c0dcbc3.json'), join(home.stateFolder, name));
+    renameSync(join(home.stateFolder, lesson.file), join(home.stateFolder, name));
     const [progress] = runJson('--book', 'lesson.md', 'progress');
-    expect(progress).toMatchObject({ chapters: [{ slug: 'night-shift', done: 4 }], written: { given: 1, points: 2, covered: 1 } });
+    expect(progress).toMatchObject({ chapters: [{ slug: 'night-shift', done: lesson.done }], written: lesson.written });
     expect(practised(progress)).toEqual([{ right: 0, wrong: 1 }]);
     const term = open('learn', 'lesson.md');
-    await term.waitForText('c was alone.');
+    await term.waitForText(lesson.resumesAt);
     await quit(term);
-    expectResultsKept(name, 'progress-9c0dcbc3.json');
+    expectResultsKept(name, lesson.file);
   });
 
   it("is found in the page's local storage, resumes, and is saved without loss", async () => {
-    const stored = new Map<string, string>(Object.entries(readJson(FOLDER, 'page/local-storage.json')));
+    const stored = new Map<string, string>(Object.entries(readJson(workspace.path, 'page/local-storage.json')));
     const [[key, text]] = stored;
     vi.stubGlobal('localStorage', { getItem: (name) => stored.get(name) ?? null, setItem: (name, value) => stored.set(name, value) });
     expect(workspace.run(['export', '-o', 'book.html']).code).toBe(0);
@@ -117,17 +147,20 @@ describe('stored progress', () => {
 
     const reader = new HeadlessReader(book, { progress });
     await reader.waitUntilIdle();
-    expect(reader.screen).toContain('> ana: cas left 10 9');
-    await reader.type('ben: cas left 10 9');
+    expect(reader.screen).toContain(page.resumesAt);
+    for (const line of page.solution) await reader.type(line);
     expect(new ProgressStorage(storageId, progress).save(reader.state.progress)).toBeUndefined();
     const { chapters, practice } = JSON.parse(text);
-    Object.assign(chapters['fine-print'].exercises['eight-left'], { state: 'solved', attempts: expect.any(Number) });
+    const solved = { ...chapters['fine-print']?.exercises['eight-left'], state: 'solved', attempts: expect.any(Number) };
+    chapters['fine-print'] = { exercises: { 'eight-left': solved } };
     expect([...stored.keys()]).toEqual([key]);
     expect(JSON.parse(stored.get(key))).toMatchObject({ chapters, practice });
   });
 });
 
-describe('the lesson', () => {
+describe.each(SAMPLES)('the lesson of $release', ({ release, lessonPracticeArgs }) => {
+  beforeEach(() => copyRelease(release));
+
   it('passes author check and verify, as does the talk', () => {
     for (const args of [
       ['author', 'check', 'lesson.md'],
@@ -137,7 +170,8 @@ describe('the lesson', () => {
   });
 
   it('resumes its presentation at the same step, with its notes and elapsed time', async () => {
-    const released = readJson(FOLDER, 'state/presentations/a2c3587a8e9aa8171fe4ff6c0ecd7138.json');
+    const folder = join(workspace.path, 'state/presentations');
+    const released = readJson(folder, readdirSync(folder)[0]);
     const statePath = join(home.stateFolder, 'presentations', `${createHash('md5').update(lessonPath()).digest('hex')}.json`);
     writeFileSync(statePath, JSON.stringify({ ...released, file: lessonPath() }));
     await open('present', 'lesson.md', '--notes').waitForText(released.notes.note);
@@ -151,13 +185,15 @@ describe('the lesson', () => {
 
   it('gives the same practice questions for the same seed', () => {
     const reworded = { question: expect.any(String), explanation: expect.any(String) };
-    expect(runJson('--book', 'lesson.md', 'practice', '--seed', '7', '--count', '3')).toMatchObject(
+    expect(runJson('--book', 'lesson.md', 'practice', ...lessonPracticeArgs, '--seed', '7')).toMatchObject(
       releasedRows('lesson-practice.jsonl').map((row) => ({ ...row, ...reworded })),
     );
   });
 });
 
-describe('the JSON of practice', () => {
+describe.each(SAMPLES)('the practice JSON of $release', ({ release, practiceFiles }) => {
+  beforeEach(() => copyRelease(release));
+
   it('still lists every skill, with the same fields', () => {
     const released = releasedRows('practice-list.jsonl');
     const skills = new Map(runJson('practice', '--list').map((row) => [row.skill, row]));
@@ -168,7 +204,7 @@ describe('the JSON of practice', () => {
 
   // New skills change which questions a seed draws.
   it('has the same fields for each skill, and its released scripts still give their answers', () => {
-    const released = releasedRows('practice.jsonl');
+    const released = practiceFiles.flatMap(releasedRows);
     const fieldsOf = (row) => Object.entries(row).map(([name, value]) => `${name}: ${Array.isArray(value) ? 'array' : typeof value}`);
     for (const row of released) {
       const [question] = runJson('practice', row.skill, '--seed', '7', '--count', '1');
@@ -177,5 +213,69 @@ describe('the JSON of practice', () => {
     }
     const files = released.flatMap(({ skill, script }) => (script === undefined ? [] : [workspace.writeFile(`${skill}.cap`, script)]));
     expect(workspace.run(['run', ...files])).toMatchObject({ code: 0, stderr: '' });
+  });
+});
+
+describe.each(['424b6a70'])('the exports and reports of %s', (release) => {
+  beforeEach(() => copyRelease(release));
+
+  function expectSuccess(...args: string[]): void {
+    expect(workspace.run(args, '', home.env), args.join(' ')).toMatchObject({ code: 0, stderr: '' });
+  }
+
+  function expectSameExport(file: string, bookArgs: readonly string[] = []): void {
+    expectSuccess(...bookArgs, 'progress', '--export', 'now.json');
+    const [exported, released] = [readJson(workspace.path, 'now.json'), readJson(workspace.path, file)];
+    // Chapters may be retitled.
+    expect(exported).toMatchObject({ ...released, book: { title: released.book.title } });
+    expectFieldsKept(exported.book, released.book);
+  }
+
+  /** Later releases may add, reorder and retitle the entries of a list. */
+  function expectEntriesKept(entries, released, fields: readonly string[]): void {
+    const pick = (entry) => Object.fromEntries(fields.map((field) => [field, entry[field]]));
+    expect(entries.map(pick)).toEqual(expect.arrayContaining(released.map(pick)));
+  }
+
+  it.each([
+    ['exported-progress.json', []],
+    ['page/exported-progress.json', []],
+    ['lesson-exported-progress.json', ['--book', 'lesson.md']],
+  ])('imports %s without loss', (file, bookArgs) => {
+    rmSync(home.stateFolder, { recursive: true });
+    expectSuccess(...bookArgs, 'progress', '--import', file);
+    expectSameExport(file, bookArgs);
+  });
+
+  it('exports the same results, and counts none twice after importing its own export', () => {
+    expectSameExport('exported-progress.json');
+    expectSuccess('progress', '--import', 'exported-progress.json');
+    expectSameExport('exported-progress.json');
+  });
+
+  // Totals grow with the book, and a skill's status depends on the day.
+  it('reports the same results and fields in the JSON of progress', () => {
+    const [[report], [released]] = [runJson('progress'), releasedRows('progress.jsonl')];
+    const { right, solved } = released.totals;
+    const { given, points, covered } = released.written;
+    expectFieldsKept(report, released);
+    expect(report).toMatchObject({ format: released.format, totals: { right, solved }, written: { given, points, covered } });
+    expectEntriesKept(report.chapters, released.chapters, ['slug', 'done', 'finished', 'right', 'solved', 'helped']);
+    expectEntriesKept(report.skills, released.skills, ['skill', 'right', 'wrong']);
+    expectEntriesKept(report.labs, released.labs, ['lab', 'passed']);
+  });
+
+  it('still lists every lab with its stored result', () => {
+    const [[list], [released]] = [runJson('lab'), releasedRows('lab/list.jsonl')];
+    expectFieldsKept(list, released);
+    expect(list.format).toBe(released.format);
+    expectEntriesKept(list.labs, released.labs, ['name', 'passed']);
+  });
+
+  it("continues with a lab's next hint, and keeps the other results", () => {
+    expectSuccess('lab', 'durable', '--hint');
+    const expected = readJson(workspace.path, 'state/progress.json');
+    expected.chapters['cap-tutor-labs'].exercises.durable.hints++;
+    expect(readJson(home.stateFolder, 'progress.json')).toMatchObject(expected);
   });
 });

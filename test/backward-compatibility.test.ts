@@ -5,6 +5,7 @@ import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 import * as library from '../src/library/index.ts';
 import { RELEASES } from './compat/corrections.ts';
 import { CliWorkspace } from './harness/cli-workspace.ts';
+import { expectFieldsKept } from './harness/json-fields.ts';
 import { keys, PROJECT_ROOT, startCapTutor, TemporaryHome } from './harness/terminal.ts';
 
 // Runs the files in test/compat, which released versions wrote. Its README says which tests use the
@@ -33,12 +34,7 @@ function allowRewording(explanation) {
 
 /** The choice and wording of the steps of `play` may change, but each keeps its fields. */
 function expectSameFields(steps, released): void {
-  const fieldsOf = (value, path = ''): string[] => {
-    if (Array.isArray(value)) return value.flatMap((item) => fieldsOf(item, `${path}[]`));
-    if (typeof value !== 'object' || value === null) return [`${path}: ${typeof value}`];
-    return Object.entries(value).flatMap(([name, field]) => fieldsOf(field, `${path}.${name}`));
-  };
-  expect([...new Set(fieldsOf(steps))]).toEqual(expect.arrayContaining([...new Set(fieldsOf(released))]));
+  expectFieldsKept(steps, released);
   expect(steps.at(-1).cluster.nodes.map(({ role }) => role)).toEqual(released.at(-1).cluster.nodes.map(({ role }) => role));
 }
 
@@ -94,20 +90,48 @@ describe.each(Object.keys(RELEASES))('files from release %s', (release) => {
   });
 });
 
+describe.each(['424b6a70'])('lab code written for release %s', (release) => {
+  const workspace = new CliWorkspace();
+  const home = new TemporaryHome();
+  cpSync(join(PROJECT_ROOT, 'test/compat', release, 'lab'), workspace.path, { recursive: true });
+  afterAll(() => {
+    workspace.remove();
+    home.remove();
+  });
+
+  it('gets the same results from every member of the API', () => {
+    const { stdout, code } = workspace.run(['run', '--json', '--code', 'whole-api.js', 'whole-api.cap']);
+    expect(code).toBe(0);
+    expectSameRows(stdout, `${release}/lab/whole-api.jsonl`);
+  });
+
+  // The grader may draw other runs, and so find another counterexample.
+  it.each(['abd-passed.jsonl', 'durable-failed.jsonl'])('gets the grade and the JSON fields of %s', (name) => {
+    const released = JSON.parse(readFixture(`${release}/lab/${name}`));
+    const { format, lab, file, seed, passed, failure } = released;
+    const { stdout, stderr, code } = workspace.run(['lab', lab, file, '--json'], '', home.env);
+    expect({ stderr, code }).toEqual({ stderr: '', code: passed ? 0 : 1 });
+    const report = JSON.parse(stdout);
+    expect(report).toMatchObject({ format, lab, file, seed, passed });
+    expect(report.failure?.check).toBe(failure?.check);
+    expectFieldsKept(report, released);
+  });
+});
+
 describe('programs written for a release', () => {
   const workspace = new CliWorkspace();
   afterAll(() => workspace.remove());
 
-  it.each(['f010230', '901a00a6', '4934a00c'])('still finds every export and model name of the library of %s', (release) => {
+  it.each(['f010230', '901a00a6', '4934a00c', '424b6a70'])('still finds every export and model name of the library of %s', (release) => {
     const released = JSON.parse(readFixture(`${release}/library.json`));
     expect(Object.keys(library)).toEqual(expect.arrayContaining(released.exports));
     expect(library.models.flatMap(({ name, aliases }) => [name, ...aliases])).toEqual(expect.arrayContaining(released.models));
   });
 
-  it('finds the fields of 4934a00c in the JSON of play', () => {
-    const { stdout, code } = workspace.run(['run', '--json', workspace.writeFile('play.cap', readFixture('4934a00c/play.cap'))]);
+  it.each(['4934a00c', '424b6a70'])('finds the fields of %s in the JSON of play', (release) => {
+    const { stdout, code } = workspace.run(['run', '--json', workspace.writeFile('play.cap', readFixture(`${release}/play.cap`))]);
     expect(code).toBe(0);
-    expectSameRows(stdout, '4934a00c/play.jsonl');
+    expectSameRows(stdout, `${release}/play.jsonl`);
   });
 
   it('verifies the talk of 901a00a6, and resumes it with its notes and elapsed time', async () => {

@@ -116,7 +116,7 @@ describe('stored practice records', () => {
   });
 
   const compat = new URL('../compat/', import.meta.url);
-  const released = readdirSync(compat, { recursive: true, encoding: 'utf8' }).filter((name) => /progress.*\.json$/.test(name));
+  const released = readdirSync(compat, { recursive: true, encoding: 'utf8' }).filter((name) => /state[\\/]progress.*\.json$/.test(name));
 
   it.each(released)('are added to %s without changing the rest', (name) => {
     const text = readFileSync(new URL(name.replaceAll('\\', '/'), compat), 'utf8');

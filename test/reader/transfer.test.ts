@@ -149,12 +149,14 @@ describe('an import', () => {
   });
 
   const compat = new URL('../compat/', import.meta.url);
-  const released = readdirSync(compat, { recursive: true, encoding: 'utf8' }).filter((name) => /progress\.json$/.test(name));
+  const released = readdirSync(compat, { recursive: true, encoding: 'utf8' }).filter((name) => /state[\\/]progress\.json$/.test(name));
 
   it.each(released)('carries all results of %s', (name) => {
     const { at: _, ...json } = JSON.parse(readFileSync(new URL(name.replaceAll('\\', '/'), compat), 'utf8'));
     const store = new Store('new');
     store.import(new Store('old', parse(json)).export());
+    // The writer identifies a store, so it is not exported.
+    delete json.practice?.writer;
     expect(toJson(store.progress)).toMatchObject(json);
   });
 
