@@ -1,7 +1,11 @@
+import type { BookScene } from './book-scenes.ts';
 import type { Library, Scene } from './scenes.ts';
 
 /** A scene with everything that a reader needs in order to check its explanations. */
-export interface SceneReport extends Pick<Scene, 'system' | 'feature' | 'symptom'> {
+export type SceneReport = SceneOutput &
+  (Pick<Scene, 'system' | 'feature' | 'symptom'> | Pick<BookScene, 'system' | 'section' | 'changeKind' | 'change'>);
+
+interface SceneOutput {
   /** The commands on one line, for `cap-tutor run -`. */
   readonly script: string;
   readonly results: readonly { readonly n: number; readonly command: string; readonly output: string }[];
@@ -15,8 +19,8 @@ export interface SceneReport extends Pick<Scene, 'system' | 'feature' | 'symptom
 /** The number of the first command after `use`. */
 const FIRST_NUMBER = 2;
 
-export async function reportScene(lib: Library, scene: Scene): Promise<SceneReport> {
-  const { system, feature, symptom, setup, commands, commandIndex } = scene;
+export async function reportScene(lib: Library, scene: Scene | BookScene): Promise<SceneReport> {
+  const { setup, commands, commandIndex, ...labels } = scene;
   const cluster = await lib.cluster(setup);
   const outputOf = (command: string): string => {
     try {
@@ -29,15 +33,17 @@ export async function reportScene(lib: Library, scene: Scene): Promise<SceneRepo
   const results = commands.map((command, index) => ({ n: FIRST_NUMBER + index, command, output: outputOf(command) }));
   const n = FIRST_NUMBER + commandIndex;
   const script = [`use ${setup}`, ...commands].join('; ');
-  return { system, feature, symptom, script, results, n, show: outputOf('show'), why: outputOf(`why ${n}`), play: outputOf(`play ${n}`) };
+  return { ...labels, script, results, n, show: outputOf('show'), why: outputOf(`why ${n}`), play: outputOf(`play ${n}`) };
 }
 
-export function formatReport({ system, symptom, script, results, n, show, why, play }: SceneReport, sceneNumber: number): string {
+export function formatReport(report: SceneReport, sceneNumber: number): string {
+  const { system, script, results, n, show, why, play } = report;
+  const subject = 'symptom' in report ? report.symptom : `section ${report.section}, ${report.change}`;
   const transcript = results.map(
     (result) => `${String(result.n).padStart(2)}> ${result.command}\n${result.output.replace(/^/gm, '      ')}`,
   );
   return [
-    `## ${sceneNumber}. ${system}, ${symptom} (command ${n})\n${script}`,
+    `## ${sceneNumber}. ${system}, ${subject} (command ${n})\n${script}`,
     transcript.join('\n'),
     `> show\n${show}`,
     `> why ${n}\n${why}`,
