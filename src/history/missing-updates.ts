@@ -57,16 +57,6 @@ function findCandidates(writes: readonly Operation[], observed: ObservedValue): 
   return isMissing ? [{ update: base, isCertain: true }] : [];
 }
 
-/** Finds an increment that a counter includes more than once. */
-export function findRepeatedUpdate(writes: readonly Operation[], observed: ObservedValue): Operation | undefined {
-  const possible = writes.filter(({ status, callRank }) => status !== 'fail' && callRank < observed.returnRank);
-  if (!possible.every(isIncrement) || !possible.every(({ value }) => Number(value) > 0)) return undefined;
-  const excess = Number(observed.value) - sumOf(possible);
-  const candidates = possible.filter(({ value }) => excess > 0 && excess % Number(value) === 0);
-  // A client repeats a request only after waiting for a response.
-  return candidates.toSorted((x, y) => x.returnUs - x.callUs - (y.returnUs - y.callUs)).at(-1);
-}
-
 export const isOverwrite = ({ effect }: Operation): boolean => effect === 'write' || effect === 'cas';
 
 const isIncrement = ({ effect, value }: Operation): boolean => effect === 'add' && typeof value === 'number';

@@ -58,6 +58,8 @@ export interface ExplanationRule {
     | 'noted';
   /** The fact that lists the nodes which, according to the text, have stored the write. */
   readonly holders?: string;
+  /** Set if the decision copies data other than by ordinary replication: the name of the mechanism, such as `read repair`. */
+  readonly route?: string;
   /** For a refusal whose text cites no command: the fact with the earlier request whose failure led to it. */
   readonly earlierRequest?: string;
   /** Set if the decision removes or ignores a tombstone, which lets a deleted value return. */
@@ -122,5 +124,12 @@ export interface WaitCondition {
    * placeholders from `facts`.
    */
   readonly what: string;
+  /**
+   * Whether the operation cannot succeed without a majority of the key's replicas. By default, that is so
+   * if `need` is their majority.
+   */
+  readonly isMajority?: boolean;
+  /** Set if the responses are votes. Only `why more` names them, since the operation did not ask for them. */
+  readonly isElection?: true;
   readonly facts?: RuleFacts;
 }

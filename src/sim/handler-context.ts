@@ -1,5 +1,6 @@
 import { FIRST_CALL_ID, type MachineId, NO_MACHINE, NO_OP, type OpId } from '../core/ids.ts';
 import { assertDefined } from '../core/unreachable.ts';
+import type { ReadSource } from './copy-state.ts';
 import {
   DeferredEffect,
   EFFECT_CANCEL_TIMER,
@@ -37,6 +38,7 @@ export class HandlerContext implements Env<unknown, unknown>, Effects<unknown> {
   because: ((rule: ExplanationRule, facts: RuleFacts) => void) | undefined;
   awaits: ((op: OpId, need: WaitCondition) => void) | undefined;
   wrote: ((op: OpId, version: unknown) => void) | undefined;
+  read: ((op: OpId, source?: ReadSource) => void) | undefined;
   announce: ((kind: Milestone['kind'], text: string) => void) | undefined;
   /** When the current message was sent. */
   sentUs = 0;
@@ -58,6 +60,7 @@ export class HandlerContext implements Env<unknown, unknown>, Effects<unknown> {
     this.because = on ? (rule, facts) => this.addReason({ rule, facts }) : undefined;
     this.awaits = on ? (op, need) => this.addTraceRow(TRACE_AWAITS, op, need) : undefined;
     this.wrote = on ? (op, version) => this.world.trace?.addWrite(op, this.self, this.row, version) : undefined;
+    this.read = on ? (op, source = {}) => this.world.trace?.readObserver?.(op, this.self, source) : undefined;
   }
 
   setListener(listener: ((milestone: Milestone) => void) | undefined): void {

@@ -168,6 +168,8 @@ export interface ResultExplanation {
   readonly summary: string;
   /** The tree that `why more` draws. */
   readonly causes: readonly Cause[];
+  /** For a read or a failed `cas`: the writes that it saw and their rivals, each with what the nodes had of it. */
+  readonly history?: readonly Cause[];
   /** Commands that would change the result now. Each was verified on a fork. */
   readonly remedies: readonly Suggestion[];
   /** Commands or settings that would have prevented the result. */

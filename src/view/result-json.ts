@@ -141,6 +141,7 @@ function explanationToJson(explanation: ExplanationRecord): Unserialized<ResultE
     n: explanation.n,
     summary: explanation.summary,
     causes: explanation.causes.map(causeToJson),
+    history: explanation.history.length === 0 ? undefined : explanation.history.map(causeToJson),
     remedies: explanation.remedies.map(suggestionToJson),
     preventions: explanation.preventions.map(suggestionToJson),
     partial: explanation.gaps,

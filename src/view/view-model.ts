@@ -117,6 +117,7 @@ export interface ExplanationRecord extends VerifiedSuggestions {
   readonly n: number;
   readonly summary: string;
   readonly causes: readonly CauseRecord[];
+  readonly history: readonly CauseRecord[];
   /** True if the explanation is based on an incomplete trace. */
   readonly gaps: boolean;
 }

@@ -1,19 +1,34 @@
+import { minOf } from '../core/arrays.ts';
 import type { MachineId } from '../core/ids.ts';
+import { NO_OP } from '../core/ids.ts';
 import type { ExplanationRule } from '../sim/explanation-rules.ts';
-import { findStandingDecisions } from './causes/background-decisions.ts';
 import { findDecidingOptions, withOptions } from './causes/defaults-and-recovery.ts';
+import { CLUSTER_EVENT_EFFECTS } from './causes/leader-changes.ts';
 import { describeCauses } from './causes/replay-findings.ts';
-import { describeChangedValues } from './conclusion/cluster-state.ts';
+import { describeChangedValues, describeValues, findLeaderOutage, replicasDiffer } from './conclusion/cluster-state.ts';
 import { concludeCommand, describeAcknowledgedDuring } from './conclusion/conclude-command.ts';
-import { findRepairsBehind } from './conclusion/copies.ts';
+import { findRoute } from './conclusion/copies.ts';
+import { withObstacles } from './conclusion/obstacles.ts';
+import { findFaultsBehindEvents } from './diagnosis/suspects.ts';
+import { findObstacle, findUnmetWaits, isPending, missingPeersOf, periodBetween } from './facts/waits.ts';
 import type { IndexedRun } from './indexed-run.ts';
-import { type Clause, clause, nodesIn } from './text/clause.ts';
+import { type Clause, clause, durationsIn, nodesIn } from './text/clause.ts';
 import { count } from './text/format.ts';
-import { findBackgroundReasons, findReasons, summarizeReasons } from './trace/protocol-decisions.ts';
+import {
+  findBackgroundReasons,
+  findReasons,
+  findStandingDecisions,
+  groupRepeatedReasons,
+  summarizeReasons,
+  unreachableIn,
+} from './trace/protocol-decisions.ts';
+import { lastRowOfWait } from './trace/quorum-waits.ts';
 import type { CommandToExplain } from './types.ts';
 
 const MAX_EVENTS = 4;
 const MAX_EVENTS_BEFORE_CONCLUSION = 2;
+/** In a large cluster, many nodes report the same fault. */
+const MAX_EXAMINED_EVENTS = 20;
 
 /**
  * Summarizes the effects of a fault or wait between two rows: the messages in `lost`, leader changes
@@ -28,30 +43,73 @@ export function summarizeCommand(
 ): readonly Clause[] {
   const conclusion = [...describeAcknowledgedDuring(run), ...concludeCommand(run, input.isWait === true)];
   const progress = findProgress(run, first, last);
-  const { events, hasCause } = describeEvents(run, first, last, conclusion.length > 0);
+  const { events, blamed } = describeEvents(run, first, last, conclusion.length > 0);
   const messages = `${input.gaps === true ? 'at least ' : ''}${count(lost.length, 'message')}`;
   const losses = lost.length === 0 ? [] : [clause('{n:quote} has caused the loss of {messages} so far', { n: input.n, messages })];
   const work = [...summarizeReasons(run, findRepairs(run, first, last)).slice(-1), ...progress];
-  const causes = lost.length === 0 && hasCause ? describeCauses(run, events, [...work, ...conclusion]) : [];
+  const causes = lost.length === 0 ? describeCauses(run, blamed, events, [...work, ...conclusion]) : [];
   const account = [...losses, ...events, ...causes, ...work];
   const sentences = [...withOptions(account, findDecidingOptions(run, [...account, ...conclusion])), ...conclusion];
-  return input.isWait === true && sentences.length === 0 ? describeChangedValues(run) : sentences;
+  return input.isWait === true && sentences.length === 0 ? [...describeChangedValues(run), ...describePending(run)] : sentences;
+}
+
+/** Says what the latest write that was still open at the end of the trace was waiting for. */
+function describePending(run: IndexedRun): readonly Clause[] {
+  const op = run.context.facts.writes.findLast((life) => isPending(run, life))?.write.op;
+  const wait = op === undefined ? undefined : findUnmetWaits(run, op).at(-1);
+  if (wait === undefined) return op === undefined ? [] : [clause('{op:command} was still pending', { op })];
+  const period = periodBetween(run, lastRowOfWait(wait), run.index.lastRow, run.context.facts.after.atUs);
+  const obstacles = missingPeersOf(wait).flatMap((peer) => findObstacle(run, wait.proc, peer, period, wait.op) ?? []);
+  const facts = { op: wait.op, node: wait.proc, what: clause(wait.need.what, wait.need.facts) };
+  return [withObstacles(run, clause('{op:command} was still pending while {node:node} waited for {what:clause}', facts), [], obstacles)];
+}
+
+/** For a fault or repair after which no time has passed: says so, and gives the state from which the cluster goes on. */
+export function describeFreshFault(run: IndexedRun, { n, facts }: CommandToExplain): readonly Clause[] {
+  const { before, now, leadership, leaderTitle: title, writes } = facts;
+  if (now.atUs > before.atUs) return [];
+  const stopped = leadership.leadersAt(before.row).filter(({ node }) => run.faults.on(node, ['down', 'off', 'paused'])?.command === n);
+  const key = writes.findLast(({ write }) => replicasDiffer(run, write.key, now))?.write.key;
+  return [
+    ...stopped.slice(-1).map(({ node }) => clause('{n:quote} stopped the {title}, {node:node}', { n, title, node })),
+    clause(
+      'no time has passed since {n:quote}, so no message or timeout has shown its effect yet. An operation or {wait:code} lets time pass',
+      { n, wait: 'wait' },
+    ),
+    ...(key === undefined ? [] : describeValues(run, key, now)),
+  ];
 }
 
 /** The latest step of background work, such as a rollout. A minor step counts only if there was no other. */
 function findProgress(run: IndexedRun, first: number, last: number): readonly Clause[] {
   const steps = summarizeReasons(run, findReasons(run, first, last, ['progressed']));
   const notable = steps.filter(({ rule }) => rule?.prominence !== 'minor');
-  return (notable.length > 0 ? notable : steps).slice(-1);
+  return [...describeHeldUpWork(run, first), ...(notable.length > 0 ? notable : steps).slice(-1)];
 }
 
-/** The leader changes or, if there were none, the failure detections. Blames the faults behind them. */
+/** Reports the background work that was waiting, when the command began, for a node that a fault had cut off. */
+function describeHeldUpWork(run: IndexedRun, first: number): readonly Clause[] {
+  const { trace } = run.index;
+  return findStandingDecisions(run, first)
+    .filter((row) => trace.because(row).rule.effect === 'waited' && trace.op[row] === NO_OP)
+    .flatMap((row) => {
+      const nodes = unreachableIn(trace.because(row).facts);
+      const obstacles = nodes.flatMap(
+        (node) =>
+          findObstacle(run, trace.machine[row] as MachineId, node, periodBetween(run, row, row), NO_OP, ['off', 'down', 'cut', 'paused']) ??
+          [],
+      );
+      return obstacles.length === 0 ? [] : summarizeReasons(run, [row]).map((wait) => withObstacles(run, wait, [], obstacles));
+    });
+}
+
+/** The leader changes or, if there were none, the failure detections. `blamed` are the faults behind them. */
 function describeEvents(
   run: IndexedRun,
   first: number,
   last: number,
   hasConclusion: boolean,
-): { readonly events: readonly Clause[]; readonly hasCause: boolean } {
+): { readonly events: readonly Clause[]; readonly blamed: readonly number[] } {
   const { trace } = run.index;
   const find = (...effects: readonly ExplanationRule['effect'][]): readonly number[] =>
     findBackgroundReasons(run, undefined, first, last, effects).filter((row) => trace.because(row).rule.summary !== undefined);
@@ -66,23 +124,38 @@ function describeEvents(
   const main = [lasting, untilElection].find(({ length }) => length > 0) ?? all;
   const events = hasConclusion ? main.slice(-MAX_EVENTS_BEFORE_CONCLUSION) : all.slice(-MAX_EVENTS);
   const [row] = rows;
-  if (row === undefined) return { events, hasCause: false };
-  const leaders = run.context.facts.leadership.leadersAt(row).map(({ node }) => node);
-  const causes = findFaultsInEffect(run, row, leaderChanges.length > 0 ? [...leaders, ...events.flatMap(nodesIn)] : []);
-  if (causes.length > 0) run.blameOnly(causes);
-  return { events, hasCause: causes.length > 0 || !hasConclusion };
+  if (row === undefined) return { events, blamed: [] };
+  const outage = findLeaderOutage(run, run.index.handlerOf(row) - 1);
+  const concernsLeader = leaderChanges.length > 0 || events.flatMap(nodesIn).some((node) => outage?.nodes.includes(node));
+  if (outage !== undefined && concernsLeader) return { events, blamed: [outage.command] };
+  const firsts = groupRepeatedReasons(run, findBackgroundReasons(run, undefined, first, last, CLUSTER_EVENT_EFFECTS))
+    .flatMap((group) => group.rows.slice(0, 1))
+    .slice(0, MAX_EXAMINED_EVENTS);
+  const behind = findFaultsBehindEvents(run, firsts);
+  const inEffect = behind.filter((command) => run.faults.isInEffect(command, row));
+  if (inEffect.length > 0) return { events, blamed: inEffect };
+  const stalls = leaderChanges.length > 0 ? findStalledLeaders(run, row, firsts) : [];
+  return { events, blamed: stalls.length > 0 || hasConclusion ? stalls : behind };
 }
 
-/** Lost messages can point to a fault that has ended. One that lasts, or that stalls a suspect, is the likelier cause. */
-function findFaultsInEffect({ faults, blamedCommands }: IndexedRun, row: number, suspects: readonly MachineId[]): readonly number[] {
-  const lasting = blamedCommands.filter((command) => faults.isInEffect(command, row));
-  const stalls = faults.active(['paused', 'slow', 'slow disk'], row).filter(({ nodes }) => suspects.some((node) => nodes.includes(node)));
-  return lasting.length > 0 ? lasting : stalls.map(({ command }) => command);
+/** A paused or slow leader loses no messages. Its fault is a cause if it outlasts a timeout that one of the events names. */
+function findStalledLeaders(run: IndexedRun, row: number, events: readonly number[]): readonly number[] {
+  const timeoutUs = minOf(
+    events.flatMap((event) => durationsIn(run.reasonAt(event))),
+    Number.POSITIVE_INFINITY,
+  );
+  const leaders = run.context.facts.leadership.leadersAt(run.index.handlerOf(row) - 1);
+  return run.faults
+    .active(['paused', 'slow', 'slow disk'], row)
+    .filter(({ nodes, delayUs }) => delayUs >= timeoutUs && leaders.some(({ node }) => nodes.includes(node)))
+    .map(({ command }) => command);
 }
 
 /** A repair that copied nothing must not be taken for the way in which a replica caught up. */
 function findRepairs(run: IndexedRun, first: number, last: number): readonly number[] {
   const changes = run.context.facts.writes.flatMap((life) => life.changes);
   const gains = changes.filter(({ row, after }) => row >= first && row <= last && after === 'visible');
-  return gains.length > 0 ? findRepairsBehind(run, gains) : findReasons(run, first, last, ['repaired']);
+  return gains.length > 0
+    ? gains.flatMap((gain) => findRoute(run, gain)?.row ?? [])
+    : findReasons(run, first, last, ['repaired']).filter((row) => run.index.trace.because(row).rule.route === undefined);
 }

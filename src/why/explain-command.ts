@@ -4,7 +4,7 @@ import { TRACE_FINISHED, TRACE_HEARTBEAT } from '../sim/trace.ts';
 import type { Line, TreeNode } from '../view/block.ts';
 import { describeDiskRecovery } from './causes/defaults-and-recovery.ts';
 import { describeLeaderChanges } from './causes/leader-changes.ts';
-import { summarizeCommand } from './command-summary.ts';
+import { describeFreshFault, summarizeCommand } from './command-summary.ts';
 import { concludeCommand } from './conclusion/conclude-command.ts';
 import { IndexedRun } from './indexed-run.ts';
 import { type Clause, clause } from './text/clause.ts';
@@ -36,8 +36,14 @@ export function explainCommand(input: CommandToExplain): Explanation {
   const sentences = summarizeCommand(run, input, lost, first, last);
   if (roots.length === 0 && input.isWait === true) roots.push(...sentences.map((sentence) => tree(run.format(sentence))));
   return {
-    sentences: [...describeDiskLoss(run, input, faults), ...sentences, ...describeDiskRecovery(run, findWipesBehind(run, input, faults))],
-    blamed: run.blamed,
+    sentences: [
+      ...describeDiskLoss(run, input, faults),
+      ...sentences,
+      ...(fault !== undefined && sentences.length + roots.length === 0 ? describeFreshFault(run, input) : []),
+      ...describeDiskRecovery(run, findWipesBehind(run, input, faults)),
+    ],
+    blamed: [],
+    history: [],
     headline: headline(input, fault !== undefined, roots.length),
     roots: truncateTrees(roots),
     gaps: input.gaps === true,
@@ -46,8 +52,7 @@ export function explainCommand(input: CommandToExplain): Explanation {
 
 /** The sentences with which a replay of the command ends. */
 export function concludeCommandReplay(input: CommandToExplain): readonly Clause[] {
-  const run = new IndexedRun(input, new TraceIndex(input.trace));
-  return concludeCommand(run, input.isWait === true);
+  return concludeCommand(new IndexedRun(input), input.isWait === true);
 }
 
 function describeDiskLoss({ index }: IndexedRun, { n }: CommandToExplain, faults: readonly number[]): readonly Clause[] {
@@ -72,7 +77,8 @@ function headline(input: CommandToExplain, fault: boolean, lines: number): Line 
       lines === 0 ? ' has not caused any message loss, leader change or failure detection so far' : ' was followed by these events:',
     );
   if (tookUs === 0) return line(name, ' took no time', lines === 0 ? '' : ':');
-  return line(name, ` advanced time by ${formatDuration(tookUs)}`, lines === 0 ? ', with only routine background activity' : ':');
+  const quiet = input.gaps === true ? ', which is too long to trace in full' : ', with only routine background activity';
+  return line(name, ` advanced time by ${formatDuration(tookUs)}`, lines === 0 ? quiet : ':');
 }
 
 /**

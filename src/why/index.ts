@@ -1,9 +1,14 @@
+export { type Diagnosis, diagnose, withFindings } from './diagnosis/diagnose.ts';
+export { findSuspects } from './diagnosis/suspects.ts';
 export { buildSequenceDiagram } from './diagrams/sequence.ts';
 export { buildSpaceTimeDiagram } from './diagrams/space-time.ts';
 export { concludeCommandReplay, explainCommand } from './explain-command.ts';
-export { concludeOperationReplay, explainOperation } from './explain-operation.ts';
+export { explainOperation } from './explain-operation.ts';
 export { FactRecorder } from './facts/fact-recorder.ts';
-export { lifeOf, type RunFacts, type ShownValue, type Snapshot } from './facts/run-facts.ts';
+export type { NodeCondition } from './facts/node-conditions.ts';
+export { readingOf, sourcesOf } from './facts/reading.ts';
+export { lifeOf, type Reading, type RunFacts, type ShownValue, type Snapshot } from './facts/run-facts.ts';
+export { concludeOperationReplay } from './operation-summary.ts';
 export type { Claim } from './text/claim.ts';
 export {
   type Clause,
@@ -37,7 +42,6 @@ export type {
   RunToExplain,
   SaferSetting,
   Setting,
-  SourceWrite,
   TraceContext,
 } from './types.ts';
 export { SLOW_OPERATION_US } from './types.ts';

@@ -1,15 +1,14 @@
 import { groupBy } from '../core/arrays.ts';
 import type { MachineId, OpId } from '../core/ids.ts';
-import { compareNumbers } from '../core/order.ts';
 import { unreachable } from '../core/unreachable.ts';
 import { type MessageLoss, TRACE_INVOKED } from '../sim/trace.ts';
 import type { Line } from '../view/block.ts';
-import { type Fault, FaultTimeline } from './facts/fault-timeline.ts';
+import { FaultTimeline } from './facts/fault-timeline.ts';
 import type { Clause } from './text/clause.ts';
 import { formatNameList, line, quoteCommand, styledSpan } from './text/format.ts';
 import { formatClause } from './text/format-clause.ts';
-import type { TraceIndex } from './trace/trace-index.ts';
-import type { BlamedFault, RunToExplain } from './types.ts';
+import { TraceIndex } from './trace/trace-index.ts';
+import type { ReplayFindings, RunToExplain } from './types.ts';
 
 /** Messages lost on the same link for the same reason. */
 export interface LostMessageGroup {
@@ -19,20 +18,27 @@ export interface LostMessageGroup {
   readonly rows: readonly number[];
 }
 
-/**
- * Shared state while building one explanation: the trace context, its index and the faults blamed
- * so far.
- */
+/** A run with its trace indexed up to some row. It has no mutable state. */
 export class IndexedRun {
   readonly context: RunToExplain;
   readonly index: TraceIndex;
-  readonly blamed: BlamedFault[] = [];
   readonly faults: FaultTimeline;
+  /** The same run up to the end of its trace. */
+  readonly whole: IndexedRun;
 
-  constructor(context: RunToExplain, index: TraceIndex) {
+  constructor(context: RunToExplain, index: TraceIndex = new TraceIndex(context.trace), whole?: IndexedRun) {
     this.context = context;
     this.index = index;
     this.faults = new FaultTimeline(context, index);
+    this.whole = whole ?? this;
+  }
+
+  until(lastRow: number): IndexedRun {
+    return new IndexedRun(this.context, new TraceIndex(this.context.trace, lastRow), this.whole);
+  }
+
+  withFindings(findings: ReplayFindings): IndexedRun {
+    return new IndexedRun({ ...this.context, findings }, this.index, this.whole === this ? undefined : this.whole.withFindings(findings));
   }
 
   name(proc: MachineId): string {
@@ -63,28 +69,6 @@ export class IndexedRun {
 
   formatReason(row: number): Line {
     return this.format(this.reasonAt(row));
-  }
-
-  blame(why: BlamedFault['why'], command: number, named: readonly MachineId[]): void {
-    if (command === 0) return;
-    // Sort the nodes so that both directions of a link count as one fault.
-    const nodes = named.toSorted(compareNumbers);
-    const existing = this.blamed.some((b) => b.why === why && b.command === command && b.nodes.join() === nodes.join());
-    if (!existing) this.blamed.push({ why, command, nodes });
-  }
-
-  get blamedCommands(): readonly number[] {
-    return [...new Set(this.blamed.map(({ command }) => command))].sort(compareNumbers);
-  }
-
-  /** Blames the given commands instead, keeping those that a rule named through `causedBy`. */
-  blameOnly(commands: readonly number[]): void {
-    for (const fault of this.blamed.splice(0)) if (fault.why === 'command' || commands.includes(fault.command)) this.blamed.push(fault);
-    for (const command of commands) {
-      if (this.blamedCommands.includes(command)) continue;
-      const fault = this.faults.injectedBy(command);
-      this.blame(fault?.kind ?? 'command', command, fault?.nodes ?? []);
-    }
   }
 
   /** Formats a reference to command `n`, such as "`partition a b` (command 2)". */
@@ -123,11 +107,10 @@ export class IndexedRun {
   }
 
   /**
-   * Describes why messages were lost and blames the faults: "lost on link c–a because of
+   * Describes why messages were lost: "lost on link c–a because of
    * `partition a b` (command 2)".
    */
   explainLosses(groups: readonly LostMessageGroup[]): Line {
-    for (const { loss, from, to } of groups) this.blame(loss.why, loss.command, isNodeFailure(loss.why) ? [to] : [from, to]);
     const parts = groupBy(groups, ({ loss }) => `${loss.why} ${loss.command}`);
     const lines = [...parts.values()].map((same) => this.lossPart(same));
     return line(...lines.slice(0, 2).flatMap((part, i) => (i === 0 ? [part] : ['; ', part])));
@@ -167,14 +150,4 @@ export class IndexedRun {
     const distinct = [...new Set(names.filter((name) => name !== undefined))];
     return `${distinct.length === 1 ? 'link' : 'links'} ${formatNameList(distinct)}`;
   }
-
-  /** Blames a fault, for the sake of its remedy, and cites its command. */
-  citeFault({ kind, command, nodes }: Fault): Line {
-    this.blame(kind, command, nodes);
-    return this.citeCommand(command);
-  }
-}
-
-function isNodeFailure(why: MessageLoss['why']): boolean {
-  return why === 'down' || why === 'off' || why === 'old-connection';
 }

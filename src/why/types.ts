@@ -1,9 +1,9 @@
 import type { MachineId, OpId } from '../core/ids.ts';
-import type { Outcome, TimerKind, Value } from '../sim/process.ts';
-import type { MessageLoss, Trace, TracedFault } from '../sim/trace.ts';
+import type { Outcome, TimerKind } from '../sim/process.ts';
+import type { Trace, TracedFault } from '../sim/trace.ts';
 import type { NotableDefault } from '../systems/system.ts';
 import type { Line, TreeNode } from '../view/block.ts';
-import type { RunFacts } from './facts/run-facts.ts';
+import type { Reading, RunFacts } from './facts/run-facts.ts';
 import type { ObstacleKind } from './text/claim.ts';
 import type { Clause } from './text/clause.ts';
 
@@ -61,20 +61,22 @@ export interface OperationToExplain extends RunToExplain {
   readonly outcome?: Outcome | undefined;
   readonly key?: string | undefined;
   readonly inTransaction?: boolean;
-  /** Set for a compare-and-set that found another value. */
-  readonly expected?: Value | undefined;
+  /** Set for a read, or a failed compare-and-set, whose answering code recorded its source. */
+  readonly reading?: Reading | undefined;
+  /** True for a read of a key that no command had tried to write. */
+  readonly isUnwritten?: boolean;
+  /** True if the result lacks an acknowledged update, but the facts do not show which. */
+  readonly lacksUnknownUpdate?: boolean;
   /** The operation's line in `help`, for a command that records no protocol decision. */
   readonly purpose?: string;
   /** Set for a stale read: the latest write acknowledged before the read was invoked. */
   readonly missedWrite?: MissedWrite | undefined;
   /** Set if the read lacks a write that was not acknowledged, but that an earlier read returned. */
-  readonly vanishedWrite?: { readonly op: OpId; readonly seenBy: OpId; readonly isInProgress?: true } | undefined;
+  readonly vanishedWrite?: { readonly op: OpId; readonly seenBy: OpId; readonly isInProgress: boolean } | undefined;
   /** True if the operation's write was acknowledged and has been lost. */
   readonly writeLost?: boolean;
   /** Set for a commit that overwrote a concurrent write without having read it. */
   readonly lostUpdate?: LostUpdate | undefined;
-  /** Set if the value read comes from a write with an unknown outcome, or includes one twice. */
-  readonly source?: SourceWrite | undefined;
 }
 
 export interface Setting {
@@ -128,22 +130,14 @@ export function isSlowOperation({ callUs, returnUs = callUs }: OperationToExplai
   return returnUs - callUs >= SLOW_OPERATION_US;
 }
 
-export interface SourceWrite {
-  readonly op: OpId;
-  readonly value: Value;
-  /** For a counter, set or list: the earlier updates with an unknown outcome that it includes too. */
-  readonly earlier?: readonly OpId[];
-  /** True for an increment that was applied more than once. */
-  readonly isRepeated?: boolean;
-}
-
 export interface MissedWrite {
   readonly op: OpId;
-  readonly value: Value;
+  /** True if it deleted the key or removed an element. */
+  readonly isRemoval: boolean;
   /** The time at which the write was acknowledged. */
   readonly returnUs: number;
   /** The write whose value was read instead, if it is known. */
-  readonly observedOp?: OpId;
+  readonly observedOp?: OpId | undefined;
   /** For a counter, set or list: the earlier acknowledged updates that are missing too. */
   readonly earlier?: readonly OpId[];
   readonly isLost?: boolean;
@@ -159,22 +153,26 @@ export interface CommandToExplain extends RunToExplain {
 
 export type FaultKind = ObstacleKind | 'skew' | 'drift';
 
-/** A fault that the explanation named as a cause. Remedies are derived from these. */
+/** A fault that caused the result. Remedies are derived from these. */
 export interface BlamedFault {
-  readonly why: MessageLoss['why'] | FaultKind | 'command';
+  readonly kind: FaultKind;
   readonly command: number;
   readonly nodes: readonly MachineId[];
+  /** True if nothing of it is left to repair. */
+  readonly isOver: boolean;
 }
 
 export interface Explanation {
   /** A short plain-language account of what happened. */
   readonly sentences: readonly Clause[];
-  /** The faults and other commands found to be responsible. */
+
   readonly blamed: readonly BlamedFault[];
-  /** The command that purged the tombstone of the delete that a stale read missed. */
-  readonly purgedBy?: OpId;
+  /** True if a command purged the tombstone of the delete that a stale read missed. */
+  readonly isPurged?: boolean;
   readonly headline: Line;
   readonly roots: readonly TreeNode[];
+  /** For a read: what each node did with the write that it returned, and with its rivals. */
+  readonly history: readonly TreeNode[];
   /** True if the explanation is based on an incomplete trace. */
   readonly gaps: boolean;
 }

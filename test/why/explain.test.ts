@@ -1,9 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { toPlainText } from '../../src/view/block.ts';
+import { diagnose } from '../../src/why/diagnosis/diagnose.ts';
+import { findSuspects } from '../../src/why/diagnosis/suspects.ts';
 import { explainCommand } from '../../src/why/explain-command.ts';
 import { explainOperation } from '../../src/why/explain-operation.ts';
 import { formatParagraph } from '../../src/why/text/format-clause.ts';
-import type { Explanation } from '../../src/why/types.ts';
 import { leaderElectionProgram } from './toy-leader-election.ts';
 import { type RegisterRequest, registerProgram } from './toy-register.ts';
 import { explanationLines, TracedCluster } from './traced-cluster.ts';
@@ -17,7 +18,10 @@ const write = (value: string, need: number, version?: number): RegisterRequest =
   need,
   ...(version === undefined ? {} : { version }),
 });
-const blamedFaults = ({ blamed }: Explanation): readonly string[] => blamed.map(({ why, command }) => `${why} ${command}`);
+function suspectedFaults(input) {
+  const diagnosis = diagnose(input);
+  return findSuspects(diagnosis).map((command) => `${diagnosis.run.faults.injectedBy(command)?.kind} ${command}`);
+}
 const joinLines = (lines: readonly string[]): string => lines.join('\n');
 
 function writeDuringPartition(): { cluster: TracedCluster; writeOp: number } {
@@ -43,7 +47,7 @@ describe('a successful operation', () => {
     cluster.run('slow b 500ms');
     const op = cluster.call('set x apple', write('apple', 3), 0);
     expect(joinLines(cluster.why(op))).toMatch(/a–b 50\d ms because of `slow b 500ms` \(command 1\)/);
-    expect(blamedFaults(explainOperation(cluster.input(op)))).toEqual(['slow 1']);
+    expect(suspectedFaults(cluster.input(op))).toEqual(['slow 1']);
   });
 });
 
@@ -51,14 +55,14 @@ describe('a stale read', () => {
   it('reports which replica served the read and why it missed the write', () => {
     const { cluster, writeOp } = writeDuringPartition();
     const read = cluster.call('read x@c', { need: 1 }, 2);
-    const missedWrite = { op: writeOp, value: 'apple', returnUs: cluster.finished(writeOp)?.returnUs ?? 0 };
+    const missedWrite = { op: writeOp, isRemoval: false, returnUs: cluster.finished(writeOp)?.returnUs ?? 0 };
     expect(cluster.why(read, { missedWrite }).slice(0, 3)).toEqual([
       '`read x@c` succeeded after 0.1 ms, but the result is stale',
       '  the latest write, `set x apple` (command 3), was acknowledged just before; the read was served by c',
       '    c did not receive the write: it was lost on link a–c because of `partition a b` (command 2)',
     ]);
-    const explanation = explainOperation(cluster.input(read, { missedWrite }));
-    expect(blamedFaults(explanation)).toEqual(['cut 2']);
+    const explanation = explainOperation(diagnose(cluster.input(read, { missedWrite })));
+    expect(suspectedFaults(cluster.input(read, { missedWrite }))).toEqual(['cut 2']);
     expect(toPlainText(formatParagraph(explanation.sentences, cluster.traceContext()))).toMatch(
       /^The read is stale: it returned init, although `set x apple` \(command 3\) had been acknowledged just before\. c was cut off from a by `partition a b` \(command 2\)\.$/,
     );
@@ -72,7 +76,7 @@ describe('a stale read', () => {
     cluster.run('wait 10ms');
     const read = cluster.begin('read x@c', { need: 1 }, 2);
     cluster.run('wait 10ms');
-    const missedWrite = { op: writeOp, value: 'apple', returnUs: cluster.finished(writeOp)?.returnUs ?? 0 };
+    const missedWrite = { op: writeOp, isRemoval: false, returnUs: cluster.finished(writeOp)?.returnUs ?? 0 };
     expect(joinLines(cluster.why(read, { missedWrite }))).toContain('the request to c is queued at c, paused by `pause c` (command 2)');
   });
 
@@ -115,7 +119,7 @@ describe('an operation without an answer', () => {
     const lines = joinLines(cluster.why(op));
     expect(lines).toContain('the request from a to b is queued at b, paused by `pause b` (command 2)');
     expect(lines).toContain('a asked c, but the message was lost because c was down after `crash c` (command 1)');
-    expect(blamedFaults(explainOperation(cluster.input(op)))).toEqual(['paused 2', 'down 1']);
+    expect(suspectedFaults(cluster.input(op))).toEqual(['paused 2', 'down 1']);
   });
 
   it('names the fault that keeps a request queued at a slow node', () => {

@@ -14,6 +14,7 @@ import {
   type Trace,
 } from '../../src/sim/trace.ts';
 import { type TreeNode, toPlainText } from '../../src/view/block.ts';
+import { diagnose } from '../../src/why/diagnosis/diagnose.ts';
 import { buildSpaceTimeDiagram } from '../../src/why/diagrams/space-time.ts';
 import { explainCommand } from '../../src/why/explain-command.ts';
 import { explainOperation } from '../../src/why/explain-operation.ts';
@@ -98,13 +99,13 @@ function depth(trees: readonly TreeNode[]): number {
 function explanations(cluster: TracedCluster, operations: readonly number[]): ReturnType<typeof explainOperation>[] {
   const run = cluster.observedRun(cluster.snapshot(0));
   const commands = cluster.commands.flatMap((text, n) => (n === 0 || operations.includes(n) ? [] : [explainCommand({ ...run, n, text })]));
-  const missedWrite = { op: operations[0] ?? 1, value: 'nobody wrote this', returnUs: 0 };
+  const missedWrite = { op: operations[0] ?? 1, isRemoval: false, returnUs: 0 };
   return [
     ...commands,
     ...operations.flatMap((op) => [
-      explainOperation(cluster.input(op)),
-      explainOperation(cluster.input(op, { missedWrite })),
-      explainOperation(cluster.input(op, { writeLost: true })),
+      explainOperation(diagnose(cluster.input(op))),
+      explainOperation(diagnose(cluster.input(op, { missedWrite }))),
+      explainOperation(diagnose(cluster.input(op, { writeLost: true }))),
     ]),
   ];
 }

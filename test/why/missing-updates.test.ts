@@ -29,7 +29,7 @@ describe('why, for a counter, set or list', () => {
     [
       'an increment after a set',
       'redis; set n 10; settle; partition a; add n 1 @a; read n@b',
-      /stale: it returned 10, although `add n 1 @a`/,
+      /stale: it returned 10 from `set n 10`, although `add n 1 @a`/,
     ],
     [
       'a delayed increment',

@@ -16,6 +16,7 @@ import { type Program, timersOf } from '../../src/sim/program.ts';
 import { Trace } from '../../src/sim/trace.ts';
 import { World } from '../../src/sim/world.ts';
 import { type TreeNode, toPlainText } from '../../src/view/block.ts';
+import { diagnose } from '../../src/why/diagnosis/diagnose.ts';
 import { explainOperation } from '../../src/why/explain-operation.ts';
 import { Leadership } from '../../src/why/facts/leadership.ts';
 import type { Snapshot } from '../../src/why/facts/run-facts.ts';
@@ -150,6 +151,8 @@ export class TracedCluster {
     const replicasOf = () => this.world.machines.map(({ self }) => self);
     const facts = {
       writes: [],
+      readings: new Map(),
+      probed: [],
       leadership: new Leadership(),
       leaderTitle: 'leader',
       replicasOf,
@@ -181,7 +184,7 @@ export class TracedCluster {
   }
 
   why(op: number, overrides: Partial<OperationToExplain> = {}): string[] {
-    return explanationLines(explainOperation(this.input(op, overrides)));
+    return explanationLines(explainOperation(diagnose(this.input(op, overrides))));
   }
 }
 

@@ -3,18 +3,22 @@ import type { CommandContext, CommandResult, SessionInternals, TimelineEntry } f
 import { pendingOperationRecord } from '../../session/result-records.ts';
 import { type Block, type Line, styled, type TreeNode, textBlock, toPlainText } from '../../view/block.ts';
 import type { CauseRecord, VerifiedSuggestions } from '../../view/view-model.ts';
+import type { Diagnosis } from '../../why/index.ts';
 import {
   type Clause,
   type CommandToExplain,
   clause,
   concludeCommandReplay,
   concludeOperationReplay,
+  diagnose,
   type Explanation,
   explainCommand,
   explainOperation,
+  findSuspects,
   formatParagraph,
   type OperationToExplain,
   type ReplayFindings,
+  withFindings,
 } from '../../why/index.ts';
 import { callOfEntry, describeOperation, recentWritesBefore } from './describe-operation.ts';
 import { withStaleness } from './missed-writes.ts';
@@ -37,12 +41,18 @@ interface ExplainedEntry {
  */
 export function* explainTimelineEntry(context: CommandContext, entry: TimelineEntry, more: boolean): Generator<void, CommandResult> {
   const { explanation, suggestions } = yield* explainEntry(context, entry);
-  const { sentences, headline, roots, gaps } = explanation;
+  const { sentences, headline, roots, history, gaps } = explanation;
   const summary = formatParagraph(sentences, {
     names: (machine) => context.state.name(machine),
     commandText: (n) => context.session.commandTexts.get(n) ?? '',
   });
-  const record = { n: entry.n, summary: toPlainText(summary.length === 0 ? headline : summary), causes: roots.map(toCauseRecord), gaps };
+  const record = {
+    n: entry.n,
+    summary: toPlainText(summary.length === 0 ? headline : summary),
+    causes: roots.map(toCauseRecord),
+    history: history.map(toCauseRecord),
+    gaps,
+  };
   return {
     blocks: renderExplanation(summary, explanation, renderSuggestions(suggestions), more),
     row: { explanation: { ...record, ...suggestions } },
@@ -55,7 +65,7 @@ function toCauseRecord({ line, children }: TreeNode): CauseRecord {
 
 function renderExplanation(
   summary: Line,
-  { headline, roots, gaps }: Explanation,
+  { headline, roots, history, gaps }: Explanation,
   proposed: readonly Block[],
   more: boolean,
 ): readonly Block[] {
@@ -68,6 +78,9 @@ function renderExplanation(
     ...short,
     { kind: 'text', lines: [...(short.length === 0 ? [] : [[]]), headline], hangingIndent: 2 },
     ...(roots.length === 0 ? [] : [{ kind: 'tree' as const, roots }]),
+    ...(history.length === 0
+      ? []
+      : [textBlock([], ['History of the writes, each timed from its first copy:']), { kind: 'tree' as const, roots: history }]),
     ...(gaps ? [textBlock([styled('Only the start of each long wait was traced, so counts may be too low.', 'dim')])] : []),
   ];
 }
@@ -102,11 +115,19 @@ export function* explainEntry(context: CommandContext, entry: TimelineEntry): Ge
     };
   }
   const input = yield* describeOperation(context, entry, call, {});
-  const traced = explainOperation(input);
+  const diagnosis = diagnose(input);
   const row = withStaleness(state, state.results.get(entry.n));
-  const findings = yield* findCauses(context, input, traced, true);
-  const explanation = findings === undefined ? traced : explainOperation({ ...input, findings });
-  const { reachedLimit, ...suggestions } = yield* suggestVerifiedRemedies(session, { ...input, entry, call, row, explanation, findings });
+  const findings = yield* findCauses(context, diagnosis, true);
+  const explanation = explainOperation(withFindings(diagnosis, findings));
+  const { reachedLimit, ...suggestions } = yield* suggestVerifiedRemedies(session, {
+    ...input,
+    entry,
+    call,
+    row,
+    explanation,
+    findings,
+    conditions: diagnosis.conditions,
+  });
   if (!reachedLimit) return { explanation, suggestions };
   const caveat = clause(
     findings?.reachedLimit === true ? 'remedies may be missing too' : 'the replay limit was reached, so remedies may be missing',
@@ -116,14 +137,17 @@ export function* explainEntry(context: CommandContext, entry: TimelineEntry): Ge
 
 function* findCauses(
   { session, state }: CommandContext,
-  { op, missedWrite, writeLost }: OperationToExplain,
-  { blamed }: Explanation,
+  diagnosis: Diagnosis,
   triesSettings: boolean,
 ): Generator<void, ReplayFindings | undefined> {
+  const { op, missedWrite, writeLost } = diagnosis.input;
   const open = state.open.get(op);
   const result = open === undefined ? withStaleness(state, state.results.get(op)) : pendingOperationRecord(state, open);
   const isLost = writeLost === true || missedWrite?.isLost === true;
-  return result && (yield* verifyCauses(session, { result, blamed, missedWrite: missedWrite?.op, isLost }, triesSettings));
+  return (
+    result &&
+    (yield* verifyCauses(session, { result, suspects: findSuspects(diagnosis), missedWrite: missedWrite?.op, isLost }, triesSettings))
+  );
 }
 
 export type ObservedEntry = (CommandToExplain | OperationToExplain) & ObservedRun;
@@ -141,13 +165,14 @@ export function* concludeEntry(context: CommandContext, input: ObservedEntry): G
   if (!('op' in input)) return concludeCommandReplay(input);
   const path = context.session.path();
   const isShort = (path.at(-1)?.events ?? 0) + path.length * EVENTS_PER_COMMAND <= MAX_VERIFIED_EVENTS;
-  const findings = isShort ? yield* findCauses(context, input, explainOperation(input), false) : undefined;
-  if (findings === undefined) return concludeOperationReplay(input);
+  const diagnosis = diagnose(input);
+  const findings = isShort ? yield* findCauses(context, diagnosis, false) : undefined;
+  if (findings === undefined) return concludeOperationReplay(diagnosis);
   // A replay tells what happened, so it leaves out the faults that the actual cause hid.
   const hidden = findings.counterfactuals.flatMap(({ removed, hidesOthers }) => (hidesOthers ? removed.slice(1) : []));
   const causes = findings.causes.filter((n) => !hidden.some(({ commands }) => commands.includes(n)));
   const counterfactuals = findings.counterfactuals.filter(({ hidesOthers }) => !hidesOthers);
-  return concludeOperationReplay({ ...input, findings: { causes, counterfactuals, safer: undefined, reachedLimit: false } });
+  return concludeOperationReplay(withFindings(diagnosis, { causes, counterfactuals, safer: undefined, reachedLimit: false }));
 }
 
 /** The timeline entry of an operation, or the latest entry if `op` is undefined. */

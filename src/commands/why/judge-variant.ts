@@ -1,7 +1,7 @@
 import { formatDuration } from '../../core/units.ts';
 import type { SessionInternals } from '../../session/command.ts';
 import type { ResultRecord } from '../../view/view-model.ts';
-import { type BlamedFault, SLOW_OPERATION_US } from '../../why/index.ts';
+import { SLOW_OPERATION_US } from '../../why/index.ts';
 import { checkLostWrite } from './lost-writes.ts';
 import { withStaleness } from './missed-writes.ts';
 import { isFaster, tryCommandLine } from './trial-run.ts';
@@ -11,8 +11,8 @@ import type { VariantRun, VariantRunner } from './variant-runs.ts';
 export interface Observation {
   /** For a pending operation, `tookUs` is how long it has waited so far. */
   readonly result: ResultRecord;
-  /** The faults that the trace blames. */
-  readonly blamed: readonly BlamedFault[];
+  /** The commands that the trace links to the result. */
+  readonly suspects: readonly number[];
   /** The write that a stale read missed. */
   readonly missedWrite: number | undefined;
   /** True if no node has the operation's write, or the write that it missed. */

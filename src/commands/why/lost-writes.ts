@@ -3,20 +3,22 @@ import type { Operation } from '../../history/operation.ts';
 import { inspectNode } from '../../session/cluster-overview.ts';
 import type { SessionInternals } from '../../session/command.ts';
 import { EVENTS_PER_SLICE } from '../../session/time-slice.ts';
-import { lifeOf, type RunFacts } from '../../why/index.ts';
+import { lifeOf, TraceIndex } from '../../why/index.ts';
 import { reflectsWrite, writesOfCommand, writesTo } from './missed-writes.ts';
+import type { ObservedRun } from './observe-run.ts';
 import { observeRun } from './observe-run.ts';
 
 /**
  * True if command `n` is an acknowledged write, or the commit of one, that was lost: it vanished
  * from every node, or no node shows it although no other write can have replaced it.
  */
-export function isLostWrite(session: SessionInternals, n: number, facts?: RunFacts): boolean {
+export function isLostWrite(session: SessionInternals, n: number, run?: ObservedRun): boolean {
   return acknowledgedWritesOf(session, n).some((write) => {
-    const life = facts === undefined ? undefined : lifeOf(facts, n, write.key);
+    const life = run && lifeOf(run.facts, n, write.key);
     // What a learner's code does with a write cannot be told from the values on its disks.
     if (life?.origin === undefined)
       return session.state.system.identifiesWritesByValue !== true && !isReplaceable(session, write) && !isShown(session, write);
+    if (run !== undefined && life.lossBy() !== undefined && mayStillArrive(run, n)) return false;
     // A delete whose tombstone was purged has no copies, but still has its effect.
     if (life.lossBy() !== undefined) return write.value !== null || !(isReplaceable(session, write) || isShown(session, write));
     return life.nodesWith(['visible', 'stored', 'hinted']).length === 0 && !isReplaceable(session, write);
@@ -31,10 +33,15 @@ export function* checkLostWrite(session: SessionInternals, n: number): Generator
   const context = { session, budget: EVENTS_PER_SLICE };
   const replay = observeRun(context, entry, { writes, traceInFull: [entry] });
   for (let step = replay.next(); ; step = replay.next()) {
-    if (step.done === true) return isLostWrite(session, n, step.value.facts);
+    if (step.done === true) return isLostWrite(session, n, step.value);
     context.budget = EVENTS_PER_SLICE;
     yield;
   }
+}
+
+/** True if a message of the write is on its way to a running server. */
+function mayStillArrive({ trace, state, gaps }: ObservedRun, n: number): boolean {
+  return gaps !== true && new TraceIndex(trace).underwayTo(n).some((node) => state.world.machines[node]?.up === true);
 }
 
 function acknowledgedWritesOf({ state }: SessionInternals, n: number): readonly Operation[] {

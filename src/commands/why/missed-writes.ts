@@ -52,12 +52,7 @@ export function findUpdatesMissedBy(state: SessionState, n: number, isSuspect: S
   const history = operationHistoryOf(state);
   const read = history.find(({ id }) => id === n);
   if (read?.effect !== 'read' || read.status !== 'ok') return [];
-  const writes = writesTo(state, read.key, history);
-  for (const test of [isSuspect, ({ node }: Operation) => node !== read.node, () => true]) {
-    const missing = findMissingUpdates(writes, read, test);
-    if (missing.length > 0) return missing;
-  }
-  return [];
+  return findMissingUpdates(writesTo(state, read.key, history), read, isSuspect);
 }
 
 /** Marks a read that lacks an update as stale. The session does so only for registers. */

@@ -1,6 +1,7 @@
-import type { MachineId } from '../../core/ids.ts';
+import type { MachineId, OpId } from '../../core/ids.ts';
 import { joinWithAnd } from '../../core/text.ts';
 import { assertDefined } from '../../core/unreachable.ts';
+import { isOverwrite } from '../../history/missing-updates.ts';
 import type { Operation } from '../../history/operation.ts';
 import { inspectNode } from '../../session/cluster-overview.ts';
 import type { SessionInternals, TimelineEntry, TraceOptions } from '../../session/command.ts';
@@ -29,6 +30,8 @@ interface RunOptions extends ReplayEnd, Pick<TraceOptions, 'traceInFull'> {
   readonly writes: readonly Operation[];
   /** Whether the nodes' values just before and after the command are needed. */
   readonly comparesValues?: boolean;
+  /** Another read whose source is needed. */
+  readonly earlierRead?: OpId | undefined;
 }
 
 /** Replays the run with tracing, and observes the facts that `why` and `play` share. */
@@ -37,7 +40,10 @@ export function* observeRun(context: ReplayContext, entry: TimelineEntry, option
   const { system } = session.state;
   const recorder = new FactRecorder(
     system,
-    options.writes.filter((write) => canFollow(session.state, write)).map(({ id, key, value, status }) => ({ op: id, key, value, status })),
+    options.writes
+      .filter((write) => canFollow(session.state, write))
+      .map((write) => ({ op: write.id, key: write.key, value: write.value, status: write.status, isOverwrite: isOverwrite(write) })),
+    [entry.n, options.earlierRead ?? entry.n],
   );
   let before: Snapshot | undefined;
   let after: Snapshot | undefined;
@@ -56,6 +62,8 @@ export function* observeRun(context: ReplayContext, entry: TimelineEntry, option
   const servers = state.servers.map((_, node) => node).filter((node) => state.world.machines[node]?.removed !== true);
   const facts = {
     writes: recorder.lives,
+    readings: recorder.readings,
+    probed: recorder.probed,
     leadership: recorder.leadership,
     leaderTitle: system.leaderTitle ?? 'leader',
     replicasOf: (key: string) =>

@@ -6,8 +6,9 @@ import type { SessionInternals, TimelineEntry } from '../../session/command.ts';
 import type { SessionState } from '../../session/state.ts';
 import type { AlternativeCommand, OperationCall } from '../../systems/index.ts';
 import type { ResultRecord } from '../../view/view-model.ts';
-import type { BlamedFault, Explanation, OperationToExplain, ReplayFindings } from '../../why/index.ts';
+import type { BlamedFault, Explanation, NodeCondition, OperationToExplain, ReplayFindings } from '../../why/index.ts';
 import { parseCommands, repeatCommand } from './edit-statement.ts';
+import { isSettled } from './trial-run.ts';
 import { settingsOf } from './variant-runs.ts';
 
 /** Each candidate is verified by running it on a copy of the session, so their number is limited. */
@@ -20,7 +21,8 @@ export interface ExplainedOperation extends Pick<OperationToExplain, 'outcome' |
   readonly call: OperationCall;
   /** Undefined while the operation is pending. */
   readonly row: ResultRecord | undefined;
-  readonly explanation: Pick<Explanation, 'blamed' | 'purgedBy'>;
+  readonly explanation: Pick<Explanation, 'blamed' | 'isPurged'>;
+  readonly conditions: readonly NodeCondition[];
   readonly findings: ReplayFindings | undefined;
 }
 
@@ -49,18 +51,23 @@ export function listRemedies(session: SessionInternals, operation: ExplainedOper
   const { entry, missedWrite } = operation;
   const transaction = findFailedTransaction(session, operation);
   const retry = transaction?.rollback.length === 0 ? transaction.commands : repeatCommand(session, entry.n);
+  const spec = session.state.system.operations.find(({ verb }) => verb === entry.statement.verb);
   // A commit whose outcome is open cannot be repeated: its transaction is over.
-  const endsTransaction = session.state.system.operations.some(
-    ({ verb, transaction }) => verb === entry.statement.verb && transaction === 'ends',
-  );
-  if (endsTransaction && transaction === undefined) return [];
+  if (spec?.transaction === 'ends' && transaction === undefined) return [];
   const settle = parseCommands(session, 'settle');
-  const repairs = listRepairs(session, operation);
+  const { blamed } = operation.explanation;
+  const repairs = [
+    ...listRepairs(
+      session,
+      blamed.filter(({ isOver }) => !isOver),
+    ),
+    ...listReattachments(session, operation.conditions),
+  ];
   const after = (steps: readonly Statement[]): Remedy => ({ kind: 'repair', steps, retry });
   const result: Remedy[] = [];
-  if (transaction === undefined && settingsOf(session, entry).some(([name]) => name === 'timeout'))
+  if (transaction === undefined && spec?.retryCaveat === undefined && settingsOf(session, entry).some(([name]) => name === 'timeout'))
     result.push({ kind: 'alternative', steps: [], retry: repeatCommand(session, entry.n, { options: { timeout: undefined } }) });
-  if (operation.row !== undefined) result.push({ kind: 'retry', steps: [], retry });
+  if (operation.row !== undefined) result.push({ kind: 'retry', steps: [], retry, caveat: spec?.retryCaveat });
   if (transaction !== undefined && transaction.rollback.length > 0)
     result.push({ kind: 'repair', steps: transaction.rollback, retry: transaction.commands });
   // A repair can take time to have an effect (reconnection, catch-up, hint delivery), and a
@@ -68,6 +75,7 @@ export function listRemedies(session: SessionInternals, operation: ExplainedOper
   for (const repair of repairs.slice(0, 2))
     result.push(...(missedWrite === undefined ? [after([repair])] : []), after([repair, ...settle]));
   if (repairs.length > 1) result.push(after([...repairs.slice(0, 4), ...settle]));
+  if (repairs.length === 0 && blamed.length > 0 && !isSettled(session)) result.push(after(settle));
   // Some stale replicas catch up only after an explicit repair.
   if (missedWrite !== undefined) result.push(...listAntiEntropyCommands(session).map((repair) => after([repair])));
   if (transaction === undefined) result.push(...listAlternatives(session, operation));
@@ -83,13 +91,13 @@ export function listRemedies(session: SessionInternals, operation: ExplainedOper
  */
 export function listPreventions(session: SessionInternals, operation: ExplainedOperation): readonly Prevention[] {
   const { entry, missedWrite, explanation } = operation;
-  const repairs = listRepairs(session, operation);
+  const repairs = listRepairs(session, explanation.blamed);
   const repairSets = [...repairs.slice(0, 2).map((repair) => [repair]), ...(repairs.length > 1 ? [repairs.slice(0, 4)] : [])];
   const result: Prevention[] = [];
   if (missedWrite !== undefined) {
     const { op, observedOp = op } = missedWrite;
     // A tombstone must reach every replica before it is purged.
-    if (explanation.purgedBy !== undefined)
+    if (explanation.isPurged === true)
       for (const repair of listAntiEntropyCommands(session))
         result.push({ steps: [...repairs, ...parseCommands(session, 'settle'), repair], when: 'after', op });
     // A fault cannot be repaired before it was injected.
@@ -105,22 +113,30 @@ function listAntiEntropyCommands(session: SessionInternals): readonly Statement[
   return (session.state.system.repairCommands ?? []).flatMap((line) => parseCommands(session, line));
 }
 
-function listRepairs(session: SessionInternals, { explanation }: ExplainedOperation): readonly Statement[] {
-  const lines = new Set(explanation.blamed.flatMap((fault) => repairCommandFor(session.state, fault) ?? []));
+function listRepairs(session: SessionInternals, faults: readonly BlamedFault[]): readonly Statement[] {
+  const lines = new Set(faults.flatMap((fault) => repairCommandFor(session.state, fault) ?? []));
   return [...lines].flatMap((line) => parseCommands(session, line));
 }
 
+/** Points the nodes that follow another node at the leader, where an operator has to do that. */
+function listReattachments(session: SessionInternals, conditions: readonly NodeCondition[]): readonly Statement[] {
+  const { state } = session;
+  if (!state.system.verbs.includes('follow')) return [];
+  return conditions.flatMap((each) =>
+    each.kind === 'follows' ? parseCommands(session, `follow ${state.name(each.node)} ${state.name(each.leader)}`) : [],
+  );
+}
+
 /** The command that removes a blamed fault. */
-function repairCommandFor(state: SessionState, { why, nodes }: BlamedFault): string | undefined {
+function repairCommandFor(state: SessionState, { kind, nodes }: BlamedFault): string | undefined {
   const names = nodes.map((node) => state.name(node));
-  switch (why) {
+  switch (kind) {
     case 'cut':
     case 'loss':
     case 'delay':
       return 'heal';
     case 'down':
     case 'off':
-    case 'old-connection':
       return nodes.some((node) => node >= state.nodes.length) ? undefined : 'restart';
     case 'paused':
       return `resume ${names.join(' ')}`;
@@ -132,10 +148,9 @@ function repairCommandFor(state: SessionState, { why, nodes }: BlamedFault): str
       return `skew ${names[0]} +0s`;
     case 'drift':
       return `drift ${names[0]} 1x`;
-    case 'command':
-      return undefined;
+
     default:
-      return unreachable(why);
+      return unreachable(kind);
   }
 }
 

@@ -28,11 +28,11 @@ export function listSettings(
     const { n, command, statement } = entry;
     if (command.verb !== 'config' && !system.verbs.includes(statement.verb)) continue;
     const isRead = system.operations.some(({ verb, kind, readOnly }) => verb === statement.verb && (kind === 'read' || readOnly === true));
-    // Outside a transaction, another read can affect which value is returned, but not whether one is.
-    const isOtherRead = n !== result.n && isRead && results.get(n)?.txn === undefined;
+    // Outside a transaction, the options of another read only change how much time it uses up.
+    if (n !== result.n && isRead && results.get(n)?.txn === undefined) continue;
     for (const { name, value, text } of listSettingsOf(session, entry)) {
       if (findOptionSpec(system, name, statement.verb)?.isData === true) continue;
-      if (isOtherRead && (result.outcome !== 'ok' || name === 'timeout')) continue;
+
       if (n !== result.n && !system.options.some((spec) => spec.name === name && spec.on.some(isClusterWide))) continue;
       const key = `${n === result.n || n === missedWrite ? n : ''} ${name}=${value}`;
       factors.set(key, { setting: { name, value, text }, commands: [...(factors.get(key)?.commands ?? []), n] });

@@ -55,7 +55,7 @@ class CauseSearch {
 
   *run(): Generator<void, ReplayFindings> {
     const { result, isLost } = this.observed;
-    const blamed = [...new Set(this.observed.blamed.map(({ command }) => command))].sort(compareNumbers);
+    const blamed = this.observed.suspects.toSorted(compareNumbers);
     // The remedy for a lost write comes first, in case the budget runs out.
     let safer = isLost ? yield* this.findSaferSetting() : undefined;
     yield* this.dismissClientTimeout();
@@ -71,7 +71,7 @@ class CauseSearch {
     let causes = commandsOf(confirmed);
     if (causes.length === 0 && (yield* this.blockedReplication())) causes = blamed;
     return {
-      causes: [...causes, ...without(blamed, commandsOf(this.factors))],
+      causes,
       counterfactuals,
       safer,
       reachedLimit: this.runner.budget.reachedLimit,
@@ -164,7 +164,7 @@ class CauseSearch {
     const { result } = this.observed;
     if (result.stale !== true || !this.factors.some((factor) => this.isTraced(factor))) return false;
     const run = yield* this.runner.run(this.factors.filter(({ setting }) => setting === undefined));
-    if (run === undefined) return true;
+    if (run === undefined) return false;
     const retry = [...parseCommands(this.session, 'settle'), ...repeatCommand(this.session, result.n)];
     return (yield* tryStatements(run.branch, retry, new ReplayBudget(MAX_SETTLE_EVENTS, this.runner.budget)))?.stale !== true;
   }
@@ -222,7 +222,7 @@ class CauseSearch {
   }
 
   private isTraced(factor: Factor): boolean {
-    return commandsOf([factor]).some((n) => this.observed.blamed.some(({ command }) => command === n));
+    return commandsOf([factor]).some((n) => this.observed.suspects.includes(n));
   }
 
   private isAdministrative(factor: Factor): boolean {

@@ -1,9 +1,9 @@
 import { isProblem, Problem } from '../../core/problem.ts';
 import { ArgumentReader } from '../../lang/argument-reader.ts';
-import { parseLine } from '../../lang/parse.ts';
 import type { Statement } from '../../lang/statement.ts';
 import type { Command, CommandContext, CommandResult, TimelineEntry } from '../../session/command.ts';
 import { rejectExtraArguments } from '../arguments.ts';
+import { parseCommands } from './edit-statement.ts';
 import { explainTimelineEntry } from './explain-entry.ts';
 
 interface WhyArgs {
@@ -22,16 +22,16 @@ function parseArgs(statement: Statement): WhyArgs | Problem {
   return rejectExtraArguments(reader) ?? { n, more };
 }
 
-/**
- * Chooses the command to explain. For example, `why more` directly after `why 3` refers to command
- * 3.
- */
-function resolveCommandNumber(context: CommandContext, { n, more }: WhyArgs): number | undefined {
+/** `why more` stays on the command that the last `why` named, for as long as the cluster is only looked at. */
+function resolveCommandNumber({ session, n: current }: CommandContext, { n, more }: WhyArgs): number | undefined {
   if (n !== undefined || !more) return n;
-  const statements = parseLine(context.session.commandTexts.get(context.n - 1) ?? '');
-  const previous = isProblem(statements) ? undefined : statements[0];
-  const args = previous?.verb === whyCommand.verb ? parseArgs(previous) : undefined;
-  return isProblem(args) ? undefined : args?.n;
+  for (let earlier = current - 1; earlier > (session.head?.n ?? 0); earlier--) {
+    const [statement] = parseCommands(session, session.commandTexts.get(earlier) ?? '');
+    const args = statement?.verb === whyCommand.verb ? parseArgs(statement) : undefined;
+    if (args === undefined || isProblem(args) || (args.more && args.n === undefined)) continue;
+    return session.path().find((entry) => entry.n === args.n)?.n;
+  }
+  return undefined;
 }
 
 /**

@@ -1,6 +1,7 @@
 import { sortedByKey } from '../../core/order.ts';
+import type { CopyState } from '../../sim/copy-state.ts';
 import type { Machine } from '../../sim/entities.ts';
-import type { CopyState, NodeState, StoredEntry } from '../../systems/system.ts';
+import type { NodeState, StoredEntry } from '../../systems/system.ts';
 import type { Defect, DiskRecord } from '../runtime/types.ts';
 import { labelOf } from './messages.ts';
 import type { Journal, NodeMemory } from './node-memory.ts';

@@ -172,6 +172,8 @@ export class LearnerNode implements Process<NodeMemory, DiskRecord, Message, Con
       effects.reply(call, { status: 'fail', error });
     } else {
       effects.because?.(ruleOfReply(env, output, memory.journal?.input), { ...facts, value: clipInput(String(output.value ?? 'nothing')) });
+      if (output.verb === 'read')
+        effects.read?.(call, { stateOf: (version) => (version === JSON.stringify(output.value) ? 'visible' : undefined) });
       effects.reply(call, this.toOutcome(output));
     }
     effects.serving(op);

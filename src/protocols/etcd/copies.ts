@@ -54,6 +54,11 @@ function predictOutcome(stored: StoredLog, entry: RaftEntry, key: string, restor
   return outcome;
 }
 
+/** The revision that a probed entry gives its key. */
+export function revisionWrittenBy(entry: RaftEntry): number | undefined {
+  return outcomes.get(entry)?.revision;
+}
+
 function revisionOf({ keys, tombstones }: EtcdStore, key: string): number {
   return keys.get(key)?.mod ?? tombstones.get(key) ?? 0;
 }

@@ -67,6 +67,7 @@ function replyRead(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, { op, 
     if (store.recovery !== undefined) traceRecovery(effects, store.recovery);
     traceLease(env.self, memory, effects, key);
   }
+  effects.read?.(op);
   if (prefix) effects.reply(op, { kind: 'listed', items: entriesWithPrefix(store, key), rev });
   else effects.reply(op, { kind: 'found', value: store.keys.get(key)?.value ?? null, rev });
 }
@@ -114,7 +115,13 @@ export function traceWaitForQuorum(env: EtcdEnv, { raft }: EtcdState, effects: E
   else if (role === 'follower') effects.awaits?.(op, { need: 1, of: otherVoters(raft, env.self), have: [], what: 'a leader' });
   else {
     const have = raft.votes.flatMap((vote, machineId) => (vote === 1 ? [machineId] : []));
-    effects.awaits?.(op, { need: majoritySize(voters.length), of: voters, have, what: role === 'candidate' ? 'votes' : 'pre-votes' });
+    effects.awaits?.(op, {
+      need: majoritySize(voters.length),
+      of: voters,
+      have,
+      what: role === 'candidate' ? 'votes' : 'pre-votes',
+      isElection: true,
+    });
   }
 }
 

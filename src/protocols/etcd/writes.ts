@@ -92,6 +92,7 @@ export function applyCommand(env: EtcdEnv, memory: EtcdState, effects: EtcdEffec
   effects.serving(entry.op);
   if (effects.because !== undefined) {
     const facts = { node: env.self, index: entry.index, rev: store.rev };
+    if (count < 0) effects.read?.(entry.op);
     if (count < 0 && command.kind === 'cas') effects.because?.(rules.compareFailed, { ...facts, expected: command.expected ?? 'none' });
     else if (count < 0 && command.kind === 'txn') effects.because?.(rules.modifiedConcurrently, { ...facts, key: command.key });
     else if (isMemberChange(command))

@@ -252,7 +252,7 @@ export class LogShipping<C, S extends LogShippingState<C>, G, M> {
     { self: node }: Env<ReplicationLogEntry<C>, G>,
     effects: LogShippingEffects<C, M>,
     { op, level }: CommitWaiter,
-    { need, of, stage, lacking, subject = 'the write', requirement }: CommitQuorum,
+    { need, of, stage, lacking, subject = 'the write', requirement, isMajority = false }: CommitQuorum,
     have: readonly MachineId[],
     isWaiting: boolean,
   ): void {
@@ -269,7 +269,7 @@ export class LogShipping<C, S extends LogShippingState<C>, G, M> {
     else if (requirement === undefined || silent.length === 0) effects.because?.(logShippingRules.confirmed, facts);
     else effects.because?.(logShippingRules.confirmedBySome, { ...facts, requirement });
     const what = stage === 'applied' ? 'confirmation that {subject} was applied' : 'an acknowledgement of {subject}';
-    effects.awaits?.(op, { need, of, have, what, facts: { subject } });
+    effects.awaits?.(op, { need, of, have, what, facts: { subject }, isMajority });
   }
 
   private ship(memory: S, effects: LogShippingEffects<C, M>, upTo: number): void {

@@ -180,6 +180,8 @@ export interface CommitQuorum {
   readonly subject?: string;
   /** The setting that lets some replicas suffice, such as `ANY 1`, if explanations should name it. */
   readonly requirement?: string;
+  /** Set if `need` and the source itself make up a majority. */
+  readonly isMajority?: boolean;
 }
 
 /** The replication part of a server's state. Each system extends it. */
@@ -342,4 +344,11 @@ export function createLogShippingState<C>(log: readonly ReplicationLogEntry<C>[]
     startedUs: 0,
     retryingAfterReset: false,
   };
+}
+
+/** Implements `LeaderProbe.upstream`. A diverged replica has a rule of its own. */
+export function upstreamOf(
+  state: LogShippingState<unknown> | undefined,
+): { readonly source: MachineId; readonly isConnected: boolean } | undefined {
+  return state === undefined || state.diverged ? undefined : { source: state.source, isConnected: state.stream !== NO_OP };
 }

@@ -17,7 +17,19 @@ export const sqlRules = defineRules({
     effect: 'answered',
     template: 'the transaction wrote {key} and holds the row lock until it ends',
     summary: 'the transaction locks {key}, and hides the write until it commits',
-    caption: 'the transaction locked and wrote {key}, but the write was not committed yet',
+    caption: '{owner:node} locked and wrote {key} in a transaction that was not committed yet',
+  },
+  ownWriteRead: {
+    effect: 'answered',
+    template: 'the transaction saw its own uncommitted write to {key}',
+    summary: 'the transaction saw its own uncommitted write to {key}',
+    replaces: ['snapshot', 'localRead', 'latestRead'],
+  },
+  uncommittedHidden: {
+    effect: 'answered',
+    template: '{owner:node} had an uncommitted write to {key}, which was hidden from this read',
+    summary: '{owner:node} had an uncommitted write to {key}, which was hidden from this read',
+    replaces: ['localRead', 'latestRead'],
   },
   commitPending: {
     effect: 'answered',

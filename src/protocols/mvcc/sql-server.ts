@@ -2,7 +2,16 @@ import { SharedMap } from '../../core/copy.ts';
 import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
 import type { Effects, Outcome } from '../../sim/process.ts';
 import { createLockTable, type LockTable } from './locks.ts';
-import { addRowVersion, createVersionedRows, oldestSnapshot, type RowValue, type VersionedRows } from './row-versions.ts';
+import {
+  addRowVersion,
+  createVersionedRows,
+  oldestSnapshot,
+  type RowValue,
+  type VersionedRows,
+  versionAtSnapshot,
+  writersSince,
+} from './row-versions.ts';
+import { sqlRules } from './rules.ts';
 import { describeSqlStatement, type SqlStatement } from './sql-statement.ts';
 
 // The messages, transactions and connection handling that the MySQL and PostgreSQL servers share.
@@ -108,6 +117,35 @@ export function findPendingCommit(
     if (txn?.writes.has(key) === true) return { call, op: txn.latestOp };
   }
   return undefined;
+}
+
+/** Identifies a commit. A row names its writer by `txn` where it was written, and by `op` elsewhere. */
+export interface CommitId {
+  readonly op: OpId;
+  readonly txn: OpId;
+}
+
+/** Records that a transaction read a row as of a snapshot, unless it saw its own write. */
+export function recordRowRead(
+  { rows, txns }: SqlState<SqlTxn>,
+  effects: Pick<Effects<never>, 'op' | 'read' | 'because'>,
+  reader: SqlTxn,
+  key: string,
+  snapshot: number,
+): void {
+  if (effects.read === undefined) return;
+  const writer = [...txns.values()].find(({ writes, committing }) => writes.has(key) && !committing);
+  if (writer !== undefined)
+    effects.because?.(writer === reader ? sqlRules.ownWriteRead : sqlRules.uncommittedHidden, { key, owner: writer.client });
+  if (writer === reader) return;
+  const later = writersSince(rows, key, snapshot);
+  const { by } = versionAtSnapshot(rows, key, snapshot);
+  effects.read(effects.op, {
+    stateOf({ op, txn }: CommitId, current) {
+      if (later.includes(op) || later.includes(txn)) return 'stored';
+      return by === op || by === txn ? 'visible' : current;
+    },
+  });
 }
 
 /** Wakes the transactions that were just granted a lock. */

@@ -4,9 +4,11 @@ import { joinWithAnd } from '../../core/text.ts';
 import { US_PER_S } from '../../core/units.ts';
 import { explainMerge, explainNewSibling } from './explain-merge.ts';
 import { findFallbackNode, isPeerUp, preferenceListOf } from './preference-list.ts';
+import { statusIn } from './probe.ts';
 import { quorumRules as rule } from './rules.ts';
 import { applyClientUpdate, readWithHints, storeReplica } from './storage.ts';
 import { isReapCandidate } from './tombstones.ts';
+import type { TrackedWrite } from './types.ts';
 import {
   type CoordinatedRequest,
   type QuorumClientMessage,
@@ -60,7 +62,7 @@ export function coordinateRequest<K, W, C>(
   const copy = kind === 'put' ? applyClientUpdate(env, dialect.store, state, effects, message, existing) : existing;
   if (kind === 'put' && effects.because !== undefined)
     explainMerge(dialect, env, state, effects, { key, copy, put: message }, rule.versioned);
-  effects.because?.(kind === 'put' ? rule.writeSent : rule.readSent, { node: env.self, key, places: nodesOf(slots), need: need.all });
+  if (kind === 'get') effects.because?.(rule.readSent, { node: env.self, key, places: nodesOf(slots), need: need.all });
   const request: CoordinatedRequest<K> = {
     id,
     op,
@@ -174,7 +176,7 @@ function traceWait<K, W>(effects: QuorumEffects<K, W>, request: CoordinatedReque
   const isNotFound = counted.notFound >= (need.notFound ?? Number.POSITIVE_INFINITY);
   const lacking = isNotFound ? 0 : Math.max(0, need.all - counted.all, need.primary - counted.primary);
   const what = kind === 'put' ? 'acknowledgement of the write' : 'responses to the read';
-  effects.awaits(op, { need: Math.min(of.length, have.length + lacking), of, have, what });
+  effects.awaits(op, { need: Math.min(of.length, have.length + lacking), of, have, what, isMajority: false });
 }
 
 /** Records that a request has met its quorum, and whether it needed fallbacks for that. */
@@ -199,7 +201,9 @@ function explainQuorum<K, W, C>(
       kind === 'put' ? rule.writeQuorumReached : copy === dialect.store.empty ? rule.keyNotFound : rule.readQuorumReached,
       facts,
     );
-  if (kind === 'put')
+  if (kind === 'get')
+    effects.read?.(request.op, { replicas: facts.have, stateOf: (write: TrackedWrite) => statusIn(dialect, copy, write, config) });
+  else
     explainNewSibling(effects, dialect.siblingsOf(copy, config), request.by, {
       ...facts,
       quorum: isSloppy ? 'sloppy quorum' : 'write quorum',
@@ -216,6 +220,9 @@ export function onReplicaResponse<K, W, C>(
   from: MachineId,
   copy: K | undefined,
 ): void {
+  // The coordinator's own acknowledgement marks the end of its flush, which had held back the messages.
+  if (request.kind === 'put' && from === env.self && !request.replied)
+    effects.because?.(rule.writeSent, { node: from, places: nodesOf(request.slots), need: request.need.all });
   for (const slot of request.slots) {
     if (slot.at !== from) continue;
     slot.done = true;

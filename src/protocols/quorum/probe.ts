@@ -36,27 +36,33 @@ export function createQuorumProbe<K, W, C>(
   const recovered = cachedPerDisk(recoverState<K>);
   const reaped = cachedPerDisk(reapedTombstones<K>);
 
-  /** An edit of a cart stays visible in the later carts that preserve it. */
-  function statusIn(copy: K, { write, cart }: TrackedWrite, config: C): WriteStatus | undefined {
-    const status = dialect.statusOf(copy, write, config);
-    if (status === undefined || cart === undefined) return status;
-    const hasItem = dialect.siblingsOf(copy, config).some(({ value }) => isCart(value) && value.has(cart.item));
-    return hasItem === (cart.action === 'add') ? 'visible' : 'superseded';
-  }
-
   return (machine, key, version, options) => {
     const [write, config] = [version as TrackedWrite, options as C];
     const process = machine.process(dialect.process);
     const disk = process.disk as Disk<QuorumLogRecord<K>>;
     const state = (process.memory as StoredState<K> | undefined) ?? recovered(disk);
     const copy = state.data.get(key);
-    const status = copy === undefined ? undefined : statusIn(copy, write, config);
+    const status = copy === undefined ? undefined : statusIn(dialect, copy, write, config);
     if (status !== undefined) return status;
-    if (state.hintHomes.has(key) && statusIn(readWithHints(dialect.store, state, key), write, config) !== undefined) return 'hinted';
+    if (state.hintHomes.has(key) && statusIn(dialect, readWithHints(dialect.store, state, key), write, config) !== undefined)
+      return 'hinted';
     if (dialect.settings(config).reapDelayUs === undefined) return undefined;
     // Removing a tombstone does not undo the delete.
-    const statuses = (reaped(disk).get(key) ?? []).map((tombstone) => statusIn(tombstone, write, config));
+    const statuses = (reaped(disk).get(key) ?? []).map((tombstone) => statusIn(dialect, tombstone, write, config));
     if (copy === undefined && statuses[0] === 'visible') return 'visible';
     return statuses.some((earlier) => earlier !== undefined) ? 'superseded' : undefined;
   };
+}
+
+/** An edit of a cart stays visible in the later carts that preserve it. */
+export function statusIn<K, W, C>(
+  dialect: QuorumDialect<K, W, C>,
+  copy: K,
+  { write, cart }: TrackedWrite,
+  config: C,
+): WriteStatus | undefined {
+  const status = dialect.statusOf(copy, write, config);
+  if (status === undefined || cart === undefined) return status;
+  const hasItem = dialect.siblingsOf(copy, config).some(({ value }) => isCart(value) && value.has(cart.item));
+  return hasItem === (cart.action === 'add') ? 'visible' : 'superseded';
 }

@@ -109,24 +109,27 @@ export const quorumRules = defineRules({
   },
   fallbackWrite: {
     template: '{at:node} is chosen as a fallback for {home:node}, to store the write with a hint',
-    summary: '{at:node} was chosen as a fallback for {home:node}, which was considered down (sloppy quorum)',
+    summary: 'the write had gone to {at:node} as a fallback for {home:node} (sloppy quorum)',
     effect: 'stored',
     caption: '{at:node} took the place of {home:each} as a fallback (sloppy quorum)',
     prominence: 'major',
   },
   hintedHandoff: {
+    route: 'hinted handoff',
     template: '{at:node} hands off {key} to its intended replica, {home:node}',
     summary: '{at:node} had kept {key} as a fallback, and sent it to {home:each} (hinted handoff)',
     effect: 'repaired',
     caption: '{at:node} sent {home:each} the version of {key} that it had kept as a hint (hinted handoff)',
   },
   readRepair: {
+    route: 'read repair',
     template: '{peer:each} {peer?was|were} stale, so read repair sends {peer?it|them} the result of the read',
     summary: READ_REPAIR_SUMMARY,
     effect: 'repaired',
     caption: '{node:node} compared all the responses to the read, and sent the newest data to {peer:each} (read repair)',
   },
   ownReadRepair: {
+    route: 'read repair',
     template: '{peer:node} was stale, so read repair stores the result of the read there',
     summary: READ_REPAIR_SUMMARY,
     effect: 'repaired',
@@ -160,6 +163,7 @@ export const quorumRules = defineRules({
     caption: null,
   },
   compared: {
+    route: 'anti-entropy',
     template: '{node:node} and {peer:node} compared Merkle trees and exchanged the differences (keys: {keys})',
     summary: '{node:node} and {peer:node} merged their data (anti-entropy)',
     effect: 'repaired',

@@ -73,6 +73,7 @@ function replyToClient(
     effects.reply(op, { kind: 'done', zxid, fence });
     return;
   }
+  if (error !== zkErrors.expired) effects.read?.(op);
   effects.because?.(zkRules.changedNothing, {
     node: env.self,
     zxid: formatZxid(zxid),

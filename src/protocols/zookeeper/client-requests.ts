@@ -53,6 +53,7 @@ export function onClientRequest(env: ZkEnv, zk: ZkState, effects: ZkEffects, cal
     case 'get':
       if (effects.because !== undefined) traceIsolatedLeader(env, zk, effects);
       if (!zk.serving) effects.because?.(zkRules.readOnlyRead, { node: env.self });
+      effects.read?.(call);
       effects.because?.(zkRules.localRead, {
         node: env.self,
         zxid: formatZxid(lastAppliedZxid(zk)),

@@ -1,8 +1,8 @@
 import { EMPTY_LWW_ROW, type LwwCell, type LwwRow, mergeLwwRows } from '../../protocols/last-write-wins.ts';
 import { cachedPerDisk, UpdateLineage, type WriteStatus } from '../../protocols/write-tracking.ts';
+import type { CopyState } from '../../sim/copy-state.ts';
 import type { Disk } from '../../sim/disk.ts';
 import type { Machine } from '../../sim/entities.ts';
-import type { CopyState } from '../system.ts';
 import type { CassandraConfig } from './options.ts';
 import { COUNTER_SHARD_PREFIX, rowValue } from './row-values.ts';
 import { type CommitLogRecord, type DurableState, recoverState } from './state.ts';
@@ -28,7 +28,7 @@ export function probeCopy(machine: Machine, key: string, version: unknown, confi
 }
 
 /** What a row reflects of a mutation that writes a register, a row tombstone or one cell. */
-function statusIn(row: LwwRow, mutation: LwwRow): WriteStatus | undefined {
+export function statusIn(row: LwwRow, mutation: LwwRow): WriteStatus | undefined {
   const [cell] = mutation.cells.values();
   if (cell !== undefined) return cellStatusIn(row, cell, mutation);
   if (mutation.value !== null) {

@@ -181,6 +181,7 @@ export const rules = defineRules({
     caption: 'the coordinator merged the rows by timestamp, and found that {losers:nodes} {losers?was|were} out of date',
   },
   repairSent: {
+    route: 'read repair',
     template: '{stale:nodes} must acknowledge the newest row before the read returns (read_repair=BLOCKING)',
     effect: 'repaired',
     caption: 'the coordinator sent the merged row to {stale:nodes} before answering the client (read repair)',
@@ -274,6 +275,7 @@ export const rules = defineRules({
     caption: null,
   },
   finishesRound: {
+    route: 'the completion of its unfinished Paxos round',
     template: '{coordinator:node} found ballot {found} accepted but not committed, and finishes that round first',
     effect: 'noted',
     caption:
@@ -342,6 +344,7 @@ export const rules = defineRules({
     caption: 'the Merkle trees showed that {a:each} differed from {b:node}',
   },
   streamed: {
+    route: 'anti-entropy repair',
     template: '{from:node} streamed the mismatched ranges to {to:each} (rows: {rows})',
     summary: 'anti-entropy repair exchanged the differing rows',
     effect: 'repaired',
@@ -363,6 +366,7 @@ export const rules = defineRules({
   replicaStored: captionOnly('{node:each} stored {change} and acknowledged the write'),
   replicaRepaired: captionOnly('{node:each} replaced {node?its stale row|their stale rows} with {change} (read repair)'),
   hintApplied: {
+    route: 'hinted handoff',
     template: '{node:each} received a hint for {key}',
     summary: 'hinted handoff delivered a missed write to {node:each}',
     effect: 'repaired',

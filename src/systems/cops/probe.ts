@@ -1,8 +1,8 @@
 import { NO_MACHINE } from '../../core/ids.ts';
 import { cachedPerDisk } from '../../protocols/write-tracking.ts';
+import type { CopyState } from '../../sim/copy-state.ts';
 import type { Disk } from '../../sim/disk.ts';
 import type { Machine } from '../../sim/entities.ts';
-import type { CopyState } from '../system.ts';
 import { recoverState } from './server.ts';
 import type { CopsState, CopsWrite } from './types.ts';
 

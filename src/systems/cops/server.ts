@@ -36,6 +36,7 @@ export const server: Process<CopsState, CopsWrite, CopsMessage, object> = {
     switch (message.kind) {
       case 'get': {
         const write = state.visible.get(message.key);
+        effects.read?.(call);
         effects.because?.(rules.local, { node: env.self, winningTimestamp: write?.version ?? 'none' });
         effects.reply(call, { kind: 'got', value: write?.value ?? null, version: write?.version });
         return;

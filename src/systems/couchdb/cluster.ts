@@ -1,6 +1,7 @@
 import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
 import { applyEdit, explainRead, mergeReplicatedDocs, readWinningRevision } from './database.ts';
-import { EMPTY_TREE, mergeTrees, type RevisionTree, winningRevision } from './revision-tree.ts';
+import type { RevId } from './revision-tree.ts';
+import { EMPTY_TREE, mergeTrees, type RevisionTree, revisionStatus, winningRevision } from './revision-tree.ts';
 import { rules } from './rules.ts';
 import {
   type CoordinatorJob,
@@ -197,6 +198,7 @@ function tryFinishRead(env: CouchEnv, state: CouchState, effects: CouchEffects, 
     return;
   }
   effects.because?.(have.length < job.quorum ? rules.readQuorumMissed : rules.read, { node: env.self, have, need: job.quorum });
+  effects.read?.(op, { replicas: have, stateOf: (id: RevId) => revisionStatus(merged, id) });
   if (deletion === undefined) explainRead(env, effects, key, merged);
   else effects.because?.(rules.absent, { node: have[0] as MachineId, key });
   finishJob(state, effects, job, result);
@@ -225,6 +227,7 @@ function recordWait(
   effects.awaits?.(job.op, {
     need: Math.min(job.replicas.length, responses.length + job.quorum - agreeing),
     of: job.replicas,
+    isMajority: false,
     have: responses.map(([from]) => from),
     what: job.edit === undefined ? 'responses to the read' : 'responses to the write',
   });

@@ -3,18 +3,19 @@ import type { Json } from '../../core/json-value-type.ts';
 import { sortedByKey } from '../../core/order.ts';
 import { nodeReference } from '../../core/references.ts';
 import { cachedPerDisk } from '../../protocols/write-tracking.ts';
+import type { CopyState } from '../../sim/copy-state.ts';
 import type { Disk } from '../../sim/disk.ts';
 import type { Machine } from '../../sim/entities.ts';
 import { describeVersions } from '../helpers.ts';
-import type { CopyState, KeyFilter, LogTable, NodeState, StoredEntry } from '../system.ts';
+import type { KeyFilter, LogTable, NodeState, StoredEntry } from '../system.ts';
 import {
   abbreviateRevId,
   conflictingRevisions,
-  findRevision,
   isDeletion,
   type RevId,
   type Revision,
   type RevisionTree,
+  revisionStatus,
   revisionsOf,
   winningRevision,
 } from './revision-tree.ts';
@@ -45,12 +46,11 @@ export function inspect(machine: Machine, _config: object, _all: readonly Machin
 
 const recoveredDocs = cachedPerDisk((records: readonly DocumentEntry[]) => new Map(records));
 
-/** A write's version is its revision id. A losing conflict is superseded, as reads do not return it. */
+/** A write's version is its revision id. */
 export function probeCopy(machine: Machine, key: string, version: unknown): CopyState | undefined {
   const { memory, disk } = machine.process('couchdb');
   const tree = ((memory as CouchState | undefined)?.docs ?? recoveredDocs(disk as Disk<DocumentEntry>)).get(key);
-  if (tree === undefined || findRevision(tree, version as RevId) === undefined) return undefined;
-  return winningRevision(tree)?.id === version ? 'visible' : 'superseded';
+  return tree && revisionStatus(tree, version as RevId);
 }
 
 function toStoredEntry([key, tree]: DocumentEntry): StoredEntry {

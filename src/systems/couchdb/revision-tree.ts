@@ -3,6 +3,7 @@ import { NO_OP, type OpId } from '../../core/ids.ts';
 import type { Json } from '../../core/json-value-type.ts';
 import { md5, toHex } from '../../core/md5.ts';
 import { compareCodeUnits } from '../../core/order.ts';
+import type { WriteStatus } from '../../protocols/write-tracking.ts';
 import { type ErlangTerm, encodeAtom, encodeBinary, encodeInteger, encodeList, jsonToErlangTerm, termToBinary } from './erlang-term.ts';
 
 /**
@@ -194,4 +195,10 @@ export function leavesWithAncestors(tree: RevisionTree, leaves: readonly RevId[]
     }
   }
   return buildRevisionTree([...out.values()]);
+}
+
+/** A losing conflict is superseded, as reads do not return it. */
+export function revisionStatus(tree: RevisionTree, id: RevId): WriteStatus | undefined {
+  if (findRevision(tree, id) === undefined) return undefined;
+  return winningRevision(tree)?.id === id ? 'visible' : 'superseded';
 }

@@ -144,6 +144,7 @@ export const rules = defineRules({
     caption: null,
   },
   pushed: {
+    route: 'internal replication',
     effect: 'repaired',
     template: '{node:node} replicated revisions of {keys} to {peer:each}',
     caption: '{node:node} pushed its revisions to {peer:each} (internal replication)',

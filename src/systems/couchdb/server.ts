@@ -49,6 +49,7 @@ export const server: Process<CouchState, DocumentEntry, CouchMessage, CouchConfi
         if (cluster) coordinateRequest(env, state, effects, call, message.key, message.r ?? r);
         else {
           const tree = state.docs.get(message.key) ?? EMPTY_TREE;
+          effects.read?.(call);
           explainRead(env, effects, message.key, tree);
           effects.reply(call, readWinningRevision(tree));
         }

@@ -1,9 +1,9 @@
 import { createLogReplayer } from '../../protocols/applied-writes.ts';
 import { readLog } from '../../protocols/raft/trace.ts';
 import type { RaftEntry, RaftRecord } from '../../protocols/raft/types.ts';
+import type { CopyState } from '../../sim/copy-state.ts';
 import type { Disk } from '../../sim/disk.ts';
 import type { Machine } from '../../sim/entities.ts';
-import type { CopyState } from '../system.ts';
 import { compareItems, includesWrite } from './global-table-region.ts';
 import { evaluateMutation, isReply } from './mutations.ts';
 import { partitionForKey } from './partitions.ts';

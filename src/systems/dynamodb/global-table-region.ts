@@ -34,6 +34,7 @@ export const globalTableRegion: Process<RegionState, TimestampedItem, DdbMessage
   onCall(env, state, effects, call, message) {
     const { items } = state;
     if (message.kind === 'get') {
+      effects.read?.(call);
       effects.because?.(rules.regionRead, { node: env.self, winningTimestamp: items.get(message.key)?.ts ?? 'none' });
       effects.reply(call, { kind: 'item', value: items.get(message.key)?.value ?? null });
     } else if (message.kind === 'stream') {
@@ -45,6 +46,7 @@ export const globalTableRegion: Process<RegionState, TimestampedItem, DdbMessage
       const old = items.get(key);
       const value = evaluateMutation(old?.value ?? null, message.change);
       if (isReply(value)) {
+        effects.read?.(call);
         if (value.kind === 'exception')
           effects.because?.(rules.conditionFailed, { node: env.self, error: value.error, found: old?.value ?? 'no value' });
         effects.reply(call, value);

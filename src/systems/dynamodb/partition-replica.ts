@@ -65,6 +65,7 @@ export const partitionReplica: Process<ReplicaState, RaftRecord, DdbMessage, Ddb
   onCall(env, state, effects, call, message) {
     if (message.kind === 'forwarded') handleAsLeader(env, state, effects, call, message.request, message.from);
     else if (message.kind === 'get' && !message.consistent) {
+      effects.read?.(call);
       effects.because?.(rules.localRead, { node: env.self });
       effects.reply(call, { kind: 'item', value: state.store.get(message.key) ?? null });
     } else route(env, state, effects, call, message as ClientMessage);
@@ -233,6 +234,7 @@ function processReady(env: ReplicaEnv, state: ReplicaState, effects: DdbEffects)
   else if (state.pendingReads.length > 0 && canServeConsistentRead(env, state)) {
     for (const [call, key] of state.pendingReads) {
       effects.serving(call);
+      effects.read?.(call);
       effects.because?.(rules.leaseRead, { leader: env.self, left: state.leaseUntilUs - env.activeUs() });
       effects.reply(call, { kind: 'item', value: state.store.get(key) ?? null });
     }
@@ -258,6 +260,8 @@ function applyEntry(
   if (from !== env.self) effects.because?.(rules.commitLearned, { node: env.self });
   if (from !== env.self || !pendingWrites.delete(op)) return;
   effects.serving(op);
+  // Later entries may be committed already, but the condition did not see them.
+  if (refused) effects.read?.(op, { stateOf: (write: RaftEntry, current) => (current && write.index > index ? 'stored' : current) });
   if (refused && value.kind === 'exception')
     effects.because?.(rules.refused, { node: env.self, index, error: value.error, found: store.get(change.key) ?? 'no value' });
   else effects.because?.(rules.applied, { node: env.self, index });

@@ -1,4 +1,4 @@
-import { NO_OP } from '../../core/ids.ts';
+import { NO_MACHINE, NO_OP } from '../../core/ids.ts';
 import type { Json } from '../../core/json-value-type.ts';
 import { sortedByKey } from '../../core/order.ts';
 import { nodeReference } from '../../core/references.ts';
@@ -70,6 +70,10 @@ export const leaderProbe: LeaderProbe = {
   fingerprint: (machine) => {
     const { raft } = machine.process('etcd').memory as EtcdState;
     return (raft.term * 4 + ROLES.indexOf(raft.role)) * 1024 + raft.vote + 1;
+  },
+  upstream: (machine) => {
+    const { lead } = (machine.process('etcd').memory as EtcdState).raft;
+    return { source: lead, isConnected: lead !== NO_MACHINE };
   },
 };
 

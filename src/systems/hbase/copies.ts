@@ -1,7 +1,7 @@
 import type { OpId } from '../../core/ids.ts';
 import { type AppliedWrites, createLogReplayer } from '../../protocols/applied-writes.ts';
+import type { CopyState } from '../../sim/copy-state.ts';
 import type { Machine } from '../../sim/entities.ts';
-import type { CopyState } from '../system.ts';
 import type { WalPacket } from './hdfs.ts';
 import { processNameOn } from './options.ts';
 import type { RegionServerState, WalEdit } from './types.ts';

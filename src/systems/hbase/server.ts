@@ -241,6 +241,7 @@ function onQuery(env: ServerEnv, server: RegionServerState, effects: HBaseEffect
   const online = wal?.online === true;
   if (query.verb === 'get' && region !== undefined && (online || query.timeline)) {
     if (online && server.masterLost) effects.because?.(rules.servedWithoutMaster, facts);
+    effects.read?.(call);
     effects.because?.(online ? rules.fromMemory : rules.fromSecondary, facts);
     const outcome = { status: 'ok', value: region.rows.get(query.key) ?? null } as const;
     effects.reply(call, { kind: 'outcome', outcome: online ? outcome : { ...outcome, note: 'a secondary: isStale() = true' } });

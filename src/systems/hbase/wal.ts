@@ -150,6 +150,8 @@ export function writeWalBatch(env: ServerEnv, server: RegionServerState, effects
     const [outcome, value] = evaluateMutation(old, mutation);
     outcomes.set(id, outcome);
     effects.serving(call);
+    // An earlier edit in the same batch is not in the region yet, so the region would name the wrong write.
+    if (outcome.compared === true && !edits.some((edit) => edit.key === key)) effects.read?.(call);
     if (outcome.status === 'ok') edits.push({ id, key, value });
     else
       effects.because?.(mutation.verb === 'put' ? rules.checkFailed : rules.notNumber, { server: env.self, key, value: old ?? 'no value' });

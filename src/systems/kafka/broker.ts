@@ -172,7 +172,7 @@ function replyWithLeader(env: BrokerEnv, { metadata }: BrokerState, effects: Kaf
   const { leader, epoch, elr, lastLeader } = metadata;
   if (leader === NO_MACHINE) {
     const eligible = elr.length > 0 ? elr : [lastLeader];
-    effects.because?.(rules.leaderless, { eligible, unreachable: eligible });
+    effects.because?.(rules.leaderless, { eligible, unreachable: eligible, leaderlessEpoch: epoch });
     effects.awaits?.(call, { need: 1, of: eligible, have: [], what: 'a replica that is eligible to lead' });
   }
   if (leader !== NO_MACHINE && metadata.live.length < env.peers.length)

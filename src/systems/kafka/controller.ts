@@ -189,8 +189,10 @@ function explainMetadataChange(
   { config }: ControllerEnv,
   effects: KafkaEffects,
   old: ClusterMetadata,
-  { live, isr, leader, epoch, unclean }: ClusterMetadata,
+  { live, isr, incarnations, leader, epoch, unclean }: ClusterMetadata,
 ): void {
+  for (const broker of old.elr.filter((each) => incarnations[each] !== old.incarnations[each]))
+    effects.because?.(rules.eligibilityLost, { broker, leaderlessEpoch: epoch });
   for (const broker of old.live) {
     if (!live.includes(broker)) effects.because?.(rules.fenced, { broker, unreachable: broker, limit: config.sessionUs });
     else if (old.isr.includes(broker) && !isr.includes(broker)) effects.because?.(rules.lagged, { broker, limit: config.maxLagUs });

@@ -4,12 +4,14 @@ import { compareCodeUnits } from '../../core/order.ts';
 import { ReplicatedLog } from '../../core/replicated-log.ts';
 import { createCopyLookup } from '../../protocols/log-shipping/copies.ts';
 import type { ReplicationLogEntry } from '../../protocols/log-shipping/index.ts';
+import { upstreamOf } from '../../protocols/log-shipping/types.ts';
 import { describeOwnerReply } from '../../protocols/owner-routing-client.ts';
 import { describeRaftMessage as describeRaft } from '../../protocols/raft/message-labels.ts';
 import type { RaftMessage } from '../../protocols/raft/types.ts';
+import type { CopyState } from '../../sim/copy-state.ts';
 import type { Machine } from '../../sim/entities.ts';
 import { DOWN_NODE_STATE, formatNodeList } from '../helpers.ts';
-import type { CopyState, KeyFilter, LeaderProbe, NodeState } from '../system.ts';
+import type { KeyFilter, LeaderProbe, NodeState } from '../system.ts';
 import { checkpointedWatermark } from './broker.ts';
 import { consumedValue, consumeRecord } from './consumer.ts';
 import { type ControllerState, metadataAt } from './controller.ts';
@@ -102,6 +104,7 @@ export const leaderProbe: LeaderProbe = {
     return broker?.leaderState === undefined ? 0 : broker.term;
   },
   fingerprint: (machine) => brokerOf(machine)?.metadata?.version ?? -1,
+  upstream: (machine) => upstreamOf(brokerOf(machine)),
 };
 
 const formatRecord = (query: KafkaQuery | ProducedRecord): string =>

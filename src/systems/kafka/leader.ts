@@ -75,6 +75,7 @@ function handleFetch(
     effects.reply(effects.op, { kind: 'retryable-error', error: errors.offsetNotAvailable });
     return;
   }
+  effects.read?.(effects.op);
   if (unclean) effects.because?.(rules.unclean, { leader, epoch });
   if (effects.because !== undefined) {
     const isPartial = log.slice(watermark).some(({ change }) => change.key === key);

@@ -165,6 +165,12 @@ export const rules = defineRules({
     caption: '{leader:node}, {standing}, was made the leader for epoch {epoch}',
     replaces: ['leadershipTaken', 'followerStarted', 'streamingStarted'],
   },
+  eligibilityLost: {
+    effect: 'detected',
+    decides: { topic: 'eligibility', explains: ['unavailable'], sharedFact: 'leaderlessEpoch' },
+    template: 'the controllers removed {broker:each} from the eligible leader replicas after an unclean shutdown',
+    summary: '{broker:each} was no longer eligible to lead, because an unclean shutdown can lose records',
+  },
   noEligibleLeader: {
     effect: 'stepped-down',
     template: 'the controllers left the partition without a leader: {live:nodes} may lack committed records',

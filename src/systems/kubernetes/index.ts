@@ -18,6 +18,7 @@ import { suggestAlternatives } from './kubectl/suggest-commands.ts';
 import { describeKubeMessage } from './message-labels.ts';
 import { operations } from './operations.ts';
 import { configure, options } from './options.ts';
+import { probeDecision } from './probe-endpoint.ts';
 import { rules } from './rules.ts';
 import { tools } from './tools.ts';
 import type { KubeConfig } from './types.ts';
@@ -102,6 +103,7 @@ export const kubernetes: System = {
   inspect,
   leaderProbe,
   probeCopy,
+  probeDecision,
   alternatives: suggestAlternatives,
   owners: (_key, config) => Array.from({ length: (config as KubeConfig).controlPlaneSize }, (_, i) => i),
   notableDefaults: [

@@ -21,7 +21,7 @@ import type { CoreDnsState } from './worker/coredns.ts';
 import type { KubeletState } from './worker/kubelet.ts';
 
 /** What etcd and the eventual store have in common. Only etcd has Raft state. */
-type StoreState = Pick<EtcdState, 'store'> & Partial<Pick<EtcdState, 'raft'>>;
+export type StoreState = Pick<EtcdState, 'store'> & Partial<Pick<EtcdState, 'raft'>>;
 
 /**
  * Returns a node's state for display: the desired state in etcd for a control plane node, or the
@@ -37,7 +37,7 @@ export function inspect(machine: Machine, config: object, all: readonly Machine[
 }
 
 /** Returns a process's state, or undefined while it is down. The cast to `M` is unchecked. */
-function processStateOf<M>(machine: Machine, process: string): M | undefined {
+export function processStateOf<M>(machine: Machine, process: string): M | undefined {
   return machine.process(process).memory as M | undefined;
 }
 

@@ -262,6 +262,7 @@ export const operations: readonly OperationSpec[] = [
   {
     verb: 'curl',
     readOnly: true,
+    retryCaveat: 'each request goes to the next pod in turn',
     kind: 'admin',
     params: rest,
     resolveArguments: parseInPodCommand,

@@ -51,7 +51,11 @@ export const rules = defineRules({
     template: 'the API server on {node:node} has no watch cache, so it passed the read to etcd, where it timed out',
     unansweredSummary:
       'the API server on {node:node} had dropped its watch cache, so the read went to etcd, where it needs a quorum of {all:nodes} and timed out',
-    caption: 'the API server on {node:node} had no watch cache, so it passed the read to etcd, where it timed out',
+    caption: 'the read timed out in the etcd member on {node:node}',
+  },
+  passedToEtcd: {
+    ...captionOnly('the API server on {node:node} had no watch cache, so it passed the read to etcd, where it needs a quorum', 'waited'),
+    replaces: ['etcdReadSent'],
   },
   tooNew: {
     effect: 'refused',
@@ -111,7 +115,21 @@ export const rules = defineRules({
     caption: null,
     prominence: 'minor',
   },
+  rolloutWaits: {
+    effect: 'waited',
+    decides: { topic: 'rollout' },
+    template: 'the rollout of {name} waits for pod {pod} on {unreachable:node} to become ready',
+    summary: 'the rollout of {name} had to wait for pod {pod} on {unreachable:node}',
+    caption: null,
+  },
+  orphanStopped: {
+    effect: 'progressed',
+    template: 'the kubelet on {node:node} stops its container for {pod}, whose pod object has been deleted',
+    summary: 'the kubelet on {node:node} learnt that its pod {pod} had been deleted, and stopped it',
+    caption: null,
+  },
   rolledOut: {
+    decides: { topic: 'rollout' },
     effect: 'progressed',
     template: 'the rollout of {name} to image {image} finished',
     summary: 'the rollout of {name} to image {image} finished',

@@ -1,10 +1,9 @@
-import type { OpId } from '../../core/ids.ts';
 import { sortedByKey } from '../../core/order.ts';
 import { nodeReference } from '../../core/references.ts';
 import { ReplicatedLog } from '../../core/replicated-log.ts';
-import { createCopyLookup } from '../../protocols/log-shipping/copies.ts';
+import { upstreamOf } from '../../protocols/log-shipping/types.ts';
 import type { Machine } from '../../sim/entities.ts';
-import type { CopyState, ElectionState, KeyFilter, LeaderProbe, NodeState } from '../system.ts';
+import type { ElectionState, KeyFilter, LeaderProbe, NodeState } from '../system.ts';
 import { oplogShipping, readRollbackFile, recoverMember } from './oplog.ts';
 import { type MemberState, type MongoConfig, type MongoEnv, type MongoMessage, mongodTimers, type OplogOperation } from './types.ts';
 
@@ -70,21 +69,12 @@ export const leaderProbe: LeaderProbe = {
     const member = runningMember(machine);
     return member === undefined ? -1 : member.term * 2 + (member.role === 'primary' ? 1 : 0);
   },
+  upstream: (machine) => (runningMember(machine)?.role === 'arbiter' ? undefined : upstreamOf(runningMember(machine))),
 };
 
 function formatOplogOperation(change: OplogOperation): string {
   if ('noop' in change) return `no-op: ${change.noop}`;
   return change.value === null ? `delete ${change.key}` : `${change.key}=${change.value}`;
-}
-
-const findCopy = createCopyLookup<OplogOperation>((change) =>
-  'noop' in change ? [] : [{ key: change.key, accumulates: typeof change.value === 'number' }],
-);
-
-/** A member applies each entry as it arrives. */
-export function probeCopy(machine: Machine, key: string, version: OpId): CopyState | undefined {
-  const log = runningMember(machine)?.log.items ?? (machine.process('mongod').disk as MongoEnv['disk']).records;
-  return findCopy(log, key, version, () => true);
 }
 
 /** Returns a short message label for diagrams and logs. */

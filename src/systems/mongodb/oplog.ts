@@ -44,6 +44,7 @@ export const oplogShipping = new LogShipping<OplogOperation, MemberState, MongoC
       need: requiredAcks(concern, config) - 1,
       of: config.dataNodes.filter((node) => node !== self),
       stage: concern.j ? 'flushed' : 'applied',
+      isMajority: concern.w === 'majority',
       subject: outcome.value !== undefined ? "the read's no-op" : isLogged ? 'the write' : 'its last oplog entry',
     };
   },

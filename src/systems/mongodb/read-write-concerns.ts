@@ -1,5 +1,6 @@
 import { NO_OP, type OpId } from '../../core/ids.ts';
 import type { Outcome } from '../../sim/process.ts';
+import { dataAsOf } from './copies.ts';
 import { errors } from './errors.ts';
 import { appendToOplog, oplogShipping, opTime, recomputeCommitPoint, replyToClient, requiredAcks } from './oplog.ts';
 import { rules } from './rules.ts';
@@ -84,6 +85,7 @@ function executeUpdate(
   const next = typeof value === 'number' ? Number(old) + value : value;
   const matches = expected === undefined || expected === (old === null ? null : String(old));
   if (!matches || Number.isNaN(next)) {
+    effects.read?.(effects.op);
     effects.because?.(rules.noMatch, { node: env.self, key, value: old ?? 'none' });
     if (matches) return errors.notNumeric.outcome;
     return expected === null ? errors.duplicateKey(key).outcome : NO_MATCH;
@@ -147,6 +149,7 @@ export function onFind(env: MongoEnv, member: MemberState, effects: MongoEffects
     effects.because?.(rules.behind, { node: env.self, what });
     effects.awaits?.(call, { need: 1, of: [env.self], have: [], what });
   } else if (primary && member.pendingStepDown === undefined) {
+    effects.read?.(call);
     appendToOplog(env, member, effects, { noop: 'linearizable read' });
     awaitWriteConcern(env, member, effects, call, MAJORITY, { status: 'ok', value: member.documents.get(find.key) ?? null });
     oplogShipping.flush(env, member, effects);
@@ -173,9 +176,20 @@ export function servePendingReads(env: MongoEnv, member: MemberState, effects: M
     const value = (local ? member.documents : member.snapshot).get(find.key) ?? null;
     const at = readPosition(member, find);
     effects.serving(call);
+    effects.read?.(call, dataAsOf(member, find.key, at));
     effects.because?.(local ? rules.localRead : rules.snapshot, { node: env.self, at });
+    if (effects.because !== undefined && !local) explainCommitPoint(env, member, effects, find.key);
     replyToClient(member, effects, call, { kind: 'result', outcome: { status: 'ok', value }, operationTime: opTime(member, at) });
   }
+}
+
+/** Records which members keep a primary's commit point behind its latest write to a key. */
+function explainCommitPoint({ self, config, size }: MongoEnv, member: MemberState, effects: MongoEffects, key: string): void {
+  const position = member.log.items.findLastIndex(({ change }) => 'key' in change && change.key === key) + 1;
+  if (member.role !== 'primary' || position <= member.commit) return;
+  const unreachable = config.dataNodes.filter((node) => node !== self && (member.positions.get(node)?.flushed ?? 0) < position);
+  const arbiter = config.dataNodes.length < size ? ', and an arbiter stores no data' : '';
+  if (unreachable.length > 0) effects.because?.(rules.commitPointBehind, { node: self, unreachable, arbiter });
 }
 
 /** Fails a waiting operation when `wtimeout` or `maxTimeMS` expires. */

@@ -77,6 +77,14 @@ export const rules = defineRules({
     summary: '{node:node} returned the latest data it knew to be majority-committed, without checking for newer writes',
     caption: '{node:node} answered from the latest data that it knew to be on a majority, without checking for newer writes',
   },
+  commitPointBehind: {
+    effect: 'answered',
+    template:
+      'the majority commit point of {node:node} is behind its latest write, which {unreachable:nodes} {unreachable?has|have} not made durable',
+    summary: 'a majority read stops at the commit point, which was still waiting for {unreachable:any}{arbiter}',
+    caption: '{node:node} answered as of its majority commit point, which was still waiting for {unreachable:any}{arbiter}',
+    replaces: ['snapshot'],
+  },
   noopWritten: {
     effect: 'waited',
     template:

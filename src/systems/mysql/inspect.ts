@@ -5,12 +5,14 @@ import { formatCount } from '../../core/text.ts';
 import { createCopyLookup } from '../../protocols/log-shipping/copies.ts';
 import type { ReplicationLogEntry } from '../../protocols/log-shipping/index.ts';
 import { termNumberOf } from '../../protocols/log-shipping/log.ts';
+import { upstreamOf } from '../../protocols/log-shipping/types.ts';
 import { inspectRows, latestRowVersion } from '../../protocols/mvcc/row-versions.ts';
 import { describeSqlMessage } from '../../protocols/mvcc/sql-server.ts';
+import type { CopyState } from '../../sim/copy-state.ts';
 import type { Disk } from '../../sim/disk.ts';
 import type { Machine } from '../../sim/entities.ts';
 import { describeShippedLog, formatReplicaLag } from '../helpers.ts';
-import type { CopyState, KeyFilter, LeaderProbe, NodeState, StoredEntry } from '../system.ts';
+import type { KeyFilter, LeaderProbe, NodeState, StoredEntry } from '../system.ts';
 import { binlog, loadErrantTransactions, recoverState } from './binlog.ts';
 import { replicaStatus, type StatusFields, secondsBehindSource, sourceStatus } from './replication-status.ts';
 import type { BinlogTransaction, CommitVersion, Gtid, MysqlConfig, MysqlEnv, MysqlMessage, MysqlState } from './types.ts';
@@ -121,6 +123,7 @@ export const leaderProbe: LeaderProbe = {
     const state = machine.process('mysqld').memory as MysqlState | undefined;
     return state === undefined ? -1 : state.term * 512 + state.source;
   },
+  upstream: (machine) => upstreamOf(machine.process('mysqld').memory as MysqlState | undefined),
 };
 
 const findCopy = createCopyLookup<BinlogTransaction>(({ events }) =>

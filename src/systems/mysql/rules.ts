@@ -20,7 +20,7 @@ export const rules = defineRules({
   dirty: {
     effect: 'answered',
     template: "{node:node} returned another transaction's uncommitted write (a dirty read)",
-    summary: 'this was a dirty read: the transaction that wrote the value had not committed and could still roll back',
+    summary: 'this was a dirty read: {owner:node} had written the value in a transaction that had not committed and could still roll back',
   },
   readOnly: {
     effect: 'refused',

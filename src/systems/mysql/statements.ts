@@ -2,7 +2,7 @@ import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
 import { acquireLock, blockersOf, countRowLocks, findDeadlockCycle, holdsSharedLock } from '../../protocols/mvcc/locks.ts';
 import { latestRowVersion, type RowValue, versionAtSnapshot } from '../../protocols/mvcc/row-versions.ts';
 import { sqlRules } from '../../protocols/mvcc/rules.ts';
-import { findPendingCommit, type StatementResult, sendResult } from '../../protocols/mvcc/sql-server.ts';
+import { findPendingCommit, recordRowRead, type StatementResult, sendResult } from '../../protocols/mvcc/sql-server.ts';
 import type { RowStatement, WriteStatement } from '../../protocols/mvcc/sql-statement.ts';
 import { binlog } from './binlog.ts';
 import { rules } from './rules.ts';
@@ -35,6 +35,7 @@ function select(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, txn: Tx
   const dirty = other !== undefined && other !== txn;
   effects.because?.(dirty ? rules.dirty : txn.snapshot < state.clock ? rules.snapshot : rules.localRead, {
     node: env.self,
+    owner: (other ?? txn).client,
     ...(state.source === env.self && { source: env.self }),
   });
   if (effects.because !== undefined && other === undefined && !txn.writes.has(key)) {
@@ -48,6 +49,7 @@ function select(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, txn: Tx
         awaited: binlog.describeAwaited(env, state, pending.call),
       });
   }
+  if (!dirty) recordRowRead(state, effects, txn, key, txn.snapshot);
   const ownWrite = (other ?? txn).writes.get(key);
   completeStatement(env, state, effects, txn, call, {
     status: 'ok',
@@ -69,6 +71,7 @@ function executeWithLock(env: MysqlEnv, state: MysqlState, effects: MysqlEffects
   const ownWrite = txn.writes.get(key);
   const current = ownWrite === undefined ? latestRowVersion(state.rows, key).value : ownWrite;
   if (statement.kind === 'select') {
+    recordRowRead(state, effects, txn, key, state.clock);
     sendResult(effects, call, { status: 'ok', value: current });
     return;
   }
@@ -79,6 +82,7 @@ function executeWithLock(env: MysqlEnv, state: MysqlState, effects: MysqlEffects
     if (releasesUnmatched && ownWrite === undefined) releaseRowLocks(env, state, effects, txn, key);
     if (next.status === 'ok') completeStatement(env, state, effects, txn, call, next);
     else {
+      recordRowRead(state, effects, txn, key, state.clock);
       effects.because?.(next.compared === true ? sqlRules.unmatched : sqlRules.notNumber, { key, found: current ?? 'absent' });
       failStatement(env, state, effects, txn, call, next);
     }
@@ -87,7 +91,7 @@ function executeWithLock(env: MysqlEnv, state: MysqlState, effects: MysqlEffects
   // An unchanged row is not written: there is no binlog event, no wait for a replica, and the
   // transaction's snapshot still shows the old version.
   if (current === null || String(next) !== String(current)) txn.writes.set(key, next);
-  if (txn.explicit) effects.because?.(sqlRules.uncommitted, { key });
+  if (txn.explicit) effects.because?.(sqlRules.uncommitted, { key, owner: txn.client });
   completeStatement(env, state, effects, txn, call, statement.kind === 'add' ? { status: 'ok', value: next } : { status: 'ok' });
 }
 

@@ -1,7 +1,7 @@
 import type { MachineId, OpId } from '../../core/ids.ts';
 import type { LogShippingMessage, LogShippingState, ReplicationLogEntry } from '../../protocols/log-shipping/index.ts';
 import type { RowValue } from '../../protocols/mvcc/row-versions.ts';
-import type { SqlMessage, SqlQuery, SqlState, SqlTxn, StatementResult } from '../../protocols/mvcc/sql-server.ts';
+import type { CommitId, SqlMessage, SqlQuery, SqlState, SqlTxn, StatementResult } from '../../protocols/mvcc/sql-server.ts';
 import type { Effects, Env } from '../../sim/process.ts';
 import { timerKinds } from '../../sim/program.ts';
 
@@ -64,10 +64,7 @@ export interface ErrantTransaction {
   readonly change: BinlogTransaction;
 }
 
-/** Identifies a commit for `probeCopy`. A row names its writer by `txn` where it was written, and by `op` elsewhere. */
-export interface CommitVersion {
-  readonly op: OpId;
-  readonly txn: OpId;
+export interface CommitVersion extends CommitId {
   /** The keys that the transaction incremented. */
   readonly increments: readonly string[];
 }

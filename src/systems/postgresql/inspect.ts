@@ -1,4 +1,3 @@
-import type { OpId } from '../../core/ids.ts';
 import type { Json } from '../../core/json-value-type.ts';
 import { nodeReference } from '../../core/references.ts';
 import { ReplicatedLog } from '../../core/replicated-log.ts';
@@ -6,12 +5,15 @@ import { formatCount } from '../../core/text.ts';
 import { createCopyLookup } from '../../protocols/log-shipping/copies.ts';
 import type { ConnectedReplica, ReplicationLogEntry } from '../../protocols/log-shipping/index.ts';
 import { termNumberOf } from '../../protocols/log-shipping/log.ts';
+import { upstreamOf } from '../../protocols/log-shipping/types.ts';
 import { inspectRows } from '../../protocols/mvcc/row-versions.ts';
+import type { CommitId } from '../../protocols/mvcc/sql-server.ts';
 import { describeSqlMessage } from '../../protocols/mvcc/sql-server.ts';
+import type { CopyState } from '../../sim/copy-state.ts';
 import type { Disk } from '../../sim/disk.ts';
 import type { Machine } from '../../sim/entities.ts';
 import { describeShippedLog, formatReplicaLag } from '../helpers.ts';
-import type { CopyState, KeyFilter, LeaderProbe, NodeState, StoredEntry } from '../system.ts';
+import type { KeyFilter, LeaderProbe, NodeState, StoredEntry } from '../system.ts';
 import { recoverState } from './server/server.ts';
 import { type CommitRecord, currentTimeline, formatLsn, type PgConfig, type PgEnv, type PgMessage, type PgState } from './server/types.ts';
 import { wal } from './server/wal.ts';
@@ -192,17 +194,18 @@ export const leaderProbe: LeaderProbe = {
     const state = machine.process('postgres').memory as PgState | undefined;
     return state === undefined ? -1 : state.term * 512 + state.source;
   },
+  upstream: (machine) => upstreamOf(machine.process('postgres').memory as PgState | undefined),
 };
 
 const findCopy = createCopyLookup<CommitRecord>(({ writes }) =>
   writes.map(([key, value]) => ({ key, accumulates: typeof value === 'number' })),
 );
 
-export function probeCopy(machine: Machine, key: string, version: OpId): CopyState | undefined {
+export function probeCopy(machine: Machine, key: string, version: CommitId): CopyState | undefined {
   const { memory, disk } = machine.process('postgres');
   const state = memory as PgState | undefined;
-  if (state === undefined) return findCopy((disk as PgEnv['disk']).records, key, version, () => true);
-  return findCopy(state.log.items, key, version, ({ op, at }) =>
+  if (state === undefined) return findCopy((disk as PgEnv['disk']).records, key, version.op, () => true);
+  return findCopy(state.log.items, key, version.op, ({ op, at }) =>
     state.source === machine.self ? !state.committing.has(op) : at <= state.applied,
   );
 }

@@ -1,9 +1,9 @@
 import { isIncrementReset } from '../../protocols/crdt.ts';
 import { crdtWriteStatus } from '../../protocols/crdt-probe.ts';
 import { cachedPerDisk } from '../../protocols/write-tracking.ts';
+import type { CopyState } from '../../sim/copy-state.ts';
 import type { Disk } from '../../sim/disk.ts';
 import type { Machine } from '../../sim/entities.ts';
-import type { CopyState } from '../system.ts';
 import { redisTypeOf } from './data-types.ts';
 import { recoverState } from './server.ts';
 import type { InstanceState, ReplicatedUpdate, TrackedCommand } from './types.ts';

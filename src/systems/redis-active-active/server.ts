@@ -78,6 +78,7 @@ function executeCommand(env: InstanceEnv, instance: InstanceState, effects: Inst
   const { key, name, by } = command;
   const crdt = instance.keys.get(key) ?? EMPTY_CRDT;
   if (name === 'GET') {
+    effects.read?.(call);
     effects.because?.(rules.local, { node: env.self });
     if (effects.because !== undefined) explainMerges(effects, key, crdt);
     effects.reply(call, { kind: 'reply', value: readValue(crdt) });

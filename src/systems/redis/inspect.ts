@@ -4,8 +4,10 @@ import { nodeReference } from '../../core/references.ts';
 import { ReplicatedLog } from '../../core/replicated-log.ts';
 import { createCopyLookup } from '../../protocols/log-shipping/copies.ts';
 import type { ReplicationLogEntry } from '../../protocols/log-shipping/index.ts';
+import { upstreamOf } from '../../protocols/log-shipping/types.ts';
+import type { CopyState } from '../../sim/copy-state.ts';
 import type { Machine } from '../../sim/entities.ts';
-import type { CopyState, KeyFilter, LeaderProbe, NodeState } from '../system.ts';
+import type { KeyFilter, LeaderProbe, NodeState } from '../system.ts';
 import { shardOfNode } from './hash-slots.ts';
 import { logShipping } from './replication.ts';
 import type { SentinelMessage, SentinelReply, SentinelState } from './sentinel-state.ts';
@@ -99,6 +101,7 @@ export const leaderProbe: LeaderProbe = {
     const redis = machine.process('redis').memory as RedisState | undefined;
     return redis === undefined ? -1 : replicationIdEpoch(redis.term) * 512 + redis.source;
   },
+  upstream: (machine) => upstreamOf(machine.process('redis').memory as RedisState | undefined),
 };
 
 const findCopy = createCopyLookup<ReplicatedWrite>(({ key, isCounter }) => [{ key, accumulates: isCounter }]);

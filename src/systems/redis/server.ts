@@ -263,6 +263,7 @@ function onCommand(env: RedisEnv, state: RedisState, effects: RedisEffects, call
   switch (query.kind) {
     case 'get': {
       const found = state.keys.get(query.key);
+      effects.read?.(call);
       effects.because?.(rules.local, { node: env.self });
       const value = found === undefined ? null : found.isCounter ? Number(found.value) : found.value;
       effects.reply(call, { kind: 'result', status: 'ok', value });

@@ -58,9 +58,10 @@ function writeRejection(env: RedisEnv, state: RedisState, effects: RedisEffects)
     return READ_ONLY;
   }
   if (minReplicas === 0 || maxLagUs === 0) return undefined;
-  const have = connectedReplicas(env, state).filter(({ lastReportUs }) => env.activeUs() - lastReportUs <= maxLagUs + ROUNDING_US).length;
-  if (have >= minReplicas) return undefined;
-  effects.because?.(rules.tooFewReplicas, { node: env.self, have, need: minReplicas, lag: maxLagUs });
+  const good = connectedReplicas(env, state).filter(({ lastReportUs }) => env.activeUs() - lastReportUs <= maxLagUs + ROUNDING_US);
+  if (good.length >= minReplicas) return undefined;
+  const unreachable = env.peers.filter((peer) => peer !== env.self && good.every(({ at }) => at !== peer));
+  effects.because?.(rules.tooFewReplicas, { node: env.self, have: good.length, need: minReplicas, lag: maxLagUs, unreachable });
   return NO_REPLICAS;
 }
 

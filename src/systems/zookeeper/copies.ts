@@ -3,8 +3,8 @@ import { createLogReplayer } from '../../protocols/applied-writes.ts';
 import { applyTxn, type DataTree, emptyDataTree } from '../../protocols/zookeeper/data-tree.ts';
 import type { LoggedWrite, ZkTxn } from '../../protocols/zookeeper/transaction.ts';
 import type { ZkState } from '../../protocols/zookeeper/types.ts';
+import type { CopyState } from '../../sim/copy-state.ts';
 import type { Machine } from '../../sim/entities.ts';
-import type { CopyState } from '../system.ts';
 import type { EnsembleConfig } from './options.ts';
 
 /**

@@ -15,7 +15,7 @@ import { describeAwaitedResponses, explainUnmetQuorum, formatResponseCount } fro
  * The kinds of recorded protocol decision that concern the whole cluster: leader changes and
  * failure detection.
  */
-const CLUSTER_EVENT_EFFECTS = ['elected', 'stepped-down', 'detected'] as const;
+export const CLUSTER_EVENT_EFFECTS = ['elected', 'stepped-down', 'detected'] as const;
 
 /**
  * Widens the search window, because a lost message may have been sent just before its receiver
@@ -121,19 +121,22 @@ function describeLostIncoming(run: IndexedRun, row: number): Line | undefined {
  * caused their loss.
  */
 function describeLostOutgoing(run: IndexedRun, row: number): Line | undefined {
-  const { index } = run;
-  const { trace } = index;
-  if (trace.because(row).rule.effect !== 'detected') return undefined;
-  const alreadyBlamed = new Set(findLostIncoming(run, row).map((lostRow) => trace.loss(lostRow).command));
-  const lost = index
-    .effectsOf(index.handlerOf(row))
-    .filter((lostRow) => trace.kind[lostRow] === TRACE_LOST && !alreadyBlamed.has(trace.loss(lostRow).command));
+  const { trace } = run.index;
+  const alreadyCited = new Set(findLostIncoming(run, row).map((lostRow) => trace.loss(lostRow).command));
+  const lost = findLostOutgoing(run, row).filter((lostRow) => !alreadyCited.has(trace.loss(lostRow).command));
   if (lost.length === 0) return undefined;
   const peers = [...new Set(lost.map((lostRow) => trace.machine[lostRow] as MachineId))];
   return line(`its messages to ${run.names(peers)} were `, run.explainLosses(run.groupLosses(lost)));
 }
 
-function findLostIncoming(run: IndexedRun, row: number): readonly number[] {
+/** The lost messages that a node sent on detecting a failure. */
+export function findLostOutgoing({ index }: IndexedRun, row: number): readonly number[] {
+  if (index.trace.because(row).rule.effect !== 'detected') return [];
+  return index.effectsOf(index.handlerOf(row)).filter((effect) => index.trace.kind[effect] === TRACE_LOST);
+}
+
+/** The lost messages whose absence led to a failure detection or leader change. */
+export function findLostIncoming(run: IndexedRun, row: number): readonly number[] {
   const { trace, losses } = run.index;
   const self = trace.machine[row] as MachineId;
   const { rule } = trace.because(row);

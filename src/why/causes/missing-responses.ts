@@ -116,7 +116,7 @@ function explainNoRequest(run: IndexedRun, wait: QuorumWait, peer: MachineId): P
   const recent = lost.slice(-8);
   const outage = recent.length === 0 ? run.faults.on(peer, ['down', 'off']) : undefined;
   if (outage !== undefined) {
-    const cause = run.citeFault(outage);
+    const cause = run.citeCommand(outage.command);
     return simpleCause(`down ${outage.command}`, peer, (peers) => line(`${run.names(peers)} had been down since `, cause));
   }
   if (recent.length === 0) return simpleCause('unasked', peer, (peers) => line(`${requester} sent no request to ${run.names(peers)}`));
@@ -143,7 +143,7 @@ function explainAfterDelivery(
   const peer = outbound.to;
   const name = run.name(peer);
   const lossNote = outbound.lost.length === 0 ? '' : ` (${count(outbound.lost.length, 'other message')} lost)`;
-  if (outbound.lost.length > 0) run.explainLosses(run.groupLosses(outbound.lost));
+
   const late = describeLateReply(run, outbound, inbound);
   if (late !== undefined) return simpleCause(`late ${peer}`, peer, () => line(`${name} replied `, late, lossNote));
   const reason = lastReasonIn(run, handlers) ?? lastReasonIn(run, inbound.handled);
@@ -152,7 +152,7 @@ function explainAfterDelivery(
     .during(peer, outbound.handled.at(-1) ?? 0, run.index.lastRow)
     .findLast(({ kind }) => kind === 'down' || kind === 'off');
   if (outage !== undefined) {
-    const cause = run.citeFault(outage);
+    const cause = run.citeCommand(outage.command);
     return simpleCause(`fell ${outage.command}`, peer, (peers) =>
       line(`${run.names(peers)} received the request but went down before replying because of `, cause),
     );

@@ -1,21 +1,12 @@
 import { pushAll } from '../../core/arrays.ts';
 import type { MachineId } from '../../core/ids.ts';
 import { formatDuration } from '../../core/units.ts';
-import { CLOSE_REASONS } from '../../sim/network/calls.ts';
 import type { CloseReason } from '../../sim/process.ts';
-import {
-  TRACE_AWAITS,
-  TRACE_CALL_CLOSED,
-  TRACE_FAULT,
-  TRACE_INVOKED,
-  TRACE_MESSAGE,
-  TRACE_REASON,
-  TRACE_REPLIED,
-  TRACE_SENT,
-  TRACE_TIMER,
-} from '../../sim/trace.ts';
+import { TRACE_AWAITS, TRACE_INVOKED, TRACE_REASON, TRACE_REPLIED, TRACE_SENT } from '../../sim/trace.ts';
 import type { TreeNode } from '../../view/block.ts';
-import { findUnmetWaits } from '../facts/waits.ts';
+import type { BrokenConnection, Diagnosis, Unavailable } from '../diagnosis/diagnose.ts';
+import { findFaultsBehindEvents, findFaultsInWaits } from '../diagnosis/suspects.ts';
+import { findUnmetWaits, involvedServers } from '../facts/waits.ts';
 import type { IndexedRun } from '../indexed-run.ts';
 import { nodesIn } from '../text/clause.ts';
 import { line, styledSpan, tree } from '../text/format.ts';
@@ -29,8 +20,8 @@ import {
   type ReasonGroup,
 } from '../trace/protocol-decisions.ts';
 import { collectQuorumWaits, isQuorumMet, lastRowOfWait } from '../trace/quorum-waits.ts';
-import { isSlowOperation, type OperationToExplain } from '../types.ts';
-import { criticalPathOf, formatLatencyBreakdown, latencyBreakdownOf } from './critical-path.ts';
+import type { OperationToExplain } from '../types.ts';
+import { formatLatencyBreakdown } from './critical-path.ts';
 import { describeLeaderChanges, explainClusterEvent, explainUnmetBackgroundQuorums } from './leader-changes.ts';
 import {
   describeAwaitedResponses,
@@ -44,10 +35,9 @@ import {
  * Explains a successful operation: the protocol's steps, the quorums reached and where the time
  * went.
  */
-export function explainSuccess(run: IndexedRun, input: OperationToExplain, finished: number, limit: number): readonly TreeNode[] {
+export function explainSuccess({ run, input, path, segments }: Diagnosis, limit: number): readonly TreeNode[] {
   const result: TreeNode[] = [];
   const waits = collectQuorumWaits(run, run.index.rowsOfOperation(input.op)).filter((item) => item.need.of.length > 1);
-  const path = criticalPathOf(run, finished, input.op);
   const onPath = new Set(path);
   const groups = groupRepeatedReasons(run, findOperationReasons(run, input.op)).filter(
     ({ rule }) => input.writeLost !== true || rule.effect !== 'dropped',
@@ -58,9 +48,6 @@ export function explainSuccess(run: IndexedRun, input: OperationToExplain, finis
   // write, show only the first ones.
   const shown = [...steps.slice(0, limit), ...(limit > 2 ? steps.slice(limit).slice(-3) : [])];
   for (const step of shown) result.push(tree(step));
-  // Lost messages are reported, but their faults are not blamed if the result was correct and fast
-  // anyway.
-  const blamedBefore = run.blamed.length;
   for (const item of waits.slice(-limit)) {
     if (isQuorumMet(item) && relevant.length === 0)
       result.push(
@@ -71,8 +58,7 @@ export function explainSuccess(run: IndexedRun, input: OperationToExplain, finis
       explainUnreachablePeers(run, item).map((cause) => tree(line('not required: ', cause.line), cause.children)),
     );
   }
-  if (input.missedWrite === undefined && input.writeLost !== true && !isSlowOperation(input)) run.blamed.length = blamedBefore;
-  const time = input.missedWrite === undefined ? formatLatencyBreakdown(run, latencyBreakdownOf(run, path, input.callUs)) : undefined;
+  const time = input.missedWrite === undefined ? formatLatencyBreakdown(run, segments) : undefined;
   if (time !== undefined) result.push(tree(time));
   return result;
 }
@@ -81,13 +67,13 @@ export function explainSuccess(run: IndexedRun, input: OperationToExplain, finis
  * Explains a definite failure: which node rejected the operation and why, or which connection
  * failed.
  */
-export function explainFailure(run: IndexedRun, input: OperationToExplain, finished: number): readonly TreeNode[] {
+export function explainFailure({ run, input, path }: Diagnosis, result: Unavailable): readonly TreeNode[] {
   const { index } = run;
   const { trace } = index;
-  const onPath = new Set(criticalPathOf(run, finished, input.op));
+  const onPath = new Set(path);
   const refused = findOperationReasons(run, input.op, ['refused']);
   const chosen = refused.findLast((row) => onPath.has(index.handlerOf(row))) ?? refused.at(-1);
-  const broken = explainBrokenConnection(run, [...onPath]);
+  const broken = explainBrokenConnection(run, result.broken);
   if (chosen === undefined)
     return [...(broken.length > 0 ? broken : explainUndeliveredClientMessages(run, input)), ...otherReasons(run, input).flat()];
   const proc = trace.machine[chosen] as MachineId;
@@ -121,9 +107,8 @@ export function explainFailure(run: IndexedRun, input: OperationToExplain, finis
  * Explains a pending or indeterminate operation: the unmet quorum and what happened to each missing
  * response.
  */
-export function explainUnknownOutcome(run: IndexedRun, input: OperationToExplain, finished: number): readonly TreeNode[] {
+export function explainUnknownOutcome({ run, input }: Diagnosis, result: Unavailable): readonly TreeNode[] {
   const { index } = run;
-  const path = finished === 0 ? [] : criticalPathOf(run, finished, input.op);
   const seen = new Set<number>();
   const unmet = findUnmetWaits(run, input.op);
   const first = unmet[0];
@@ -138,14 +123,14 @@ export function explainUnknownOutcome(run: IndexedRun, input: OperationToExplain
         );
   const rest = unmet.filter((wait) => wait.proc !== first?.proc && !seen.has(lastRowOfWait(wait)));
   const others = rest.slice(-2).map((wait) => explainUnmetQuorum(run, wait, 1, seen));
-  const machineIds = involvedServers(run, input);
+  const machineIds = involvedServers(run, input.op);
   const called = index.rowsOfOperation(input.op)[0] ?? index.rowAt(input.callUs);
   const background = [
     ...explainUnmetBackgroundQuorums(run, machineIds, called, index.lastRow, seen),
     ...explainConcurrentEvents(run, input, machineIds, called),
   ];
-  const timeout = explainTimeout(run, input, path);
-  const connectionErrors = explainBrokenConnection(run, path);
+  const timeout = explainTimeout(run, input, result.timeoutRow);
+  const connectionErrors = explainBrokenConnection(run, result.broken);
   const broken = connectionErrors.length > 0 ? connectionErrors : explainUndeliveredClientMessages(run, input);
   const reasons = otherReasons(run, input, main !== undefined);
   if (main === undefined) return [...broken, ...reasons.flat(), ...background, ...timeout];
@@ -156,16 +141,9 @@ export function explainUnknownOutcome(run: IndexedRun, input: OperationToExplain
   return [...broken, tree(main.line, [...early, ...main.children, ...after]), ...others];
 }
 
-/** The servers that handled an event for this operation. */
-function involvedServers(run: IndexedRun, input: OperationToExplain): ReadonlySet<MachineId> {
-  const { trace } = run.index;
-  const rows = run.index.rowsOfOperation(input.op).filter((row) => (trace.kind[row] as number) <= TRACE_MESSAGE);
-  return new Set(rows.map((row) => trace.machine[row] as MachineId).filter((proc) => !run.isClient(proc)));
-}
-
 /**
  * Describes cluster events while the operation waited. Failure detections are omitted if they only
- * repeat faults already blamed.
+ * repeat the faults that held up the operation itself.
  */
 function explainConcurrentEvents(
   run: IndexedRun,
@@ -173,10 +151,12 @@ function explainConcurrentEvents(
   machineIds: ReadonlySet<MachineId>,
   first: number,
 ): readonly TreeNode[] {
-  const existing = new Set(run.blamed.map(({ command }) => command));
-  const found = describeLeaderChanges(run, machineIds, first, run.index.lastRow, input.callUs, ['detected']);
-  const isNew = run.blamed.some(({ command }) => !existing.has(command));
-  const detected = isNew || existing.size === 0 ? found.slice(-2) : [];
+  const { lastRow } = run.index;
+  const known = findFaultsInWaits(run, input);
+  const isNews = findBackgroundReasons(run, machineIds, first, lastRow, ['detected'])
+    .slice(-2)
+    .some((row) => !findFaultsBehindEvents(run, [row]).some((command) => known.includes(command)));
+  const detected = isNews ? describeLeaderChanges(run, machineIds, first, lastRow, input.callUs, ['detected']).slice(-2) : [];
   return [
     ...describeLeaderChanges(run, machineIds, first, run.index.lastRow, input.callUs, ['elected', 'stepped-down']).slice(-3),
     ...detected,
@@ -210,9 +190,8 @@ function otherReasons(
  * Reports which node or client timed out, if a timer ended the operation without recording a
  * reason.
  */
-function explainTimeout(run: IndexedRun, input: OperationToExplain, path: readonly number[]): readonly TreeNode[] {
+function explainTimeout(run: IndexedRun, input: OperationToExplain, timerRow: number | undefined): readonly TreeNode[] {
   const { index } = run;
-  const timerRow = path.find((row) => index.trace.kind[row] === TRACE_TIMER);
   if (timerRow === undefined) return [];
   if (index.effectsOf(timerRow).some((row) => index.trace.kind[row] === TRACE_REASON)) return [];
   const name = run.name(index.trace.machine[timerRow] as MachineId);
@@ -228,24 +207,15 @@ const CONNECTION_FAILURES: Readonly<Record<CloseReason, string>> = {
 };
 
 /** Reports a broken or refused connection on the operation's critical path. */
-function explainBrokenConnection(run: IndexedRun, path: readonly number[]): readonly TreeNode[] {
-  const { index } = run;
-  const { trace } = index;
-  const row = path.find((candidate) => trace.kind[candidate] === TRACE_CALL_CLOSED) ?? 0;
-  if (row === 0) return [];
-  const server = trace.peer[row] as MachineId;
-  const cause = trace.cause[row] as number;
+function explainBrokenConnection(run: IndexedRun, broken: BrokenConnection | undefined): readonly TreeNode[] {
+  if (broken === undefined) return [];
+  const { server, reason, killedBy, lostRow } = broken;
   const name = run.name(server);
-  if (trace.kind[cause] === TRACE_FAULT) {
-    const { command } = trace.fault(cause);
-    run.blame('down', command, [server]);
-    return [tree(line(`the process handling the request on ${name} was killed by `, run.citeCommand(command)))];
-  }
-  const lost = -index.deliveryOf(cause);
-  const failure = CONNECTION_FAILURES[CLOSE_REASONS[trace.ref[row] as number] ?? 'closed'];
-  const loss = lost > 0 ? trace.loss(lost) : undefined;
-  if (loss === undefined || lost <= 0) return [tree(line(`${name} ${failure}`))];
-  const why = run.explainLosses(run.groupLosses([lost]));
+  if (killedBy !== undefined) return [tree(line(`the process handling the request on ${name} was killed by `, run.citeCommand(killedBy)))];
+  const failure = CONNECTION_FAILURES[reason];
+  if (lostRow === undefined) return [tree(line(`${name} ${failure}`))];
+  const loss = run.index.trace.loss(lostRow);
+  const why = run.explainLosses(run.groupLosses([lostRow]));
   if (loss.why === 'off') return [tree(line(`${name} ${failure} because it had no power after `, run.citeCommand(loss.command)))];
   if (loss.why !== 'down') return [tree(line(`${name} ${failure}: the request was `, why))];
   return [tree(line(`${name} ${failure} because it was `, styledSpan('down', 'down'), ' after ', run.citeCommand(loss.command)))];

@@ -1,3 +1,4 @@
+import { compareNumbers } from '../../core/order.ts';
 import type { IndexedRun } from '../indexed-run.ts';
 import { type Clause, clause, commandsCitedBy } from '../text/clause.ts';
 import { formatNameList } from '../text/format.ts';
@@ -9,7 +10,12 @@ const MAX_CAUSES = 4;
  * Names the blamed commands that the sentences around it do not cite, and says how each cause mattered, as
  * shown by the replays without it.
  */
-export function describeCauses(run: IndexedRun, earlier: readonly Clause[], later: readonly Clause[]): readonly Clause[] {
+export function describeCauses(
+  run: IndexedRun,
+  blamed: readonly number[],
+  earlier: readonly Clause[],
+  later: readonly Clause[],
+): readonly Clause[] {
   const { causes = [], counterfactuals = [], safer, reachedLimit = false } = run.context.findings ?? {};
   const cited = new Set(earlier.flatMap(commandsCitedBy));
   // A command is quoted the first time, and after that only numbered.
@@ -22,20 +28,25 @@ export function describeCauses(run: IndexedRun, earlier: readonly Clause[], late
     return isNew ? clause('{commands:command}', { commands }) : numbers;
   };
   const decisive = new Map<string, Factor[]>();
-  const redundant: Clause[] = [];
+
   // The other sentences have already shown how the commands that they cite mattered.
   const isEvident = ({ setting, commands }: Factor): boolean =>
-    setting === undefined && (run.blamedCommands.length === 1 || commands.every((n) => cited.has(n)));
+    setting === undefined && (blamed.length === 1 || commands.every((n) => cited.has(n)));
   const telling = counterfactuals.filter(({ removed }) => !removed.every(isEvident));
   for (const { removed, effect } of telling) if (removed.length === 1) decisive.set(effect, [...(decisive.get(effect) ?? []), ...removed]);
   const alone = [...decisive].map(([effect, factors]) =>
     clause('without {factors:clause}, {effect}', { factors: either(sort(factors).map(cite)), effect }),
   );
-  for (const counterfactual of telling) if (counterfactual.removed.length > 1) redundant.push(describeRedundant(counterfactual, cite));
-  const commands = run.blamedCommands
+  // Further sets of redundant causes overlap with the first, and would only confuse.
+  const redundant = telling
+    .filter(({ removed }) => removed.length > 1)
+    .slice(0, 1)
+    .map((counterfactual) => describeRedundant(counterfactual, cite));
+  const commands = blamed
+    .toSorted(compareNumbers)
     .filter((n) => !cited.has(n) && !later.flatMap(commandsCitedBy).includes(n))
     .filter((n, i, all) => i >= all.length - MAX_CAUSES || causes.includes(n));
-  const hasOthers = run.blamedCommands.some((n) => cited.has(n));
+  const hasOthers = blamed.some((n) => cited.has(n));
   const list =
     commands.length === 0
       ? []

@@ -1,6 +1,7 @@
 import { groupBy } from '../../core/arrays.ts';
 import { deepEqual } from '../../core/copy.ts';
 import type { MachineId } from '../../core/ids.ts';
+import type { Fault } from '../facts/fault-timeline.ts';
 import type { LeaderPeriod } from '../facts/leadership.ts';
 import type { Snapshot } from '../facts/run-facts.ts';
 import { HELD, type WriteLife } from '../facts/write-life.ts';
@@ -80,28 +81,13 @@ export function describeChangedValues(run: IndexedRun): readonly Clause[] {
       const value = current.get(key)?.value;
       if (deepEqual(old.get(key)?.value, value) || !replicasOf(key).includes(node)) continue;
       const [from = '', to = ''] = [old, current].map((values) => values.get(key)?.format() ?? 'none');
-      const source =
-        value === undefined ? undefined : replicasOf(key).find((other) => deepEqual(before.valuesOn(other).get(key)?.value, value));
-      const change = clause('{key} changed from {from:value} to {to:value} on {node:each}', { key, from, to, node });
-      changes.push(source === undefined ? change : describeCatchUp(run, change, node, source));
+      changes.push(clause('{key} changed from {from:value} to {to:value} on {node:each}', { key, from, to, node }));
     }
   }
   const keys = [...new Set(changes.map(({ facts }) => facts['key']))];
   const named = keys.slice(0, MAX_NAMED_VALUES);
   const shown = condenseClauses(changes.filter(({ facts }) => named.includes(facts['key']))).slice(0, MAX_NAMED_VALUES + 1);
   return keys.length > named.length ? [...shown, clause('{count} keys changed in all', { count: keys.length })] : shown;
-}
-
-/** Adds the last fault that had separated a node from the one whose value it has now taken. */
-function describeCatchUp({ faults, context }: IndexedRun, change: Clause, node: MachineId, source: MachineId): Clause {
-  const { row } = context.facts.before;
-  const outages = faults.during(node, 0, row).filter(({ kind }) => kind === 'down' || kind === 'off' || kind === 'paused');
-  const fault = [...outages, ...faults.onLink(node, source, 0, row)].sort((a, b) => a.endRow - b.endRow || a.row - b.row).at(-1);
-  const template = '{node:each} caught up{cause:clause}: {key} changed from {from:value} to {to:value} there';
-  return clause(template, {
-    ...change.facts,
-    cause: fault === undefined ? clause('') : clause(' after {command:command}', { command: fault.command }),
-  });
 }
 
 /** The nodes that lead the key's replicas after a row, with the latest to take over last. */
@@ -129,22 +115,23 @@ export function describeFormerLeader(run: IndexedRun, { outcome, key, callUs, op
     return [];
   const successor = leadership.leadersAt(lastRow).findLast((period) => key === undefined || replicasOf(key).includes(period.node));
   if (successor?.node === node) return [];
-  if (successor === undefined) return [clause('{node:node} had stepped down as {title}', { node, title })];
+  if (successor === undefined) return [clause('{node:node} was no longer the {title}', { node, title })];
   const claim = { kind: 'leaders', nodes: [successor.node], atUs: run.timeUs(lastRow) } as const;
   return [clause('{takeover:clause} in place of {node:node}', { node, takeover: describeTakeover(run, successor, 'had become') }, claim)];
 }
 
-/** Reports that a blamed fault stopped the last leader, and that none had taken over by the end of the trace. */
-export function describeVacancy({ context, faults, index, blamedCommands }: IndexedRun): readonly Clause[] {
-  const { leadership, leaderTitle: title } = context.facts;
-  const last = leadership.periods.findLast(({ row }) => row <= index.lastRow);
-  const outage = last && faults.on(last.node, ['down', 'off'], last.endRow);
-  if (last === undefined || outage === undefined || leadership.leadersAt(index.lastRow).length > 0) return [];
-  const { command } = outage;
-  if (!(context.findings?.causes ?? blamedCommands).includes(command)) return [];
-  return [
-    clause('{command:command} had stopped the {title}, {node:node}, and no node had taken over yet', { command, title, node: last.node }),
-  ];
+/** The fault that had stopped the last leader, if no node leads at a row. */
+export function findLeaderOutage({ context: { facts }, faults }: IndexedRun, row: number): Fault | undefined {
+  const last = facts.leadership.periods.findLast((period) => period.row <= row);
+  return last === undefined || facts.leadership.leadersAt(row).length > 0 ? undefined : faults.on(last.node, ['down', 'off'], last.endRow);
+}
+
+/** Reports that one of the causes stopped the last leader, and that none had taken over by the end of the trace. */
+export function describeVacancy(run: IndexedRun, causes: readonly number[]): readonly Clause[] {
+  const outage = findLeaderOutage(run, run.index.lastRow);
+  if (outage === undefined || !causes.includes(outage.command)) return [];
+  const facts = { command: outage.command, title: run.context.facts.leaderTitle, nodes: outage.nodes };
+  return [clause('{command:command} had stopped the {title}, {nodes:nodes}, and no node had taken over yet', facts)];
 }
 
 /** Reports that a deposed leader's copy of a write cannot last. After a manual failover, that is up to the operator. */
@@ -158,18 +145,22 @@ export function describeDoomedCopy(run: IndexedRun, life: WriteLife): readonly C
     : [];
 }
 
-/** Reports a split brain. A paused node is left out, because it serves nobody. */
-export function describeRivalLeaders(run: IndexedRun, key: string, snapshot: Snapshot): readonly Clause[] {
-  const { row, atUs } = snapshot;
+/** The leaders in a split brain, if there is one. A paused node is left out, because it serves nobody. */
+export function findRivalLeaders(run: IndexedRun, key: string, { row, atUs }: Snapshot): readonly MachineId[] {
   const isPaused = (node: MachineId): boolean =>
     run.faults.during(node, row, row).some(({ kind, toUs }) => kind === 'paused' && toUs > atUs);
   const nodes = leadersOf(run, key, row).flatMap(({ node }) => (isPaused(node) ? [] : [node]));
-  if (nodes.length < 2) return [];
+  return nodes.length < 2 ? [] : nodes;
+}
+
+export function describeRivalLeaders(run: IndexedRun, key: string, snapshot: Snapshot): readonly Clause[] {
+  const nodes = findRivalLeaders(run, key, snapshot);
+  if (nodes.length === 0) return [];
   const facts = {
     nodes: nodes.toSorted((a, b) => a - b),
     all: nodes.length === 2 ? 'both' : 'all',
     act: isNow(run, snapshot) ? 'act' : 'acted',
     title: run.context.facts.leaderTitle,
   };
-  return [clause('{nodes:nodes} {all} {act} as the {title} (split brain)', facts, { kind: 'leaders', nodes, atUs })];
+  return [clause('{nodes:nodes} {all} {act} as the {title} (split brain)', facts, { kind: 'leaders', nodes, atUs: snapshot.atUs })];
 }

@@ -2,13 +2,13 @@ import { groupBy } from '../../core/arrays.ts';
 import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
 import { compareNumbers } from '../../core/order.ts';
 import { TRACE_FAULT, TRACE_FINISHED, TRACE_INVOKED } from '../../sim/trace.ts';
-import { findStandingDecisions } from '../causes/background-decisions.ts';
 import { describeDefault } from '../causes/defaults-and-recovery.ts';
+import { findDetached } from '../facts/node-conditions.ts';
 import { findObstacle, MESSAGE_OBSTACLES, periodBetween } from '../facts/waits.ts';
 import type { CopyChange, WriteLife } from '../facts/write-life.ts';
 import type { IndexedRun } from '../indexed-run.ts';
 import { type Clause, claimsOf, clause } from '../text/clause.ts';
-import { summarizeReasons } from '../trace/protocol-decisions.ts';
+import { findStandingDecisions, summarizeReasons } from '../trace/protocol-decisions.ts';
 import {
   describeRivalLeaders,
   describeTakeover,
@@ -21,11 +21,13 @@ import {
   claimCopies,
   claimFate,
   describeDrops,
+  describeHints,
   describeLateOverwrite,
   findDiscardReasons,
   findLeaderWithout,
   findReplicationObstacles,
 } from './copies.ts';
+import { describeConditions } from './node-conditions.ts';
 import { describeObstacles, withObstacles } from './obstacles.ts';
 
 const MAX_WRITES = 3;
@@ -55,7 +57,9 @@ export function concludeCommand(run: IndexedRun, isWait: boolean): readonly Clau
   const hasWaited = isWait && (after.atUs - before.atUs >= CONVERGENCE_US || after.atUs === before.atUs);
   const isDivergent = replicasDiffer(run, key, after) && (hasWaited || rivals.length > 0 || events.length > 0);
   const values = isDivergent || losses.length > 0 ? describeValues(run, key, after) : [];
-  const reason = isDivergent && hasWaited && rivals.length + stranded.length === 0 ? describeDivergence(run, earlier, key) : [];
+  const isHinted = earlier.some((life) => life.write.key === key && life.nodesWith(['hinted'], after.row).length > 0);
+  const reason =
+    (isDivergent || isHinted) && hasWaited && rivals.length + stranded.length === 0 ? describeDivergence(run, earlier, key) : [];
   return [...events, ...reason, ...rivals, ...values];
 }
 
@@ -97,8 +101,8 @@ function describeLosses(run: IndexedRun, lives: readonly WriteLife[]): readonly 
   const nodes = drops.map(({ node }) => node).sort(compareNumbers);
   const failover = describeFailover(run, last);
   const causes =
-    removed.length > 1 && failover.length > 0
-      ? [clause('{nodes:nodes} discarded them on rejoining', { nodes })]
+    removed.length > 1 && failover.length > 0 && drops.every(({ row }) => run.index.trace.kind[row] !== TRACE_FAULT)
+      ? [clause('{nodes:nodes} discarded them', { nodes })]
       : describeDrops(run, last, drops);
   return [...describeEnds(removed, 'lost', after.atUs), ...failover, ...causes];
 }
@@ -176,7 +180,7 @@ function describeGains(run: IndexedRun, life: WriteLife, changes: readonly CopyC
     const again = changes
       .filter(({ before: old, node }) => old === 'stored' && hasShown(node) && life.stateOn(node, after.row) === 'visible')
       .map(({ node }) => node);
-    const template = '{nodes:nodes} had kept {ops:command} on disk, and showed {ops?it|them} again after rejoining';
+    const template = '{nodes:nodes} had kept {ops:command} on disk, and showed {ops?it|them} again';
     return again.length === 0 ? [] : [clause(template, { nodes: again, ops: [op] }, claimCopies(life, again, 'visible', after.atUs))];
   }
   if (status !== 'ok' && (life.firstEffect?.row ?? 0) > before.row) {
@@ -187,7 +191,20 @@ function describeGains(run: IndexedRun, life: WriteLife, changes: readonly CopyC
     return [clause(template, { op, nodes }, claim)];
   }
   const lacked = nodes.filter((node) => life.stateOn(node, before.row) !== 'stored');
-  if (lacked.length === 0) return [clause('{ops:command} became visible on {nodes:nodes}', { nodes, ops: [op] }, claim)];
+  if (lacked.length === 0) {
+    const obstacles = nodes.flatMap((node) => {
+      const [stored, shown] = life.changes.filter((change) => change.node === node && change.row <= after.row).slice(-2);
+      return (
+        (stored &&
+          shown &&
+          findObstacle(run, node, node, periodBetween(run, stored.row, shown.row), NO_OP, ['slow disk', 'slow', 'paused'])) ??
+        []
+      );
+    });
+    const commands = [...new Set(obstacles.map(({ fault }) => fault.command))];
+    const delay = obstacles.length === nodes.length ? ', after a delay caused by {commands:command}' : '';
+    return [clause(`{ops:command} became visible on {nodes:nodes}${delay}`, { nodes, ops: [op], commands }, claim)];
+  }
   return [describeCatchUp(run, life, lacked, changes[0]?.row ?? after.row)];
 }
 
@@ -231,9 +248,10 @@ function describeDivergence(run: IndexedRun, lives: readonly WriteLife[], key: s
   const lackOf = (life: WriteLife): readonly MachineId[] =>
     listComparedReplicas(run, key, after).filter((node) => (life.stateOn(node, after.row) ?? 'hinted') === 'hinted');
   const life = lives.findLast(
-    (each) => each.write.key === key && each.nodesWith(['visible'], after.row).length > 0 && lackOf(each).length > 0,
+    (each) => each.write.key === key && each.nodesWith(['visible', 'hinted'], after.row).length > 0 && lackOf(each).length > 0,
   );
-  const holder = life?.nodesWith(['visible'], after.row)[0];
+  const hinted = life?.nodesWith(['hinted'], after.row) ?? [];
+  const holder = life?.nodesWith(['visible'], after.row)[0] ?? hinted[0];
   if (life === undefined || holder === undefined) return [];
   const nodes = lackOf(life);
   const facts = { nodes, op: life.write.op };
@@ -247,7 +265,9 @@ function describeDivergence(run: IndexedRun, lives: readonly WriteLife[], key: s
     (row, { local }) => local === true && nodes.includes(trace.machine[row] as MachineId),
   ).filter((row) => trace.because(row).rule.decides?.explains?.includes('stale'));
   const obstacles = findReplicationObstacles(run, { node: holder, row: after.row }, nodes, after.row, after.atUs);
-  if (obstacles.length > 0) return [withObstacles(run, lack, nodes, obstacles)];
+  if (obstacles.length > 0) return [withObstacles(run, lack, nodes, obstacles), ...describeHints(hinted)];
   if (decisions.length > 0) return [lack, ...summarizeReasons(run, decisions, 'decisionSummary').slice(-1)];
-  return [repairCommand === undefined ? lack : clause('{lack:clause}, which {repairCommand:code} would copy', { lack, repairCommand })];
+  const advice =
+    repairCommand === undefined ? [] : [clause('{repairCommand:code} copies missed writes between replicas', { repairCommand })];
+  return [lack, ...describeConditions(run, findDetached(run, nodes, life.origin?.node, after.row)), ...advice];
 }

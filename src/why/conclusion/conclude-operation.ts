@@ -1,44 +1,78 @@
+import { unreachable } from '../../core/unreachable.ts';
+import type { Diagnosis, Unavailable } from '../diagnosis/diagnose.ts';
+import { lifeOf } from '../facts/run-facts.ts';
 import { findLocalWait } from '../facts/waits.ts';
-import type { IndexedRun } from '../indexed-run.ts';
-import { type Clause, commandsCitedBy } from '../text/clause.ts';
-import { isSlowOperation, type OperationToExplain } from '../types.ts';
+import type { Clause } from '../text/clause.ts';
+import { clause, commandsCitedBy } from '../text/clause.ts';
 import { describeFormerLeader, describeVacancy } from './cluster-state.ts';
 import { concludeCommand } from './conclude-command.ts';
-import { type Conclusion, NO_CONCLUSION, namesElection } from './conclusion.ts';
+import type { Conclusion } from './conclusion.ts';
+import { NO_CONCLUSION, namesElection } from './conclusion.ts';
+import { describeLatency } from './latency.ts';
+import { describeConditions } from './node-conditions.ts';
 import { describeRefusedStart } from './obstacles.ts';
-import { describeEarlierOperation, describeExpectedWrite } from './other-operations.ts';
-import { concludeStaleRead, concludeVanishedValue, describeSource } from './read-result.ts';
-import { describeEarlierOutage, describeLatency, describeUnansweredWait } from './waiting.ts';
-import { concludeAcknowledgedWrite, describeUncertainWrite } from './write-fate.ts';
+import { describeEarlierOperation } from './other-operations.ts';
+import { concludeStaleRead } from './stale-read.ts';
+import { describeProvenance } from './value-source.ts';
+import { describeClientFailover, describeEarlierOutage, describeUnansweredWait } from './waiting.ts';
+import { concludeAcknowledgedWrite, concludeLostWrite, describeUncertainWrite } from './write-fate.ts';
 
 /**
- * `run` ends where the operation did, and `wholeRun` has the whole trace. `stated` are the
- * rules that the caller gives as well, which the conclusion need not repeat.
+ * Words a diagnosis. `stated` are the rules that the caller gives before the reasons, and `decisions`
+ * those that it gives after them. The conclusion repeats neither.
  */
-export function concludeOperation(run: IndexedRun, wholeRun: IndexedRun, input: OperationToExplain, stated: readonly Clause[]): Conclusion {
-  const { outcome, missedWrite, vanishedWrite, source } = input;
-  const hasElection = namesElection(stated);
-  if (outcome?.status !== 'ok') {
-    const isQueued = outcome === undefined && findLocalWait(run, input.op) !== undefined;
-    const now = outcome?.status === 'fail' || isQueued ? [] : describeUncertainWrite(wholeRun, input, hasElection);
-    const waits = describeUnansweredWait(run, input, stated);
-    const deposition = outcome?.status === 'fail' && !hasElection ? describeFormerLeader(run, input) : [];
-    const reasons = [
-      ...deposition,
-      ...waits,
-      ...describeEarlierOperation(run, input.op),
-      ...describeExpectedWrite(input),
-      ...describeEarlierOutage(run, input, stated),
-    ];
-    const vacancy = [...stated, ...reasons].flatMap(commandsCitedBy).length === 0 ? describeVacancy(run) : [];
-    return { told: [], reasons: [...reasons, ...vacancy, ...describeRefusedStart(run)], now };
+export function concludeOperation(
+  diagnosis: Diagnosis,
+  causes: readonly number[],
+  stated: readonly Clause[],
+  decisions: readonly Clause[],
+): Conclusion {
+  const { run, input, result } = diagnosis;
+  switch (result.kind) {
+    case 'refused':
+    case 'unanswered':
+      return concludeUnavailable(diagnosis, result, causes, stated);
+    case 'stale':
+      return concludeStaleRead(diagnosis, result.absence, namesElection(stated));
+    case 'lost':
+      return concludeLostWrite(run, input, stated);
+    case 'slow': {
+      const success = concludeSuccess(diagnosis, stated, decisions);
+      return { ...success, told: [...describeLatency(diagnosis), ...success.told], isRoutine: false };
+    }
+    case 'ordinary': {
+      const success = concludeSuccess(diagnosis, stated, decisions);
+      const reasons = [...describeClientFailover(run, input), ...describeConditions(run, diagnosis.conditions)];
+      return reasons.length === 0 ? success : { ...success, reasons: [...reasons, ...success.reasons], isRoutine: false };
+    }
+    default:
+      return unreachable(result);
   }
-  if (missedWrite !== undefined) return concludeStaleRead(run, wholeRun, input, missedWrite, hasElection);
-  if (vanishedWrite !== undefined) return concludeVanishedValue(run, wholeRun, input, vanishedWrite, hasElection);
-  const fate = input.facts.adminCommands.includes(input.op)
-    ? { ...NO_CONCLUSION, now: concludeCommand(wholeRun, false) }
-    : source === undefined
-      ? concludeAcknowledgedWrite(wholeRun, input, stated)
-      : { ...NO_CONCLUSION, told: describeSource(input, source) };
-  return isSlowOperation(input) && input.writeLost !== true ? { ...fate, told: [...describeLatency(run, input), ...fate.told] } : fate;
+}
+
+function concludeSuccess(diagnosis: Diagnosis, stated: readonly Clause[], decisions: readonly Clause[]): Conclusion {
+  const { run, input } = diagnosis;
+  if (input.facts.adminCommands.includes(input.op)) return { ...NO_CONCLUSION, now: concludeCommand(run.whole, false) };
+  if (lifeOf(input.facts, input.op) !== undefined) return concludeAcknowledgedWrite(run.whole, input, stated);
+  const { sentences, isRoutine } = describeProvenance(diagnosis, [...stated, ...decisions]);
+  return { ...NO_CONCLUSION, told: sentences, isRoutine };
+}
+
+function concludeUnavailable(diagnosis: Diagnosis, result: Unavailable, causes: readonly number[], stated: readonly Clause[]): Conclusion {
+  const { run, input } = diagnosis;
+  const hasElection = namesElection(stated);
+  const isRefused = result.kind === 'refused';
+  const reasons = [
+    ...(isRefused && !hasElection ? describeFormerLeader(run, input) : []),
+    ...describeUnansweredWait(diagnosis, result, stated),
+    ...describeConditions(run, diagnosis.conditions),
+    ...input.facts.probed.slice(-1).map(({ template, facts }) => clause(template, facts)),
+    ...describeEarlierOperation(run, input.op),
+    ...describeProvenance(diagnosis, stated).sentences,
+    ...describeEarlierOutage(run, input, stated),
+  ];
+  const vacancy = [...stated, ...reasons].flatMap(commandsCitedBy).length === 0 ? describeVacancy(run, causes) : [];
+  const isQueued = input.outcome === undefined && findLocalWait(run, input.op) !== undefined;
+  const now = isRefused || isQueued ? [] : describeUncertainWrite(run.whole, input, hasElection);
+  return { told: [], reasons: [...reasons, ...vacancy, ...describeRefusedStart(run, causes)], now };
 }

@@ -10,6 +10,8 @@ export interface Conclusion {
   readonly reasons: readonly Clause[];
   /** What is true now. */
   readonly now: readonly Clause[];
+  /** True if it holds no surprise, so that a replay can do without it. */
+  readonly isRoutine?: boolean;
 }
 
 export const NO_CONCLUSION: Conclusion = { told: [], reasons: [], now: [] };

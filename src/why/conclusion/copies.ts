@@ -1,12 +1,12 @@
 import { groupBy } from '../../core/arrays.ts';
 import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
-import { TRACE_FAULT, TRACE_FINISHED, TRACE_REASON, TRACE_REPLIED, type TracedFault } from '../../sim/trace.ts';
+import { TRACE_FAULT, TRACE_FINISHED, TRACE_REASON, TRACE_REPLIED, TRACE_TIMER, type TracedFault } from '../../sim/trace.ts';
 import type { LeaderPeriod } from '../facts/leadership.ts';
 import { findObstacle, MESSAGE_OBSTACLES, OBSTACLES, type Obstacle, periodBetween } from '../facts/waits.ts';
 import { type CopyChange, HELD, type WriteLife } from '../facts/write-life.ts';
 import type { IndexedRun } from '../indexed-run.ts';
 import type { Claim } from '../text/claim.ts';
-import { type Clause, clause } from '../text/clause.ts';
+import { type Clause, clause, nodesIn } from '../text/clause.ts';
 import { summarizeReasons } from '../trace/protocol-decisions.ts';
 import { describeTakeover, leadersOf } from './cluster-state.ts';
 
@@ -95,6 +95,10 @@ function replicatesByItself({ index, context }: IndexedRun): boolean {
   return false;
 }
 
+export function describeHints(holders: readonly MachineId[]): readonly Clause[] {
+  return holders.length === 0 ? [] : [clause('{holders:nodes} still held the write as a hint', { holders })];
+}
+
 /** The rows of the rules by which nodes discarded a write, or preferred another to it. */
 export function findDiscardReasons(run: IndexedRun, op: OpId, life: WriteLife | undefined): readonly number[] {
   const { trace, reasons } = run.index;
@@ -113,17 +117,28 @@ export function findDiscardReasons(run: IndexedRun, op: OpId, life: WriteLife | 
   return own.length > 0 ? own : discards.filter((row) => ends.some((end) => end.row === run.index.handlerOf(row)));
 }
 
-/** How many trace rows back a repair can be from the copy that it made. */
-const MAX_REPAIR_DISTANCE = 6;
+/** A mechanism other than ordinary replication that gave a node its copy, and the row of its rule. */
+export interface Route {
+  readonly name: string;
+  readonly row: number;
+}
 
-/** The rows of the repairs, such as hinted handoff, that made these changes. */
-export function findRepairsBehind({ index }: IndexedRun, changes: readonly CopyChange[]): readonly number[] {
+/** Looks in the handler that made a change and in the one that sent it the data. An operation's repair may take more steps. */
+export function findRoute(run: IndexedRun, { node, row: gain, isExact }: CopyChange): Route | undefined {
+  const { index } = run;
   const { trace } = index;
-  const gains = changes.filter(({ after, isExact, row }) => after === 'visible' && isExact && row <= index.lastRow);
-  const handlers = new Set(gains.flatMap(({ row }) => index.causalChain(row).slice(0, MAX_REPAIR_DISTANCE)));
-  return index.reasons.filter(
-    (row) => trace.kind[row] === TRACE_REASON && trace.because(row).rule.effect === 'repaired' && handlers.has(index.handlerOf(row)),
-  );
+  if (!isExact || gain > index.lastRow) return undefined;
+  const op = trace.op[gain];
+  const chain = index.causalChain(gain).filter((row) => index.handlerOf(row) === row);
+  const handlers = op === NO_OP ? chain.slice(0, trace.kind[gain] === TRACE_TIMER ? 1 : 2) : chain.filter((row) => trace.op[row] === op);
+  const routes = handlers
+    .flatMap((handler) => index.effectsOf(handler))
+    .flatMap((row) => {
+      const name = trace.kind[row] === TRACE_REASON ? trace.because(row).rule.route : undefined;
+      return name === undefined ? [] : [{ name, row }];
+    });
+  // One handler may repair several nodes.
+  return routes.find(({ row }) => nodesIn(run.reasonAt(row)).includes(node)) ?? routes[0];
 }
 
 /** Reports an acknowledged write that an earlier one overwrote, because that was applied after it. */
@@ -160,7 +175,7 @@ export function describeDrops(run: IndexedRun, life: WriteLife, drops: readonly 
     const stated = summarizeReasons(run, rows).slice(-1);
     if (stated.length > 0) return stated;
     if (fault === undefined) return [clause('{nodes:nodes} discarded the write', { nodes }, ...claims)];
-    run.blame(fault.what === 'power loss' ? 'off' : 'down', fault.command, nodes);
+
     return [clause(LOSSES_BY_FAULT[fault.what] ?? '', { nodes, command: fault.command }, ...claims)];
   });
 }

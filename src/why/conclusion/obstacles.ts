@@ -26,12 +26,12 @@ export interface HeldUpNodes {
   readonly predicate: Clause;
 }
 
-/** Groups obstacles by their fault, and blames it. */
+/** Groups obstacles by their fault. */
 export function groupObstacles(run: IndexedRun, obstacles: readonly Obstacle[]): readonly HeldUpNodes[] {
   return [...groupBy(obstacles, ({ fault }) => `${fault.kind} ${fault.command}`).values()].map((same) => {
     const { waiter, fault } = same[0] as Obstacle;
     const { kind, command, process } = fault;
-    for (const obstacle of same) run.blame(kind, command, obstacle.fault.nodes);
+
     const nodes = [...new Set(same.map(({ node }) => node))].sort(compareNumbers);
     const facts = { nodes, command, waiter: nameWaiter(run, waiter), process: process ?? '' };
     const claims = same.map(({ node, period: { fromUs, toUs }, ...obstacle }) => ({
@@ -100,12 +100,12 @@ export function withObstacles(run: IndexedRun, statement: Clause, nodes: readonl
 }
 
 /** Reports that a blamed node is still down because it refused to start. */
-export function describeRefusedStart(run: IndexedRun): readonly Clause[] {
-  const { index, blamed, faults } = run;
+export function describeRefusedStart(run: IndexedRun, causes: readonly number[]): readonly Clause[] {
+  const { index, faults } = run;
   const row = index.faults.findLast((candidate) => {
     const node = index.trace.machine[candidate] as MachineId;
     const outage = faults.on(node, ['down', 'off']);
-    const isBlamed = blamed.some(({ why, nodes }) => (why === 'down' || why === 'off') && nodes.includes(node));
+    const isBlamed = faults.during(node, 0, candidate).some(({ command }) => causes.includes(command));
     return index.trace.fault(candidate).what === 'refused start' && outage !== undefined && outage.row < candidate && isBlamed;
   });
   return row === undefined

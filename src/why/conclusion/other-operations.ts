@@ -1,12 +1,9 @@
 import type { MachineId, OpId } from '../../core/ids.ts';
 import { TRACE_FINISHED, TRACE_INVOKED } from '../../sim/trace.ts';
 import { findClientAttempts, findLocalWait, findObstacle, findUnmetWaits, missingPeersOf, periodBetween } from '../facts/waits.ts';
-import { APPLIED } from '../facts/write-life.ts';
 import type { IndexedRun } from '../indexed-run.ts';
 import { type Clause, clause, commandsCitedBy, nodesIn } from '../text/clause.ts';
 import { findOperationReasons, summarizeReasons } from '../trace/protocol-decisions.ts';
-import type { OperationToExplain } from '../types.ts';
-import { claimNotApplied } from './copies.ts';
 import { groupObstacles } from './obstacles.ts';
 
 // What had become of another operation that stood in the way of the one being explained.
@@ -51,13 +48,4 @@ export function describeEarlierOperation(run: IndexedRun, op: OpId): readonly Cl
   return groupObstacles(run, obstacle === undefined ? [] : [obstacle]).map((group) =>
     clause('that statement was waiting for {nodes:nodes}, which {predicate:clause}', { ...group }),
   );
-}
-
-/** For a failed compare-and-set: says that the only write of the value that it expected has not taken effect. */
-export function describeExpectedWrite({ facts, expected }: OperationToExplain): readonly Clause[] {
-  const [life, ...others] = facts.writes.filter(({ write }) => write.value === expected);
-  if (life === undefined || others.length > 0 || life.write.status !== 'unknown') return [];
-  if (life.changes.some(({ after }) => after !== undefined && APPLIED.includes(after))) return [];
-  const claims = claimNotApplied(life, facts.replicasOf(life.write.key), facts.now.atUs);
-  return [clause('{earlier:command} had not taken effect', { earlier: life.write.op }, ...claims)];
 }

@@ -1,12 +1,11 @@
 import type { MachineId, OpId } from '../../core/ids.ts';
-import { TRACE_SENT } from '../../sim/trace.ts';
 import { lifeOf } from '../facts/run-facts.ts';
 import { APPLIED, type CopyChange, HELD, type WriteLife } from '../facts/write-life.ts';
 import type { IndexedRun } from '../indexed-run.ts';
 import { type Clause, clause, condenseClauses } from '../text/clause.ts';
 import { summarizeReasons } from '../trace/protocol-decisions.ts';
 import { isSlowOperation, type OperationToExplain, SLOW_OPERATION_US } from '../types.ts';
-import { describeDoomedCopy, describeRivalLeaders, describeValues, leadersOf } from './cluster-state.ts';
+import { describeDoomedCopy, describeRivalLeaders, describeValues, findRivalLeaders, leadersOf } from './cluster-state.ts';
 import { type Conclusion, NO_CONCLUSION, namesElection } from './conclusion.ts';
 import {
   claimCopies,
@@ -36,30 +35,8 @@ export function describeLoss(run: IndexedRun, op: OpId, life: WriteLife | undefi
   const outage = run.faults.nodeFaults.findLast(
     ({ kind, command }) => (kind === 'down' || kind === 'off') && command > op && run.context.findings?.causes.includes(command),
   );
-  if (life?.origin !== undefined || outage === undefined) return stated.length > 0 ? [...stated, ...describeClockFaults(run)] : [];
-  const template =
-    outage.kind === 'off'
-      ? 'the write had not been flushed to disk before {command:command}'
-      : 'the write did not survive {command:command}';
-  return stated.length > 0 && outage.kind === 'down' ? stated : [clause(template, { command: outage.command }), ...stated];
-}
-
-/** Reports the clock faults that, as replays have confirmed, changed the winner under last-write-wins. */
-function describeClockFaults(run: IndexedRun): readonly Clause[] {
-  const causes = run.context.findings?.causes;
-  // Suspect them all, so that the replays try each.
-  for (const { kind, command, nodes } of run.faults.active(['skew', 'drift'])) run.blame(kind, command, nodes);
-  const faults = run.faults.nodeFaults.filter(
-    ({ kind, command }) => (kind === 'skew' || kind === 'drift') && causes?.includes(command) === true,
-  );
-  return faults.slice(-2).map(({ kind, command, nodes, amount = 0 }) => {
-    run.blame(kind, command, nodes);
-    return clause('the clock on {nodes:nodes} was {error} because of {command:command}', {
-      nodes,
-      command,
-      error: amount > 0 ? 'ahead' : 'behind',
-    });
-  });
+  if (life?.origin !== undefined || outage === undefined || (stated.length > 0 && outage.kind === 'down')) return stated;
+  return [clause('the write did not survive {command:command}', { command: outage.command }), ...stated];
 }
 
 /** The split brain, if there is one, the replicas' values, and what the split means for an acknowledged write. */
@@ -70,27 +47,29 @@ export function describeKeyNow(run: IndexedRun, key: string | undefined, acknowl
   return [...describeRivalLeaders(run, key, now), ...describeValues(run, key, now), ...outlook];
 }
 
-/** Concludes an acknowledged write that was lost, or that a fault or failover has kept from a replica. */
+export function concludeLostWrite(run: IndexedRun, { facts, op, key }: OperationToExplain, stated: readonly Clause[]): Conclusion {
+  const life = lifeOf(facts, op);
+  const { row, atUs } = facts.now;
+  const failover = life === undefined ? [] : describeLeaderWithout(run, life, row, namesElection(stated));
+  const causes = describeLoss(run, op, life, row);
+  const loss = causes.length > 0 || life === undefined ? causes : describeLateOverwrite(run, life, 0, row);
+  const claims = life === undefined ? [] : [claimFate(life, 'lost', atUs)];
+  const template =
+    life?.attempts.length === 0
+      ? 'the write was reported as successful, but no node has stored it'
+      : 'the write {acknowledged:clause}, but is now lost';
+  const mattered = life?.dropsBy().length !== 0 && !wasWipedAfterReplication(run, life);
+  const told = clause(template, { acknowledged: describeAcknowledgement(run, mattered ? life : undefined) }, ...claims);
+  return { told: [told], reasons: [...failover, ...loss], now: describeKeyNow(run, life?.write.key ?? key) };
+}
+
+/** Concludes an acknowledged write that has a rival, or that a fault or failover has kept from a replica. */
 export function concludeAcknowledgedWrite(run: IndexedRun, input: OperationToExplain, stated: readonly Clause[]): Conclusion {
   const { facts, op } = input;
   const life = lifeOf(facts, op);
+  if (life?.origin === undefined) return NO_CONCLUSION;
   const { row, atUs } = facts.now;
-  const acknowledged = describeAcknowledgement(run, life);
-  const failover = life === undefined ? [] : describeLeaderWithout(run, life, row, namesElection(stated));
-  const key = life?.write.key ?? input.key;
-  if (input.writeLost === true) {
-    const causes = describeLoss(run, op, life, row);
-    const loss = causes.length > 0 || life === undefined ? causes : describeLateOverwrite(run, life, 0, row);
-    const claims = life === undefined ? [] : [claimFate(life, 'lost', atUs)];
-    const template =
-      life?.attempts.length === 0
-        ? 'the write was reported as successful, but no node has stored it'
-        : 'the write {acknowledged:clause}, but is now lost';
-    const mattered = life?.dropsBy().length !== 0 && !wasWipedAfterReplication(run, life);
-    const told = clause(template, { acknowledged: mattered ? acknowledged : clause('was acknowledged') }, ...claims);
-    return { told: [told], reasons: [...failover, ...loss], now: describeKeyNow(run, key) };
-  }
-  if (life?.origin === undefined || key === undefined) return NO_CONCLUSION;
+  const { key } = life.write;
   const overwrite = findDiscardReasons(run, op, life).length > 0 ? [] : describeLateOverwrite(run, life, 0, row);
   if (overwrite.length > 0) return { ...NO_CONCLUSION, now: [...overwrite, ...describeKeyNow(run, key)] };
   const hasSiblings = (node: MachineId): boolean =>
@@ -98,17 +77,18 @@ export function concludeAcknowledgedWrite(run: IndexedRun, input: OperationToExp
   if (facts.replicasOf(key).some(hasSiblings)) return { ...NO_CONCLUSION, now: describeKeyNow(run, key) };
   const lacking = facts.replicasOf(key).filter((node) => life.stateOn(node) === undefined || life.stateOn(node) === 'hinted');
   if (lacking.length === 0) return NO_CONCLUSION;
+  const failover = describeLeaderWithout(run, life, row, namesElection(stated));
   if (failover.length > 0) {
     const told = stated.some(({ rule }) => rule?.effect === 'answered')
       ? []
-      : [clause('the write {acknowledged:clause}', { acknowledged })];
+      : [clause('the write {acknowledged:clause}', { acknowledged: describeAcknowledgement(run, life) })];
     return { told, reasons: failover, now: describeKeyNow(run, key, life) };
   }
   // A replica that keeps its data on other nodes, as in HDFS, loses nothing with its memory.
   if (life.nodesWith(['stored']).some((node) => !facts.replicasOf(key).includes(node))) return NO_CONCLUSION;
   const drops = life.dropsBy().filter(({ node }) => lacking.includes(node));
   const missed = lacking.filter((node) => drops.every((drop) => drop.node !== node));
-  const blamed = run.blamed.length;
+
   const obstacles = findReplicationObstacles(run, life.origin, missed, row, atUs);
   const statement = clause(
     '{nodes:nodes} {nodes?does|do} not have the write',
@@ -122,8 +102,6 @@ export function concludeAcknowledgedWrite(run: IndexedRun, input: OperationToExp
     ...(drops.length > 0 ? describeValues(run, key, facts.now) : []),
     ...(drops.length === 0 && isBlocked && !isSlowOperation(input) ? [withObstacles(run, statement, lacking, obstacles)] : []),
   ];
-  // These faults did not affect the result, so there is nothing to remedy.
-  run.blamed.length = blamed;
   return { ...NO_CONCLUSION, now };
 }
 
@@ -137,13 +115,7 @@ export function describeUncertainWrite(run: IndexedRun, input: OperationToExplai
   if (life.attempts.length === 0 && input.gaps === true)
     return [clause('what became of the write is unknown, because the run is too long to trace')];
   if (life.origin === undefined) {
-    const { index } = run;
-    const isUnderway = (sent: number): boolean => index.trace.kind[sent] === TRACE_SENT && index.deliveryOf(sent) === 0;
-    const receivers = index
-      .rowsOfOperation(op)
-      .filter(isUnderway)
-      .map((sent) => index.trace.peer[sent] as MachineId);
-    const nodes = [...new Set(receivers)].filter((node) => run.faults.on(node, ['paused', 'slow']) !== undefined);
+    const nodes = run.index.underwayTo(op).filter((node) => run.faults.on(node, ['paused', 'slow']) !== undefined);
     const template =
       nodes.length === 0 ? 'no node has the write' : 'no node has the write yet, but the request is still queued at {nodes:nodes}';
     return [clause(template, { nodes }, claimCopies(life, facts.replicasOf(key), 'missing', atUs))];
@@ -156,10 +128,22 @@ export function describeUncertainWrite(run: IndexedRun, input: OperationToExplai
     return [...failover, ...describeLoss(run, op, life, row), end];
   }
   if (effect !== undefined) {
-    const hasRival = failover.length > 0 || describeRivalLeaders(run, key, facts.now).length > 0;
+    const hasRival = failover.length > 0 || findRivalLeaders(run, key, facts.now).length > 0;
     return [describeEffect(run, life, effect, input), ...failover, ...(hasRival ? describeKeyNow(run, key) : [])];
   }
-  if (life.nodesWith(APPLIED).length > 0) return [...describeLoss(run, op, life, row), ...describeKeyNow(run, key)];
+  if (life.nodesWith(APPLIED).length > 0) {
+    const loss = describeLoss(run, op, life, row);
+    return [
+      ...(loss.length > 0
+        ? loss
+        : [
+            clause('no read sees the write: {nodes:nodes} {nodes?has|have} a version that supersedes it', {
+              nodes: life.nodesWith(APPLIED),
+            }),
+          ]),
+      ...describeKeyNow(run, key),
+    ];
+  }
   const nodes = life.nodesWith(HELD);
   const claims = [claimCopies(life, nodes, 'not visible', atUs), claimFate(life, 'undecided', atUs)];
   const stored = clause('{nodes:nodes} {nodes?has|have} stored the write, but no read sees it', { nodes }, ...claims);

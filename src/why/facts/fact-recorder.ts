@@ -1,21 +1,33 @@
-import type { MachineId } from '../../core/ids.ts';
+import { addToGroup } from '../../core/arrays.ts';
+import type { MachineId, OpId } from '../../core/ids.ts';
+import { compareNumbers } from '../../core/order.ts';
+import type { CopyState, ReadSource } from '../../sim/copy-state.ts';
 import type { Machine } from '../../sim/entities.ts';
 import { TRACE_FAULT, TRACE_REASON, type Trace } from '../../sim/trace.ts';
 import type { World } from '../../sim/world.ts';
-import type { CopyState, System } from '../../systems/system.ts';
+import type { System } from '../../systems/system.ts';
 import { Leadership } from './leadership.ts';
+import type { Reading, RunFacts } from './run-facts.ts';
 import { type ClientWrite, WriteLife } from './write-life.ts';
 
 /** If retries have stored a write several times, its best copy counts. */
 const STATES_BY_PREFERENCE: readonly CopyState[] = ['visible', 'superseded', 'stored', 'hinted'];
 
-type Probes = Pick<System, 'probeCopy' | 'leaderProbe'>;
+type Probes = Pick<System, 'probeCopy' | 'leaderProbe' | 'probeDecision'>;
 
-/** Probes the nodes during a traced replay, for the life of some writes and for who leads. */
+const bestOf = (states: readonly (CopyState | undefined)[]): CopyState | undefined =>
+  STATES_BY_PREFERENCE.find((state) => states.includes(state));
+
+const isLive = (life: WriteLife): boolean => life.nodesWith(['visible', 'stored', 'hinted']).length > 0;
+
+/** Probes the nodes during a traced replay, for the life of some writes, the source of some reads, and who leads. */
 export class FactRecorder {
-  readonly lives: readonly WriteLife[];
+  lives: readonly WriteLife[];
   readonly leadership = new Leadership();
+  readonly readings = new Map<OpId, Reading[]>();
+  readonly probed: RunFacts['probed'][number][] = [];
   private readonly probes: Probes;
+  private readonly ops: readonly OpId[];
   private world: World | undefined;
   private serverCount = 0;
   private lastRow = 0;
@@ -25,7 +37,9 @@ export class FactRecorder {
   /** The nodes that have applied all of them, where a routine event cannot change anything. */
   private readonly settled = new Set<MachineId>();
 
-  constructor(probes: Probes, writes: readonly ClientWrite[]) {
+  /** `ops` are the operations whose reads and decisions are probed. */
+  constructor(probes: Probes, writes: readonly ClientWrite[], ops: readonly OpId[]) {
+    this.ops = ops;
     this.probes = probes;
     this.lives = probes.probeCopy === undefined ? [] : writes.map((write) => new WriteLife(write, probes.leaderProbe !== undefined));
   }
@@ -33,9 +47,17 @@ export class FactRecorder {
   /** Call between commands. It catches up with the events that were not traced. */
   attach(world: World, trace: Trace, serverCount: number): void {
     this.observe(trace);
+    const isRestored = this.world !== undefined && this.world !== world;
+    const live = isRestored ? this.lives.filter(isLive) : [];
     this.world = world;
     this.serverCount = serverCount;
+    trace.readObserver = (call, node, source) => this.addReading(world, trace, trace.operationOf(call), node, source);
     for (const machine of world.machines) this.probe(machine, trace.length, world.nowUs, false);
+    // A checkpoint comes from another run, whose objects a probe may not recognise. So a write that seems to have gone is unknown.
+    for (const life of live.filter((each) => !isLive(each))) {
+      this.started.delete(life);
+      this.lives = this.lives.filter((other) => other !== life);
+    }
   }
 
   /** Call before and after each event. */
@@ -50,7 +72,11 @@ export class FactRecorder {
     const faults: number[] = [];
     for (let row = first; row <= trace.length; row++) {
       if (trace.kind[row] === TRACE_FAULT) faults.push(row);
-      if (trace.kind[row] === TRACE_REASON) isRoutine = false;
+      if (trace.kind[row] !== TRACE_REASON) continue;
+      isRoutine = false;
+      if (!this.ops.includes(trace.op[row] as OpId)) continue;
+      const reason = this.probes.probeDecision?.(trace.because(row), world.machines, world.config as object);
+      if (reason !== undefined) this.probed.push({ ...reason, row });
     }
     const atUs = trace.atUs[first] as number;
     if (faults.length > 0) {
@@ -63,6 +89,22 @@ export class FactRecorder {
     // A write that changes nothing takes the log entry of an earlier one, which other nodes may have already.
     if (hasNewWrite && this.probes.leaderProbe !== undefined)
       for (const each of world.machines) if (!this.settled.has(each.self)) this.probe(each, first, atUs, true);
+  }
+
+  private addReading(world: World, trace: Trace, op: OpId, node: MachineId, source: ReadSource): void {
+    if (!this.ops.includes(op)) return;
+    const states = new Map<WriteLife, CopyState | undefined>();
+    const repeated: WriteLife[] = [];
+    for (const life of this.lives.filter((each) => this.started.has(each))) {
+      const found = [...new Set(life.attempts.map(({ version }) => version))].map((version) => {
+        const current = this.probes.probeCopy?.(world.machines[node] as Machine, life.write.key, version, world.config as object);
+        return source.stateOf === undefined ? current : source.stateOf(version, current);
+      });
+      states.set(life, bestOf(found));
+      if (!life.write.isOverwrite && found.filter((state) => state === 'visible').length > 1) repeated.push(life);
+    }
+    const replicas = source.replicas?.toSorted(compareNumbers) ?? [node];
+    addToGroup(this.readings, op, { node, row: trace.length, replicas, states, repeated });
   }
 
   private addAttempt(trace: Trace, position: number): void {
@@ -79,13 +121,16 @@ export class FactRecorder {
     const { probeCopy, leaderProbe } = this.probes;
     const node = machine.self;
     if (probeCopy === undefined) return;
-    if (leaderProbe !== undefined && node < this.serverCount)
-      this.leadership.record(node, machine.up ? leaderProbe.leaderTerm(machine) : 0, row);
+    if (leaderProbe !== undefined && node < this.serverCount) {
+      const term = machine.up ? leaderProbe.leaderTerm(machine) : 0;
+      this.leadership.record(node, term, row);
+      this.leadership.recordUpstream(node, machine.up && term === 0 ? leaderProbe.upstream?.(machine) : undefined, row);
+    }
     if (isRoutine && this.settled.has(node)) return;
     this.settled.add(node);
     for (const life of this.started) {
       const states = life.attempts.map(({ version }) => probeCopy(machine, life.write.key, version, this.world?.config as object));
-      const [before, found] = [life.stateOn(node), STATES_BY_PREFERENCE.find((state) => states.includes(state))];
+      const [before, found] = [life.stateOn(node), bestOf(states)];
       // A node that is down reports what recovery would apply, which takes effect only at its restart.
       const after = !machine.up && before === 'stored' && found !== undefined ? before : found;
       if (after !== before) life.changes.push({ node, before, after, row, atUs, isExact });

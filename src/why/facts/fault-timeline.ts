@@ -2,7 +2,7 @@ import type { MachineId } from '../../core/ids.ts';
 import type { NetworkFaultRule } from '../../sim/network/network.ts';
 import type { TracedFault } from '../../sim/trace.ts';
 import type { TraceIndex } from '../trace/trace-index.ts';
-import type { FaultKind, TraceContext } from '../types.ts';
+import type { BlamedFault, FaultKind, TraceContext } from '../types.ts';
 
 /** The period during which one command's fault affected one node or link. */
 export interface Fault {
@@ -25,6 +25,7 @@ export interface Fault {
 }
 
 const FOREVER = Number.POSITIVE_INFINITY;
+const OUTAGES: readonly FaultKind[] = ['off', 'down', 'cut', 'paused'];
 
 const KINDS_STARTED: Readonly<Partial<Record<TracedFault['what'], FaultKind>>> = {
   crash: 'down',
@@ -127,13 +128,22 @@ export class FaultTimeline {
     return [...rules, ...this.nodeFaults.filter((fault) => overlaps(fault, row, row))].some((fault) => fault.command === command);
   }
 
-  /** The kind of fault that a command injected, with the nodes that it affected. */
-  injectedBy(command: number): Pick<Fault, 'kind' | 'nodes'> | undefined {
+  /** The fault that a command injected, if any. A network fault can live on in the one that replaced it. */
+  injectedBy(command: number): BlamedFault | undefined {
     const faults = this.nodeFaults.filter((fault) => fault.command === command);
-    if (faults[0] !== undefined) return { kind: faults[0].kind, nodes: faults.flatMap(({ nodes }) => nodes) };
+    const nodes = faults.flatMap((fault) => fault.nodes);
+    if (faults[0] !== undefined) {
+      const { kind } = faults[0];
+      const alike: readonly FaultKind[] = kind === 'down' || kind === 'off' ? ['down', 'off'] : [kind];
+      return { kind, command, nodes, isOver: nodes.every((node) => this.on(node, alike) === undefined) };
+    }
     const rule = this.network.flatMap(({ rules }) => rules).find((candidate) => candidate.command === command);
-    if (rule === undefined) return undefined;
-    return rule.kind === 'partition' ? { kind: 'cut', nodes: [...rule.group.keys()] } : { kind: rule.kind, nodes: [rule.from, rule.to] };
+    return rule && { kind: rule.kind === 'partition' ? 'cut' : rule.kind, command, nodes, isOver: this.network.at(-1)?.rules.length === 0 };
+  }
+
+  /** The faults that stopped a node, or cut it off from another, at any time in a range of rows. */
+  outages(node: MachineId, other: MachineId, first: number, last: number): readonly Fault[] {
+    return [...this.during(node, first, last), ...this.onLink(node, other, first, last)].filter(({ kind }) => OUTAGES.includes(kind));
   }
 }
 

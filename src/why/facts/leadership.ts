@@ -1,4 +1,6 @@
+import { addToGroup } from '../../core/arrays.ts';
 import type { MachineId } from '../../core/ids.ts';
+import type { Upstream } from '../../systems/system.ts';
 
 /** A period during which a running node considered itself the leader. */
 export interface LeaderPeriod {
@@ -11,10 +13,26 @@ export interface LeaderPeriod {
   endRow: number;
 }
 
-/** Who led when. Periods overlap if an old leader has not learned of its successor. */
+/** Who led when, and whom the others followed. Periods overlap if an old leader has not learned of its successor. */
 export class Leadership {
   readonly periods: LeaderPeriod[] = [];
   private readonly current = new Map<MachineId, LeaderPeriod>();
+  private readonly upstreams = new Map<MachineId, { readonly row: number; readonly upstream: Upstream | undefined }[]>();
+
+  recordUpstream(node: MachineId, upstream: Upstream | undefined, row: number): void {
+    const previous = this.upstreams.get(node)?.at(-1)?.upstream;
+    if (previous?.source !== upstream?.source || previous?.isConnected !== upstream?.isConnected)
+      addToGroup(this.upstreams, node, { row, upstream });
+  }
+
+  /** True if the node made a connection to a source in a range of rows. */
+  wasConnected(node: MachineId, first: number, last: number): boolean {
+    return this.upstreams.get(node)?.some(({ row, upstream }) => row > first && row <= last && upstream?.isConnected === true) ?? false;
+  }
+
+  upstreamAt(node: MachineId, row: number): Upstream | undefined {
+    return this.upstreams.get(node)?.findLast((change) => change.row <= row)?.upstream;
+  }
 
   /** Notes the term in which a node leads after a row, or 0 if it does not. */
   record(node: MachineId, term: number, row: number): void {

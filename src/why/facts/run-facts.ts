@@ -1,5 +1,7 @@
 import type { MachineId, OpId } from '../../core/ids.ts';
+import type { CopyState } from '../../sim/copy-state.ts';
 import type { Value } from '../../sim/process.ts';
+import type { ProbedReason } from '../../systems/system.ts';
 import type { Leadership } from './leadership.ts';
 import type { WriteLife } from './write-life.ts';
 
@@ -7,6 +9,10 @@ import type { WriteLife } from './write-life.ts';
 export interface RunFacts {
   /** The writes that were followed, in order of invocation. Others are unknown, not absent. */
   readonly writes: readonly WriteLife[];
+  /** For each read that was followed: the data with which nodes answered it. A retried read has several. */
+  readonly readings: ReadonlyMap<OpId, readonly Reading[]>;
+  /** What `System.probeDecision` found for the explained operation, and at which row. */
+  readonly probed: readonly (ProbedReason & { readonly row: number })[];
   readonly leadership: Leadership;
   /** The system's word for its leader. */
   readonly leaderTitle: string;
@@ -24,6 +30,18 @@ export interface RunFacts {
   readonly now: Snapshot;
   /** False if the trace ends before the latest command. */
   readonly reachesPresent: boolean;
+}
+
+/** The data that answered a read, as recorded by the code that answered it. */
+export interface Reading {
+  readonly node: MachineId;
+  readonly row: number;
+  /** The nodes whose data it was. */
+  readonly replicas: readonly MachineId[];
+  /** What the data had of each followed write that a node had accepted by then. */
+  readonly states: ReadonlyMap<WriteLife, CopyState | undefined>;
+  /** The updates that the data included more than once. */
+  readonly repeated: readonly WriteLife[];
 }
 
 export interface Snapshot {

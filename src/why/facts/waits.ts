@@ -1,10 +1,19 @@
 import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
-import { TRACE_HEARTBEAT, TRACE_INVOKED, TRACE_REPLIED, TRACE_REQUEST, TRACE_SENT } from '../../sim/trace.ts';
+import {
+  TRACE_FINISHED,
+  TRACE_HEARTBEAT,
+  TRACE_INVOKED,
+  TRACE_MESSAGE,
+  TRACE_REPLIED,
+  TRACE_REQUEST,
+  TRACE_SENT,
+} from '../../sim/trace.ts';
 import type { IndexedRun } from '../indexed-run.ts';
 import type { ObstacleKind } from '../text/claim.ts';
 import { classifyDeliveries, type DeliveryStatus } from '../trace/message-delivery.ts';
 import { collectQuorumWaits, findRequestsToPeer, isQuorumMet, lastRowOfWait, type QuorumWait } from '../trace/quorum-waits.ts';
 import type { Fault } from './fault-timeline.ts';
+import type { WriteLife } from './write-life.ts';
 
 /** A range of trace rows. It may last beyond its last row, as a pending operation does. */
 export interface Period {
@@ -163,4 +172,16 @@ function findReplies(run: IndexedRun, wait: QuorumWait, peer: MachineId, handler
   const direct = handlers.flatMap((handler) => index.effectsOf(handler).filter(isReply));
   if (direct.length > 0 || wait.op === NO_OP) return direct;
   return index.rowsOfOperation(wait.op).filter(isReply);
+}
+
+/** The servers that handled an event for this operation. */
+export function involvedServers(run: IndexedRun, op: OpId): ReadonlySet<MachineId> {
+  const { trace } = run.index;
+  const rows = run.index.rowsOfOperation(op).filter((row) => (trace.kind[row] as number) <= TRACE_MESSAGE);
+  return new Set(rows.map((row) => trace.machine[row] as MachineId).filter((proc) => !run.isClient(proc)));
+}
+
+/** True if the trace shows that a write's client is still waiting for its result. */
+export function isPending({ index, context }: IndexedRun, { write }: WriteLife): boolean {
+  return context.gaps !== true && index.lastRowOfKind(write.op, TRACE_INVOKED) > 0 && index.lastRowOfKind(write.op, TRACE_FINISHED) === 0;
 }

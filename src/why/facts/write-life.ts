@@ -1,14 +1,16 @@
 import type { MachineId, OpId } from '../../core/ids.ts';
 import { compareNumbers } from '../../core/order.ts';
+import type { CopyState } from '../../sim/copy-state.ts';
 import type { Outcome, Value } from '../../sim/process.ts';
 import type { TracedWrite } from '../../sim/trace.ts';
-import type { CopyState } from '../../systems/system.ts';
 
 /** A client's write to one key, as the history has it. A transaction's writes belong to its commit. */
 export interface ClientWrite {
   readonly op: OpId;
   readonly key: string;
   readonly value: Value;
+  /** False for an update of a counter, set or list, which keeps the earlier ones. */
+  readonly isOverwrite: boolean;
   /** `unknown` while it is pending. */
   readonly status: Outcome['status'];
 }

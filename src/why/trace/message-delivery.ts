@@ -36,7 +36,7 @@ export function classifyDeliveries(run: IndexedRun, from: MachineId, to: Machine
 export function describeUndelivered(run: IndexedRun, delivery: DeliveryStatus): Line {
   const name = styledSpan(run.name(delivery.to), 'node');
   const paused = run.faults.on(delivery.to, ['paused']);
-  if (paused !== undefined) return line('is queued at ', name, ', paused by ', run.citeFault(paused));
+  if (paused !== undefined) return line('is queued at ', name, ', paused by ', run.citeCommand(paused.command));
   const cause = explainSlowDelivery(run, delivery);
   if (cause === undefined) return line('is still in flight');
   return line(run.faults.on(delivery.to, ['slow']) === undefined ? 'is still in flight' : line('is queued at ', name), ', ', cause);
@@ -45,10 +45,10 @@ export function describeUndelivered(run: IndexedRun, delivery: DeliveryStatus): 
 /** Names the fault that slows these messages, if any: "slowed by `slow c 2s` (command 5)". */
 export function explainSlowDelivery(run: IndexedRun, { from, to, sent }: DeliveryStatus): Line | undefined {
   const slow = run.faults.on(to, ['slow']);
-  if (slow !== undefined) return line('slowed by ', run.citeFault(slow));
+  if (slow !== undefined) return line('slowed by ', run.citeCommand(slow.command));
   const row = sent.at(-1) ?? run.index.lastRow;
   const op = run.index.trace.op[row] as OpId;
   const onLink = run.faults.onLink(run.linkEndpoint(from, to, op), run.linkEndpoint(to, from, op), row, row);
   const delay = onLink.find(({ kind }) => kind === 'delay');
-  return delay === undefined ? undefined : line('delayed by ', run.citeFault(delay));
+  return delay === undefined ? undefined : line('delayed by ', run.citeCommand(delay.command));
 }

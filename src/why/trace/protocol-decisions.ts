@@ -1,6 +1,6 @@
 import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
 import { formatDuration } from '../../core/units.ts';
-import type { ExplanationRule } from '../../sim/explanation-rules.ts';
+import type { DecisionScope, ExplanationRule, RuleFacts } from '../../sim/explanation-rules.ts';
 import { TRACE_REASON } from '../../sim/trace.ts';
 import type { Line } from '../../view/block.ts';
 import { lifeOf } from '../facts/run-facts.ts';
@@ -121,4 +121,37 @@ function claimsOfReason(run: IndexedRun, row: number): readonly Claim[] {
   const write = lifeOf(run.context.facts, trace.op[row] as OpId)?.write;
   if (write === undefined || holders === undefined || typeof holders === 'string') return [];
   return [{ kind: 'copies', write: write.op, key: write.key, nodes: [holders].flat(), state: 'held', atUs: run.timeUs(row) }];
+}
+
+/** The rows of the latest decision on each topic up to a row, among those that `concerns` accepts. */
+export function findStandingDecisions(
+  { index: { trace, reasons } }: IndexedRun,
+  lastRow: number,
+  concerns: (row: number, scope: DecisionScope, facts: RuleFacts) => boolean = () => true,
+): readonly number[] {
+  const latest = new Map<string, number>();
+  for (const row of reasons) {
+    if (row > lastRow || trace.kind[row] !== TRACE_REASON) continue;
+    const { rule, facts } = trace.because(row);
+    if (rule.decides === undefined || !concerns(row, rule.decides, facts)) continue;
+    const topic = rule.decides.local === true ? `${rule.decides.topic} ${trace.machine[row]}` : rule.decides.topic;
+    latest.delete(topic);
+    latest.set(topic, row);
+  }
+  return [...latest.values()];
+}
+
+/** The last plain-language text among an operation's decisions with these effects. */
+export function lastSummary(run: IndexedRun, op: OpId, effects: readonly ExplanationRule['effect'][]): readonly Clause[] {
+  return summarizeReasons(run, findOperationReasons(run, op, effects)).slice(-1);
+}
+
+/** The rows in which nodes stored or discarded an operation's write after its client had given up. */
+export function findLaterEffects({ whole, index }: IndexedRun, op: OpId): readonly number[] {
+  return findOperationReasons(whole, op, ['stored', 'answered', 'dropped', 'repaired']).filter((row) => row > index.lastRow);
+}
+
+/** The nodes that a decision names as out of reach. */
+export function unreachableIn({ unreachable = [] }: RuleFacts): readonly MachineId[] {
+  return typeof unreachable === 'string' ? [] : [unreachable].flat();
 }

@@ -139,6 +139,12 @@ export class TraceIndex {
     return 0;
   }
 
+  /** The machines to which a message of the operation has been sent that is neither handled nor lost. */
+  underwayTo(op: OpId): readonly MachineId[] {
+    const sent = this.rowsOfOperation(op).filter((row) => this.isBetweenMachines(row) && this.deliveryOf(row) === 0);
+    return [...new Set(sent.map((row) => this.trace.peer[row] as MachineId))];
+  }
+
   /** All messages from one machine to another in an inclusive range of rows. */
   messagesBetween(from: MachineId, to: MachineId, first: number, last = this.lastRow): readonly number[] {
     const { machine, peer } = this.trace;

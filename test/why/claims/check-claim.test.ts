@@ -61,14 +61,37 @@ const inTransit =
   (op: number, from: number, to: number) =>
   ({ tookUs }: Times): Claim => ({ kind: 'time', op, tookUs: tookUs(op), inTransit: [from, to] });
 
+const source =
+  (read: number, ...writes: number[]) =>
+  (): Claim => ({ kind: 'source', read, key: 'x', writes });
+
+const REPEATED_VALUE = 'use etcd; set x 1; slow disk a 60s; set x 2; slow disk a 0ms; wait 2m; partition c; set x 2 @c; read x @b';
 const SLOW_LEADER = 'use etcd; slow disk a 60s; set x 2';
 const PAUSED_SERVER = 'use rdbms; set x 1; pause a 20s; set x 2';
 const ISOLATED_LEADER = 'use etcd; set x 1; partition a; set x 2 @a timeout=100ms';
 const SPLIT_BRAIN = 'use postgresql; set x 1; partition a; set x 2; promote b';
 const ROLLED_BACK = 'use mongodb; set x 1; partition a; set x 2 w=1; wait 1m; heal; settle';
 
-/** False sentences, as printed by `why` or `play` in version 0.3.0. */
+/** False sentences, as printed by `why` or `play` in versions 0.3.0 and 0.4.0. */
 const RELEASED_SENTENCES: readonly Case[] = [
+  {
+    script: REPEATED_VALUE,
+    sentence: 'The value 2 comes from `set x 2 @c` (command 8)',
+    claim: source(9, 8),
+    verdict: 'the read did not return the value of command 8',
+  },
+  {
+    script: REPEATED_VALUE,
+    sentence: '(command 8), which took effect although its outcome was unknown.',
+    claim: commit(8, 'took effect'),
+    verdict: 'no node had made the write visible',
+  },
+  {
+    script: 'use mongodb arbiter=c; set x old w=majority; crash b; wait 20s; set x new w=1; read x readConcern=majority',
+    sentence: 'A concurrent write had undone it on a.',
+    claim: copies(5, 'not visible', a),
+    verdict: 'a returns the write to reads',
+  },
   {
     script: PAUSED_SERVER,
     sentence: 'Most of the 20 s was spent on messages between a and you.',
@@ -133,7 +156,14 @@ const INVENTED_SENTENCES: readonly Case[] = [
     claim: copies(2, 'missing', a),
     verdict: NO_EVIDENCE,
   },
-  { script: 'use etcd; set x 1; set x 1', sentence: 'a has the repeated value', claim: copies(3, 'held', a), verdict: NO_EVIDENCE },
+  { script: 'use etcd; set x 1; set x 1', sentence: 'a has the repeated value', claim: copies(3, 'held', a) },
+  {
+    script: 'use mongodb; set x 1; set x 1',
+    sentence: 'a has the write that changed nothing',
+    claim: copies(3, 'held', a),
+    verdict: NO_EVIDENCE,
+  },
+  { script: REPEATED_VALUE, sentence: 'the value comes from the first of two equal writes', claim: source(9, 4) },
   {
     script: 'use kafka; partition b; append x v1 acks=1',
     sentence: 'a returns a record above its high watermark',
@@ -193,7 +223,7 @@ const INVENTED_SENTENCES: readonly Case[] = [
 ];
 
 describe.each([
-  ['the false sentences of 0.3.0', RELEASED_SENTENCES],
+  ['the false sentences of releases', RELEASED_SENTENCES],
   ['each kind of claim', INVENTED_SENTENCES],
 ])('checkClaim on %s', (_, cases) => {
   for (const { script, sentence, claim, verdict } of cases)

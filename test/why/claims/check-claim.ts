@@ -8,6 +8,7 @@ import type { NetworkFaultRule } from '../../../src/sim/network/network.ts';
 import { TRACE_FINISHED, TRACE_INVOKED } from '../../../src/sim/trace.ts';
 import type { Claim, ObstacleKind } from '../../../src/why/text/claim.ts';
 import { executeVerbatim } from '../../harness/session-scripts.ts';
+import { withDistinctValues } from './distinct-values.ts';
 import { elementsOf, findWrite, inspectNode, type ObservedCopy, observeCopy, shownValue, type Write, writesTo } from './observed-copies.ts';
 import { type Replay, replayOf } from './replay.ts';
 
@@ -28,14 +29,16 @@ export function checkClaim(session: Session, claim: Claim): Verdict {
   if ('atUs' in claim && !(claim.atUs >= 0 && claim.atUs <= session.nowUs)) return `the run does not include the time ${claim.atUs} µs`;
   if ('nodes' in claim && claim.nodes.length === 0) return NO_EVIDENCE;
   switch (claim.kind) {
+    case 'source':
+      return checkSource(withDistinctValues(replay), claim);
     case 'copies':
-      return checkCopies(replay, claim);
+      return checkCopies(withDistinctValues(replay), claim);
     case 'value':
       return checkValue(replay, claim);
     case 'commit':
-      return checkCommit(replay, claim);
+      return checkCommit(withDistinctValues(replay), claim);
     case 'delivery':
-      return checkDelivery(replay, claim);
+      return checkDelivery(withDistinctValues(replay), claim);
     case 'obstacle':
       return checkObstacle(replay, claim);
     case 'time':
@@ -80,6 +83,21 @@ export function compareCopy({ isHeld, isVisible }: ObservedCopy, claimed: ClaimO
     case 'not visible':
       return allOf([compareCopy({ isHeld }, 'held', name), compare(isVisible, false, `${name} returns the write to reads`)]);
   }
+}
+
+/** A failed `cas` returns no value, and a sum does not identify its increments. */
+function checkSource(replay: Replay, { read, key, writes }: ClaimOf<'source'>): Verdict {
+  const value = replay.session.state.results.get(read)?.value;
+  if (value === undefined || replay.session.state.results.get(read)?.kind !== 'read') return NO_EVIDENCE;
+  return allOf(
+    writes.map((op) => {
+      const write = findWrite(replay, op, key);
+      const contradiction = `the read did not return the value of command ${op}`;
+      if (write?.kind === 'delete' && writes.length === 1) return compare(value === null, true, contradiction);
+      if (write?.value === undefined || write.kind === 'add' || write.kind === 'remove' || typeof value === 'number') return NO_EVIDENCE;
+      return compare(elementsOf(value).includes(write.value), true, contradiction);
+    }),
+  );
 }
 
 function checkCopies(replay: Replay, claim: ClaimOf<'copies'>): Verdict {

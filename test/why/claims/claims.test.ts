@@ -13,6 +13,7 @@ const SCENES_PER_SYSTEM = isThoroughMode ? 40 : 3;
 
 /** Keeps the property from passing only because claims are no longer made, or cannot be checked. */
 const MIN_CONFIRMED: Readonly<Record<Claim['kind'], number>> = {
+  source: 30,
   copies: 50,
   value: 40,
   commit: 3,
@@ -37,6 +38,27 @@ describe('the claims of `why` and of the end of `play` in random scenes', () => 
     const confirmed = claims.filter(({ verdict }) => verdict === undefined).length;
     const unchecked = claims.filter(({ verdict }) => verdict === NO_EVIDENCE).length;
     expect(confirmed, `${confirmed} confirmed, ${unchecked} without evidence`).toBeGreaterThanOrEqual(min);
+  });
+});
+
+describe('the claims about writes of equal values', () => {
+  it('are not contradicted in random scenes, where many sources are confirmed', () => {
+    const seeds = fc.sample(fc.noBias(anySeed), SCENES_PER_SYSTEM);
+    const claims = NAMES.filter((system) => system !== 'kubernetes').flatMap((system, i) =>
+      seeds.flatMap((seed) => checkRandomIncident(system, seed + i, true)),
+    );
+    const repeating = claims.filter(({ script }) => script.split('set x 1').length > 2);
+    expect(claims.filter(({ verdict }) => isContradiction(verdict))).toEqual([]);
+    expect(repeating.filter(({ claim, verdict }) => claim.kind === 'source' && verdict === undefined).length).toBeGreaterThanOrEqual(10);
+  });
+
+  it.each([
+    'use etcd; set x 1; slow disk a 60s; set x 2; slow disk a 0ms; wait 2m; partition c; set x 2 @c; read x @b',
+    'use cassandra; set x 1; settle; partition c; set x 2 level=all; set x 2 @c level=quorum; read x @b',
+  ])('are confirmed after %s', (script) => {
+    const claims = checkScript(script).filter(({ sentence }) => sentence.includes('comes from'));
+    expect(claims).not.toEqual([]);
+    expect(claims.filter(({ verdict }) => verdict !== undefined)).toEqual([]);
   });
 });
 
@@ -67,5 +89,6 @@ describe('the claims about a write that was late to take effect, or never did', 
 it('does not say that a lost write had been acknowledged if only a later retry was', () => {
   const script = 'kafka seed=428; append x v1; settle; ana: append x v2 @a &; crash b; ben: read x @a; powerloss a; wait 1m';
   expect(why(`${script}; why 7 #`)).toContain('(command 4), whose outcome was unknown, was discarded');
+  expect(why(`${script}; why 7 #`)).not.toContain('had been acknowledged');
   expect(why(`${script}; why 8 #`)).toContain('(command 4) was acknowledged after');
 });

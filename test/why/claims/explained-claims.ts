@@ -44,9 +44,9 @@ export function checkScript(script: string): readonly CheckedClaim[] {
 }
 
 /** Explains every command of a random incident at its end, and each operation also as soon as it has run. */
-export function checkRandomIncident(system: string, seed: number): readonly CheckedClaim[] {
+export function checkRandomIncident(system: string, seed: number, repeatsValues = false): readonly CheckedClaim[] {
   const checked: CheckedClaim[] = [];
-  for (const { session, script, isLast } of runRandomIncident(system, seed)) {
+  for (const { session, script, isLast } of runRandomIncident(system, seed, repeatsValues)) {
     const entries = session.path().filter((entry) => isLast || (entry === session.head && entry.statement.client !== undefined));
     checked.push(...entries.flatMap((entry) => checkExplanation(session, entry, script)));
   }

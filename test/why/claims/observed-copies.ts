@@ -8,7 +8,8 @@ import type { Replay } from './replay.ts';
 
 /**
  * Finds a write on a node by looking for its value in what `inspect` shows. This needs a script
- * that writes no value twice. A field is undefined if the values do not settle the question.
+ * that writes no value twice; see distinct-values.ts.
+ * A field is undefined if the values do not settle the question.
  */
 export interface ObservedCopy {
   /** The node stores the write, or a version that supersedes it. */

@@ -8,16 +8,17 @@ import { drawFeature, drawIncident } from '../scenes/incidents.ts';
 
 /**
  * Runs a random incident, and yields the same session after each command that was not refused.
- * `script` reproduces it with the same command numbers.
+ * `script` reproduces it with the same command numbers. With `repeatsValues`, every `set` writes the same value.
  */
 export function* runRandomIncident(
   system: string,
   seed: number,
+  repeatsValues = false,
 ): Generator<{ readonly session: Session; readonly script: string; readonly isLast: boolean }> {
   const random = new SeededRandom(seed, 'hunt');
   const { setup, commands } = drawIncident(system, drawFeature(system, random), random);
   const use = `use ${setup}`;
-  const accepted = acceptedCommands(use, commands);
+  const accepted = acceptedCommands(use, repeatsValues ? commands.map((command) => command.replace(/\bset x \w+/, 'set x 1')) : commands);
   const session = runScript(use);
   for (const [index, command] of accepted.entries()) {
     executeVerbatim(session, command);

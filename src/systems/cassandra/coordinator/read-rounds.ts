@@ -2,6 +2,7 @@ import type { MachineId } from '../../../core/ids.ts';
 import { isEmptyRow, type LwwRow, newestTimestamp } from '../../../protocols/last-write-wins.ts';
 import type { ConsistencyLevel } from '../consistency-levels.ts';
 import type { QueryResult } from '../messages.ts';
+import { statusIn } from '../probe.ts';
 import { rowValue } from '../row-values.ts';
 import { rules } from '../rules.ts';
 import { type CassandraEffects, type CassandraEnv, type CassandraState, cassandraTimers, type ReadTask } from '../state.ts';
@@ -34,6 +35,7 @@ export function finishRead(
   task: ReadTask,
   result: LwwRow | QueryResult,
 ): void {
+  if (!('kind' in result)) recordRead(effects, task.responded, result);
   if (task.callback !== undefined) task.callback.onResult(env, state, effects, task.callback.id, result, slowestReplicaOf(task));
   else if ('kind' in result) effects.reply(task.op, result);
   else effects.reply(task.op, { kind: 'result', status: 'ok', value: rowValue(result) });
@@ -54,4 +56,8 @@ export function explainReadResult(
   const facts = { from, level, key, target: from.at(-1) as MachineId };
   if (isEmptyRow(row)) effects.because?.(rules.keyNotFound, facts);
   else effects.because?.(rules.servedBy, { ...facts, ts: newestTimestamp(row), winningTimestamp: newestTimestamp(row) });
+}
+
+export function recordRead(effects: CassandraEffects, replicas: readonly MachineId[], row: LwwRow): void {
+  effects.read?.(effects.op, { replicas, stateOf: (mutation: LwwRow) => statusIn(row, mutation) });
 }

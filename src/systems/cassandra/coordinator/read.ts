@@ -8,7 +8,7 @@ import { rules } from '../rules.ts';
 import { type CassandraEffects, type CassandraEnv, type CassandraState, cassandraTimers, type ReadTask, readLocalRow } from '../state.ts';
 import { rejectAsUnavailable } from './availability.ts';
 import { startReadRepair } from './read-repair.ts';
-import { explainReadResult, finishRead, startNextReadRound } from './read-rounds.ts';
+import { explainReadResult, finishRead, recordRead, startNextReadRound } from './read-rounds.ts';
 
 export function onRead(
   env: CassandraEnv,
@@ -42,6 +42,7 @@ export function startRead(
   if (required === 1 && replicas[0] === env.self && callback === undefined && env.config.speculativeRetry !== 'ALWAYS') {
     const row = readLocalRow(env, state, effects, key);
     if (effects.because !== undefined) explainReadResult(effects, [env.self], level, key, row);
+    recordRead(effects, [env.self], row);
     effects.because?.(rules.localRead, { node: env.self, level });
     effects.reply(op, { kind: 'result', status: 'ok', value: rowValue(row) });
     return undefined;

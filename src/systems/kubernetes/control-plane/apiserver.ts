@@ -5,6 +5,7 @@ import type { EtcdReply, KeyChange } from '../../../protocols/etcd/types.ts';
 import type { CloseReason, Process } from '../../../sim/process.ts';
 import { timerKinds } from '../../../sim/program.ts';
 import { explainNodeHealth } from '../controllers/explain-node-health.ts';
+import { cacheAsOf } from '../copies.ts';
 import { errorMessages } from '../errors.ts';
 import { decodeObject, hasKeyPrefix, type Pod, type StoredObject } from '../objects.ts';
 import { canCommitWrites } from '../quiescence.ts';
@@ -170,8 +171,7 @@ export const apiserver: Process<ApiServerState, never, KubeMessage, KubeEnv['con
       if (kind === apiServerTimers.storageRetry) sendToEtcd(env, api.cache, effects, storageOp);
       else {
         if (storageOp.refused) effects.because?.(rules.etcdDown, { node: env.self });
-        else if (api.cacheDroppedUs !== undefined && storageOp.request.verb === 'get' && storageOp.request.rv !== undefined)
-          effects.because?.(rules.cacheBypassed, { node: env.self, all: env.peers });
+        else if (bypassesCache(api, storageOp)) effects.because?.(rules.cacheBypassed, { node: env.self, all: env.peers });
         else if (!env.config.etcd.eventual)
           effects.because?.(rules.deadline, { node: env.self, all: env.peers, limit: requestTimeoutOf(storageOp) });
         finishRequest(api, effects, op, {
@@ -202,8 +202,14 @@ function forwardToEtcd(
 ): void {
   const storageOp: StorageOperation = { request, pendingWatch, call: NO_OP, attempts: 0, refused: false, item: undefined };
   api.storageOps.set(op, storageOp);
+  if (bypassesCache(api, storageOp)) effects.because?.(rules.passedToEtcd, { node: env.self });
   effects.timer(apiServerTimers.deadline, op, requestTimeoutOf(storageOp), requestTimeoutOf(storageOp));
   sendToEtcd(env, api.cache, effects, storageOp);
+}
+
+/** True for a read that the watch cache would have served if it had not been dropped. */
+function bypassesCache(api: ApiServerState, { request }: StorageOperation): boolean {
+  return api.cacheDroppedUs !== undefined && request.verb === 'get' && request.rv !== undefined;
 }
 
 function discardStorageOp(api: ApiServerState, effects: KubeEffects, op: OpId): void {
@@ -363,6 +369,7 @@ function serveFromCache(
   if (request.verb === 'get') {
     effects.because?.(rules.fromCache, { node: env.self, rv: api.rv });
     const items = all.filter(({ key }) => hasKeyPrefix(key, request.key));
+    if (!env.config.etcd.eventual) effects.read?.(op, cacheAsOf(api.rv, items));
     if (request.isShown === true) explainNodeHealth(env, effects, api.cache.map, items);
     effects.reply(op, { kind: 'items', items, rv: api.rv });
     return;

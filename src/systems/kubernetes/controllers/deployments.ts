@@ -1,4 +1,5 @@
 import { deepEqual } from '../../../core/copy.ts';
+import { NO_MACHINE } from '../../../core/ids.ts';
 import { podsOfApp } from '../client-go/indexer.ts';
 import { getCached } from '../client-go/informer.ts';
 import {
@@ -63,6 +64,9 @@ export function reconcileDeployment(
     made: lastPodNumber,
     ...(rollout === undefined ? {} : { rollout }),
   };
+  const awaited = rollout && current.find(({ object }) => !object.ready && object.at !== NO_MACHINE);
+  if (awaited !== undefined)
+    effects.because?.(rules.rolloutWaits, { name, pod: objectNameOf(awaited.key), unreachable: awaited.object.at });
   if (stored?.ownerUid === uid && rollout === undefined) effects.because?.(rules.rolledOut, { name, image: spec.image });
   if (JSON.stringify(oldStatus?.object) !== JSON.stringify(status))
     sendControllerWrite(manager, effects, { verb: 'put', key: statusKey(key), object: status, rv: oldStatus?.rv ?? 0 });

@@ -39,6 +39,7 @@ export const eventualReplica: Process<ReplicaState, StoreRecord, EtcdMessage | R
   onCall(env, replica, effects, call, request) {
     if (request.kind === 'txn') onTxn(env, replica, effects, call, request);
     else if (request.kind === 'range') {
+      effects.read?.(effects.op);
       explainRead(env, replica, effects, request.key);
       effects.reply(call, { kind: 'listed', items: entriesWithPrefix(replica.store, request.key), rev: replica.store.rev });
     } else if (request.kind === 'watch') {

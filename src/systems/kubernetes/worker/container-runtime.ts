@@ -154,7 +154,7 @@ function routeToService(env: KubeEnv, host: WorkerHostState, effects: KubeEffect
     effects.reply(op, { kind: 'no-page', why: 'refused', ms: 0 });
     return;
   }
-  effects.because?.(rules.endpointChosen, { node: env.self, pod: endpoint.pod, at: endpoint.at });
+  effects.because?.(rules.endpointChosen, { node: env.self, pod: endpoint.pod, at: endpoint.at, service });
   effects.awaits?.(op, { need: 1, of: [endpoint.at], have: [], what: 'a response from pod {pod}', facts: { pod: endpoint.pod } });
   const call = effects.call(
     'containers',

@@ -227,6 +227,7 @@ function syncPods(env: KubeEnv, state: KubeletState, effects: KubeEffects): void
   const orphans = keys.flatMap((key) => running.get(key)?.filter(({ uid }) => uid !== getCached(informer, key)?.uid) ?? []);
   for (const { pod, uid } of orphans.sort((a, b) => a.rank - b.rank)) {
     enqueue(informer, podKey(pod));
+    effects.because?.(rules.orphanStopped, { node: env.self, pod });
     effects.call('containers', env.self, { verb: 'stop', uid });
   }
 }

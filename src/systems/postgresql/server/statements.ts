@@ -2,7 +2,7 @@ import { NO_OP, type OpId } from '../../../core/ids.ts';
 import { acquireLock, blockersOf, findDeadlockCycle, releaseLocks } from '../../../protocols/mvcc/locks.ts';
 import { latestRowVersion, type RowValue, versionAtSnapshot, writersSince } from '../../../protocols/mvcc/row-versions.ts';
 import { sqlRules } from '../../../protocols/mvcc/rules.ts';
-import { findPendingCommit, type StatementResult, sendResult, wakeLockWaiters } from '../../../protocols/mvcc/sql-server.ts';
+import { findPendingCommit, recordRowRead, type StatementResult, sendResult, wakeLockWaiters } from '../../../protocols/mvcc/sql-server.ts';
 import type { RowStatement, WriteStatement } from '../../../protocols/mvcc/sql-statement.ts';
 import { rules } from './rules.ts';
 import { beginSerializable, checkReadConflicts, checkWriteConflicts } from './serializable-snapshot.ts';
@@ -57,6 +57,7 @@ function select(env: PgEnv, state: PgState, effects: PgEffects, txn: Txn, call: 
       commit: pending.op,
       awaited: wal.describeAwaited(env, state, pending.call),
     });
+  recordRowRead(state, effects, txn, key, txn.snapshot ?? state.clock);
   completeStatement(env, state, effects, txn, call, query, { status: 'ok', value: visibleValue(state, txn, key) });
 }
 
@@ -88,6 +89,7 @@ function write(env: PgEnv, state: PgState, effects: PgEffects, txn: Txn, call: O
   if (command !== 'INSERT') {
     const noMatch = resultIfNoMatch(effects, statement, visibleValue(state, txn, key));
     if (noMatch !== undefined) {
+      recordRowRead(state, effects, txn, key, txn.snapshot ?? state.clock);
       if (trackRead(state, txn, key) === undefined) completeStatement(env, state, effects, txn, call, query, noMatch);
       else failSerialization(env, state, effects, txn, call);
       return;
@@ -143,6 +145,7 @@ function failDuplicateKey(env: PgEnv, state: PgState, effects: PgEffects, txn: T
     failSerialization(env, state, effects, txn, call);
     return;
   }
+  recordRowRead(state, effects, txn, key, state.clock);
   effects.because?.(sqlRules.unmatched, { key, found });
   const error = `ERROR:  duplicate key value violates unique constraint "kv_pkey"  DETAIL:  Key (k)=(${key}) already exists.`;
   failTransaction(env, state, effects, txn, call, error);
@@ -177,6 +180,7 @@ function writeWithLock(
   }
   const noMatch = resultIfNoMatch(effects, statement, current);
   if (noMatch !== undefined) {
+    recordRowRead(state, effects, txn, key, state.clock);
     // An UPDATE keeps its lock on a rechecked row; an INSERT that does nothing holds no lock.
     if (isInsert && ownWrite === undefined) wakeLockWaiters(env, effects, releaseLocks(state.locks, txn.id, key));
     completeStatement(env, state, effects, txn, call, query, noMatch);
@@ -196,7 +200,7 @@ function writeWithLock(
     return;
   }
   txn.writes.set(key, next);
-  if (txn.explicit) effects.because?.(sqlRules.uncommitted, { key });
+  if (txn.explicit) effects.because?.(sqlRules.uncommitted, { key, owner: txn.client });
   completeStatement(env, state, effects, txn, call, query, kind === 'add' ? { status: 'ok', value: next } : { status: 'ok' });
 }
 

@@ -1,6 +1,7 @@
 import { NO_OP, type OpId } from '../../../core/ids.ts';
 import { releaseLocks } from '../../../protocols/mvcc/locks.ts';
 import { sqlRules } from '../../../protocols/mvcc/rules.ts';
+import type { CommitId } from '../../../protocols/mvcc/sql-server.ts';
 import { createTxn, publishWrites, type StatementResult, sendResult, wakeLockWaiters } from '../../../protocols/mvcc/sql-server.ts';
 import { rules } from './rules.ts';
 import { abortSerializable, commitSerializable } from './serializable-snapshot.ts';
@@ -49,7 +50,7 @@ export function commit(
   txn.committing = true;
   state.committing.set(call, { txn: txn.id, result });
   const change = { writes: [...txn.writes.map] };
-  effects.wrote?.(call, call);
+  effects.wrote?.(call, { op: call, txn: txn.id } satisfies CommitId);
   if (level === 'off') {
     if (env.disk.length === state.log.length) effects.timer(pgTimers.walWriter, 0, ...WAL_WRITER_US);
     wal.appendInMemory(state, change, call);

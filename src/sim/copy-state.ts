@@ -1,0 +1,22 @@
+import type { MachineId } from '../core/ids.ts';
+
+/**
+ * What a node has of one write.
+ *
+ * - `stored`: in the node's log or memory, but not yet returned by its reads, as before a commit.
+ * - `visible`: the node's own data reflects it, alone, as a sibling, or as part of a counter or set.
+ * - `superseded`: the node has a version that comes later or wins, and reads return that instead.
+ * - `hinted`: the node keeps it only on behalf of another replica.
+ */
+export type CopyState = 'stored' | 'visible' | 'superseded' | 'hinted';
+
+/** The data from which a read was answered. By default, it is the answering node's current data. */
+export interface ReadSource {
+  /** The replicas whose responses were merged. */
+  readonly replicas?: readonly MachineId[];
+  /**
+   * What the data has of a write, if it is a snapshot or a merge. `version` comes from
+   * `effects.wrote`, and `current` is what the node's current data has. It is called at once.
+   */
+  stateOf?(version: unknown, current: CopyState | undefined): CopyState | undefined;
+}

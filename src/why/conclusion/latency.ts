@@ -1,0 +1,103 @@
+import { groupBy, sum } from '../../core/arrays.ts';
+import type { MachineId } from '../../core/ids.ts';
+import { compareNumbers } from '../../core/order.ts';
+import type { SegmentTotal } from '../causes/critical-path.ts';
+import type { Diagnosis } from '../diagnosis/diagnose.ts';
+import type { Obstacle } from '../facts/waits.ts';
+import { findLocalWait, findObstacle, MESSAGE_OBSTACLES, periodBetween } from '../facts/waits.ts';
+import type { IndexedRun } from '../indexed-run.ts';
+import type { Claim } from '../text/claim.ts';
+import type { Clause } from '../text/clause.ts';
+import { claimsOf, clause } from '../text/clause.ts';
+import { collectQuorumWaits } from '../trace/quorum-waits.ts';
+import type { OperationToExplain } from '../types.ts';
+import { describeObstacles, describeWaitFor, nameWaiter } from './obstacles.ts';
+import { endOf, findClientObstacles, MAX_FAULTS, preventQuorum } from './waiting.ts';
+
+/** A wait that took this share of an operation's time is given its whole duration. */
+const NEARLY_ALL = 0.99;
+
+/** Says where the time of a slow operation went. */
+export function describeLatency({ run, input, segments }: Diagnosis): readonly Clause[] {
+  const { op, callUs } = input;
+  const tookUs = endOf(input) - callUs;
+  const claim = { kind: 'time', op, tookUs } as const;
+  const [largest] = segments;
+  if (largest?.kind === 'link' && largest.us * 2 > tookUs) {
+    const transit = describeTransit(run, input, largest, claim);
+    if (transit !== undefined) return [transit];
+  }
+  const obstacles = findSlowingObstacles(run, input, segments, tookUs);
+  const duration = clause('{tookUs:time}', { tookUs }, claim);
+  const took = clause('the operation took {duration:clause}', { duration });
+  const isWhole = obstacles.every(({ period, fault }) => fault.kind === 'slow' || period.toUs - period.fromUs >= tookUs * NEARLY_ALL);
+  const [cause, ...others] = describeWaitFor(run, obstacles, isWhole ? duration : undefined).slice(0, MAX_FAULTS);
+  if (cause === undefined) {
+    const local = findLocalWait(run, op);
+    return [
+      local === undefined
+        ? took
+        : clause('{took:clause}: it waited for {what:clause}', { took, what: clause(local.need.what, local.need.facts) }),
+    ];
+  }
+  return [isWhole ? cause : clause('{took:clause}: {cause:clause}', { took, cause }), ...others];
+}
+
+/** Describes time spent on one link, unless the messages were really waiting at one of its ends. */
+function describeTransit(
+  run: IndexedRun,
+  input: OperationToExplain,
+  link: SegmentTotal,
+  claim: Extract<Claim, { kind: 'time' }>,
+): Clause | undefined {
+  const { faults, index } = run;
+  const { from, to, obstacle } = link;
+  const first = index.rowAt(input.callUs);
+  const holdsMessages = (node: MachineId): boolean =>
+    faults.during(node, first, index.lastRow).some(({ kind }) => kind === 'slow' || kind === 'paused');
+  if ((obstacle?.fault.kind ?? 'delay') !== 'delay' || [from, to].some(holdsMessages)) return undefined;
+  const facts = { tookUs: claim.tookUs, ends: [from, to].sort(compareNumbers).map((end) => nameWaiter(run, end)) };
+  const healed = faults
+    .onLink(run.linkEndpoint(from, to, input.op), run.linkEndpoint(to, from, input.op), 0, index.lastRow)
+    .findLast(({ kind, command }) => kind === 'cut' && run.context.findings?.causes.includes(command));
+  if (obstacle === undefined && healed !== undefined) {
+    const template = 'the operation took {tookUs:time}: the connection between {ends:clause} was still recovering from {command:command}';
+    return clause(template, { ...facts, command: healed.command }, claim);
+  }
+  const transit = clause('most of the {tookUs:time} was spent on messages between {ends:clause}', facts, {
+    ...claim,
+    inTransit: [from, to],
+  });
+  if (obstacle === undefined) return transit;
+  const claims = describeObstacles(run, [obstacle]).flatMap(claimsOf);
+  return clause('{transit:clause}, delayed by {command:command}', { transit, command: obstacle.fault.command }, ...claims);
+}
+
+/** The faults on the critical path or, if a timer took the time, those that made it run out. */
+function findSlowingObstacles(
+  run: IndexedRun,
+  input: OperationToExplain,
+  segments: readonly SegmentTotal[],
+  tookUs: number,
+): readonly Obstacle[] {
+  const waits = collectQuorumWaits(run, run.index.rowsOfOperation(input.op));
+  const byFault = groupBy(segments, ({ obstacle }) => obstacle?.fault.command);
+  for (const same of byFault.values()) {
+    const obstacle = same[0]?.obstacle;
+    if (obstacle === undefined || sum(same.map(({ us }) => us)) * 2 <= tookUs) continue;
+    // The path can run through background messages, whose senders were not waiting for this operation.
+    const wasWaiting =
+      run.index.trace.op[obstacle.period.last] === input.op ||
+      waits.some(({ proc, rows }) => proc === obstacle.waiter && run.timeUs(rows[0] ?? 0) < obstacle.period.toUs);
+    const ofClient = findClientObstacles(run, input, [obstacle.fault.kind]).filter(({ node }) => node === obstacle.node);
+    return wasWaiting || ofClient.length === 0 ? [obstacle] : ofClient.slice(-1);
+  }
+  // A client may also contact other nodes, for metadata, so a server's long wait comes first.
+  for (const wait of waits) {
+    const { proc, need, rows } = wait;
+    const period = periodBetween(run, rows[0] ?? 0, run.index.lastRow);
+    const obstacles = need.of.flatMap((peer) => findObstacle(run, proc, peer, period, input.op) ?? []);
+    if (preventQuorum(wait, obstacles) && (period.toUs - period.fromUs) * 2 > tookUs) return obstacles;
+  }
+  return findClientObstacles(run, input, MESSAGE_OBSTACLES);
+}

@@ -1,0 +1,51 @@
+import type { MachineId } from '../../core/ids.ts';
+import { unreachable } from '../../core/unreachable.ts';
+import type { NodeCondition } from '../facts/node-conditions.ts';
+import type { IndexedRun } from '../indexed-run.ts';
+import type { Claim } from '../text/claim.ts';
+import type { Clause } from '../text/clause.ts';
+import { clause, condenseClauses } from '../text/clause.ts';
+
+const MAX_CONDITIONS = 2;
+
+export function describeConditions(run: IndexedRun, conditions: readonly NodeCondition[]): readonly Clause[] {
+  return condenseClauses(conditions.map((condition) => describeCondition(run, condition))).slice(-MAX_CONDITIONS);
+}
+
+function describeCondition(run: IndexedRun, condition: NodeCondition): Clause {
+  const { node, row } = condition;
+  const title = run.context.facts.leaderTitle;
+  const claimLeader = (leader: MachineId): Claim => ({ kind: 'leaders', nodes: [leader], atUs: run.timeUs(row) });
+  switch (condition.kind) {
+    case 'follows': {
+      const { source, leader, isConnected } = condition;
+      const follows = '{node:each} followed {source:node} rather than the {title}, {leader:node}';
+      const template =
+        isConnected || run.faults.on(source, ['down', 'off'], row) !== undefined
+          ? follows
+          : `${follows}, and had no connection to {source:node}`;
+      return clause(template, { node, source, leader, title }, claimLeader(leader));
+    }
+    case 'not rejoined': {
+      const { leader, ended } = condition;
+      const template =
+        ended === undefined
+          ? '{node:each} {node?was|were} not connected to the {title}, {leader:node}'
+          : '{command:command} was over, but {node:each} had not yet rejoined the {title}, {leader:node}';
+      return clause(template, { node, leader, title, command: ended?.command ?? 0 }, claimLeader(leader));
+    }
+    case 'majority': {
+      const { side, replicas, faults } = condition;
+      const commands = [...new Set(faults.map(({ command }) => command))];
+      const scope = replicas.length < (run.context.serverCount ?? 0) ? ' of the replicas ({replicas:nodes})' : '';
+      return clause(`despite {commands:command}, {side:nodes} still formed a majority${scope}`, { commands, side, replicas });
+    }
+    case 'clock': {
+      const { kind, command, amount = 0 } = condition.fault;
+      const [fast, slow] = kind === 'skew' ? ['was ahead', 'was behind'] : ['and its timers ran fast', 'and its timers ran slow'];
+      return clause('the clock on {node:each} {error} because of {command:command}', { node, command, error: amount > 0 ? fast : slow });
+    }
+    default:
+      return unreachable(condition);
+  }
+}

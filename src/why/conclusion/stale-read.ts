@@ -1,0 +1,223 @@
+import { deepEqual } from '../../core/copy.ts';
+import type { MachineId, OpId } from '../../core/ids.ts';
+import { NO_OP } from '../../core/ids.ts';
+import { unreachable } from '../../core/unreachable.ts';
+import { TRACE_REPLIED } from '../../sim/trace.ts';
+import { findHintedHandoffEvents, findUnappliedWriteEvents } from '../causes/missed-write.ts';
+import type { Absence, QueriedCopy } from '../diagnosis/absence.ts';
+import type { Diagnosis } from '../diagnosis/diagnose.ts';
+import { involvedServers } from '../facts/waits.ts';
+import { APPLIED, type WriteLife } from '../facts/write-life.ts';
+import type { IndexedRun } from '../indexed-run.ts';
+import type { Claim } from '../text/claim.ts';
+import type { Clause } from '../text/clause.ts';
+import { clause, nodesIn } from '../text/clause.ts';
+import { formatNameList } from '../text/format.ts';
+import { summarizeReasons } from '../trace/protocol-decisions.ts';
+import type { MissedWrite, OperationToExplain } from '../types.ts';
+import { isSlowOperation } from '../types.ts';
+import { describeTakeover, findRivalLeaders, leadersOf } from './cluster-state.ts';
+import type { Conclusion } from './conclusion.ts';
+import {
+  claimCopies,
+  claimFate,
+  describeAcknowledgement,
+  describeDrops,
+  describeHints,
+  describeLateOverwrite,
+  describeLeaderWithout,
+  findReplicationObstacles,
+} from './copies.ts';
+import { describeConditions } from './node-conditions.ts';
+import { describeObstacles, withObstacles } from './obstacles.ts';
+import { describeRoutes } from './value-arrival.ts';
+import { describeValueRead } from './value-source.ts';
+import { describeKeyNow, describeLoss } from './write-fate.ts';
+
+const MAX_NAMED_UPDATES = 4;
+
+/** If `isIntroduced`, an earlier sentence has named the new leader. */
+export function concludeStaleRead(diagnosis: Diagnosis, absence: Absence, isIntroduced: boolean): Conclusion {
+  const { run, input } = diagnosis;
+  const { missedWrite, vanishedWrite, key } = input;
+  const reasons = [...describeAbsence(diagnosis, absence, isIntroduced), ...describeRoutes(run, input)];
+  if (missedWrite === undefined)
+    return {
+      told: vanishedWrite === undefined ? [] : [describeVanishedWrite(input, vanishedWrite)],
+      reasons,
+      now: describeKeyNow(run.whole, key),
+    };
+  return {
+    told: [describeStaleness(input, missedWrite, absence), ...describeMissedFate(run, input, absence)],
+    reasons,
+    now: hasNews(run.whole, input, absence) ? describeKeyNow(run.whole, key, absence.life) : [],
+  };
+}
+
+function describeStaleness(input: OperationToExplain, { op, returnUs, earlier = [] }: MissedWrite, { kind, life }: Absence): Clause {
+  const agoUs = input.callUs - returnUs;
+  const ago =
+    agoUs < 1000
+      ? clause('just before')
+      : clause(isSlowOperation(input) ? '{agoUs:time} before it began' : '{agoUs:time} earlier', { agoUs });
+  const facts = { found: describeValueRead(input), op, ago };
+  // A merge that overrules an update gives the current value, not an old one.
+  const subject = kind === 'overruled' && life?.write.isOverwrite === false ? 'the read' : 'the read is stale: it';
+  const stale = clause(`${subject} returned {found:clause}, although {op:command} had been acknowledged {ago:clause}`, facts);
+  if (earlier.length === 0) return stale;
+  const others =
+    earlier.length > MAX_NAMED_UPDATES
+      ? clause('{count} earlier updates', { count: earlier.length })
+      : clause('the {earlier?update of command|updates of commands} {list}', { earlier, list: formatNameList(earlier.map(String)) });
+  return clause('{stale:clause}; it also lacks {others:clause}', { stale, others });
+}
+
+function describeVanishedWrite(
+  input: OperationToExplain,
+  { op, seenBy, isInProgress }: NonNullable<OperationToExplain['vanishedWrite']>,
+): Clause {
+  const template = 'the read returned {found:clause}, although {seenBy:command} had already seen {op:command}, which {status}';
+  const status = isInProgress ? 'had not been acknowledged yet' : 'was never acknowledged';
+  return clause(template, { found: describeValueRead(input), seenBy, op, status });
+}
+
+/** Says that the missed write is lost or, after a failover, how few nodes had it. */
+function describeMissedFate(
+  run: IndexedRun,
+  { missedWrite, facts }: OperationToExplain,
+  { kind, life, isFailover }: Absence,
+): readonly Clause[] {
+  if (kind !== 'removed')
+    return isFailover ? [clause('that write {acknowledged:clause}', { acknowledged: describeAcknowledgement(run, life) })] : [];
+  const claims = life !== undefined && missedWrite?.isLost === true ? [claimFate(life, 'lost', facts.now.atUs)] : [];
+  return [clause('that write is lost', {}, ...claims)];
+}
+
+/** False if the replicas' values follow from the rest: they all have the value read, or one merely lags. */
+function hasNews(whole: IndexedRun, input: OperationToExplain, { kind, life, copies }: Absence): boolean {
+  if (life === undefined || kind === 'after snapshot') return false;
+  const { now, replicasOf } = input.facts;
+  const { key } = life.write;
+  if (replicasOf(key).every((node) => deepEqual(now.valuesOn(node).get(key)?.value ?? null, input.outcome?.value))) return false;
+  const hasCaughtUp = copies.every(({ node }) => life.nodesWith(APPLIED).includes(node));
+  const isLeaderBehind = leadersOf(whole, key, now.row).some(({ node }) => life.stateOn(node) === undefined);
+  return life.dropsBy().length > 0 || isLeaderBehind || (hasCaughtUp && input.missedWrite?.isLost !== true);
+}
+
+function describeAbsence(diagnosis: Diagnosis, absence: Absence, isIntroduced: boolean): readonly Clause[] {
+  const { run, input, conditions } = diagnosis;
+  const { write, life, copies } = absence;
+  const { lastRow } = run.index;
+  const queried = copies.map(({ node }) => node);
+  const takeover = life === undefined ? [] : describeLeaderWithout(run, life, lastRow, isIntroduced);
+  if (absence.kind === 'removed') return [...takeover, ...describeLoss(run, write, life, lastRow)];
+  if (absence.kind === 'purged') return describePurge(run, input.op, absence.rows);
+  if (absence.kind === 'unfollowed') return describeUnfollowedWrite(run, write, queried);
+
+  const { kind, nodes } = absence;
+  const concerned = copies.filter(({ node }) => nodes.includes(node));
+  const claim = (state: 'held' | 'not visible'): readonly Claim[] =>
+    concerned.map(({ node, row }) => claimCopies(absence.life, [node], state, run.timeUs(row)));
+  if (input.facts.isOpaque && (kind === 'overruled' || kind === 'unapplied'))
+    return [clause('{nodes:nodes} had received that write, but the read did not return it', { nodes })];
+  // The new leader is not named twice if it is the node that lacks the write.
+  const failover = takeover.filter((sentence) => !isIntroduced || !nodesIn(sentence).some((node) => queried.includes(node)));
+  switch (kind) {
+    case 'overruled': {
+      const stated = describeLoss(run, write, life, lastRow);
+      return stated.length > 0 ? stated : describeLateOverwrite(run, absence.life, 0, lastRow);
+    }
+    case 'after snapshot':
+      return [clause('{nodes:nodes} had that write, but answered from an older snapshot', { nodes }, ...claim('held'))];
+    case 'unapplied': {
+      const stated = summarizeReasons(run, findUnappliedWriteEvents(run, write, nodes)).slice(-1);
+      return stated.length > 0
+        ? stated
+        : [clause('{nodes:nodes} had stored that write, but had not applied it yet', { nodes }, ...claim('not visible'))];
+    }
+    case 'dropped':
+      return [
+        ...failover,
+        ...describeDrops(
+          run,
+          absence.life,
+          absence.life.dropsBy(lastRow).filter(({ node }) => nodes.includes(node)),
+        ),
+        ...describeConditions(run, conditions),
+      ];
+    case 'missing':
+      return describeMissingCopies(diagnosis, absence.life, concerned, failover);
+    default:
+      return unreachable(kind);
+  }
+}
+
+/** Says that replicas never had a write, and what had kept it from them. */
+function describeMissingCopies(
+  { run, conditions }: Diagnosis,
+  life: WriteLife,
+  copies: readonly QueriedCopy[],
+  failover: readonly Clause[],
+): readonly Clause[] {
+  const { op } = life.write;
+  const { node: first, row } = copies[0] as QueriedCopy;
+  const nodes = copies.map(({ node }) => node);
+  const wasContacted = nodes.some((node) => involvedServers(run, op).has(node));
+  const claims = copies.flatMap(({ node, row: read }): readonly Claim[] => {
+    const atUs = run.timeUs(read);
+    const lack = claimCopies(life, [node], 'missing', atUs);
+    return wasContacted ? [lack] : [lack, { kind: 'delivery', op, nodes: [node], isReceived: false, atUs }];
+  });
+  const missing = clause(`{nodes:nodes} ${wasContacted ? 'did not have' : 'had not received'} that write`, { nodes }, ...claims);
+  const hinted = life.nodesWith(['hinted'], row).filter((node) => !nodes.includes(node));
+  const hints = hinted.length > 0 ? describeHints(hinted) : summarizeReasons(run, findHintedHandoffEvents(run, op, first)).slice(-1);
+  // If hints were stored before a fault began, the write had already missed these nodes.
+  const hintRow = hinted.length === 0 ? row : (life.changes.find(({ after }) => after === 'hinted')?.row ?? row);
+  const obstacles = findReplicationObstacles(run, life.origin, nodes, row).filter(({ fault }) => fault.row <= hintRow);
+  // A fault of the sender does not stop a message that has left.
+  const isUnderway =
+    obstacles.every(({ node }) => node === life.origin?.node) &&
+    run.context.gaps !== true &&
+    nodes.every((node) => run.index.underwayTo(op).includes(node));
+  const cause = isUnderway
+    ? clause('that write was still on its way to {nodes:nodes}', { nodes }, ...claims)
+    : withObstacles(run, missing, nodes, obstacles);
+
+  const hasEnded = obstacles.length > 0 && obstacles.every(({ node, fault }) => nodes.includes(node) && fault.endRow <= row);
+  return [
+    hasEnded && failover.length + conditions.length === 0 ? clause('{cause:clause}, and had not caught up since', { cause }) : cause,
+    ...describeConditions(run, conditions),
+    ...hints,
+    ...(failover.length > 0 ? failover : describeDeposedLeader(run, life, first, row)),
+  ];
+}
+
+/** Reports that the node served the read as the leader after another had taken over. */
+function describeDeposedLeader(run: IndexedRun, { write }: WriteLife, node: MachineId, row: number): readonly Clause[] {
+  const leaders = leadersOf(run, write.key, row);
+  const latest = leaders.at(-1);
+  if (latest === undefined || latest.node === node || leaders.every((leader) => leader.node !== node)) return [];
+  // If both still lead, the conclusion ends on that.
+  if (findRivalLeaders(run, write.key, run.context.facts.now).length > 0) return [];
+  const facts = { node, title: run.context.facts.leaderTitle, takeover: describeTakeover(run, latest, 'had become') };
+  const claim = { kind: 'leaders', nodes: [node, latest.node], atUs: run.timeUs(row) } as const;
+  return [clause('{node:node} still acted as the {title}, although {takeover:clause}', facts, claim)];
+}
+
+/** Without a write's life, only the faults between its server and the read's are known. */
+function describeUnfollowedWrite(run: IndexedRun, op: OpId, queried: readonly MachineId[]): readonly Clause[] {
+  const { index } = run;
+  const row = index.lastRowOfKind(op, TRACE_REPLIED);
+  const origin = row === 0 ? undefined : { node: index.trace.machine[row] as MachineId, row };
+  return describeObstacles(run, findReplicationObstacles(run, origin, queried, index.lastRow));
+}
+
+/** Reports that the read ignored a tombstone or, if it did not, which command purged it. */
+function describePurge(run: IndexedRun, read: OpId, rows: readonly number[]): readonly Clause[] {
+  const { op } = run.index.trace;
+  const own = rows.filter((row) => op[row] === read);
+  if (own.length > 0) return summarizeReasons(run, own).slice(0, 1);
+  const command = rows.map((row) => op[row] as OpId).findLast((each) => each !== NO_OP);
+  const purges = summarizeReasons(run, rows).slice(-1);
+  return command === undefined ? purges : purges.map((purge) => clause('{purge:clause} during {command:command}', { purge, command }));
+}

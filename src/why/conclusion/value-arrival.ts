@@ -1,0 +1,104 @@
+import type { MachineId, OpId } from '../../core/ids.ts';
+import { NO_OP } from '../../core/ids.ts';
+import { TRACE_FAULT } from '../../sim/trace.ts';
+import { findUnappliedWriteEvents } from '../causes/missed-write.ts';
+import { sourcesOf } from '../facts/reading.ts';
+import type { Reading } from '../facts/run-facts.ts';
+import type { CopyChange, WriteLife } from '../facts/write-life.ts';
+import type { IndexedRun } from '../indexed-run.ts';
+import type { Clause } from '../text/clause.ts';
+import { clause, condenseClauses } from '../text/clause.ts';
+import { summarizeReasons } from '../trace/protocol-decisions.ts';
+import type { OperationToExplain } from '../types.ts';
+import { SLOW_OPERATION_US } from '../types.ts';
+import { describeTakeover } from './cluster-state.ts';
+import { claimCopies, findReplicationObstacles, findRoute } from './copies.ts';
+
+// How the replicas that served a read came to have its value. If `isIntroduced`, the previous
+// sentence has named the only source.
+
+const nameWrite = ({ write }: WriteLife, isIntroduced: boolean): Clause =>
+  isIntroduced ? clause('it') : clause('{op:command}', { op: write.op });
+
+/** The changes that made a write visible on the replicas that served a read. */
+function findGains({ replicas, row }: Reading, life: WriteLife): readonly CopyChange[] {
+  return replicas.flatMap(
+    (node) => life.changes.findLast((change) => change.node === node && change.row <= row && change.after === 'visible') ?? [],
+  );
+}
+
+/** Reports the last copy that was made by a repair or by an operator's command. */
+export function describeRoutes(
+  run: IndexedRun,
+  { op: read, reading, facts: { adminCommands } }: OperationToExplain,
+  isIntroduced: boolean = false,
+): readonly Clause[] {
+  if (reading === undefined) return [];
+  const describeGain = (life: WriteLife, gain: CopyChange): readonly Clause[] => {
+    const op = run.index.trace.op[gain.row] as OpId;
+    const route = findRoute(run, gain)?.name;
+    const facts = { node: gain.node, write: nameWrite(life, isIntroduced), op, route: route ?? '' };
+    const isOtherCommand = gain.isExact && op !== NO_OP && op !== life.write.op;
+    if (route === undefined)
+      return isOtherCommand && gain.before === undefined && adminCommands.includes(op)
+        ? [clause('{node:each} got {write:clause} through {op:command}', facts)]
+        : [];
+    const during = op === read ? ' during this operation' : ', triggered by {op:command}';
+    return [clause(`{node:each} got {write:clause} by {route}${isOtherCommand ? during : ''}`, facts)];
+  };
+  return condenseClauses(sourcesOf(reading).flatMap((life) => findGains(reading, life).flatMap((gain) => describeGain(life, gain)))).slice(
+    -1,
+  );
+}
+
+export function describeDisturbances(run: IndexedRun, reading: Reading, isIntroduced: boolean): readonly Clause[] {
+  const sentences = sourcesOf(reading).flatMap((life) =>
+    findGains(reading, life).flatMap(({ node }) => describeDisturbedCopy(run, life, node, reading.row, nameWrite(life, isIntroduced))),
+  );
+  return condenseClauses(sentences).slice(-1);
+}
+
+/** Reports a fault or failover that a node's copy of a write came through. */
+function describeDisturbedCopy(run: IndexedRun, life: WriteLife, node: MachineId, row: number, write: Clause): readonly Clause[] {
+  const { faults, index, context } = run;
+  const { origin } = life;
+  const gain = life.changes.findLast((change) => change.node === node && change.row <= row && change.before === undefined);
+  if (origin === undefined || gain?.isExact !== true) return [];
+  const say = (template: string, command: number): readonly Clause[] => [
+    clause(template, { node, write, command }, claimCopies(life, [node], 'held', gain.atUs)),
+  ];
+
+  const drop = life.dropsBy(row).find((each) => each.node === node);
+  if (drop !== undefined)
+    return drop.isExact && index.trace.kind[drop.row] === TRACE_FAULT
+      ? say('{node:each} had lost {write:clause} in {command:command}, and got it back later', index.trace.fault(drop.row).command)
+      : [];
+  const [obstacle] = gain.atUs - origin.atUs < SLOW_OPERATION_US ? [] : findReplicationObstacles(run, origin, [node], gain.row);
+  if (obstacle?.fault.delayUs === Number.POSITIVE_INFINITY)
+    return say('{node:each} had missed {write:clause} because of {command:command}, but had caught up since', obstacle.fault.command);
+  if (obstacle !== undefined)
+    return say('{node:each} had received {write:clause} after a delay caused by {command:command}', obstacle.fault.command);
+  const [wait] =
+    node === origin.node
+      ? []
+      : summarizeReasons(run, findUnappliedWriteEvents(run, life.write.op, [node])).filter(({ rule }) => rule?.prominence === 'major');
+  if (wait !== undefined) return [clause('at first, {wait:clause}', { wait })];
+  const outage = faults
+    .during(node, gain.row, row)
+    .findLast(({ kind, row: start, process }) => (kind === 'down' || kind === 'off') && start > gain.row && process === undefined);
+  if (outage?.kind === 'off') return say('{node:each} had flushed {write:clause} to disk before {command:command}', outage.command);
+  if (outage !== undefined) {
+    const isTotal = context.facts.replicasOf(life.write.key).every((replica) => faults.injectedBy(outage.command)?.nodes.includes(replica));
+    return say(
+      `{node:each} kept {write:clause} through {command:command}${isTotal ? ': unlike a power loss, a crash spares even unflushed disk writes' : ''}`,
+      outage.command,
+    );
+  }
+  const takeover = context.facts.leadership
+    .leadersAt(row)
+    .find((period) => period.node === node && period.takeoverRow > gain.row && node !== origin.node);
+  if (takeover !== undefined)
+    return [clause('{takeover:clause} after receiving {write:clause}', { takeover: describeTakeover(run, takeover, 'became'), write })];
+  const [cut] = node === origin.node ? [] : faults.outages(origin.node, node, row, row).filter((fault) => fault.row > gain.row);
+  return cut === undefined ? [] : say('{node:each} had received {write:clause} before {command:command}', cut.command);
+}

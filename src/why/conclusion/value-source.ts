@@ -1,0 +1,178 @@
+import type { OpId } from '../../core/ids.ts';
+import { TRACE_INVOKED } from '../../sim/trace.ts';
+import { findUnappliedWriteEvents } from '../causes/missed-write.ts';
+import type { Diagnosis } from '../diagnosis/diagnose.ts';
+import { rivalsOf, sourcesOf } from '../facts/reading.ts';
+import type { Reading } from '../facts/run-facts.ts';
+import { isPending } from '../facts/waits.ts';
+import { APPLIED, HELD, type WriteLife } from '../facts/write-life.ts';
+import type { IndexedRun } from '../indexed-run.ts';
+import type { Claim } from '../text/claim.ts';
+import type { Clause } from '../text/clause.ts';
+import { clause, commandsCitedBy } from '../text/clause.ts';
+import { formatInlineValue } from '../text/format.ts';
+import { summarizeReasons } from '../trace/protocol-decisions.ts';
+import type { OperationToExplain } from '../types.ts';
+import { claimCopies, claimFate } from './copies.ts';
+import { describeDisturbances, describeRoutes } from './value-arrival.ts';
+import { describeLoss } from './write-fate.ts';
+
+// Where the value of a read or failed compare-and-set came from, and what became of its rivals.
+
+const MAX_SOURCES = 3;
+const MAX_RIVALS = 2;
+
+const opsOf = (lives: readonly WriteLife[]): readonly OpId[] => lives.map(({ write }) => write.op);
+
+function claimSources({ op, key = '' }: OperationToExplain, sources: readonly WriteLife[]): Claim {
+  return { kind: 'source', read: op, key, writes: opsOf(sources) };
+}
+
+/** "1 from `set x 1`". A value that several writes make up is given alone. */
+export function describeValueRead(input: OperationToExplain): Clause {
+  const value = input.outcome?.value ?? null;
+  const found = value === null ? clause('no value') : clause('{value:value}', { value: formatInlineValue(value) });
+  const sources = sourcesOf(input.reading);
+  if (sources.length !== 1 || sources[0]?.write.isOverwrite !== true) return found;
+  const text = input.commandText(sources[0].write.op);
+  const isAmbiguous = input.facts.writes.filter(({ write }) => input.commandText(write.op) === text).length > 1;
+  return clause(
+    `{found:clause} ${value === null ? 'because of' : 'from'} {ops:${isAmbiguous ? 'command' : 'quote'}}`,
+    { found, ops: opsOf(sources) },
+    claimSources(input, sources),
+  );
+}
+
+export interface Provenance {
+  readonly sentences: readonly Clause[];
+  /** True if the value is simply the latest acknowledged write, which arrived in the usual way. */
+  readonly isRoutine: boolean;
+}
+
+/** The rules in `stated` may have named some of the writes already. */
+export function describeProvenance({ run, input, result, conditions }: Diagnosis, stated: readonly Clause[]): Provenance {
+  const { reading, facts, key = '' } = input;
+  if (input.isUnwritten === true) return { sentences: [clause('the key {key} had never been written', { key })], isRoutine: true };
+  if (input.lacksUnknownUpdate === true)
+    return { sentences: [clause('the result lacks an acknowledged update; which one is unknown')], isRoutine: false };
+  if (reading === undefined) return { sentences: [], isRoutine: true };
+  const sources = sourcesOf(reading);
+  const latest = sources.at(-1);
+  if (latest === undefined && (input.gaps === true || input.start !== undefined))
+    return { sentences: [clause('the write behind this result is unknown, because the run is too long to trace')], isRoutine: true };
+
+  const cited = stated.flatMap(commandsCitedBy);
+  const isNews = ({ write }: WriteLife): boolean => !cited.includes(write.op);
+  const surprises = describeSurprisingSources(run, input, reading, sources);
+  const named = surprises.length === 0 && sources.some(isNews) ? [nameSources(input, sources.slice(-MAX_SOURCES))] : surprises;
+  if (facts.isOpaque) return { sentences: named, isRoutine: surprises.length === 0 };
+  const isIntroduced = sources.length === 1 && named.length === 1;
+  const routes = describeRoutes(run, input, isIntroduced);
+  // How a value came through a fault is the point only if nothing else about the result needs explaining.
+  const isPlain = result.kind === 'ordinary' && named.length > 0 && surprises.length + conditions.length + routes.length === 0;
+  const arrival = isPlain ? describeDisturbances(run, reading, isIntroduced) : routes;
+  const rivals = rivalsOf(facts, reading)
+    .filter((life) => life.write.op !== input.op && isNews(life))
+    .flatMap((life) => describeRival(run, reading, life, cited))
+    .slice(-MAX_RIVALS);
+  return { sentences: [...named, ...arrival, ...rivals], isRoutine: surprises.length + arrival.length + rivals.length === 0 };
+}
+
+function nameSources(input: OperationToExplain, named: readonly WriteLife[]): Clause {
+  const [only, ...others] = sourcesOf(input.reading);
+  const facts = { ops: opsOf(named), key: input.key ?? '', value: formatInlineValue(only?.write.value ?? '') };
+  const claim = claimSources(input, named);
+  if (named.every(({ write }) => write.value === null)) return clause('{key} had no value after {ops:command}', facts, claim);
+  return clause(
+    only?.write.isOverwrite === true && others.length === 0
+      ? 'the value {value:value} comes from {ops:command}'
+      : 'the result includes {ops:command}',
+    facts,
+    claim,
+  );
+}
+
+/** Reports the sources that count twice, or that no client knew to have taken effect. */
+function describeSurprisingSources(
+  run: IndexedRun,
+  input: OperationToExplain,
+  reading: Reading,
+  sources: readonly WriteLife[],
+): readonly Clause[] {
+  const value = input.outcome?.value;
+  const isListedTwice = ({ write }: WriteLife): boolean =>
+    Array.isArray(value) && value.filter((element) => element === write.value).length > 1;
+  // Adding an element to a set twice leaves no mark.
+  const repeated = reading.repeated.filter((life) => typeof value === 'number' || isListedTwice(life));
+  if (repeated.length > 0)
+    return [
+      clause('the result includes {ops:command} more than once', { ops: opsOf(repeated.slice(-MAX_SOURCES)) }),
+      clause('it was retried after an earlier attempt had taken effect, and it is not idempotent'),
+    ];
+  const pending = sources.filter((life) => isPending(run, life)).slice(-MAX_SOURCES);
+  const unknown = sources.filter((life) => life.write.status === 'unknown' && !isPending(run, life)).slice(-MAX_SOURCES);
+  if (unknown.length === 0)
+    return pending.length === 0
+      ? []
+      : [clause('{source:clause}, which had not been acknowledged yet', { source: nameSources(input, pending) })];
+  const source = clause(
+    '{source:clause}, which took effect although {ops?its outcome was|their outcomes were} unknown',
+    { source: nameSources(input, unknown), ops: opsOf(unknown) },
+    ...unknown.map((life) => claimFate(life, 'took effect', input.returnUs ?? 0)),
+  );
+  const twin = sources.find(
+    (life) => !unknown.includes(life) && isListedTwice(life) && unknown.some(({ write }) => write.value === life.write.value),
+  );
+  if (twin === undefined) return [source];
+  return [
+    source,
+    clause('{op:command} sent the same value as a separate operation, which the server cannot recognise as a duplicate', {
+      op: twin.write.op,
+    }),
+  ];
+}
+
+/** Says why a write is not part of the value read. */
+function describeRival(run: IndexedRun, reading: Reading, life: WriteLife, cited: readonly number[]): readonly Clause[] {
+  const { row, replicas } = reading;
+  const { op, status } = life.write;
+  const invoked = run.index.lastRowOfKind(op, TRACE_INVOKED);
+  if (invoked === 0 || life.changes.some(({ isExact }) => !isExact)) return [];
+  if (status === 'fail' && !isPending(run, life)) return [clause('{op:command} had failed', { op })];
+  const state = reading.states.get(life);
+  const holders = life.nodesWith(HELD, row);
+  const atUs = run.timeUs(row);
+  if (state === 'superseded' || life.lossBy(row) !== undefined) {
+    const verb = state === 'superseded' ? 'superseded' : status === 'ok' ? 'lost' : 'dropped';
+    // Only a rule that names the winner explains a conflict, and the rules already given may have done so.
+    const explains = (reason: Clause): boolean =>
+      state !== 'superseded' || ('winner' in reason.facts && !commandsCitedBy(reason).some((n) => cited.includes(n)));
+    return describeLoss(run, op, life, row)
+      .filter(explains)
+      .slice(-1)
+      .map((reason) =>
+        commandsCitedBy(reason).includes(op) ? reason : clause('{op:command} was {verb}: {reason:clause}', { op, verb, reason }),
+      );
+  }
+  if (state === 'stored') {
+    const [reason] = summarizeReasons(run, findUnappliedWriteEvents(run, op, replicas)).slice(-1);
+    return [
+      reason === undefined
+        ? clause('{replicas:nodes} had {op:command}, but it was not visible to this operation', { replicas, op })
+        : clause('{op:command} was not visible: {reason:clause}', { op, reason }),
+    ];
+  }
+  // An acknowledged write without a copy may have had nothing to change.
+  if (holders.length === 0)
+    return (status === 'ok' && !isPending(run, life)) || run.context.gaps === true
+      ? []
+      : [clause('{op:command} had not taken effect on any node', { op }, claimCopies(life, replicas, 'missing', atUs))];
+  const nodes = life.nodesWith(['stored', 'visible', 'hinted'], row);
+  if (nodes.length === 0) return [];
+  const isApplied = life.nodesWith(APPLIED, row).length > 0;
+  if (isApplied && nodes.some((node) => replicas.includes(node))) return [];
+  const template = isApplied
+    ? '{op:command} had reached only {nodes:nodes}'
+    : '{op:command} was stored on {nodes:nodes}, but had not taken effect';
+  return [clause(template, { op, nodes }, claimCopies(life, nodes, isApplied ? 'held' : 'not visible', atUs))];
+}

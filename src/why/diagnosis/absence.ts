@@ -1,0 +1,121 @@
+import type { MachineId, OpId } from '../../core/ids.ts';
+import { compareNumbers } from '../../core/order.ts';
+import type { CopyState } from '../../sim/copy-state.ts';
+import { TRACE_AWAITS, TRACE_MESSAGE, TRACE_REASON, TRACE_REPLIED, TRACE_REQUEST } from '../../sim/trace.ts';
+import { leadersOf } from '../conclusion/cluster-state.ts';
+import { findDiscardReasons, findLeaderWithout } from '../conclusion/copies.ts';
+import { lifeOf } from '../facts/run-facts.ts';
+import type { WriteLife } from '../facts/write-life.ts';
+import type { IndexedRun } from '../indexed-run.ts';
+import type { MissedWrite, OperationToExplain } from '../types.ts';
+
+/** What one of the replicas that served a read had of a write, at the row in which it read its data. */
+export interface QueriedCopy {
+  readonly node: MachineId;
+  readonly row: number;
+  readonly state: CopyState | undefined;
+}
+
+type AbsenceReason =
+  /** A fault or rollback removed the write from the cluster. */
+  | { readonly kind: 'removed' }
+  /** It is a delete whose tombstone was purged or ignored in these rows. */
+  | { readonly kind: 'purged'; readonly rows: readonly number[] }
+  /** Its copies are unknown. */
+  | { readonly kind: 'unfollowed' }
+  /** These replicas had a winning version, had applied it after the read's snapshot, had not applied it, had lost it, or never had it. */
+  | {
+      readonly kind: 'overruled' | 'after snapshot' | 'unapplied' | 'dropped' | 'missing';
+      readonly life: WriteLife;
+      readonly nodes: readonly MachineId[];
+    };
+
+/** Why a read did not return a write. */
+export type Absence = AbsenceReason & {
+  readonly write: OpId;
+  readonly life: WriteLife | undefined;
+  readonly copies: readonly QueriedCopy[];
+  /** True if a node became the leader without the write. */
+  readonly isFailover: boolean;
+};
+
+export function diagnoseAbsence(run: IndexedRun, input: OperationToExplain, write: OpId): Absence {
+  const followed = lifeOf(input.facts, write, input.key);
+  // Without an attempt, the write may have been stored among the untraced events.
+  const life = followed?.attempts.length === 0 && input.gaps === true ? undefined : followed;
+  const copies = listQueriedCopies(run, input, life);
+  const isFailover = life !== undefined && findLeaderWithout(run, life, run.index.lastRow) !== undefined;
+  return { write, life, copies, isFailover, ...findReason(run, input, life, copies) };
+}
+
+function findReason(
+  run: IndexedRun,
+  input: OperationToExplain,
+  life: WriteLife | undefined,
+  copies: readonly QueriedCopy[],
+): AbsenceReason {
+  const { missedWrite } = input;
+  const rows = missedWrite?.isRemoval === true ? findPurges(run, input, missedWrite.op) : [];
+  if (rows.length > 0) return { kind: 'purged', rows };
+  if (missedWrite !== undefined && isRemoved(run, missedWrite, life)) return { kind: 'removed' };
+  if (life === undefined) return { kind: 'unfollowed' };
+  const kindOf = ({ node, row, state }: QueriedCopy): AbsenceReason['kind'] => {
+    if (state === 'visible' || state === 'superseded') return 'overruled';
+    if (state === 'stored') return life.stateOn(node, row) === 'stored' ? 'unapplied' : 'after snapshot';
+    return life.dropsBy(row).some((drop) => drop.node === node) ? 'dropped' : 'missing';
+  };
+  for (const kind of ['overruled', 'after snapshot', 'unapplied', 'dropped', 'missing'] as const) {
+    const nodes = copies.filter((copy) => kindOf(copy) === kind).map(({ node }) => node);
+    if (nodes.length > 0) return { kind, life, nodes };
+  }
+  return { kind: 'unfollowed' };
+}
+
+function listQueriedCopies(run: IndexedRun, input: OperationToExplain, life: WriteLife | undefined): readonly QueriedCopy[] {
+  // A learner's code does not say whose data it used.
+  const reading = input.facts.isOpaque ? undefined : input.reading;
+  if (reading?.replicas.length === 1 && reading.replicas[0] === reading.node)
+    return [{ node: reading.node, row: reading.row, state: life && reading.states.get(life) }];
+  return (reading?.replicas ?? listResponders(run, input)).map((node) => {
+    const row = findReadingRow(run, input.op, node);
+    return { node, row, state: life?.stateOn(node, row) };
+  });
+}
+
+/** The nodes whose responses the coordinator counted, or else the node that replied. */
+function listResponders({ index }: IndexedRun, { op, outcome }: OperationToExplain): readonly MachineId[] {
+  const { trace } = index;
+  const awaits = index.rowsOfOperation(op).findLast((row) => trace.kind[row] === TRACE_AWAITS && trace.need(row).have.length > 0);
+  if (awaits !== undefined) return trace.need(awaits).have.toSorted(compareNumbers);
+  return outcome?.node === undefined ? [] : [outcome.node];
+}
+
+/** The row at which a replica read its data: its last handler for the read, or the read's end. */
+function findReadingRow({ index }: IndexedRun, op: OpId, node: MachineId): number {
+  const { kind, machine } = index.trace;
+  const rows = index.rowsOfOperation(op).filter((row) => machine[row] === node);
+  return (
+    rows.find((row) => kind[row] === TRACE_REPLIED) ??
+    rows.find((row) => kind[row] === TRACE_MESSAGE || kind[row] === TRACE_REQUEST) ??
+    index.lastRow
+  );
+}
+
+function isRemoved(run: IndexedRun, { op, isLost = false }: MissedWrite, life: WriteLife | undefined): boolean {
+  const discards = findDiscardReasons(run, op, life);
+  if (life?.origin === undefined) return isLost || discards.length > 0;
+  const { lastRow, trace } = run.index;
+  // A write that the leader has discarded in recovery is lost even while a lagging replica shows it.
+  const isDiscarded = leadersOf(run, life.write.key, lastRow).some(({ node }) => discards.some((row) => trace.machine[row] === node));
+  return life.dropsBy(lastRow).length > 0 && (isLost || isDiscarded);
+}
+
+/** The rows in which nodes purged or ignored a tombstone for the key after the write. */
+function findPurges({ index }: IndexedRun, { key }: OperationToExplain, write: OpId): readonly number[] {
+  const since = index.rowsOfOperation(write)[0] ?? 1;
+  return index.reasons.filter((row) => {
+    if (row < since || index.trace.kind[row] !== TRACE_REASON) return false;
+    const { rule, facts } = index.trace.because(row);
+    return rule.purgesTombstone === true && facts['key'] === key;
+  });
+}

@@ -1,0 +1,87 @@
+import type { MachineId, OpId } from '../../core/ids.ts';
+import { NO_MACHINE } from '../../core/ids.ts';
+import { compareNumbers } from '../../core/order.ts';
+import type { IndexedRun } from '../indexed-run.ts';
+import { collectQuorumWaits, isQuorumMet, lastRowOfWait } from '../trace/quorum-waits.ts';
+import type { Fault } from './fault-timeline.ts';
+import type { Leadership } from './leadership.ts';
+
+/** A state of a running node that can decide a result, as it was at a trace row. */
+export type NodeCondition = { readonly node: MachineId; readonly row: number } /** It replicates from another node than the leader. */ & (
+  | { readonly kind: 'follows'; readonly source: MachineId; readonly leader: MachineId; readonly isConnected: boolean }
+  /** No fault separates it from the leader, but it is not connected to it. `ended` is the last fault that did. */
+  | { readonly kind: 'not rejoined'; readonly leader: MachineId; readonly ended: Fault | undefined }
+  /** Despite the faults, it could reach `side`, which is a majority of `replicas`. */
+  | {
+      readonly kind: 'majority';
+      readonly side: readonly MachineId[];
+      readonly replicas: readonly MachineId[];
+      readonly faults: readonly Fault[];
+    }
+  | { readonly kind: 'clock'; readonly fault: Fault }
+);
+
+/** Finds those of the nodes to which a leader's writes had no path, other than because of a fault. */
+export function findDetached(
+  run: IndexedRun,
+  nodes: readonly MachineId[],
+  leader: MachineId | undefined,
+  row: number,
+): readonly NodeCondition[] {
+  const { faults, context } = run;
+  const { leadership } = context.facts;
+  if (leader === undefined || leadership.leadersAt(row).every(({ node }) => node !== leader)) return [];
+  return nodes.flatMap((node): readonly NodeCondition[] => {
+    const upstream = leadership.upstreamAt(node, row);
+    if (upstream === undefined || upstream.source === node || isFedBy(leadership, node, leader, row)) return [];
+    const outages = [...faults.outages(node, leader, 0, row), ...faults.outages(leader, node, 0, row)];
+    const last = outages.sort((x, y) => compareNumbers(x.endRow, y.endRow)).at(-1);
+    if (last !== undefined && last.endRow > row) return [];
+    const { source, isConnected } = upstream;
+    if (source !== leader && source !== NO_MACHINE) return [{ kind: 'follows', node, row, source, leader, isConnected }];
+    const ended = last !== undefined && !leadership.wasConnected(node, last.endRow, row) ? last : undefined;
+    return [{ kind: 'not rejoined', node, row, leader, ended }];
+  });
+}
+
+/** True if a chain of connected replicas leads from the node to the leader. */
+function isFedBy(leadership: Leadership, node: MachineId, leader: MachineId, row: number): boolean {
+  const seen = new Set<MachineId>();
+  for (let at = node; at !== leader; ) {
+    const upstream = leadership.upstreamAt(at, row);
+    if (upstream?.isConnected !== true || seen.has(at)) return false;
+    seen.add(at);
+    at = upstream.source;
+  }
+  return true;
+}
+
+/** Finds the node that got the majority which an operation needed, if some replicas were out of its reach. */
+export function findMajority(run: IndexedRun, op: OpId, key: string): readonly NodeCondition[] {
+  const wait = collectQuorumWaits(run, run.index.rowsOfOperation(op)).findLast((each) => isQuorumMet(each) && each.need.of.length > 1);
+  if (wait === undefined) return [];
+  const { proc: node, need } = wait;
+  const replicas = run.context.facts.replicasOf(key);
+  const majority = Math.floor(replicas.length / 2) + 1;
+  const needsMajority = need.isMajority ?? need.need === majority;
+  if (!needsMajority || need.have.some((peer) => !replicas.includes(peer))) return [];
+  const row = lastRowOfWait(wait);
+  const faultsOf = (peer: MachineId): readonly Fault[] =>
+    peer === node || need.have.includes(peer)
+      ? []
+      : run.faults.outages(peer, node, row, row).filter(({ process }) => process === undefined);
+  const side = replicas.filter((peer) => faultsOf(peer).length === 0);
+  const faults = replicas.flatMap(faultsOf);
+  return faults.length > 0 && side.length >= majority ? [{ kind: 'majority', node, row, side, replicas, faults }] : [];
+}
+
+/** Finds the wrong clocks that replays have confirmed as causes, and that of the node whose timer fired in `timerRow`. */
+export function findWrongClocks({ faults, index, context }: IndexedRun, timerRow: number | undefined): readonly NodeCondition[] {
+  const ofTimer = timerRow === undefined ? undefined : faults.on(index.trace.machine[timerRow] as MachineId, ['drift'], timerRow);
+  return faults.nodeFaults
+    .filter(
+      (fault) =>
+        fault === ofTimer || ((fault.kind === 'skew' || fault.kind === 'drift') && context.findings?.causes.includes(fault.command)),
+    )
+    .map((fault) => ({ kind: 'clock', node: fault.nodes[0] as MachineId, row: fault.row, fault }));
+}

@@ -1,0 +1,158 @@
+import type { MachineId, OpId } from '../core/ids.ts';
+import { unreachable } from '../core/unreachable.ts';
+import { TRACE_FINISHED, TRACE_REASON } from '../sim/trace.ts';
+import { findDiscardReasons, wasWipedAfterReplication } from './conclusion/copies.ts';
+import { nameWaiter } from './conclusion/obstacles.ts';
+import type { Absence } from './diagnosis/absence.ts';
+import type { Diagnosis, Slow, Unavailable } from './diagnosis/diagnose.ts';
+import { sourcesOf } from './facts/reading.ts';
+import { lifeOf } from './facts/run-facts.ts';
+import { findLocalWait } from './facts/waits.ts';
+import type { IndexedRun } from './indexed-run.ts';
+import type { Clause } from './text/clause.ts';
+import { claimsOf, clause } from './text/clause.ts';
+import { findLaterEffects, findOperationReasons, lastSummary, summarizeReasons } from './trace/protocol-decisions.ts';
+import type { OperationToExplain } from './types.ts';
+import { SLOW_OPERATION_US } from './types.ts';
+
+/** The protocol's rules behind a result, by their place around the conclusion's reasons. */
+export interface Mechanism {
+  readonly leading: readonly Clause[];
+  readonly trailing: readonly Clause[];
+}
+
+export function describeMechanism(diagnosis: Diagnosis): Mechanism {
+  const { run, input, result } = diagnosis;
+  const { op } = input;
+  switch (result.kind) {
+    case 'refused': {
+      const refusal = lastSummary(run, op, ['refused']);
+      const lock = findLocalWait(run, op) === undefined ? [] : lastSummary(run, op, ['waited']);
+      if (refusal.length > 0) return { leading: [...lock, ...refusal], trailing: [] };
+      // A node's condition makes sense only after the refusal, even one without a plain-language text.
+      const rows = diagnosis.conditions.length > 0 ? findOperationReasons(run, op, ['refused']).slice(-1) : [];
+      return { leading: [...rows.map((row) => run.reasonAt(row)), ...lastSummary(run, op, ['answered'])], trailing: [] };
+    }
+    case 'unanswered':
+      return describeUnanswered(diagnosis, result);
+    case 'stale':
+      return describeStaleRead(diagnosis, result.absence);
+    case 'lost':
+      return { leading: wasWipedAfterReplication(run, lifeOf(input.facts, op)) ? [] : describeAnswer(run, op), trailing: [] };
+    case 'slow':
+      return describeSlow(diagnosis, result);
+    case 'ordinary': {
+      // If a write whose client had given up took effect, that is the point, and not how the read was served.
+      const isSurprising = sourcesOf(input.reading).some(
+        ({ write }) => write.status === 'unknown' && run.index.lastRowOfKind(write.op, TRACE_FINISHED) > 0,
+      );
+      const leading = isSurprising ? summarizeReasons(run, findClientMerges(run, op)).slice(-1) : describeAnswer(run, op);
+      return { leading, trailing: describeLaterOverwrite(run.whole, input) };
+    }
+    default:
+      return unreachable(result);
+  }
+}
+
+const later = (effect: Clause): Clause => clause('later, {effect:clause}', { effect });
+
+function describeAnswer(run: IndexedRun, op: OpId): readonly Clause[] {
+  const answered = lastSummary(run, op, ['answered']);
+  return answered.length > 0 ? answered : lastSummary(run, op, ['stored', 'repaired', 'dropped']);
+}
+
+/** The rows in which the client library merged the versions that it had read. */
+function findClientMerges(run: IndexedRun, op: OpId): readonly number[] {
+  return findOperationReasons(run, op, ['answered']).filter((row) => run.isClient(run.index.trace.machine[row] as MachineId));
+}
+
+/** What happened while the operation waited. How it was finally served is told only if that took the time. */
+function describeSlow({ run, input, segments }: Diagnosis, { leaderChanges }: Slow): Mechanism {
+  const { op } = input;
+  const events = summarizeReasons(run, [...leaderChanges, ...findOperationReasons(run, op, ['noted'])]).slice(0, 2);
+  const stall = segments[0]?.obstacle;
+  const waitedForOwnServer = stall !== undefined && ['paused', 'slow'].includes(stall.fault.kind) && stall.node === input.outcome?.node;
+  const isTold =
+    input.reading === undefined ? !waitedForOwnServer : events.length === 0 && segments[0]?.kind === 'link' && !waitedForOwnServer;
+  const answer = isTold ? describeAnswer(run, op) : summarizeReasons(run, findClientMerges(run, op)).slice(-1);
+  return { leading: [...events, ...answer], trailing: describeLaterOverwrite(run.whole, input) };
+}
+
+/** The rules by which the missed write was acknowledged or exposed, and the read was served. */
+function describeStaleRead({ run, input }: Diagnosis, { kind, write, life, isFailover }: Absence): Mechanism {
+  const { trace } = run.index;
+  const elections = summarizeReasons(run, findOperationReasons(run, input.op, ['elected']));
+  if (kind === 'removed')
+    return { leading: [...(wasWipedAfterReplication(run, life) ? [] : lastSummary(run, write, ['answered'])), ...elections], trailing: [] };
+  const early = findOperationReasons(run, write, ['answered', 'stored']).filter(
+    (row) => run.isClient(trace.machine[row] as MachineId) || trace.because(row).rule.weakensAcknowledgement === true,
+  );
+  const leading = [...summarizeReasons(run, early).slice(-1), ...elections];
+  // No way of serving the read would have found a write that has lost everywhere or, as a rule, one that a new leader lacks.
+  if (kind === 'overruled' && input.missedWrite?.isLost === true) return { leading, trailing: [] };
+  const answers = findOperationReasons(run, input.op, ['answered']).filter(
+    (row) => !isFailover || trace.because(row).rule.staleSummary !== undefined,
+  );
+  const replaced = answers.flatMap((row) => trace.because(row).rule.replaces ?? []);
+  const merges = findClientMerges(run, input.op).slice(-1);
+  const rows = merges.length > 0 ? merges : answers.filter((row) => !replaced.includes(trace.because(row).rule.id));
+  return { leading, trailing: summarizeReasons(run, rows, 'staleSummary').slice(0, 1) };
+}
+
+/** Reports if a client that had seen the write replaced it, or if it lost a conflict. */
+function describeLaterOverwrite(run: IndexedRun, { op, facts }: OperationToExplain): readonly Clause[] {
+  const { trace, reasons } = run.index;
+  const life = lifeOf(facts, op);
+  const replacing = reasons.find((row) => trace.kind[row] === TRACE_REASON && [trace.because(row).facts['replaces']].flat().includes(op));
+  if (replacing !== undefined)
+    return [clause('this value was later replaced by {op:command}, whose client had seen it', { op: trace.op[replacing] as OpId })];
+  if (life === undefined || life.dropsBy().length > 0) return [];
+  return summarizeReasons(run, findDiscardReasons(run, op, life))
+    .slice(-1)
+    .map(later);
+}
+
+/** What an unanswered operation needed, and what a node did with it later. */
+function describeUnanswered({ run, input: { op, facts } }: Diagnosis, { broken }: Unavailable): Mechanism {
+  const life = lifeOf(facts, op);
+  // The conclusion tells the fate of a write that was followed.
+  const trailing = life === undefined ? summarizeReasons(run.whole, findLaterEffects(run, op)).slice(-1).map(later) : [];
+  if (broken?.isFinal === true) return { leading: lastSummary(run, op, ['detected', 'stepped-down', 'refused']), trailing };
+  // A leader that waits only for its own disk is not short of acknowledgements.
+  const waiter = findLocalWait(run, op)?.proc;
+  const lacksOnlyOwnCopy = waiter !== undefined && life?.nodesWith(['stored', 'visible']).some((node) => node !== waiter);
+  const need = findOperationReasons(run, op).findLast((row) => {
+    const { rule } = run.index.trace.because(row);
+    if (rule.effect === 'stored' && rule.holders === undefined && lacksOnlyOwnCopy) return false;
+    return rule.unansweredSummary !== undefined || (rule.effect === 'waited' && rule.summary !== undefined);
+  });
+  if (need === undefined) return { leading: lastSummary(run, op, ['refused', 'stepped-down']), trailing };
+  return { leading: [...summarizeReasons(run, [need], 'unansweredSummary'), ...summarizeReasons(run, [need])].slice(0, 1), trailing };
+}
+
+/** Says who gave up on an unanswered operation, unless the sentences in `account` make that plain. */
+export function describeTimeout(
+  { run, input: { op, callUs, returnUs = callUs }, result }: Diagnosis,
+  account: readonly Clause[],
+): readonly Clause[] {
+  if (result.kind !== 'unanswered' || result.timeoutRow === undefined || result.broken?.isFinal === true) return [];
+  const { index } = run;
+  const { trace } = index;
+  const { timeoutRow } = result;
+  const machine = trace.machine[timeoutRow] as MachineId;
+  const isStated = (row: number): boolean =>
+    index.handlerOf(row) === timeoutRow && account.some(({ rule }) => rule === trace.because(row).rule);
+  if (trace.op[timeoutRow] !== op && findOperationReasons(run, op, ['refused']).some(isStated)) return [];
+  const isClientWait = account
+    .slice(0, 1)
+    .flatMap(claimsOf)
+    .some((claim) => claim.kind === 'obstacle' && claim.waiter === machine);
+  if (run.isClient(machine) && isClientWait) return [];
+  const tookUs = returnUs - callUs;
+  const arrival = index.rowsOfOperation(op).find((row) => trace.machine[row] === machine) ?? timeoutRow;
+  const template =
+    run.timeUs(arrival) - callUs < SLOW_OPERATION_US
+      ? '{subject:clause} gave up after {tookUs:time}'
+      : '{subject:clause} got the request late, and gave up {tookUs:time} after the operation began';
+  return [clause(template, { subject: nameWaiter(run, machine), tookUs }, { kind: 'time', op, tookUs })];
+}
