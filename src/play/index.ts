@@ -192,7 +192,7 @@ function close(replay: Replay, index: TraceIndex, steps: readonly DraftStep[], c
   const news = conclusion.filter((sentence) => !isBare(sentence) && (sentence.rule === undefined || !told.has(sentence.rule)));
   const captions = packCaptions([...changes.flat(), ...ending, ...news], context);
   if (captions.length === 0) return last === undefined ? [] : steps.with(-1, { ...last, cluster });
-  return [...steps, ...captions.map((sentences) => ({ atUs: cluster.nowUs, sentences, messages: [], cluster }))];
+  return [...steps, ...captions.map((sentences) => ({ atUs: cluster.nowUs, sentences, messages: [], cluster, isConclusion: true }))];
 }
 
 /** What was left unfinished or untold when the replay ended. */

@@ -96,6 +96,8 @@ export interface Play {
 
 export interface PlayStep {
   readonly atUs: number;
+  /** True if the step sums up the replay. It is no event, so its time is not shown. */
+  readonly isConclusion?: boolean;
   /** Full sentences in plain text. Backticks enclose commands. */
   readonly caption: string;
   /** The messages that the caption tells of, or that led to the step, in the order in which they were sent. */

@@ -2,7 +2,7 @@ import { formatDuration } from '../../core/units.ts';
 import { type Block, type Line, styled } from '../block.ts';
 import { figureBlock, isFigureBlock } from '../diagram/figure.ts';
 import { wrapLine } from '../line-layout.ts';
-import type { Play } from '../view-model.ts';
+import type { Play, PlayStep } from '../view-model.ts';
 
 /** The output of `play`: numbered captions, and the steps for a front end that has a player. */
 export const playBlock = (play: Play): Block => figureBlock({ kind: 'play', data: play }, (width) => drawCaptions(play, width));
@@ -11,8 +11,9 @@ export const playBlock = (play: Play): Block => figureBlock({ kind: 'play', data
 export const findPlay = (blocks: readonly Block[]): Play | undefined =>
   blocks.flatMap((block) => (isFigureBlock(block) && block.figure.kind === 'play' ? [block.figure.data] : [])).at(-1);
 
-/** Times count from the start of the command, because its steps may be microseconds apart. */
-export const formatStepTime = ({ before }: Play, atUs: number): string => `+${formatDuration(Math.max(0, atUs - before.nowUs))}`;
+/** Times count from the start of the command, because its steps may be microseconds apart. A conclusion has none. */
+export const formatStepTime = ({ before }: Play, { atUs, isConclusion }: PlayStep): string =>
+  isConclusion ? '' : `+${formatDuration(Math.max(0, atUs - before.nowUs))}`;
 
 /** The text that follows a play's command in a heading. The outcome waits for the last step. */
 export function formatTitle({ title, topic, steps }: Play, step: number = steps.length - 1): string {
@@ -22,7 +23,7 @@ export function formatTitle({ title, topic, steps }: Play, step: number = steps.
 
 export function drawCaptions(play: Play, width: number): readonly Line[] {
   const { steps } = play;
-  const times = steps.map(({ atUs }) => formatStepTime(play, atUs));
+  const times = steps.map((step) => formatStepTime(play, step));
   const [numberWidth, timeWidth] = [String(steps.length).length, Math.max(...times.map(({ length }) => length))];
   return [
     ...wrapLine([styled(play.command, 'command'), styled(` (command ${play.n})`, 'dim'), formatTitle(play)], width, 0),

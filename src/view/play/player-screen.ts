@@ -89,7 +89,8 @@ class PlayerLayout {
 
   private drawTitle(step: number): Line {
     const { play } = this;
-    const time = formatStepTime(play, play.steps[step]?.atUs ?? 0).padStart(11);
+    const current = play.steps[step];
+    const time = (current === undefined ? '' : formatStepTime(play, current)).padStart(11);
     const position: Line = [styled(` step ${step + 1} of ${play.steps.length}`, 'strong'), styled(time, 'dim'), ' '];
     return [
       ...fitLine(

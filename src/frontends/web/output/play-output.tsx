@@ -25,9 +25,9 @@ export function PlayOutput({ play }: { readonly play: Play }): ReactElement {
           {formatCount(play.steps.length, 'step')} of <PlayTitle play={play} />
         </summary>
         <ol>
-          {play.steps.map(({ atUs, caption }, i) => (
+          {play.steps.map((step, i) => (
             <li key={i}>
-              <span className="text-dim">{formatStepTime(play, atUs)}</span> <Caption text={caption} />
+              <span className="text-dim">{formatStepTime(play, step)}</span> <Caption text={step.caption} />
             </li>
           ))}
         </ol>
