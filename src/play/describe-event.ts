@@ -199,33 +199,24 @@ function describeQuorum(trace: Trace, row: number): EventDescription | undefined
   return { rank: RANKS.progress, sentences: [sentence] };
 }
 
-const FAULT_PREDICATES: Readonly<Partial<Record<TracedFault['what'], string>>> = {
-  crash: 'crashed',
-  'power loss': 'lost power',
-  wipe: 'went down and lost everything on disk',
-  'refused start': 'tried to start',
-  restart: 'restarted',
-  pause: 'paused',
-  resume: 'resumed',
-};
-
-/** What a command did that leaves every node running. */
-function describeCondition({ command, what, nodes, amount, rules }: TracedFault): Sentence {
-  const predicates: Partial<Record<TracedFault['what'], string>> = {
-    network: rules?.length === 0 ? 'restored every link' : 'changed the network',
-    slow: amount === 0 ? 'restored the speed of {nodes:each}' : 'slowed {nodes:each} down',
-    'slow disk': `${amount === 0 ? 'restored' : 'slowed'} the {nodes?disk|disks} of {nodes:each}`,
-    skew: 'set the {nodes?clock|clocks} of {nodes:each}',
-    drift: 'set the clock rate of {nodes:each}',
-    config: 'changed the configuration',
+function describeFault({ command, what, nodes, process, amount, rules }: TracedFault, { lastNode }: EventContext): Sentence {
+  const subject = process === undefined ? '{nodes:each}' : 'the {process} {nodes?process|processes} on {nodes:each}';
+  const ofNodes = (predicate: string): Sentence => clause(`${subject} ${predicate}`, { nodes, process: process ?? '' });
+  const ofCommand = (predicate: string): Sentence => clause(`{command:quote} ${predicate}`, { command, nodes });
+  const sentences: Record<TracedFault['what'], Sentence> = {
+    crash: ofNodes('crashed'),
+    'power loss': ofNodes('lost power'),
+    wipe: ofNodes('went down and lost everything on disk'),
+    'refused start': ofNodes('tried to start'),
+    restart: ofNodes(nodes.some((node) => node > lastNode && !isClient(node)) ? 'started' : 'restarted'),
+    pause: ofNodes('paused'),
+    resume: ofNodes('resumed'),
+    network: ofCommand(rules?.length === 0 ? 'restored every link' : 'changed the network'),
+    slow: ofCommand(amount === 0 ? 'restored the speed of {nodes:each}' : 'slowed {nodes:each} down'),
+    'slow disk': ofCommand(`${amount === 0 ? 'restored' : 'slowed'} the {nodes?disk|disks} of {nodes:each}`),
+    skew: ofCommand('set the {nodes?clock|clocks} of {nodes:each}'),
+    drift: ofCommand('set the clock rate of {nodes:each}'),
+    config: ofCommand('changed the configuration'),
   };
-  return clause(`{command:quote} ${predicates[what] ?? 'took effect'}`, { command, nodes });
-}
-
-function describeFault(fault: TracedFault, { lastNode }: EventContext): Sentence {
-  const { what, nodes, process } = fault;
-  const predicate = nodes.some((node) => node > lastNode && !isClient(node)) ? 'started' : FAULT_PREDICATES[what];
-  if (predicate === undefined || nodes.length === 0) return describeCondition(fault);
-  if (process === undefined) return clause(`{nodes:each} ${predicate}`, { nodes });
-  return clause(`the {process} {nodes?process|processes} on {nodes:each} ${predicate}`, { process, nodes });
+  return sentences[what];
 }

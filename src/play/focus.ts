@@ -138,6 +138,7 @@ const isRoutineReplication = ({ changes, sentences }: Moment, { isAcknowledged, 
   sentences.every(({ rule }) => rule === undefined || (rule.effect === 'stored' && rule.prominence !== 'major'));
 
 const isTrial = ({ sentences }: Moment): boolean => sentences.some(({ rule }) => rule?.isTrial);
+const grantsVote = ({ rule, facts }: Sentence): boolean => rule?.effect === 'noted' && 'candidate' in facts;
 
 /**
  * Of the trials before an election, only the winner's last is told, in one step with its answers.
@@ -151,7 +152,7 @@ function foldTrials(moments: readonly Moment[]): readonly Moment[] {
     if (moment.sentences.some(({ rule }) => rule?.effect === 'elected')) election = { winner: node, answers: [], isTold: false };
     if (election === undefined || !(isTrial(moment) || moment.answersTrialOf !== undefined)) kept.push(moment);
     else if (!isTrial(moment)) {
-      if (hasEffect(moment, 'noted')) election.answers.unshift(moment);
+      if (moment.sentences.some(grantsVote)) election.answers.unshift(moment);
       else if (moment.sentences.some(({ rule }) => rule?.prominence === 'major')) kept.push(moment);
     } else if (node === election.winner && !election.isTold) {
       election.isTold = true;

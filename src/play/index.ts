@@ -18,7 +18,7 @@ import {
   TraceIndex,
   withNestedClauses,
 } from '../why/index.ts';
-import { clipWords, describeRequest, describeResult, describeUndelivered, isRead, requestsOf } from './client-captions.ts';
+import { clipWords, describeRequest, describeResult, isRead, requestsOf } from './client-captions.ts';
 import { type Focus, focusMoments, markBackground } from './focus.ts';
 import { describeRetry, MessageCaptions } from './message-captions.ts';
 import type { Moment } from './moment.ts';
@@ -77,7 +77,7 @@ export function buildPlay(replay: Replay): Play | undefined {
   const result = state.results.get(entry.n);
   const withRetries = recorder.moments.map((moment, i, all) => ({
     ...moment,
-    sentences: [...describeRetry(context, index, moment, all.slice(Math.max(0, i - RETRY_LOOKBACK), i)), ...moment.sentences],
+    sentences: [...describeRetry(index, moment, all.slice(Math.max(0, i - RETRY_LOOKBACK), i)), ...moment.sentences],
   }));
   const focus: Focus = {
     op: recorder.moments.some(({ request }) => request === entry.n) ? entry.n : NO_OP,
@@ -100,7 +100,7 @@ export function buildPlay(replay: Replay): Play | undefined {
   const tests = { fits, wordingOf, startOf, losesRequest: messages.losesRequest };
   const moments = markBackground(selectMoments(context.trace, focusMoments(withRetries, focus), tests), focus);
   const after = buildClusterOverview(state, texts);
-  const drafts = summarise(close(replay, index, describeMoments(replay, index, moments, messages), after));
+  const drafts = summarise(close(replay, describeMoments(replay, index, moments, messages), after));
   if (drafts.length === 0) return undefined;
   const steps = drafts.map(({ sentences, ...draft }) => {
     const step = { ...draft, caption: formatCaption(sentences, context) };
@@ -175,12 +175,12 @@ function describeMoment(
 }
 
 /** Adds what is left to say. The last step has the cluster as the replay left it. */
-function close(replay: Replay, index: TraceIndex, steps: readonly DraftStep[], cluster: ClusterOverview): readonly DraftStep[] {
+function close(replay: Replay, steps: readonly DraftStep[], cluster: ClusterOverview): readonly DraftStep[] {
   const { context, recorder, conclusion } = replay;
   const last = steps.at(-1);
   const { roles, data } = describeChanges(recorder.moments.at(-1)?.cluster ?? recorder.before, cluster);
   const changes = packCaptions([...roles, ...data], context).slice(0, MAX_CAPTIONS_PER_MOMENT);
-  const ending = describeEnding(replay, index, cluster, cluster.nowUs - (last?.atUs ?? recorder.before.nowUs));
+  const ending = describeEnding(replay, cluster, cluster.nowUs - (last?.atUs ?? recorder.before.nowUs));
   const told = new Set(steps.flatMap(({ sentences }) => sentences.flatMap(({ rule }) => rule ?? [])));
   const cited = new Set(steps.flatMap(({ sentences }) => sentences.flatMap(commandsCitedBy)));
   // On its own, a duration or a cause that the steps have given is no conclusion.
@@ -196,24 +196,19 @@ function close(replay: Replay, index: TraceIndex, steps: readonly DraftStep[], c
 }
 
 /** What was left unfinished or untold when the replay ended. */
-function describeEnding(replay: Replay, index: TraceIndex, cluster: ClusterOverview, remainingUs: number): readonly Clause[] {
-  const { entry, recorder, state, conclusion } = replay;
+function describeEnding(replay: Replay, cluster: ClusterOverview, remainingUs: number): readonly Clause[] {
+  const { entry, recorder, state } = replay;
   if (recorder.omitted > 0) {
     const facts = { events: formatCount(recorder.omitted, 'more event'), remainingUs };
     return [clause('{events} followed in the remaining {remainingUs:time}, too many to show. Play a shorter wait to see them', facts)];
   }
   const open = state.open.get(entry.n);
-  // A background operation's replay stops at its result, when messages are still in flight as usual.
-  const isCutShort = open === undefined && cluster.nowUs > entry.endUs;
-  const isSettled = conclusion.length > 0 || state.results.get(entry.n)?.outcome === 'ok';
-  const undelivered = isSettled || isCutShort ? [] : describeUndelivered(index, entry.n, cluster);
-  if (open === undefined) return undelivered;
-  const isSent = index.rowsOfOperation(entry.n).length > 0;
-  const template = isSent ? '{client:node} kept waiting for a result' : '{client:node} started {command:code}, but no time has passed yet';
-  return [
-    clause(template, { client: state.client(open.client).machineId, command: clipWords(replay.operationText(entry.n)) }),
-    ...undelivered,
-  ];
+  if (open === undefined) return [];
+  const hasWaited = cluster.nowUs > open.sinceUs;
+  const template = hasWaited
+    ? '{client:node} kept waiting for a result'
+    : '{client:node} started {command:code}, but no time has passed yet';
+  return [clause(template, { client: state.client(open.client).machineId, command: clipWords(replay.operationText(entry.n)) })];
 }
 
 function summarise(steps: readonly DraftStep[]): readonly DraftStep[] {

@@ -1,22 +1,21 @@
+import { deepEqual } from '../core/copy.ts';
 import { isClient, type MachineId, NO_OP, type OpId } from '../core/ids.ts';
 import { type MessageLoss, TRACE_AWAITS } from '../sim/trace.ts';
 import { type Clause, clause, type TraceContext, type TraceIndex } from '../why/index.ts';
 import { hasEffect, type Moment, SIMULTANEOUS_US } from './moment.ts';
 
 /** Says that the request which a node served was a retry, unless a `recent` moment has just done so. */
-export function describeRetry(
-  { trace, describe }: TraceContext,
-  index: TraceIndex,
-  moment: Moment,
-  recent: readonly Moment[],
-): readonly Clause[] {
+export function describeRetry(index: TraceIndex, moment: Moment, recent: readonly Moment[]): readonly Clause[] {
+  const { trace } = index;
   const message = trace.cause[moment.rows[0] ?? 0] as number;
   const [client, sentUs] = [trace.machine[message] as MachineId, trace.atUs[message] as number];
   if (moment.sentences.length === 0 || index.deliveryOf(message) !== moment.rows[0] || !isClient(client)) return [];
   if (recent.some((each) => each.machines.includes(client) && sentUs - each.atUs < SIMULTANEOUS_US && hasEffect(each, 'noted'))) return [];
-  const label = describe(trace.data[message]);
   const isEarlierAttempt = (row: number): boolean =>
-    (trace.atUs[row] as number) < sentUs && trace.machine[row] === client && index.isMessage(row) && describe(trace.data[row]) === label;
+    (trace.atUs[row] as number) < sentUs &&
+    trace.machine[row] === client &&
+    index.isMessage(row) &&
+    deepEqual(trace.data[row], trace.data[message]);
   const attempts = index.rowsOfOperation(trace.op[message] as OpId).filter(isEarlierAttempt);
   // Drivers also poll for the leader, which changes nothing and makes no server wait.
   const madeWait = (row: number): boolean =>
@@ -71,7 +70,10 @@ export class MessageCaptions {
    */
   describeLosses(messages: readonly number[], isWanted: (loss: Clause) => boolean): readonly Clause[] {
     const { trace } = this.context;
-    const lost = messages.filter((row) => this.index.deliveryOf(row) < 0);
+    const routeOf = (row: number): string => `${trace.machine[row]} ${trace.peer[row]}`;
+    // "The message from a to b" would be ambiguous if another one arrived.
+    const openRoutes = new Set(messages.filter((row) => this.index.deliveryOf(row) >= 0).map(routeOf));
+    const lost = messages.filter((row) => this.index.deliveryOf(row) < 0 && !openRoutes.has(routeOf(row)));
     const { lossOf, keyOf } = this;
     const isNews = (row: number): boolean =>
       lossOf(row).why === 'cut' || lossOf(row).why === 'loss' || (trace.op[row] !== NO_OP && lossOf(row).command !== 0);

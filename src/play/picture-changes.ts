@@ -37,7 +37,8 @@ export function describeChanges(before: ClusterOverview, after: ClusterOverview,
     const old = before.nodes[machine];
     if (old === undefined || old === node) continue;
     if (old.condition !== node.condition) {
-      const predicate = node.condition !== 'up' ? '{node?was|were} {condition}' : old.condition === 'paused' ? 'resumed' : 'restarted';
+      const predicate =
+        node.condition !== 'up' ? '{node?was|were} {condition}' : old.condition === 'paused' ? 'resumed' : '{node?was|were} running again';
       roles.push(clause(`{node:each} ${predicate}`, { node: machine, condition: node.condition === 'crashed' ? 'down' : node.condition }));
       continue;
     }
@@ -94,14 +95,14 @@ function describeData(machine: MachineId, old: NodeOverview, node: NodeOverview,
   const added = addedEntries(old.values, node.values);
   const stored = addedEntries(old.unread, added);
   const removed = old.values.flatMap(({ key }) => (keys.has(key) ? [] : [displayValue(key)]));
-  const discarded = added.length > 0 ? [] : addedEntries([...(node.unread ?? []), ...node.values], old.unread);
+  const discarded = isRollback && added.length === 0 ? addedEntries([...(node.unread ?? []), ...node.values], old.unread) : [];
   const [held, released] = [addedEntries(old.hints, node.hints), addedEntries(node.hints, old.hints)];
   const storedVerb = isRollback ? '{node?was|were} left with' : node.part === 'desired' ? 'stored the desired state' : 'stored';
   return describeItems(machine, [
     [`{node:each} ${storedVerb} {items:item}`, stored.map(textOf)],
     ['{node:each} made {items:item} visible to reads', addedEntries(stored, added).map(textOf)],
     [isRollback ? '{node:each} {node?was|were} left with no copy of {items:item}' : '{node:each} removed {items:item}', removed],
-    ['{node:each} wrote {items:item} to disk, not yet visible to reads', addedEntries(old.unread, node.unread).map(textOf)],
+    ['{node:each} logged {items:item}, not yet visible to reads', addedEntries(old.unread, node.unread).map(textOf)],
     ['{node:each} no longer had {items:item}', discarded.map(textOf)],
     ['{node:each} stored a hint with {items:item}', held.map(textOf)],
     ['{node:each} deleted the hint with {items:item}', held.length > 0 ? [] : released.map(textOf)],

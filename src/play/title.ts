@@ -4,7 +4,7 @@ import { escapeForTerminal } from '../core/text.ts';
 import type { ExplanationRule } from '../sim/explanation-rules.ts';
 import type { Milestone } from '../sim/process.ts';
 import type { ClusterOverview, Play } from '../view/view-model.ts';
-import { clause, formatClauseAsText, type Naming, nodesIn, placeholdersOf } from '../why/index.ts';
+import { clause, formatClauseAsText, type Naming, placeholdersOf } from '../why/index.ts';
 import { clipWords } from './client-captions.ts';
 import type { Moment } from './moment.ts';
 import { describeChanges } from './picture-changes.ts';
@@ -29,13 +29,14 @@ export function findTitle({ milestones, moments, before, after }: Events, naming
   const [milestone] = MILESTONE_ORDER.flatMap((wanted) => milestones.findLast(({ kind }) => kind === wanted) ?? []);
   if (milestone !== undefined) return { title: expandNodeReferences(milestone.text, naming.names), topic: milestone.kind };
   const changed = moments.filter(({ changes }) => changes > 0);
+  const background = moments.filter(({ ops, isFault }) => ops.length === 0 && !isFault);
   const eventsByTopic = {
     'conflicting histories': findDecisions(changed, 'dropped').flatMap(nameDiscardedWrite),
     'changes on the nodes': condense(describeChanges(before, after).data),
     'a pending operation': moments.flatMap(({ result }) => (result === undefined ? [] : [clause('{result:quote} ended', { result })])),
     leadership: (['elected', 'stepped-down'] as const).flatMap((effect) => findDecisions(moments, effect)),
     'failure detection': findDecisions(moments, 'detected'),
-    'background work': moments.toSorted((a, b) => b.rank - a.rank).flatMap(({ sentences }) => sentences),
+    'background work': background.toSorted((a, b) => b.rank - a.rank).flatMap(({ sentences }) => sentences),
   };
   const candidates = Object.entries(eventsByTopic)
     .flatMap(([topic, events]) => events.map((event) => ({ topic, event })))
@@ -49,7 +50,8 @@ export function findTitle({ milestones, moments, before, after }: Events, naming
 function nameDiscardedWrite(sentence: Sentence): readonly Sentence[] {
   if (placeholdersOf(sentence.template).some(({ kind }) => kind !== 'node' && kind !== 'each')) return [sentence];
   const { op = NO_OP, facts } = sentence;
-  return op === NO_OP ? [] : [clause('{node:each} discarded {op:quote}', { node: facts['node'] ?? nodesIn(sentence).slice(0, 1), op })];
+  const { node } = facts;
+  return op === NO_OP || node === undefined ? [] : [clause('{node:each} discarded {op:quote}', { node, op })];
 }
 
 /** Prefers a rule's summary, which is shorter, unless it has no plural for the nodes of a merged caption. */
