@@ -160,7 +160,6 @@ function traceVote(
     for (const rule of isBehind ? [rules.voteWithoutLogCheck, rules.staleCandidateAccepted] : [rules.voteGranted])
       effects.because?.(rule, { ...facts, term: m.term });
   } else if (canVote) {
-    effects.because?.(rules.staleCandidateRejected, facts);
     effects.because?.(rules.voteLogBehind, {
       ...facts,
       term: lastTerm(raft.log),

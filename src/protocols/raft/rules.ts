@@ -1,8 +1,8 @@
 import { captionOnly, defineRules } from '../../sim/explanation-rules.ts';
 
 /**
- * Explanation templates for Raft's decisions. An answer to a vote request that can decide an election
- * has two rules: `why` treats it as a cluster event, and `play` as an acceptance or a refusal.
+ * Explanation templates for Raft's decisions. An answer to a vote request that `why` treats as a
+ * cluster event has a second rule, which `play` treats as an acceptance or a refusal.
  */
 export const raftRules = defineRules({
   voteGranted: {
@@ -40,17 +40,11 @@ export const raftRules = defineRules({
     caption: '{voter:each} rejected the {kind} request from {candidate:node}, because {leader:node} was already the leader of term {term}',
   },
   voteLogBehind: {
-    effect: 'elected',
+    effect: 'refused',
     template:
       "{voter:node} rejected {candidate:node}'s {kind} request: the candidate's log (last entry {theirIndex}, term {theirTerm}) is less up to date than the voter's (last entry {index}, term {term})",
-    caption: null,
     summary: '{voter:each} refused to vote for {candidate:node}, whose log was less up to date',
-  },
-  staleCandidateRejected: {
-    ...captionOnly(
-      '{voter:each} rejected the {kind} request from {candidate:node}, whose log was less up to date than {voter?its|their} own',
-      'refused',
-    ),
+    caption: '{voter:each} rejected the {kind} request from {candidate:node}, whose log was less up to date than {voter?its|their} own',
     prominence: 'major',
   },
   voteOldTerm: {
@@ -123,7 +117,7 @@ export const raftRules = defineRules({
       'voteGranted',
       'alreadyVoted',
       'voteHasLeader',
-      'staleCandidateRejected',
+      'voteLogBehind',
       'voteOldTerm',
       'voteInLease',
       'disruptionIgnored',
