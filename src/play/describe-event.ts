@@ -39,6 +39,8 @@ export interface EventContext {
   readonly findChange: () => readonly string[];
   /** The waits that earlier events have described. Handlers record a wait whenever they check it. */
   readonly describedWaits: Set<string>;
+  /** The rows of the major waits from before the command that have not ended, by operation and node. */
+  readonly openWaits: Map<string, number>;
   /** A node with a higher id is new. */
   readonly lastNode: MachineId;
 }
@@ -82,6 +84,7 @@ export function isRoutine({ kind, length }: Trace, first: number): boolean {
 export function describeEvent(trace: Trace, first: number, context: EventContext): EventDescription | undefined {
   const decisions: Decision[] = [];
   const replaced: string[] = [];
+  const recalled: Sentence[] = [];
   let found: EventDescription | undefined;
   let progress: EventDescription | undefined;
   for (let row = first; row <= trace.length; row++) {
@@ -102,6 +105,7 @@ export function describeEvent(trace: Trace, first: number, context: EventContext
         const { replaces = [], isCaptionOnly } = trace.because(row).rule;
         if (decision !== undefined) decisions.push(decision);
         if (decision !== undefined || !isCaptionOnly) replaced.push(...replaces);
+        recalled.push(...recallWait(trace, row, context));
         break;
       }
       case TRACE_AWAITS:
@@ -116,7 +120,11 @@ export function describeEvent(trace: Trace, first: number, context: EventContext
   return {
     rank: Math.max(...main.map(({ rank }) => rank)),
     ...found,
-    sentences: [...(found?.sentences ?? []), ...condense(main.map(({ sentence }) => sentence)).slice(0, MAX_RULES + 1)],
+    sentences: [
+      ...(found?.sentences ?? []),
+      ...recalled.slice(0, 1),
+      ...condense(main.map(({ sentence }) => sentence)).slice(0, MAX_RULES + 1),
+    ],
     namesChange: main.some(({ namesChange }) => namesChange),
     effect: main[0]?.rule.effect,
     ops: main.flatMap(({ rule, op }) => (rule.effect === 'dropped' ? [] : [op])),
@@ -126,10 +134,12 @@ export function describeEvent(trace: Trace, first: number, context: EventContext
 function isWorthTelling(trace: Trace, row: number, op: OpId, { lowerLayer, isOverdue, describedWaits }: EventContext): boolean {
   const { rule, facts } = trace.because(row);
   const { caption, effect, prominence, isCaptionOnly } = rule;
-  // An overdue vote would read as a new election. If it does count, the winner's caption names the voter.
-  if (caption === null || (isOverdue && effect === 'noted' && 'candidate' in facts && !isCaptionOnly)) return false;
-  // Components also serve each other's requests, and turn down those that have become obsolete.
-  const isChore = op === NO_OP && (effect === 'answered' || effect === 'waited' || (effect === 'refused' && isOverdue));
+  // An overdue vote would read as a new election, and an overdue refusal as news about its sender.
+  // If the vote does count, the winner's caption names the voter.
+  const isObsolete = isOverdue && ('candidate' in facts || (effect === 'refused' && op === NO_OP));
+  if (caption === null || isObsolete) return false;
+  // Components also serve each other's requests.
+  const isChore = op === NO_OP && (effect === 'answered' || effect === 'waited');
   if (isChore && !isCaptionOnly) return false;
   if (lowerLayer !== undefined) return prominence === 'major' || isDisruption(effect, op);
   if (effect !== 'waited' || isCaptionOnly) return true;
@@ -139,14 +149,29 @@ function isWorthTelling(trace: Trace, row: number, op: OpId, { lowerLayer, isOve
   return isNew;
 }
 
-const waitKeyOf = (trace: Trace, row: number): string => `${trace.op[row]} ${trace.machine[row]} ${trace.because(row).rule.id}`;
+const waiterOf = (trace: Trace, row: number): string => `${trace.op[row]} ${trace.machine[row]}`;
+const waitKeyOf = (trace: Trace, row: number): string => `${waiterOf(trace, row)} ${trace.because(row).rule.id}`;
 
-/** The waits that have begun in a trace. */
-export function listWaits(trace: Trace): readonly string[] {
-  const waits: string[] = [];
-  for (let row = 1; row <= trace.length; row++)
-    if (trace.kind[row] === TRACE_REASON && trace.because(row).rule.effect === 'waited') waits.push(waitKeyOf(trace, row));
-  return waits;
+/** The waits that have begun in a trace. One is open until its node decides something else for the operation. */
+export function findWaits(trace: Trace): { readonly begun: Set<string>; readonly open: Map<string, number> } {
+  const [begun, open] = [new Set<string>(), new Map<string, number>()];
+  for (let row = 1; row <= trace.length; row++) {
+    if (trace.kind[row] !== TRACE_REASON || trace.op[row] === NO_OP) continue;
+    const { effect, prominence } = trace.because(row).rule;
+    if (effect === 'waited') begun.add(waitKeyOf(trace, row));
+    if (effect === 'waited' && prominence === 'major') open.set(waiterOf(trace, row), row);
+    else open.delete(waiterOf(trace, row));
+  }
+  return { begun, open };
+}
+
+/** Recalls the wait from before the command that the decision in `row` ends. */
+function recallWait(trace: Trace, row: number, { openWaits }: EventContext): readonly Sentence[] {
+  const wait = openWaits.get(waiterOf(trace, row));
+  if (wait === undefined || trace.because(row).rule.effect === 'waited') return [];
+  openWaits.delete(waiterOf(trace, row));
+  const { rule, facts } = trace.because(wait);
+  return [{ template: rule.caption ?? rule.template, facts, rule, opening: clause('earlier'), isRecalled: true }];
 }
 
 /** The node whose trial, such as a pre-vote, the handler in `row` answers. */

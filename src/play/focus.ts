@@ -27,7 +27,11 @@ export interface Focus {
 
 export function focusMoments(moments: readonly Moment[], focus: Focus): readonly Moment[] {
   const story = focus.op === NO_OP || focus.isAdministrative ? moments : omitContext(moments, focus);
-  const marked = foldTrials(story).map((moment) => withOpening({ ...moment, rank: rankOf(moment, focus) }, openingOf(moment, focus)));
+  const writes = new Set(story.flatMap(({ sentences }) => sentences.flatMap((sentence) => unnamedWriteOf(sentence) ?? [])));
+  const marked = foldTrials(story)
+    .map((moment) => withOpening({ ...moment, rank: rankOf(moment, focus) }, openingOf(moment, focus)))
+    .map((moment) => (writes.size > 1 ? nameWrites(moment, focus) : moment))
+    .map((moment) => (moment.isOverdue && !isAboutClient(moment) && !moment.ops.includes(focus.op) ? markOverdue(moment) : moment));
   return focus.op === NO_OP ? marked : foldAftermath(marked, focus);
 }
 
@@ -78,6 +82,28 @@ function withOpening(moment: Moment, opening: Clause | undefined): Moment {
   const mark = (sentence: Sentence): Sentence =>
     sentence.opening !== undefined || concernsCluster(sentence) || nodesIn(sentence).some(isClient) ? sentence : { ...sentence, opening };
   return { ...moment, sentences: moment.sentences.map(mark) };
+}
+
+/** The operation that a rule's wording refers to without naming it. */
+const unnamedWriteOf = ({ template, op }: Sentence): OpId | undefined =>
+  op !== NO_OP && /\bthe (write|record|update)\b/.test(template) ? op : undefined;
+
+function nameWrites(moment: Moment, { operationText }: Focus): Moment {
+  const sentences = moment.sentences.map((sentence) => {
+    const op = sentence.opening === undefined ? unnamedWriteOf(sentence) : undefined;
+    return op === undefined ? sentence : { ...sentence, opening: clause('for {command:code}', { command: operationText(op) }) };
+  });
+  return { ...moment, sentences };
+}
+
+function markOverdue(moment: Moment): Moment {
+  if (moment.sentences.every(({ rule }) => rule === undefined)) return moment;
+  const late = clause('on a delayed message');
+  const mark = ({ opening, ...sentence }: Sentence): Sentence => ({
+    ...sentence,
+    opening: opening === undefined ? late : clause('{late:clause} {opening:clause}', { late, opening }),
+  });
+  return { ...moment, sentences: moment.sentences.map((each) => (each.isRecalled ? each : mark(each))) };
 }
 
 /** A read changes no data but by repair, so the first of a run of other changes begins with "meanwhile". */

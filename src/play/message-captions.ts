@@ -9,7 +9,7 @@ export function describeRetry(index: TraceIndex, moment: Moment, recent: readonl
   const { trace } = index;
   const message = trace.cause[moment.rows[0] ?? 0] as number;
   const [client, sentUs] = [trace.machine[message] as MachineId, trace.atUs[message] as number];
-  if (moment.sentences.length === 0 || index.deliveryOf(message) !== moment.rows[0] || !isClient(client)) return [];
+  if (moment.sentences.length === 0 || moment.isOverdue || index.deliveryOf(message) !== moment.rows[0] || !isClient(client)) return [];
   if (recent.some((each) => each.machines.includes(client) && sentUs - each.atUs < SIMULTANEOUS_US && hasEffect(each, 'noted'))) return [];
   const isEarlierAttempt = (row: number): boolean =>
     (trace.atUs[row] as number) < sentUs &&
@@ -43,8 +43,9 @@ export class MessageCaptions {
     const [message] = messages;
     if (message === undefined || messages.length > 1) return request;
     const { template, facts } = request;
-    if (this.index.deliveryOf(message) >= 0)
-      return this.describePaused({ cluster }, messages).length === 0 ? request : clause(`${template}, which was paused`, facts);
+    const [paused] = this.describePaused({ cluster }, messages);
+    if (paused !== undefined) return clause(`${template}, which was paused by {fault:quote}`, { ...facts, ...paused.facts });
+    if (this.index.deliveryOf(message) >= 0) return request;
     const { command: fault, why } = this.lossOf(message);
     if (fault === 0) return request;
     this.mentioned.add(this.keyOf(message));
@@ -54,13 +55,14 @@ export class MessageCaptions {
 
   /** Names the paused nodes to which a step sent messages for a client. */
   describePaused({ cluster }: Pick<Moment, 'cluster'>, messages: readonly number[]): readonly Clause[] {
-    const { op, peer } = this.context.trace;
+    const { trace, faults } = this.index;
     return messages.flatMap((row) => {
-      const node = peer[row] as MachineId;
-      const isHeld = op[row] !== NO_OP && this.index.deliveryOf(row) >= 0 && cluster.nodes[node]?.condition === 'paused';
-      if (!isHeld || this.mentioned.has(`paused ${node}`)) return [];
+      const node = trace.peer[row] as MachineId;
+      if (trace.op[row] === NO_OP || cluster.nodes[node]?.condition !== 'paused' || this.mentioned.has(`paused ${node}`)) return [];
+      const pause = faults.findLast((at) => at < row && trace.machine[at] === node && trace.fault(at).what === 'pause');
+      if (pause === undefined || this.index.deliveryOf(row) < 0) return [];
       this.mentioned.add(`paused ${node}`);
-      return [clause('{node:each} {node?was|were} paused, so the {node?message|messages} had to wait', { node })];
+      return [clause('{node:each} {node?was|were} paused by {fault:quote}', { node, fault: trace.fault(pause).command })];
     });
   }
 

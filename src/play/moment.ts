@@ -26,6 +26,8 @@ export interface Moment {
   /** The client operations that the event served, the main one first. Empty for background work. */
   readonly ops: readonly OpId[];
   readonly isFault: boolean;
+  /** True if the event is the arrival of a message that was held up for long. */
+  readonly isOverdue?: boolean;
   /** Set if a client sent a request, or received a result. */
   readonly request?: OpId;
   readonly result?: OpId;

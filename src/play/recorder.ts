@@ -3,10 +3,20 @@ import { buildClusterOverview, nodeOverview } from '../session/cluster-overview.
 import { findStaleValues } from '../session/stale-values.ts';
 import type { SessionState } from '../session/state.ts';
 import type { ProcessSpec } from '../sim/program.ts';
-import { TRACE_FAULT, TRACE_HEARTBEAT, TRACE_LOST, TRACE_REPLIED, TRACE_TIMER, type Trace } from '../sim/trace.ts';
+import {
+  TRACE_FAULT,
+  TRACE_HEARTBEAT,
+  TRACE_LOST,
+  TRACE_MESSAGE,
+  TRACE_REPLIED,
+  TRACE_REQUEST,
+  TRACE_RESPONSE,
+  TRACE_TIMER,
+  type Trace,
+} from '../sim/trace.ts';
 import { type ClusterOverview, isDown, type NodeOverview } from '../view/view-model.ts';
 import { clause } from '../why/index.ts';
-import { describeEvent, type EventDescription, findTrialAnswered, isRoutine, listWaits } from './describe-event.ts';
+import { describeEvent, type EventDescription, findTrialAnswered, findWaits, isRoutine } from './describe-event.ts';
 import { type Moment, RANKS, SIMULTANEOUS_US } from './moment.ts';
 import { describeChanges, listStoredData, pictureOf } from './picture-changes.ts';
 import { retryKeyOf } from './sentence.ts';
@@ -47,6 +57,7 @@ export class Recorder {
   /** How often each kind of event has occurred since the picture last changed. */
   private readonly routine = new Map<string, number>();
   private readonly describedWaits: Set<string>;
+  private readonly openWaits: Map<string, number>;
 
   constructor(state: SessionState, trace: Trace, texts: ReadonlyMap<number, string>) {
     this.state = state;
@@ -56,7 +67,9 @@ export class Recorder {
     this.before = buildClusterOverview(state, texts);
     this.cluster = this.before;
     this.pictures = this.before.nodes.map(pictureOf);
-    this.describedWaits = new Set(listWaits(trace));
+    const { begun, open } = findWaits(trace);
+    this.describedWaits = begun;
+    this.openWaits = open;
     this.lastRow = trace.length;
     this.firstRow = trace.length + 1;
   }
@@ -82,6 +95,7 @@ export class Recorder {
           isOverdue: this.isOverdue(row),
           findChange: () => this.findChange(machine),
           describedWaits: this.describedWaits,
+          openWaits: this.openWaits,
           lastNode: this.before.nodes.length - 1,
         });
     const event = this.withDiskWait(described, row, process);
@@ -163,7 +177,7 @@ export class Recorder {
   private isOverdue(row: number): boolean {
     const { atUs, cause, kind } = this.trace;
     const sent = cause[row] as number;
-    if (kind[row] === TRACE_TIMER) return false;
+    if (![TRACE_MESSAGE, TRACE_REQUEST, TRACE_RESPONSE].includes(kind[row] as number)) return false;
     return (atUs[row] as number) - (atUs[sent] as number) > (sent < this.firstRow ? OVERDUE_US / 100 : OVERDUE_US);
   }
 
@@ -206,6 +220,7 @@ export class Recorder {
       sentences,
       ops: [event?.result, ...(event?.ops ?? []), this.trace.op[row]].filter((op): op is OpId => op !== undefined && op !== NO_OP),
       isFault,
+      isOverdue: this.isOverdue(row),
       answersTrialOf: rank < RANKS.essential ? findTrialAnswered(this.trace, row) : undefined,
       changes: new Set(data.flatMap(({ facts }) => facts['items'] as readonly string[])).size,
       cluster: this.cluster,

@@ -8,6 +8,8 @@ export interface Sentence extends Clause {
   readonly opening?: Clause | undefined;
   /** The operation that a decision concerned. */
   readonly op?: OpId;
+  /** True for a decision from before the command. */
+  readonly isRecalled?: boolean;
 }
 
 /** Three lines of an 80-column terminal, with room for wrapping. */
