@@ -14,6 +14,8 @@ export interface Focus {
   /** True for an operation such as `stepdown`, whose story is what the cluster did. */
   readonly isAdministrative: boolean;
   readonly isAcknowledged: boolean;
+  /** True if the operation is a read with nothing wrong but its duration. */
+  readonly isSlowRead: boolean;
   /** True if the replay ends with a conclusion, as it does if anything went wrong. */
   readonly isConcluded: boolean;
   /** True if the client only ever addressed one node. */
@@ -27,7 +29,8 @@ export interface Focus {
 
 export function focusMoments(moments: readonly Moment[], focus: Focus): readonly Moment[] {
   const story = focus.op === NO_OP || focus.isAdministrative ? moments : omitContext(moments, focus);
-  const writes = new Set(story.flatMap(({ sentences }) => sentences.flatMap((sentence) => unnamedWriteOf(sentence) ?? [])));
+  const notable = story.filter((moment) => rankOf(moment, focus) > RANKS.detail);
+  const writes = new Set(notable.flatMap(({ sentences }) => sentences.flatMap((sentence) => unnamedWriteOf(sentence) ?? [])));
   const marked = foldTrials(story)
     .map((moment) => withOpening({ ...moment, rank: rankOf(moment, focus) }, openingOf(moment, focus)))
     .map((moment) => (writes.size > 1 ? nameWrites(moment, focus) : moment))
@@ -39,14 +42,13 @@ export function focusMoments(moments: readonly Moment[], focus: Focus): readonly
  * Beside a read or write, an election is told by its outcome alone, and background decisions are left
  * out. So is all that the cluster decided, if the one node that the client addressed never acted.
  */
-function omitContext(moments: readonly Moment[], { op, isQuick, isConcluded, hasOneServer }: Focus): readonly Moment[] {
+function omitContext(moments: readonly Moment[], { op, isQuick, isSlowRead, isConcluded, hasOneServer }: Focus): readonly Moment[] {
   const rules = moments.flatMap(({ sentences }) => sentences.flatMap(({ rule }) => rule ?? []));
   const replaced = new Set(rules.flatMap(({ effect, replaces = [] }) => (effect === 'elected' ? replaces : [])));
   const refusesOther = ({ rule, op: about = NO_OP }: Sentence): boolean => rule?.effect === 'refused' && about !== NO_OP && about !== op;
   const isContext = ({ rule }: Sentence): boolean => rule !== undefined && (replaced.has(rule.id) || rule.prominence === 'background');
-  const isUnheard =
-    hasOneServer &&
-    moments.every(({ ops, machines, sentences }) => !ops.includes(op) || sentences.length === 0 || machines.every(isClient));
+  const service = moments.filter(({ ops, machines, sentences }) => ops.includes(op) && sentences.length > 0 && !machines.every(isClient));
+  const isUnheard = hasOneServer && service.length === 0;
   const start = moments.findIndex(({ request }) => request === op);
   return moments.flatMap((moment, i) => {
     // If a command such as `cut` did affect a quick operation, the caption of the lost message cites it.
@@ -55,6 +57,9 @@ function omitContext(moments: readonly Moment[], { op, isQuick, isConcluded, has
     if (moment.isFault && i < start) return [];
     if (moment.isFault) return moment.sentences.every(({ facts }) => 'command' in facts) && isIdle() ? [] : [moment];
     if (isAboutClient(moment) || moment.sentences.length === 0) return [moment];
+    // The story of a slow read is the delay, and not how a node then simply answered it.
+    if (isSlowRead && service.length === 1 && service[0] === moment && moment.rank < RANKS.decision && hasEffect(moment, 'answered'))
+      return [];
     if (isUnheard && moment.changes === 0 && !moment.ops.includes(op)) return [];
     const sentences = moment.sentences.filter((sentence) => !isContext(sentence) && !(refusesOther(sentence) && moment.ops.includes(op)));
     return sentences.length === 0 ? [] : [{ ...moment, sentences }];

@@ -14,6 +14,7 @@ import {
   isSameClause,
   type Naming,
   nodesIn,
+  SLOW_OPERATION_US,
   type TraceContext,
   TraceIndex,
   withNestedClauses,
@@ -85,6 +86,7 @@ export function buildPlay(replay: Replay): Play | undefined {
     isRead: result !== undefined && isRead(result),
     isAdministrative: replay.isAdministrative,
     isAcknowledged: result?.outcome === 'ok',
+    isSlowRead: result?.outcome === 'ok' && isRead(result) && result.stale !== true && result.tookUs >= SLOW_OPERATION_US,
     isConcluded: replay.conclusion.length > 0,
     hasOneServer: new Set(requestsOf(index, entry.n).map((row) => context.trace.peer[row])).size === 1,
     isCausedBy: ({ rows }, op) => index.causalChain(rows[0] ?? 0).some((row) => context.trace.op[row] === op),
@@ -181,18 +183,25 @@ function close(replay: Replay, steps: readonly DraftStep[], cluster: ClusterOver
   const { roles, data } = describeChanges(recorder.moments.at(-1)?.cluster ?? recorder.before, cluster);
   const changes = packCaptions([...roles, ...data], context).slice(0, MAX_CAPTIONS_PER_MOMENT);
   const ending = describeEnding(replay, cluster, cluster.nowUs - (last?.atUs ?? recorder.before.nowUs));
-  const told = new Set(steps.flatMap(({ sentences }) => sentences.flatMap(({ rule }) => rule ?? [])));
-  const cited = new Set(steps.flatMap(({ sentences }) => sentences.flatMap(commandsCitedBy)));
-  // On its own, a duration or a cause that the steps have given is no conclusion.
-  const isBare = (only: Clause): boolean =>
-    conclusion.length === 1 &&
-    only.rule === undefined &&
-    withNestedClauses(only).flatMap(nodesIn).length === 0 &&
-    commandsCitedBy(only).every((n) => cited.has(n));
-  const news = conclusion.filter((sentence) => !isBare(sentence) && (sentence.rule === undefined || !told.has(sentence.rule)));
+  const told = steps.flatMap(({ sentences }) => sentences);
+  const news = conclusion.filter((sentence) => !repeatsSteps(sentence, told, conclusion.length === 1));
   const captions = packCaptions([...changes.flat(), ...ending, ...news], context);
   if (captions.length === 0) return last === undefined ? [] : steps.with(-1, { ...last, cluster });
   return [...steps, ...captions.map((sentences) => ({ atUs: cluster.nowUs, sentences, messages: [], cluster, isConclusion: true }))];
+}
+
+/** True if the steps have told the sentence's rule, or if it only says whom a fault held up and they have too. */
+function repeatsSteps(sentence: Clause, told: readonly Sentence[], isAlone: boolean): boolean {
+  if (sentence.rule !== undefined) return told.some(({ rule }) => rule === sentence.rule);
+  const citing = (command: number): readonly Sentence[] => told.filter((step) => commandsCitedBy(step).includes(command));
+  if (commandsCitedBy(sentence).some((command) => citing(command).length === 0)) return false;
+  const parts = withNestedClauses(sentence);
+  const nodes = parts.flatMap(nodesIn);
+  // On its own, a duration or a known cause is no conclusion.
+  if (nodes.length === 0) return isAlone;
+  const claims = parts.flatMap((part) => part.claims ?? []).filter(({ kind }) => kind !== 'time');
+  const heldUp = claims.flatMap((claim) => (claim.kind === 'obstacle' ? citing(claim.command).flatMap(nodesIn) : []));
+  return claims.every(({ kind }) => kind === 'obstacle') && nodes.every((node) => heldUp.includes(node));
 }
 
 /** What was left unfinished or untold when the replay ended. */
