@@ -28,7 +28,8 @@ export function drawCaptions(play: Play, width: number): readonly Line[] {
   return [
     ...wrapLine([styled(play.command, 'command'), styled(` (command ${play.n})`, 'dim'), formatTitle(play)], width, 0),
     ...steps.flatMap(({ caption }, i) => {
-      const label = `${String(i + 1).padStart(numberWidth)}. ${times[i]?.padStart(timeWidth)}  `;
+      const time = times[i] === times[i - 1] ? '' : (times[i] ?? '');
+      const label = `${String(i + 1).padStart(numberWidth)}. ${time.padStart(timeWidth)}  `;
       return wrapLine([styled(label, 'dim'), caption], width, label.length);
     }),
   ];
