@@ -200,7 +200,7 @@ export class Recorder {
     const previous = this.cluster;
     const isFault = this.trace.kind[row] === TRACE_FAULT;
     this.refresh(machine, isFault, this.trace.atUs[this.lastRow] as number);
-    const cause = isFault ? 'fault' : event?.effect === 'dropped' ? 'rollback' : undefined;
+    const cause = isFault ? 'fault' : event?.sentences.some(({ rule }) => rule?.effect === 'dropped') ? 'rollback' : undefined;
     const { roles, data } = describeChanges(previous, this.cluster, cause);
     const stated = event?.sentences ?? [];
     // A decision or fault explains a new role better than the name of the role does.

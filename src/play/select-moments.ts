@@ -1,6 +1,6 @@
 import type { Trace } from '../sim/trace.ts';
 import { combine, isAboutClient, type Moment, RANKS, SIMULTANEOUS_US } from './moment.ts';
-import { asRepetition, isRepetition, mergeableNodesIn, mergeCaptions, type Sentence } from './sentence.ts';
+import { mergeableNodesIn, mergeCaptions, type Sentence } from './sentence.ts';
 
 /** With the closing step, this makes twelve. Essential moments may exceed it. */
 const TARGET_MOMENTS = 11;
@@ -151,25 +151,22 @@ function mergeSimilar(trace: Trace, moments: readonly Moment[], windowUs: number
   return result;
 }
 
-/** Joins neighbours of the same wording that cannot merge. If only the subject differs, the second becomes "c did the same". */
+/** Joins neighbours of the same wording that cannot merge. */
 function joinRepetitions(moments: readonly Moment[], fits: MomentTests['fits']): readonly Moment[] {
   const result: Moment[] = [];
   for (const moment of moments) {
     const previous = result.at(-1);
-    const added = previous === undefined || isAboutClient(previous) || isAboutClient(moment) ? undefined : repeat(previous, moment);
-    const sentences = [...(previous?.sentences ?? []), ...(added ?? [])];
-    if (added !== undefined && fits(sentences)) result.splice(-1, 1, combine(previous as Moment, moment, sentences));
+    const sentences = [...(previous?.sentences ?? []), ...moment.sentences];
+    if (previous !== undefined && isRepetition(previous, moment) && fits(sentences))
+      result.splice(-1, 1, combine(previous, moment, sentences));
     else result.push(moment);
   }
   return result;
 }
 
-function repeat(first: Moment, { sentences, atUs }: Moment): readonly Sentence[] | undefined {
-  const originals = first.sentences.filter((sentence) => !isRepetition(sentence));
-  const repetition = asRepetition(originals, sentences);
-  if (repetition !== undefined) return [repetition];
-  const isAlike = sentences.length === 1 && originals.every(({ template }) => template === sentences[0]?.template);
-  return isAlike && originals.length > 0 && atUs - first.atUs <= SOON_AFTER_US ? sentences : undefined;
+function isRepetition(first: Moment, second: Moment): boolean {
+  if (isAboutClient(first) || isAboutClient(second) || first.sentences.length === 0 || second.sentences.length !== 1) return false;
+  return second.atUs - first.atUs <= SOON_AFTER_US && first.sentences.every(({ template }) => template === second.sentences[0]?.template);
 }
 
 function canPostpone(trace: Trace, moment: Moment, past: readonly Moment[]): boolean {

@@ -30,16 +30,17 @@ export const retryKeyOf = (sentences: readonly Sentence[]): string =>
     sentences.map((each) => [each.template, each.opening, nodesIn(each), ['key', ...factNames(each, 'item')].map((x) => each.facts[x])]),
   );
 
-/** Gives `second` the durations of `first` that pass the test. */
-function withDurationsOf(first: Sentence, second: Sentence, test: (a: number, b: number) => boolean): Sentence {
-  const names = factNames(first, 'time').filter((name) => test(Number(first.facts[name]), Number(second.facts[name])));
+/** Gives `second` the durations of `first` that read the same. */
+function withDurationsOf(first: Sentence, second: Sentence): Sentence {
+  const names = factNames(first, 'time').filter(
+    (name) => formatDuration(Number(first.facts[name])) === formatDuration(Number(second.facts[name])),
+  );
   return { ...second, facts: { ...second.facts, ...Object.fromEntries(names.map((name) => [name, first.facts[name] ?? 0])) } };
 }
 
 function merge(first: Sentence, second: Sentence, mergesItems: boolean): Sentence | undefined {
   if (first.template !== second.template || !hasSameOpening(first, second)) return undefined;
-  const rounded = withDurationsOf(first, second, (a, b) => formatDuration(a) === formatDuration(b));
-  return mergeClauses(first, rounded, mergesItems ? ['each', 'item'] : ['each']);
+  return mergeClauses(first, withDurationsOf(first, second), mergesItems ? ['each', 'item'] : ['each']);
 }
 
 /**
@@ -61,34 +62,11 @@ export function mergeCaptions(
   return first.length > 0 && rest.length === 0 ? merged : undefined;
 }
 
-const DID_THE_SAME = '{node:each} did the same';
-
-/** Shortens the caption `second` if it differs from `first` only in its subject and its durations. */
-export function asRepetition(first: readonly Sentence[], second: readonly Sentence[]): Sentence | undefined {
-  const [[original], [repeated]] = [first, second];
-  if (original === undefined || repeated === undefined || first.length !== second.length) return undefined;
-  const { name = '', kind } = placeholdersOf(original.template)[0] ?? {};
-  if ((kind !== 'node' && kind !== 'each') || !original.template.startsWith(`{${name}:${kind}} `)) return undefined;
-  const isAlike = second.every((sentence, i) => {
-    const earlier = first[i] as Sentence;
-    const facts = { ...withDurationsOf(earlier, sentence, () => true).facts, [name]: earlier.facts[name] ?? 0 };
-    return hasSameOpening(earlier, sentence) && isSameClause(earlier, { ...sentence, facts });
-  });
-  const node = [repeated.facts[name]].flat() as MachineId[];
-  const isOtherNode = !node.some((other) => [original.facts[name]].flat().includes(other));
-  return isAlike && isOtherNode ? { template: DID_THE_SAME, facts: { node }, opening: repeated.opening } : undefined;
-}
-
-export const isRepetition = ({ template }: Sentence): boolean => template === DID_THE_SAME;
-
 /** Drops repeated sentences, and merges those that differ in one list. */
 export function condense(sentences: readonly Sentence[]): readonly Sentence[] {
   const condensed: Sentence[] = [];
   for (const sentence of sentences) {
-    // A repetition refers to the sentence before it.
-    const both = condensed.map((earlier, i) =>
-      isRepetition(sentence) && i < condensed.length - 1 ? undefined : merge(earlier, sentence, true),
-    );
+    const both = condensed.map((earlier) => merge(earlier, sentence, true));
     const at = both.findIndex((result) => result !== undefined);
     if (at >= 0) condensed[at] = both[at] as Sentence;
     else condensed.push(sentence);

@@ -167,7 +167,7 @@ export const raftRules = defineRules({
     effect: 'stored',
     template: '{leader:node} appended the request as entry {index} of term {term} and sent it to {others:nodes}',
     unansweredSummary: '{leader:node} logged the write, but had too few acknowledgements to commit it',
-    caption: 'the leader, {leader:node}, logged the request as entry {index}, and sent it to {others:nodes}',
+    caption: 'the leader, {leader:node}, logged the request as entry {index}, and began to replicate it',
   },
   appendedAlone: {
     effect: 'stored',

@@ -102,7 +102,7 @@ export const zkRules = defineRules({
     effect: 'stored',
     template: '{leader:node} proposed transaction {zxid} to {others:nodes}',
     unansweredSummary: '{leader:node} logged the write, but had too few acknowledgements to commit it',
-    caption: 'the leader, {leader:node}, logged the change as a transaction, and proposed it to {others:nodes}',
+    caption: 'the leader, {leader:node}, logged the change as a transaction, and proposed it to its followers',
   },
   proposedAlone: {
     effect: 'stored',
