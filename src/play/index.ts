@@ -109,7 +109,7 @@ export function buildPlay(replay: Replay): Play | undefined {
     clausesByStep.set(step, sentences);
     return step;
   });
-  const title = milestones && findTitle({ milestones, moments, before, after }, context);
+  const title = milestones && findTitle({ milestones, moments, before, after, isConcluded: focus.isConcluded }, context);
   return { n: entry.n, command: context.commandText(entry.n), ...title, before, steps };
 }
 

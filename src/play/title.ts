@@ -22,10 +22,11 @@ export interface Events {
   readonly moments: readonly Moment[];
   readonly before: ClusterOverview;
   readonly after: ClusterOverview;
+  readonly isConcluded: boolean;
 }
 
 /** Names the main event: a milestone, else discarded or changed data, the end of an operation, or a decision. */
-export function findTitle({ milestones, moments, before, after }: Events, naming: Naming): Pick<Play, 'title' | 'topic'> {
+export function findTitle({ milestones, moments, before, after, isConcluded }: Events, naming: Naming): Pick<Play, 'title' | 'topic'> {
   const [milestone] = MILESTONE_ORDER.flatMap((wanted) => milestones.findLast(({ kind }) => kind === wanted) ?? []);
   if (milestone !== undefined) return { title: expandNodeReferences(milestone.text, naming.names), topic: milestone.kind };
   const changed = moments.filter(({ changes }) => changes > 0);
@@ -43,6 +44,8 @@ export function findTitle({ milestones, moments, before, after }: Events, naming
     .slice(0, MAX_CANDIDATES)
     .map(({ topic, event }) => ({ topic, title: escapeForTerminal(formatClauseAsText(event, naming)) }));
   const best = candidates.find(({ title }) => title.length <= MAX_TITLE_LENGTH) ?? candidates[0];
+  // The steps and the conclusion both tell of these changes already.
+  if (best?.topic === 'changes on the nodes' && isConcluded) return { topic: best.topic };
   return best === undefined ? {} : { ...best, title: clipWords(best.title, MAX_TITLE_LENGTH) };
 }
 

@@ -45,6 +45,11 @@ describe('the conclusion', () => {
     expect((await captionsOf(`rdbms; ${fault}; set x 1`)).split(fault)).toHaveLength(2);
   });
 
+  it('is not repeated in the title', async () => {
+    const { text } = (await cluster()).run('use redis; partition c; set x 1; heal; wait 2s; play');
+    expect(text).toMatch(/^wait 2s \(command \d\)\n/);
+  });
+
   it('has a time in the JSON, but not in the text', async () => {
     const redis = await cluster();
     const { text, steps = [] } = redis.run('use redis; partition c; set x 1; heal; wait 2s; play');
