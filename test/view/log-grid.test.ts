@@ -96,7 +96,7 @@ describe('the log grid', () => {
   });
 
   it('keeps the logs of an earlier step after a node has truncated its own', () => {
-    const screens = screensOf(playOf(`${STRANDED_ENTRY}; heal; wait 3s`));
+    const screens = screensOf(playOf(`${STRANDED_ENTRY}; pause a 1s; heal; wait 3s`));
     expect(screens[0]).toContain('≠(2 x=2)');
     expect(screens.at(-1)).not.toContain('≠');
   });
