@@ -49,6 +49,7 @@ function omitContext(moments: readonly Moment[], { op, isQuick, isSlowRead, isCo
   const isContext = ({ rule }: Sentence): boolean => rule !== undefined && (replaced.has(rule.id) || rule.prominence === 'background');
   const service = moments.filter(({ ops, machines, sentences }) => ops.includes(op) && sentences.length > 0 && !machines.every(isClient));
   const isUnheard = hasOneServer && service.length === 0;
+  const lateService = isSlowRead && hasOneServer && service.length === 1 ? service[0] : undefined;
   const start = moments.findIndex(({ request }) => request === op);
   return moments.flatMap((moment, i) => {
     // If a command such as `cut` did affect a quick operation, the caption of the lost message cites it.
@@ -58,8 +59,7 @@ function omitContext(moments: readonly Moment[], { op, isQuick, isSlowRead, isCo
     if (moment.isFault) return moment.sentences.every(({ facts }) => 'command' in facts) && isIdle() ? [] : [moment];
     if (isAboutClient(moment) || moment.sentences.length === 0) return [moment];
     // The story of a slow read is the delay, and not how a node then simply answered it.
-    if (isSlowRead && service.length === 1 && service[0] === moment && moment.rank < RANKS.decision && hasEffect(moment, 'answered'))
-      return [];
+    if (moment === lateService && moment.rank < RANKS.decision && hasEffect(moment, 'answered')) return [];
     if (isUnheard && moment.changes === 0 && !moment.ops.includes(op)) return [];
     const sentences = moment.sentences.filter((sentence) => !isContext(sentence) && !(refusesOther(sentence) && moment.ops.includes(op)));
     return sentences.length === 0 ? [] : [{ ...moment, sentences }];

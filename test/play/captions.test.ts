@@ -35,9 +35,10 @@ it('a lost lookup is not told as the request', async () => {
   expect(await captionsOf('kafka; crash a; ana: append x v @a')).toMatch(/^To find a server for `append x v @a`, ana asked a, but/);
 });
 
-it('a slow read does not say how it was finally served', async () => {
+it('a slow read does not say how it was finally served, unless by another node', async () => {
   expect(await captionsOf('rdbms; slow a 2s; read x')).not.toContain('answered');
   expect(await captionsOf('rdbms; read x')).toContain('answered');
+  expect(await captionsOf('hbase; set x 1; powerloss a; ben@b: read x')).toContain('b had the region open');
 });
 
 describe('the conclusion', () => {
