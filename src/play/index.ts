@@ -198,7 +198,7 @@ function repeatsSteps(sentence: Clause, told: readonly Sentence[], isAlone: bool
   const parts = withNestedClauses(sentence);
   const nodes = parts.flatMap(nodesIn);
   // On its own, a duration or a known cause is no conclusion.
-  if (nodes.length === 0) return isAlone;
+  if (nodes.length === 0) return isAlone && parts.every(({ claims = [] }) => claims.every(({ kind }) => kind === 'time'));
   const claims = parts.flatMap((part) => part.claims ?? []).filter(({ kind }) => kind !== 'time');
   const heldUp = claims.flatMap((claim) => (claim.kind === 'obstacle' ? citing(claim.command).flatMap(nodesIn) : []));
   return claims.every(({ kind }) => kind === 'obstacle') && nodes.every((node) => heldUp.includes(node));

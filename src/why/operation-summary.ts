@@ -43,8 +43,8 @@ export function summarizeOperation(diagnosis: Diagnosis, causes: readonly number
 export function concludeOperationReplay(diagnosis: Diagnosis): readonly Clause[] {
   const { run, input, result } = diagnosis;
   const causes = listCauses(diagnosis);
-  const { account, now, isRoutine } = giveAccount(diagnosis, causes, []);
-  if (isRoutine) return [];
+  const { account: all, now, routine } = giveAccount(diagnosis, causes, []);
+  const account = all.filter((sentence) => !routine.includes(sentence));
   // An option can keep a write from replicating, which no step shows.
   const options =
     result.kind === 'stale'
@@ -56,7 +56,7 @@ export function concludeOperationReplay(diagnosis: Diagnosis): readonly Clause[]
 interface Account {
   readonly account: readonly Clause[];
   readonly now: readonly Clause[];
-  readonly isRoutine: boolean;
+  readonly routine: readonly Clause[];
 }
 
 /** Puts the leading rules, the earlier decisions and any wrong clocks into the conclusion. */
@@ -64,13 +64,13 @@ function giveAccount(diagnosis: Diagnosis, causes: readonly number[], leading: r
   const { run, input, result, segments } = diagnosis;
   const decisions = summarizeReasons(run, diagnosis.decisions, 'decisionSummary');
   const elections = decisions.filter(({ rule }) => rule?.effect === 'elected');
-  const { told, reasons, now, isRoutine = false } = concludeOperation(diagnosis, causes, [...leading, ...elections], decisions);
+  const { told, reasons, now, routine = [] } = concludeOperation(diagnosis, causes, [...leading, ...elections], decisions);
   const [longest] = segments;
   const timerRow = 'timeoutRow' in result ? result.timeoutRow : longest?.kind === 'timer' ? longest.row : undefined;
   const clocks = describeConditions(run, findWrongClocks(run, timerRow));
   const lostUpdate = input.lostUpdate === undefined ? [] : describeLostUpdate(run, input.lostUpdate);
   const account = withoutRepeats([...told, ...leading, ...elections, ...reasons, ...clocks, ...decisions, ...lostUpdate]);
-  return { account, now, isRoutine: isRoutine && decisions.length + lostUpdate.length === 0 };
+  return { account, now, routine };
 }
 
 /** One decision can be worded in several forms. */

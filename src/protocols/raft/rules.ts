@@ -165,7 +165,7 @@ export const raftRules = defineRules({
   },
   appended: {
     effect: 'stored',
-    template: '{leader:node} appended the request as entry {index} of term {term} and sent it to {others:nodes}',
+    template: '{leader:node} appended the request as entry {index} of term {term}, to be replicated to {others:nodes}',
     unansweredSummary: '{leader:node} logged the write, but had too few acknowledgements to commit it',
     caption: 'the leader, {leader:node}, logged the request as entry {index}, and began to replicate it',
   },

@@ -207,7 +207,7 @@ export function propose(env: ZkEnv, zk: ZkState, effects: ZkEffects, leading: Le
   effects.serving(op);
   const to = [...leading.learners].filter(([, { stage }]) => stage === 'copies' || stage === 'follows');
   const others = to.map(([, { at }]) => at);
-  effects.because?.(others.length > 0 ? zkRules.proposed : zkRules.proposedAlone, { leader: env.self, zxid: formatZxid(txn.zxid), others });
+  effects.because?.(others.length > 0 ? zkRules.proposed : zkRules.proposedAlone, { leader: env.self, zxid: formatZxid(txn.zxid) });
   traceAckWait(env, effects, leading, txn);
   for (const [call, learner] of to) {
     effects.sendOnCall(call, { kind: 'propose', txn });

@@ -100,7 +100,7 @@ export const zkRules = defineRules({
   },
   proposed: {
     effect: 'stored',
-    template: '{leader:node} proposed transaction {zxid} to {others:nodes}',
+    template: '{leader:node} proposed transaction {zxid} to its followers',
     unansweredSummary: '{leader:node} logged the write, but had too few acknowledgements to commit it',
     caption: 'the leader, {leader:node}, logged the change as a transaction, and proposed it to its followers',
   },

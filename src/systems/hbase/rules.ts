@@ -29,7 +29,7 @@ export const rules = defineRules({
     effect: 'noted',
     template: '{server:node} appends the write to its write-ahead log in HDFS',
     unansweredSummary: '{server:node} must append each write to its write-ahead log in HDFS, and HDFS did not confirm this one in time',
-    caption: '{server:node} first sent the write to its write-ahead log (WAL) in HDFS',
+    caption: '{server:node} queued the write for its write-ahead log (WAL) in HDFS',
   },
   walAppended: {
     effect: 'answered',

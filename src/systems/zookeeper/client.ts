@@ -279,7 +279,8 @@ function sendToStore(
     effects.reply(op, { status: 'fail', error: `the bank is a plain store, and has no ${kind}: it has set, read and delete`, node: at });
     return;
   }
-  const request: FencedStoreRequest = kind === 'get' ? { kind, key } : { kind: 'put', key, value: kind === 'set' ? value : null, fence };
+  const request: FencedStoreRequest =
+    kind === 'get' ? { kind, key } : { kind: 'put', key, value: kind === 'set' ? value : null, fence, by: op };
   const limitUs = timeoutUs === 0 ? STORE_TIMEOUT_US : timeoutUs;
   storeOps.add(op);
   effects.call('bank', at, request, { dialUs: limitUs, silenceUs: limitUs });

@@ -1,4 +1,5 @@
 import { SharedMap } from '../../core/copy.ts';
+import type { OpId } from '../../core/ids.ts';
 import { captionOnly, defineRules } from '../../sim/explanation-rules.ts';
 import type { Process } from '../../sim/process.ts';
 
@@ -8,6 +9,11 @@ export const fencedStoreRules = defineRules({
     template: '{bank:node} accepted a write without a fencing token',
     summary: '{bank:node} accepted the write: it knows nothing about locks, and there was no fencing token to check',
     caption: '{bank:node} accepted {change}, because it knew nothing about locks and had no fencing token to check',
+  },
+  storeRead: {
+    effect: 'answered',
+    template: '{bank:node} returned the last write to {key} that it had accepted, {write:command}',
+    summary: '{bank:node} returned the last write to {key} that it had accepted, {write:command}',
   },
   tokenAccepted: captionOnly('{bank:node} accepted {change}, because it had seen no fencing token newer than {fence}', 'answered'),
   fenced: {
@@ -20,7 +26,7 @@ export const fencedStoreRules = defineRules({
 
 export type FencedStoreRequest =
   | { readonly kind: 'get'; readonly key: string }
-  | { readonly kind: 'put'; readonly key: string; readonly value: string | null; readonly fence: number | undefined };
+  | { readonly kind: 'put'; readonly key: string; readonly value: string | null; readonly fence: number | undefined; readonly by: OpId };
 
 export type FencedStoreReply =
   | { readonly kind: 'found'; readonly value: string | null }
@@ -31,6 +37,8 @@ export type FencedStoreReply =
 interface FencedValue {
   readonly value: string | null;
   readonly fence: number;
+  /** The command that wrote it, for explanations. */
+  readonly by: OpId;
 }
 
 interface DiskRecord extends FencedValue {
@@ -68,6 +76,7 @@ export const fencedStore: Process<FencedStoreState, DiskRecord, FencedStoreReque
     const { key } = message as FencedStoreRequest;
     const old = values.get(key);
     if (message.kind === 'get') {
+      if (old !== undefined) effects.because?.(fencedStoreRules.storeRead, { bank: env.self, key, write: old.by });
       effects.reply(call, { kind: 'found', value: old?.value ?? null });
       return;
     }
@@ -80,7 +89,7 @@ export const fencedStore: Process<FencedStoreState, DiskRecord, FencedStoreReque
     }
     if (message.fence === undefined) effects.because?.(fencedStoreRules.unfenced, { bank: env.self });
     else effects.because?.(fencedStoreRules.tokenAccepted, { bank: env.self, fence: message.fence });
-    const entry: DiskRecord = { key, value: message.value, fence: message.fence ?? highest };
+    const entry: DiskRecord = { key, value: message.value, fence: message.fence ?? highest, by: message.by };
     values.set(key, entry);
     env.disk.write(entry);
     effects.flush();

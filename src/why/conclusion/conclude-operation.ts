@@ -38,12 +38,12 @@ export function concludeOperation(
       return concludeLostWrite(run, input, stated);
     case 'slow': {
       const success = concludeSuccess(diagnosis, stated, decisions);
-      return { ...success, told: [...describeLatency(diagnosis), ...success.told], isRoutine: false };
+      return { ...success, told: [...describeLatency(diagnosis), ...success.told] };
     }
     case 'ordinary': {
       const success = concludeSuccess(diagnosis, stated, decisions);
       const reasons = [...describeClientFailover(run, input), ...describeConditions(run, diagnosis.conditions)];
-      return reasons.length === 0 ? success : { ...success, reasons: [...reasons, ...success.reasons], isRoutine: false };
+      return { ...success, reasons: [...reasons, ...success.reasons] };
     }
     default:
       return unreachable(result);
@@ -55,7 +55,7 @@ function concludeSuccess(diagnosis: Diagnosis, stated: readonly Clause[], decisi
   if (input.facts.adminCommands.includes(input.op)) return { ...NO_CONCLUSION, now: concludeCommand(run.whole, false) };
   if (lifeOf(input.facts, input.op) !== undefined) return concludeAcknowledgedWrite(run.whole, input, stated);
   const { sentences, isRoutine } = describeProvenance(diagnosis, [...stated, ...decisions]);
-  return { ...NO_CONCLUSION, told: sentences, isRoutine };
+  return { ...NO_CONCLUSION, told: sentences, routine: isRoutine ? sentences : [] };
 }
 
 function concludeUnavailable(diagnosis: Diagnosis, result: Unavailable, causes: readonly number[], stated: readonly Clause[]): Conclusion {

@@ -10,8 +10,8 @@ export interface Conclusion {
   readonly reasons: readonly Clause[];
   /** What is true now. */
   readonly now: readonly Clause[];
-  /** True if it holds no surprise, so that a replay can do without it. */
-  readonly isRoutine?: boolean;
+  /** Those of the sentences that hold no surprise, and that a replay can do without. */
+  readonly routine?: readonly Clause[];
 }
 
 export const NO_CONCLUSION: Conclusion = { told: [], reasons: [], now: [] };

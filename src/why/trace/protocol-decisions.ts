@@ -1,4 +1,5 @@
 import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
+import { compareNumbers } from '../../core/order.ts';
 import { formatDuration } from '../../core/units.ts';
 import type { DecisionScope, ExplanationRule, RuleFacts } from '../../sim/explanation-rules.ts';
 import { TRACE_REASON } from '../../sim/trace.ts';
@@ -75,7 +76,7 @@ export function findReasons(
   );
 }
 
-/** Those among them that are unrelated to any operation, optionally of some nodes only. */
+/** Those among them that are unrelated to any operation, optionally of some nodes only. A refused vote counts as part of an election. */
 export function findBackgroundReasons(
   run: IndexedRun,
   machineIds: ReadonlySet<MachineId> | undefined,
@@ -84,7 +85,23 @@ export function findBackgroundReasons(
   effects: readonly ExplanationRule['effect'][],
 ): readonly number[] {
   const { op, machine } = run.index.trace;
-  return findReasons(run, first, last, effects).filter((row) => op[row] === NO_OP && (machineIds?.has(machine[row] as MachineId) ?? true));
+  const refusals = effects.includes('elected')
+    ? findReasons(run, first, last, ['refused']).filter((row) => isTimelyVoteRefusal(run, row))
+    : [];
+  return [...findReasons(run, first, last, effects), ...refusals]
+    .sort(compareNumbers)
+    .filter((row) => op[row] === NO_OP && (machineIds?.has(machine[row] as MachineId) ?? true));
+}
+
+/** An older vote request says nothing about the candidate as it is now. */
+const MAX_VOTE_REQUEST_AGE_US = 500_000;
+
+function isTimelyVoteRefusal(run: IndexedRun, row: number): boolean {
+  const { trace } = run.index;
+  const { rule, facts } = trace.because(row);
+  if (rule.summary === undefined || facts['candidate'] === undefined) return false;
+  const ageUs = run.timeUs(row) - run.timeUs(trace.cause[run.index.handlerOf(row)] as number);
+  return ageUs <= MAX_VOTE_REQUEST_AGE_US && run.context.facts.leadership.leadersAt(row).every(({ node }) => node !== facts['candidate']);
 }
 
 /**
