@@ -7,6 +7,7 @@ import type { CommandWording } from '../view/operation-result.ts';
 import type { ResultRecord } from '../view/view-model.ts';
 import type { Branches } from './branches.ts';
 import type { ExecutionContext } from './execution-context.ts';
+import { updateFaultLog } from './fault-intervals.ts';
 import type { ClusterSetup, SessionState } from './state.ts';
 import type { LoadedReply, ParseScope, SessionApi, SessionCapabilities } from './types.ts';
 
@@ -207,5 +208,12 @@ export function* runCommand<A>(context: CommandContext, command: Command<A>, arg
   if (command.group === 'faults' || (command.group === 'data' && context.state.open.size > 0)) yield* context.drainInFlight();
   // A rewind stopped while messages were being delivered, before the command took effect.
   if (context.state.world.nowUs >= context.timeLimitUs) return { blocks: [] };
-  return yield* command.run(context, args);
+  const { state, n } = context;
+  const startUs = state.world.nowUs;
+  const result = yield* command.run(context, args);
+  if (command.changes === 'world' && state.world.changedUs >= startUs) {
+    const injects = command.group === 'faults' && command.repairs !== true;
+    state.faultLog = updateFaultLog(state.faultLog, state.world, injects ? { n, verb: command.verb } : undefined);
+  }
+  return result;
 }

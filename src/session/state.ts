@@ -10,6 +10,7 @@ import type { Trace } from '../sim/trace.ts';
 import { World } from '../sim/world.ts';
 import type { OperationCall, Options, System } from '../systems/index.ts';
 import type { ResultRecord } from '../view/view-model.ts';
+import type { FaultLog } from './fault-intervals.ts';
 
 /** The initial cluster configuration, as given to `use`. */
 export interface ClusterSetup {
@@ -91,6 +92,7 @@ export class SessionState {
   results = new SharedMap<OpId, ResultRecord>();
   /** The most recently printed client result, which `expect` checks by default. */
   lastResult: ResultRecord | undefined;
+  faultLog: FaultLog = { active: [], ended: undefined };
 
   private constructor(setup: ClusterSetup, world: World, options: Options) {
     this.setup = setup;
@@ -180,6 +182,7 @@ export class SessionState {
     clone.results = this.results.copy();
     clone.transactions = this.transactions.copy();
     clone.lastResult = this.lastResult;
+    clone.faultLog = this.faultLog;
     return clone;
   }
 }

@@ -37,6 +37,8 @@ export class Machine {
   /** True if the machine was permanently removed from the cluster. */
   removed = false;
   paused = false;
+  /** When the latest pause ends by itself, or infinity. */
+  pausedUntilUs = 0;
   /** The extra delay before each message is handled. */
   slowUs = 0;
   /** The duration of each flush, or 0 for a healthy disk. */
@@ -51,8 +53,6 @@ export class Machine {
   slowDiskBy = 0;
   clockBy = 0;
   diskLostBy = 0;
-  /** The `restart` commands that left the machine down, because its server refused to start. */
-  refusedStarts: readonly number[] = [];
   /** Events that arrived while the machine was paused, in order. */
   inbox: SimEvent[] = [];
   /**

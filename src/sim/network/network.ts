@@ -233,6 +233,24 @@ export class Network {
     for (let link = 0; link < before.length; link++) if (before[link] === 0 && this.blocked[link] !== 0) this.blockedUs[link] = nowUs;
   }
 
+  /** Omits a partition whose links are all healed, a loss of 0%, and rules that newer ones replace. */
+  rulesInEffect(): readonly NetworkFaultRule[] {
+    const seen = { cut: new Set<number>(), delay: new Set<number>(), loss: new Set<number>() };
+    return this.rules.filter((rule) => {
+      if (rule.kind === 'partition') return this.blocksAnyLink(rule);
+      const link = this.link(rule.from, rule.to);
+      if (seen[rule.kind].has(link)) return false;
+      seen[rule.kind].add(link);
+      return rule.kind !== 'loss' || rule.share > 0;
+    });
+  }
+
+  private blocksAnyLink({ group, open }: Extract<NetworkFaultRule, { kind: 'partition' }>): boolean {
+    const healed = new Set(open.map(([p, q]) => this.link(p, q)));
+    for (const [p, g] of group) for (const [q, h] of group) if (g !== h && !healed.has(this.link(p, q))) return true;
+    return false;
+  }
+
   private compile(rule: NetworkFaultRule): void {
     switch (rule.kind) {
       case 'partition':
