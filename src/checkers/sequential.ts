@@ -93,6 +93,7 @@ function describeSequentialViolation(columns: HistoryColumns, witness: readonly 
     const id = columns.id[only];
     const value = clipInput(formatRowValue(columns, only), 24);
     const clause = `#${id} read ${value}`;
+    if (columns.dictionary.isCollection(columns.value[only])) return { reason: `${clause}, which no order of the updates produces` };
     return { reason: `${clause}, which was never written`, unsourcedRead: { id, value, clause, suggestsInitial: false } };
   }
   return {

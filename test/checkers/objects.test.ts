@@ -104,7 +104,7 @@ describe('the object checker', () => {
     [
       'counter',
       ['a add 2 1 9', 'b read 2 2 3', 'b read - 4 5'],
-      '#3 read nothing after #2 had read 2, but no operation decrements the counter',
+      '#3 read nothing after #2 had read 2, but no operation had decremented the counter',
     ],
     ['set', ['a add x 1 2', 'b read [] 3 4'], '#2 read a set without x, which #1 had added before #2 began'],
     ['set', ['b read [x] 1 2'], '#1 read x, which had not been added'],
@@ -113,7 +113,7 @@ describe('the object checker', () => {
     [
       'set',
       ['a add x 1 9', 'b add y 2 10', 'c read [x] 3 4', 'd read [y] 5 6'],
-      '#3 read x and not y, #4 read y and not x, but nothing was removed',
+      '#3 read x and not y, #4 read y and not x, but neither had been removed',
     ],
     [
       'list',
@@ -127,7 +127,12 @@ describe('the object checker', () => {
       '#3 dequeued y although x, which #1 had enqueued before #2 began to enqueue y, was still there',
     ],
     ['queue', ['a enqueue x 1 2', 'b dequeue - 3 4'], '#2 found the queue empty although x, which #1 had enqueued, was in it throughout'],
-    ['queue', ['a enqueue x 1 9', 'b dequeue x 3 4', 'c dequeue x 5 6'], '#2 and #3 both dequeued x, which was enqueued once'],
+    ['queue', ['a enqueue x 1 9', 'b dequeue x 3 4', 'c dequeue x 5 6'], '#2 and #3 both dequeued x, which had been enqueued once'],
+    [
+      'queue',
+      ['a enqueue x 1 2', 'a enqueue x 3 4', 'b dequeue x 5 6', 'b dequeue x 7 8', 'b dequeue x 9 10'],
+      '#3, #4 and #5 all dequeued x, which had been enqueued twice',
+    ],
     ['lock', ['a acquire - 1 2', 'b acquire - 3 4'], '#2 acquired the lock while #1 held it'],
     ['lock', ['a acquire - 1 2', 'b release - 3 4'], '#2 released a lock that its process did not hold'],
     [

@@ -119,6 +119,36 @@ describe('check: values', () => {
     expect(workspace.run(['check', '-'], read('0')).stdout).toContain('if that was the initial value, pass --initial 0\n');
   });
 
+  it('does not offer a failed write as the value that was meant', () => {
+    const failed = '{:process 0 :type :invoke :f :write :value 1}\n{:process 0 :type :fail :f :write}\n';
+    expect(workspace.run(['check', '-'], failed + read('"1"')).stdout).not.toContain('1 was written');
+  });
+
+  it('calls a cas that rewrites an overwritten value stale', () => {
+    const history = [
+      '{"p":0,"f":"write","v":1,"c":1,"r":2}',
+      '{"p":0,"f":"write","v":2,"c":3,"r":4}',
+      '{"p":1,"f":"cas","v":[1,1],"c":5,"r":6}',
+    ];
+    const { stdout } = workspace.run(['check', '-'], history.join('\n'));
+    expect(stdout).toContain('#3 read 1 although #2 had written 2 before #3 began');
+    expect(stdout).not.toContain('--initial');
+  });
+
+  it('keeps the earlier write of a repeated value in a causal counterexample', () => {
+    const steps = [
+      ['write', 2],
+      ['cas', [2, 1]],
+      ['read', null],
+      ['write', 2],
+      ['read', null],
+    ];
+    const history = steps.map(([f, v], i) => JSON.stringify({ p: 0, f, v, c: 2 * i, r: 2 * i + 1 }));
+    const { stdout } = workspace.run(['check', '-', '--model', 'weak-causal'], history.join('\n'));
+    expect(stdout).toContain('read no value although');
+    expect(stdout).not.toContain('only later');
+  });
+
   it('explains and draws a write of the initial value as a write, in every model', () => {
     const history = '0 :invoke :write 5\n0 :ok :write 5\n0 :invoke :write 0\n0 :ok :write 0\n0 :invoke :read nil\n0 :ok :read 5\n';
     const models = 'linearizable,causal,pram,read-your-writes,monotonic-writes,regular,k-staleness=1,convergence';

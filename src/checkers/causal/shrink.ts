@@ -51,9 +51,12 @@ export function shrinkCausalWitness(
   return witness;
 }
 
+/** Shrinking takes quadratic time, and a repeated value may have thousands of sources. */
+const MAX_ROWS_WITH_ALL_SOURCES = 50;
+
 /**
- * Adds the most plausible source of each read that has none among `rows`, so that a read needed
- * only for program order does not become a thin-air read.
+ * Adds the sources of each read, so that a read needed only for program order does not become a
+ * violation of its own. If there are too many, a read without any gets only the most plausible.
  */
 export function withSourceWrites(columns: HistoryColumns, rows: readonly number[]): number[] {
   const relation = computeReadsFrom(columns, { realTime: false, sessions: false });
@@ -61,6 +64,7 @@ export function withSourceWrites(columns: HistoryColumns, rows: readonly number[
   for (const row of all) {
     const first = relation.source[row];
     if (first < 0) continue;
+    for (let other = first; other >= 0 && all.size < MAX_ROWS_WITH_ALL_SOURCES; other = relation.next(row, other)) all.add(other);
     let source = first;
     while (source >= 0 && !all.has(source)) source = relation.next(row, source);
     if (source < 0) all.add(first);

@@ -89,7 +89,7 @@ function* checkObject(
   return {
     valid: false,
     witness,
-    ...toExplanation(describeObjectViolation(columns, witness, type)),
+    ...toExplanation(describeObjectViolation(columns, rows, witness, type)),
     ...(prefix === undefined ? {} : { prefix }),
     ...(failingRow === undefined ? {} : { unplaced: [failingRow] }),
   };

@@ -1,10 +1,23 @@
 import { clipInput, joinWithAnd } from '../../core/text.ts';
-import { ACQUIRE, ADD, APPEND, DEQUEUE, ENQUEUE, type HistoryColumns, OK, READ, RELEASE, REMOVE, UNKNOWN } from '../../history/columns.ts';
+import {
+  ACQUIRE,
+  ADD,
+  APPEND,
+  DEQUEUE,
+  ENQUEUE,
+  FAIL,
+  type HistoryColumns,
+  OK,
+  READ,
+  RELEASE,
+  REMOVE,
+  UNKNOWN,
+} from '../../history/columns.ts';
 import { NO_VALUE } from '../../history/value-dictionary.ts';
 import { describeRegisterViolation } from '../registers/describe.ts';
 import { type Explanation, explainUnsourcedRead } from '../shared/explanation.ts';
 import { parseInteger } from './data-types/counters.ts';
-import { isNewerToken } from './data-types/locks.ts';
+import { isNewerToken, tokensMatch } from './data-types/locks.ts';
 import { isRegisterType, type ObjectTypeName } from './decide.ts';
 
 /** One operation of a counterexample. */
@@ -23,14 +36,22 @@ interface WitnessRow {
 }
 
 const MAX_LISTED_IDS = 8;
+/** One or two operations would explain little of a larger counterexample. */
+const MAX_ANALYZED_OPERATIONS = 64;
 
 /**
  * Explains in one sentence why the witness is not linearizable. `#n` refers to the operation with
- * id n.
+ * id n. The witness omits operations, so a claim that something did not happen is checked against
+ * `rows`, the object's whole history.
  */
-export function describeObjectViolation(columns: HistoryColumns, witness: readonly number[], type: ObjectTypeName): string | Explanation {
+export function describeObjectViolation(
+  columns: HistoryColumns,
+  rows: Int32Array,
+  witness: readonly number[],
+  type: ObjectTypeName,
+): string | Explanation {
   if (isRegisterType(type)) return describeRegisterViolation(columns, witness, type === 'kv');
-  const describer = new ViolationDescriber(columns, witness);
+  const describer = new ViolationDescriber(columns, rows, witness);
   const found = {
     counter: () => describer.counter(),
     set: () => describer.set(),
@@ -50,12 +71,15 @@ export function formatOperationIds({ id }: HistoryColumns, rows: readonly number
 
 class ViolationDescriber {
   private readonly columns: HistoryColumns;
+  private readonly rows: Int32Array;
   private readonly operations: readonly WitnessRow[];
 
-  constructor(columns: HistoryColumns, witness: readonly number[]) {
+  constructor(columns: HistoryColumns, rows: Int32Array, witness: readonly number[]) {
     this.columns = columns;
+    this.rows = rows;
     const { dictionary, value, status } = columns;
-    this.operations = witness.map((row) => {
+    const effective = witness.filter((row) => status[row] !== FAIL);
+    this.operations = effective.map((row) => {
       const elements = status[row] === OK ? Array.from(dictionary.elements(value[row]) ?? []) : [];
       return {
         id: `#${columns.id[row]}`,
@@ -73,6 +97,17 @@ class ViolationDescriber {
 
   private withEffect(effect: number): readonly WitnessRow[] {
     return this.operations.filter((op) => op.effect === effect);
+  }
+
+  /** The rows of the whole history that may have had this effect before `rank`. */
+  private begunBefore(rank: number, wanted: number): Int32Array {
+    const { effect, status, call } = this.columns;
+    return this.rows.filter((row) => effect[row] === wanted && status[row] !== FAIL && call[row] < rank);
+  }
+
+  /** How often each value occurs in the rows of `begunBefore`. */
+  private countsBefore(rank: number, effect: number): ReadonlyMap<number, number> {
+    return countCodes(this.begunBefore(rank, effect).map((row) => this.columns.value[row]));
   }
 
   private format(code: number): string {
@@ -93,7 +128,7 @@ class ViolationDescriber {
       const less = this.amountOf(late) < this.amountOf(early);
       return (
         `${late.id} read ${this.format(late.code)} after ${early.id} had read ${this.format(early.code)}, but no ` +
-        `operation ${less ? 'decrements' : 'increments'} the counter`
+        `operation had ${less ? 'decremented' : 'incremented'} the counter`
       );
     }
     if (first === undefined || second !== undefined) return undefined;
@@ -110,10 +145,8 @@ class ViolationDescriber {
 
   set(): string | Explanation | undefined {
     const adds = this.withEffect(ADD);
-    for (const read of this.withEffect(READ)) {
-      const unexpected = this.describeUnexpectedElement(read, adds, 'added', 'add');
-      if (unexpected !== undefined && (adds.length > 0 || this.operations.length === 1)) return unexpected;
-    }
+    const unexpected = this.describeUnexpectedElement(ADD, 'added', 'add');
+    if (unexpected !== undefined) return unexpected;
     return this.withEffect(REMOVE).length > 0
       ? undefined
       : (this.describeMissingElement(adds, 'a set', 'added', 'add') ?? this.describeIncompatibleReads());
@@ -122,18 +155,15 @@ class ViolationDescriber {
   list(): string | Explanation | undefined {
     const appends = this.withEffect(APPEND);
     const reads = this.withEffect(READ);
-    if (this.operations.length === 1 && reads[0] !== undefined)
-      return this.describeUnexpectedElement(reads[0], appends, 'appended', 'append');
-    const lost = this.describeMissingElement(appends, 'a list', 'appended', 'append');
-    if (lost !== undefined) return lost;
+    const found =
+      this.describeUnexpectedElement(APPEND, 'appended', 'append') ?? this.describeMissingElement(appends, 'a list', 'appended', 'append');
+    if (found !== undefined) return found;
     for (const read of reads) {
       for (const [a, b] of orderedPairs(appends)) {
         const [at, otherAt] = [read.elements.indexOf(a.code), read.elements.indexOf(b.code)];
         if (a.ret < b.call && otherAt >= 0 && at > otherAt)
           return `${read.id} read ${this.format(b.code)} before ${this.format(a.code)}, although ${a.id} had appended ${this.format(a.code)} before ${b.id} began to append ${this.format(b.code)}`;
       }
-      const early = appends.find((op) => op.call > read.ret && read.elementSet.has(op.code));
-      if (early !== undefined) return `${read.id} read ${this.format(early.code)} before ${early.id} began to append it`;
     }
     const [a, b] = reads;
     if (a === undefined || b === undefined || appends.length > 0) return undefined;
@@ -146,24 +176,19 @@ class ViolationDescriber {
     );
   }
 
-  /** Describes a read of a duplicate element, or of one that had not been added. */
-  private describeUnexpectedElement(
-    read: WitnessRow,
-    adds: readonly WitnessRow[],
-    added: 'added' | 'appended',
-    add: string,
-  ): string | Explanation | undefined {
-    const seen = new Set<number>();
-    const duplicate =
-      read.elementSet.size === read.elements.length ? undefined : read.elements.find((code) => seen.size === seen.add(code).size);
-    if (duplicate !== undefined && adds.filter((op) => op.code === duplicate).length < 2)
-      return `${read.id} read ${this.format(duplicate)} twice`;
-    const early = adds.find((op) => read.elementSet.has(op.code) && adds.every((other) => other.code !== op.code || other.call > read.ret));
-    if (early !== undefined) return `${read.id} read ${this.format(early.code)} before ${early.id} began to ${add} it`;
-    const neverAdded = read.elements.find((code) => adds.every((op) => op.code !== code));
-    return neverAdded === undefined || adds.length > 0
-      ? undefined
-      : explainUnsourcedRead(this.columns.id[read.row], this.format(neverAdded), added);
+  /** Describes a read with more copies of an element than the updates before it can explain. */
+  private describeUnexpectedElement(effect: number, added: 'added' | 'appended', add: string): string | Explanation | undefined {
+    for (const read of this.withEffect(READ).slice(0, MAX_ANALYZED_OPERATIONS)) {
+      const available = this.countsBefore(read.ret, effect);
+      const late = this.withEffect(effect).find(({ code }) => read.elementSet.has(code) && !available.has(code));
+      if (late !== undefined) return `${read.id} read ${this.format(late.code)} before ${late.id} began to ${add} it`;
+      for (const [code, copies] of countCodes(read.elements)) {
+        const updates = available.get(code);
+        if (updates === undefined) return explainUnsourcedRead(this.columns.id[read.row], this.format(code), added);
+        if (copies > (effect === ADD ? 1 : updates)) return `${read.id} read ${this.format(code)} ${formatTimes(copies)}`;
+      }
+    }
+    return undefined;
   }
 
   /**
@@ -192,29 +217,30 @@ class ViolationDescriber {
     if (onlyA !== undefined && onlyB !== undefined)
       return (
         `${a.id} read ${this.format(onlyA)} and not ${this.format(onlyB)}, ${b.id} read ${this.format(onlyB)} and not ` +
-        `${this.format(onlyA)}, but nothing was removed`
+        `${this.format(onlyA)}, but neither had been removed`
       );
     const [more, less, code] = onlyA === undefined ? [b, a, onlyB] : [a, b, onlyA];
     if (code === undefined || more.ret > less.call) return undefined;
-    return `${less.id} read a set without ${this.format(code)} after ${more.id} had read it with ${this.format(code)}, but nothing was removed`;
+    return `${less.id} read a set without ${this.format(code)} after ${more.id} had read it with ${this.format(code)}, but it had not been removed`;
   }
 
   queue(): string | Explanation | undefined {
     const enqueues = this.withEffect(ENQUEUE);
     const dequeues = this.withEffect(DEQUEUE).filter((op) => op.ret !== Number.POSITIVE_INFINITY);
-    for (const op of dequeues.filter(({ code }) => code !== NO_VALUE)) {
-      const sources = enqueues.filter(({ code }) => code === op.code);
-      if (sources.length === 0)
-        return explainUnsourcedRead(this.columns.id[op.row], this.format(op.code), 'enqueued', `${op.id} dequeued ${this.format(op.code)}`);
-      if (sources.every(({ call }) => call > op.ret))
-        return `${op.id} dequeued ${this.format(op.code)} before ${sources[0]?.id} began to enqueue it`;
-      const others = dequeues.filter((other) => other !== op && other.code === op.code);
-      if (others.length >= sources.length)
-        return (
-          `${op.id} and ${others[0]?.id} both dequeued ${this.format(op.code)}, which was enqueued ` +
-          `${sources.length === 1 ? 'once' : `${sources.length} times`}`
-        );
+    for (const op of dequeues.filter(({ code }) => code !== NO_VALUE).slice(0, MAX_ANALYZED_OPERATIONS)) {
+      const item = this.format(op.code);
+      const copies = this.countsBefore(op.ret, ENQUEUE).get(op.code);
+      if (copies === undefined) {
+        const late = enqueues.find(({ code }) => code === op.code);
+        if (late !== undefined) return `${op.id} dequeued ${item} before ${late.id} began to enqueue it`;
+        return explainUnsourcedRead(this.columns.id[op.row], item, 'enqueued', `${op.id} dequeued ${item}`);
+      }
+      const takers = dequeues.filter(({ code, ret }) => code === op.code && ret <= op.ret).map(({ row }) => row);
+      if (takers.length > copies)
+        return `${formatOperationIds(this.columns, takers)} ${takers.length === 2 ? 'both' : 'all'} dequeued ${item}, which had been enqueued ${formatTimes(copies)}`;
     }
+    // A dequeue with an unknown outcome may have taken any item.
+    if (this.withEffect(DEQUEUE).length > dequeues.length) return undefined;
     const emptyDequeue = dequeues.find(({ code }) => code === NO_VALUE);
     const queued = enqueues.find(
       (op) =>
@@ -224,9 +250,9 @@ class ViolationDescriber {
     );
     if (emptyDequeue !== undefined && queued !== undefined)
       return `${emptyDequeue.id} found the queue empty although ${this.format(queued.code)}, which ${queued.id} had enqueued, was in it throughout`;
-    if (this.withEffect(DEQUEUE).length > dequeues.length || emptyDequeue !== undefined) return undefined;
+    if (emptyDequeue !== undefined) return undefined;
     for (const [a, b] of orderedPairs(enqueues)) {
-      if (a.ret > b.call || a.code === b.code) continue;
+      if (a.ret > b.call) continue;
       const [byA, byB] = [dequeues.find(({ code }) => code === a.code), dequeues.find(({ code }) => code === b.code)];
       if (byB !== undefined && (byA === undefined || byB.ret < byA.call || (byB.process === byA.process && byB.row < byA.row)))
         return (
@@ -240,30 +266,23 @@ class ViolationDescriber {
   lock(): string | undefined {
     const acquires = this.withEffect(ACQUIRE);
     const releases = this.withEffect(RELEASE);
-    const [first, second] = acquires;
-    const stray = releases.find(
-      (op) =>
-        releases.filter(({ process }) => process === op.process).length > acquires.filter(({ process }) => process === op.process).length,
-    );
-    if (stray !== undefined)
-      return `${releases.filter(({ process }) => process === stray.process).at(-1)?.id} released a lock that its process did not hold`;
-    if (first !== undefined && second === undefined) {
-      const [release] = releases;
-      return release === undefined || release.code === first.code
-        ? undefined
-        : `${release.id} released the lock with token ${this.format(release.code)}, but ${first.id} had acquired it ` +
-            `with token ${this.format(first.code)}`;
+    const [first, second] = acquires.filter(({ ret }) => Number.isFinite(ret)).sort((a, b) => a.ret - b.ret);
+    const { dictionary, process, call, status } = this.columns;
+    const previousOf = (op: WitnessRow): WitnessRow | undefined =>
+      this.operations.findLast((other) => other.process === op.process && other.call < op.call);
+    for (const release of releases.filter(({ row }) => status[row] === OK)) {
+      const previous = previousOf(release);
+      if (previous !== undefined && status[previous.row] !== OK) continue;
+      if (previous?.effect !== ACQUIRE) return `${release.id} released a lock that its process did not hold`;
+      if (!tokensMatch(release.code, previous.code))
+        return `${release.id} released the lock with token ${this.format(release.code)}, but ${previous.id} had acquired it with token ${this.format(previous.code)}`;
     }
     if (first === undefined || second === undefined || acquires.length > 2) return undefined;
-    const { dictionary } = this.columns;
-    const end = releases.find(({ process }) => process === first.process);
-    if (
-      second.ret < (end?.call ?? Number.POSITIVE_INFINITY) &&
-      first.ret < (releases.find((op) => op.process === second.process)?.call ?? Number.POSITIVE_INFINITY) &&
-      (end !== undefined || first.ret < second.ret)
-    )
-      return `${second.id} acquired the lock while ${first.id} held it`;
-    if (!isNewerToken(dictionary, second.code, first.code) || !isNewerToken(dictionary, first.code, second.code))
+    const isHeldAt = (acquire: WitnessRow, rank: number): boolean =>
+      !this.begunBefore(rank, RELEASE).some((row) => process[row] === acquire.process && call[row] > acquire.call);
+    if (isHeldAt(first, second.ret)) return `${second.id} acquired the lock while ${first.id} held it`;
+    // `first` returned before `second` was released, so it held the lock earlier.
+    if (!isNewerToken(dictionary, second.code, first.code))
       return (
         `${first.id} and ${second.id} acquired the lock with tokens ${this.format(first.code)} and ` +
         `${this.format(second.code)}, but fencing tokens must increase`
@@ -272,8 +291,18 @@ class ViolationDescriber {
   }
 }
 
+function countCodes(codes: Iterable<number>): ReadonlyMap<number, number> {
+  const counts = new Map<number, number>();
+  for (const code of codes) counts.set(code, (counts.get(code) ?? 0) + 1);
+  return counts;
+}
+
+const formatTimes = (count: number): string => ['once', 'twice'][count - 1] ?? `${count} times`;
+
+/** Pairs the updates whose values are unique, since only those can be recognised in a result. */
 function orderedPairs(subset: readonly WitnessRow[]): readonly (readonly [WitnessRow, WitnessRow])[] {
-  // One pair of operations would explain little of a large counterexample.
-  if (subset.length > 64) return [];
-  return subset.flatMap((a) => subset.flatMap((b) => (a === b ? [] : [[a, b] as const])));
+  if (subset.length > MAX_ANALYZED_OPERATIONS) return [];
+  const counts = countCodes(subset.map(({ code }) => code));
+  const unique = subset.filter(({ code }) => counts.get(code) === 1);
+  return unique.flatMap((a) => unique.flatMap((b) => (a === b ? [] : [[a, b] as const])));
 }

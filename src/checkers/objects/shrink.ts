@@ -4,6 +4,7 @@ import { ACQUIRE, ADD, APPEND, CAS, ENQUEUE, FAIL, type HistoryColumns, NEVER, O
 import { NO_VALUE } from '../../history/value-dictionary.ts';
 import type { CheckProgress } from '../model.ts';
 import { registerShrinkRules } from '../registers/shrink.ts';
+import { sortedUniqueRows } from '../shared/rows.ts';
 import type { ShrinkRules } from '../shrink-rules.ts';
 import { decideLinearizable, isRegisterType, type ObjectTypeName } from './decide.ts';
 import { type LinearizabilityResult, type ObjectHistory, objectHistoryOf, type StepBudget } from './object-history.ts';
@@ -75,7 +76,8 @@ export function* findCounterexample(
   );
   // Shrink again without truncation. Restoring later returns only adds constraints, so fewer
   // operations may suffice.
-  return { witness: withLateSource(columns, rows, yield* minimizeRows(rules, subset, isInvalid, budget)), ...prefixInfo };
+  const restored = isRegisterType(type) ? withOverlappingWrites(columns, rows, subset, end ?? NEVER) : subset;
+  return { witness: withLateSource(columns, rows, yield* minimizeRows(rules, restored, isInvalid, budget)), ...prefixInfo };
 }
 
 /** The number of events with a rank below `rank`. */
@@ -86,6 +88,20 @@ function eventsBefore({ count, call, ret }: HistoryColumns, rank: number): numbe
 }
 
 const PRODUCING_EFFECTS = [WRITE, ADD, APPEND, ENQUEUE];
+
+/** An operation that was still open at the rank `end` may have observed a write that began later. */
+function withOverlappingWrites(
+  columns: HistoryColumns,
+  rows: ArrayLike<number>,
+  subset: readonly number[],
+  end: number,
+): readonly number[] {
+  const { effect, status, call, ret } = columns;
+  const lastReturn = subset.reduce((last, row) => (status[row] === UNKNOWN ? last : Math.max(last, ret[row])), 0);
+  const overlaps = (row: number): boolean => call[row] > end && call[row] < lastReturn;
+  const writes = Array.from(rows).filter((row) => overlaps(row) && status[row] !== FAIL && PRODUCING_EFFECTS.includes(effect[row]));
+  return sortedUniqueRows([...subset, ...writes]);
+}
 
 /**
  * If the proof is a single read of a value that was only written later, adds the first such write.

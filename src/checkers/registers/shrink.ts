@@ -39,6 +39,11 @@ function observedBy({ effect, status, value, expected }: HistoryColumns, row: nu
   return effect[row] === CAS && status[row] !== FAIL ? expected[row] : undefined;
 }
 
+/** A `cas` that writes the value it expects cannot be the origin of that value. */
+function mayHaveIntroduced(columns: HistoryColumns, row: number): boolean {
+  return mayHaveWritten(columns, row) && observedBy(columns, row) !== columns.value[row];
+}
+
 /**
  * The call ranks of a value's readers in ascending order, and the running maximum of their returns.
  */
@@ -65,7 +70,7 @@ class ValueObservers {
     this.columns = columns;
     this.inRealTime = inRealTime;
     for (const row of remaining) {
-      if (mayHaveWritten(columns, row)) this.written.add(value[row]);
+      if (mayHaveIntroduced(columns, row)) this.written.add(value[row]);
       const observed = observedBy(columns, row);
       if (observed === undefined) continue;
       const known = this.readsByValue.get(observed) ?? { calls: [], latest: [] };
@@ -110,7 +115,7 @@ class ValueObservers {
     const sources = new Map<number, number>();
     for (const row of [...dropping].reverse()) {
       const latest = this.readsByValue.get(value[row])?.latest.at(-1);
-      if (latest === undefined || this.written.has(value[row]) || !mayHaveWritten(this.columns, row)) continue;
+      if (latest === undefined || this.written.has(value[row]) || !mayHaveIntroduced(this.columns, row)) continue;
       const known = sources.get(value[row]);
       if (known === undefined || call[known] > latest) sources.set(value[row], row);
     }

@@ -168,10 +168,11 @@ function thinAirFinding(columns: HistoryColumns, row: number): Finding {
   const { id, key, value, effect, expected } = columns;
   const code = effect[row] === CAS ? expected[row] : value[row];
   let later = -1;
-  for (let i = 0; i < columns.count && later < 0; i++) if (key[i] === key[row] && value[i] === code && isWrite(columns, i)) later = i;
+  for (let i = 0; i < columns.count && later < 0; i++)
+    if (i !== row && key[i] === key[row] && value[i] === code && isWrite(columns, i)) later = i;
   const shown = formatColumnValue(columns, key[row], code) ?? 'no value';
   const explanation =
-    later < 0 || later === row
+    later < 0
       ? explainUnsourcedRead(id[row], shown, 'written')
       : { reason: `#${id[row]} read ${shown} before its own process wrote it in #${id[later]}` };
   return { valid: false, witness: sortedUniqueRows([row, later]), ...explanation };

@@ -1,5 +1,5 @@
 import type { HistoryColumns } from '../../history/columns.ts';
-import { CAS, WRITE } from '../../history/columns.ts';
+import { CAS, OK, WRITE } from '../../history/columns.ts';
 import { unquoteText } from '../../history/value-dictionary.ts';
 import type { VerdictPart } from './verdict-by-key.ts';
 
@@ -16,19 +16,23 @@ export function unwrittenValueHint({ key, unsourcedRead }: VerdictPart, columns:
   return `if that was the initial value, pass --initial ${/^[\w.:=-]+$/.test(argument) ? argument : `'${argument}'`}`;
 }
 
-/** Finds a written value that differs from `readValue` only in quoting, such as 1 and "1". */
+/** Finds an acknowledged value that differs from `readValue` only in quoting, such as 1 and "1". */
 function findSimilarWrittenValue(
-  { count, effect, value, dictionary, transactions }: HistoryColumns,
+  { count, effect, status, value, dictionary, transactions }: HistoryColumns,
   readValue: string,
 ): string | undefined {
   const isSimilar = (code: number): boolean => {
     const text = dictionary.text(code);
     return text !== null && text !== readValue && unquoteText(text) === unquoteText(readValue);
   };
-  for (let i = 0; i < count; i++)
-    if ((effect[i] === WRITE || effect[i] === CAS) && isSimilar(value[i] as number))
-      return dictionary.text(value[i] as number) ?? undefined;
-  const at =
-    transactions === undefined ? -1 : transactions.f.findIndex((f, m) => f === WRITE && isSimilar(transactions.value[m] as number));
-  return at < 0 ? undefined : (dictionary.text(transactions?.value[at] as number) ?? undefined);
+  for (let row = 0; row < count; row++) {
+    if (status[row] !== OK) continue;
+    const written = effect[row] === WRITE || effect[row] === CAS ? [value[row] as number] : [];
+    if (transactions !== undefined)
+      for (let m = transactions.from[row] as number; m < (transactions.from[row + 1] as number); m++)
+        if (transactions.f[m] === WRITE) written.push(transactions.value[m] as number);
+    const similar = written.find(isSimilar);
+    if (similar !== undefined) return dictionary.text(similar) ?? undefined;
+  }
+  return undefined;
 }
