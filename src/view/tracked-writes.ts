@@ -1,3 +1,4 @@
+import { deepEqual } from '../core/copy.ts';
 import { capitalize } from '../core/text.ts';
 import { displayValue } from './operation-result.ts';
 import type { ClusterOverview, NodeOverview, ResultRecord } from './view-model.ts';
@@ -17,9 +18,13 @@ export interface TrackedWrite {
 export interface TrackedWriteStatus extends TrackedWrite {
   /** The result of the acknowledged write. */
   readonly write: ResultRecord;
-  /** The running nodes that still have the write. Empty if it was lost. */
+  /** The running nodes whose visible data reflects the write. */
   readonly retainedBy: readonly string[];
-  /** If the write was lost, a description of the state that replaced it. */
+  /** Those nodes, and the running nodes that have the value pending or as a hint. */
+  readonly storedOn: readonly string[];
+  /** True if no running node stores the value or, for `once`, if a second write was acknowledged. */
+  readonly isBroken: boolean;
+  /** If `retainedBy` is empty, what the running nodes have instead. It never names a cause. */
   readonly instead: string;
 }
 
@@ -36,13 +41,13 @@ export function checkTrackedWrites(
   trackedWrites: readonly TrackedWrite[],
 ): readonly TrackedWriteStatus[] {
   if (trackedWrites.length === 0) return [];
-  const results = [...rows];
+  const results = findAcknowledged([...rows]);
   const running = nodes.filter(({ condition }) => condition === 'up');
   return trackedWrites.flatMap((tracked): readonly TrackedWriteStatus[] => {
     const write = results.findLast((row) => isMatchingWrite(row, tracked));
     if (write === undefined) return [];
     if (tracked.value === ONCE && results.find((row) => isMatchingWrite(row, tracked)) !== write)
-      return [{ ...tracked, write, retainedBy: [], instead: 'it happened again' }];
+      return [{ ...tracked, write, retainedBy: [], storedOn: [], isBroken: true, instead: 'it happened again' }];
     // A node that does not store the key must agree with all running nodes that it can reach.
     const reachableNodes = (node: NodeOverview): readonly NodeOverview[] =>
       node.values.some(({ key }) => key === tracked.key)
@@ -51,16 +56,38 @@ export function checkTrackedWrites(
     const retainedBy = running
       .filter((node) => retainsWrite(node, tracked) && reachableNodes(node).every((other) => retainsWrite(other, tracked)))
       .map(({ name }) => name);
-    return [{ ...tracked, write, retainedBy, instead: retainedBy.length > 0 ? '' : describeLoss(running, tracked, trackedWrites) }];
+    const storedOn = running.filter((node) => retainedBy.includes(node.name) || holdsInvisibly(node, tracked)).map(({ name }) => name);
+    const isBroken = tracked.value !== ONCE && storedOn.length === 0;
+    return [
+      {
+        ...tracked,
+        write,
+        retainedBy,
+        storedOn,
+        isBroken,
+        instead: retainedBy.length > 0 ? '' : describeLoss(nodes, tracked, trackedWrites),
+      },
+    ];
   });
 }
 
-function isMatchingWrite(row: ResultRecord, { key, value }: TrackedWrite): boolean {
-  if (row.outcome !== 'ok' || row.key !== key || row.kind === 'read' || row.kind === 'get') return false;
+/** A statement in a transaction is acknowledged only by the commit. */
+function findAcknowledged(rows: readonly ResultRecord[]): readonly ResultRecord[] {
+  const succeeded = rows.filter(({ outcome }) => outcome === 'ok');
+  const committed = new Set(succeeded.filter(({ kind }) => kind === 'commit').map(({ txn }) => txn));
+  return succeeded.filter(({ txn }) => txn === undefined || committed.has(txn));
+}
+
+export function isMatchingWrite(row: ResultRecord, { key, value }: TrackedWrite): boolean {
+  if (row.key !== key || row.kind === 'read' || row.kind === 'get' || row.answered === true) return false;
   if (value === ONCE) return row.value !== undefined;
   if (value.startsWith(REMOVAL_PREFIX))
     return row.kind === 'remove' && valueStrings(row.value).includes(value.slice(REMOVAL_PREFIX.length));
   return row.kind !== 'remove' && valueStrings(row.value).includes(value);
+}
+
+function holdsInvisibly({ unread = [], hints = [] }: NodeOverview, tracked: TrackedWrite): boolean {
+  return [...unread, ...hints].some(({ key, value }) => key === tracked.key && valueStrings(value).includes(tracked.value));
 }
 
 function retainsWrite({ values }: NodeOverview, { key, value }: TrackedWrite): boolean {
@@ -72,13 +99,16 @@ function retainsWrite({ values }: NodeOverview, { key, value }: TrackedWrite): b
 /** Lists a scalar, or the elements of a collection, as strings. An absent value is `none`. */
 const valueStrings = (value: ResultRecord['value']): readonly string[] => (Array.isArray(value) ? value.flat() : [String(value ?? 'none')]);
 
-/** Describes the state that replaced a lost write, such as `Ben has the seat`. */
-function describeLoss(running: readonly NodeOverview[], { key, value }: TrackedWrite, trackedWrites: readonly TrackedWrite[]): string {
-  const first = running.find(({ auxiliary }) => auxiliary !== true);
-  if (first === undefined) return 'no node is running';
+/** Describes what the running nodes have in place of a write, such as `Ben has the seat`. */
+function describeLoss(nodes: readonly NodeOverview[], { key, value }: TrackedWrite, trackedWrites: readonly TrackedWrite[]): string {
+  const running = nodes.filter(({ condition }) => condition === 'up');
+  if (running.every(({ auxiliary }) => auxiliary === true)) return 'no node is running';
   if (value.startsWith(REMOVAL_PREFIX)) return `${value.slice(REMOVAL_PREFIX.length)} is back`;
-  const current = first.values.find((entry) => entry.key === key)?.value ?? null;
-  if (current === null) return `the ${key} is gone`;
+  const held = running.flatMap(({ values }) => values.filter((entry) => entry.key === key && entry.value !== null));
+  const current = held[0]?.value;
+  // A stopped node may still have the key.
+  if (current === undefined) return running.length === nodes.length ? `the ${key} is gone` : `no running node has the ${key}`;
+  if (held.some((entry) => !deepEqual(entry.value, current))) return 'the running nodes have other values';
   const isPersonName = trackedWrites.some(
     (entry) => entry.key === key && entry.value === String(current) && entry.text.startsWith(capitalize(entry.value)),
   );

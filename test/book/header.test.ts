@@ -39,6 +39,11 @@ describe('the page header', () => {
     ]);
   });
 
+  it('lists each value with its nodes if the brackets have no room', () => {
+    const script = 'set seat free; settle; partition a; ana@a: set seat ana; partition c; ben@c: set seat ben &\nwait 1ms';
+    expect(renderHeader(script)[0]).toBe('[a b] majority ╳ [c☆]   seat=free on a b c · pending: ana on a, ben on c · …');
+  });
+
   it('shows the latency of a slow link', () => {
     expect(renderHeader('use etcd; set seat free; settle; delay a c 50ms')).toEqual([
       '[a★: seat=free]──[b: seat=free]──[c: seat=free]   a ═ 50 ms ═ c',
@@ -117,6 +122,7 @@ describe('the verdict', () => {
   const stale = 'use cassandra; set x a; settle; partition c; ana: set x b; ben@c: read x';
   it.each([
     ['', 'set x a; read x', 'so far: no stale reads'],
+    ['', 'use cassandra; add n 1; settle; partition c; add n 1; read n@c', ''],
     ['', stale, 'so far: a stale read by ben'],
     ['linearizable available', stale, 'so far: not linearizable, available'],
     ['linearizable sequential causal', stale, 'so far: not linearizable'],
@@ -143,10 +149,22 @@ describe('the verdict', () => {
   ])('is only about %j after %s, and never reassures after a loss', (models, script, expected) => {
     expect(verdictOf(script, 'linearizable sequential causal available', { models })).toBe(expected);
   });
+
+  it('does not deny a stale read that the model allows', () => {
+    expect(verdictOf(stale, 'linearizable causal available', { models: ['causal'], showsAvailability: true })).toBe(
+      'so far: causal, available',
+    );
+  });
+
+  it('does not take an overwrite and a stale read for a lost write', () => {
+    const trackedWrites = [{ key: 'y', value: '1', text: 'Ana paid' }];
+    expect(verdictOf(`${stale}; set y 1; set y 2; wait 1s`, '', { models: ['no-lost-write'], trackedWrites })).toBe('');
+  });
 });
 
 describe('the story line', () => {
   const lost = 'use cassandra; set cart dinner; set cart drink; settle';
+  const failover = 'set cart free; ana@a: set cart ana; partition a; wait 5s';
   it.each([
     ['dinner', 'Ana paid', 'set cart dinner; settle', 'Ana paid (stored on all nodes).'],
     ['dinner', 'Ana paid', lost, 'Ana paid, but the cart is "drink".'],
@@ -154,8 +172,25 @@ describe('the story line', () => {
     ['dinner', 'a dinner', lost, 'The write "a dinner" was acknowledged, but the cart is "drink".'],
     ['once', 'one cart', 'set cart dinner', 'The rule "one cart" holds.'],
     ['once', 'one cart', lost, 'The rule "one cart" is broken: it happened again.'],
+    ['once', 'one cart', 'set cart dinner; crash a b c', 'The rule "one cart" holds.'],
+    ['once', 'one cart', 'set cart dinner; partition a; set cart drink', 'The rule is "one cart".'],
+    ['ana', 'Ana paid', `${failover}; ben@b: set cart ben`, 'Ana paid, but leader c has cart=ben.'],
+    ['ana', 'Ana paid', `${failover}; ben@b: set cart free`, 'Ana paid, but leader c has cart=free.'],
+    ['ana', 'Ana paid', `${failover}; ben@b: delete cart`, 'Ana paid, but leader c has no cart.'],
+    ['ana', 'Ana paid', 'set cart ana; delete cart; settle', 'Ana paid, but the cart is gone.'],
+    ['ana', 'Ana paid', 'set cart ana; settle; crash b c', 'Ana paid (stored on a).'],
+    ['ana', 'Ana paid', 'delay a b 200ms; cut a c; set cart ana', 'Ana paid (stored on a and b).'],
+    ['ana', 'Ana paid', 'use redis; partition a; set cart ana; pause a', 'Ana paid, but no running node has the cart.'],
+    ['ana', 'Ana paid', 'use redis cluster-enabled=yes nodes=6; set cart ana; set cart ben; settle', 'Ana paid, but the cart is "ben".'],
+    ['dinner', 'Ana paid', `${lost}; partition c; set cart tea`, 'Ana paid, but the running nodes have other values.'],
+    ['ana', 'Ana paid', 'use postgresql; begin; set cart ana; commit; settle', 'Ana paid (stored on all nodes).'],
   ])('is a sentence for the value %s and the label "%s" after %s', (value, text, script, expected) => {
     expect(renderWriteStatus(snapshotAfter(script), [{ key: 'cart', value, text }], false).map(toPlainText)).toEqual([expected]);
+  });
+
+  it.each(['read cart', 'rollback'])('does not report an uncommitted write after %s', (last) => {
+    const snapshot = snapshotAfter(`use postgresql; begin; set cart ana; ${last}`);
+    expect(renderWriteStatus(snapshot, [{ key: 'cart', value: 'ana', text: 'Ana paid' }], false)).toEqual([]);
   });
 });
 

@@ -65,10 +65,17 @@ describe('the header', () => {
     expect(header(reader)).toContain('[a: seat=free]');
   });
 
+  it('has why name the later write of an overwritten value', async () => {
+    const reader = await readerAt('two-receipts');
+    await reader.type('set seat ana; set seat ben; settle');
+    await reader.type('why');
+    expect(reader.screen.replace(/\s+/g, ' ')).toContain('Ana paid, but Ben has the seat. A later write was also acknowledged');
+  });
+
   it('does not tick a write that the new leader lacks', async () => {
     const reader = await readerAt('4.9');
     await reader.answer('1');
-    expect(header(reader)).toContain('but leader b lacks the write');
+    expect(header(reader)).toContain('but leader b has no order');
   });
 
   it.each(['use zookeeper; set seat ana @bank', 'use redis cluster-enabled=yes nodes=6; set seat ana'])(

@@ -7,8 +7,9 @@ import { headerSnapshot, headerVerdictLine, headerWriteStatusLines } from '../..
 import { toPlainText } from '../../src/view/block.ts';
 import { book, type HeadlessReader, readerAt } from './headless-reader.ts';
 
-const HOLDERS = '(only )?on [\\w, ]+';
-const LOSS = '(\\w+ has the \\w+|the \\w+ is (gone|\\d+|".+"|\\[.*)|\\w+ is back|leader \\w+ lacks the write|no node is running)';
+const HOLDERS = 'on [\\w, ]+';
+const LOSS =
+  '(\\w+ has the \\w+|the \\w+ is (gone|\\d+|".+"|\\[.*)|\\w+ is back|leader \\w+ has (no \\w+|\\w+=.+)|no running node has the \\w+|the running nodes have other values|no node is running)';
 const SENTENCES = [
   `(Ana|Ben|Carl) [\\w ]+( \\(stored ${HOLDERS}\\)|, but ${LOSS})?`,
   `The write ".+" (is ${HOLDERS}|was acknowledged(, but ${LOSS})?)`,

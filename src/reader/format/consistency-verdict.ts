@@ -49,11 +49,13 @@ export function checkedModelOf({ verb, words }: Statement): readonly string[] {
 export function renderVerdictLine(snapshot: ClusterSnapshot, knownTerms: ReadonlySet<string>, topic: VerdictTopic): Line {
   const named = topic.models;
   const hasRead = snapshot.operations.some(({ effect, status }) => effect === 'read' && status === 'ok');
-  const hasLoss = hasLostWrite(snapshot, topic.trackedWrites);
+  const lostKeys = findLostKeys(snapshot);
+  const hasLoss =
+    lostKeys.length > 0 || checkTrackedWrites(snapshot.overview, snapshot.rows, topic.trackedWrites).some(({ isBroken }) => isBroken);
   const consistency = !hasRead
     ? []
     : named.includes(NO_LOST_WRITE)
-      ? describeDurability(snapshot, hasLoss)
+      ? describeDurability(snapshot, lostKeys)
       : knowsAny(knownTerms, MODELS[0].terms)
         ? checkModels(snapshot, knownTerms, named.length === 0 ? ['linearizable'] : named)
         : describeStaleReads(snapshot);
@@ -74,29 +76,35 @@ export function renderVerdictLine(snapshot: ClusterSnapshot, knownTerms: Readonl
   // Showing both consistency and availability as satisfied after a partition would seem to
   // contradict the CAP theorem, although the verdicts describe only this run.
   const partitioned = snapshot.faults.some(({ verb }) => verb === 'partition' || verb === 'cut');
-  if (partitioned && verdicts.length > 1 && verdicts.every(({ style }) => style === 'ok'))
+  if (
+    partitioned &&
+    !snapshot.rows.some(({ stale }) => stale === true) &&
+    verdicts.length > 1 &&
+    verdicts.every(({ style }) => style === 'ok')
+  )
     return [{ text: 'so far: no stale read or failed request', style: 'dim' }];
   return verdicts.flatMap((verdict, i) => [i === 0 ? styled('so far: ', 'dim') : ', ', verdict]);
 }
 
-/** True if no running node has a tracked write, or the last acknowledged value of some key. */
-function hasLostWrite({ overview, rows }: ClusterSnapshot, trackedWrites: readonly TrackedWrite[]): boolean {
+/** The keys whose last acknowledged value no running node has. */
+function findLostKeys({ overview, rows }: ClusterSnapshot): readonly string[] {
   const isListed = (key: string): boolean => overview.listedKeys?.has(key) ?? true;
   const writes = rows.filter(
     ({ outcome, kind, key }) => outcome === 'ok' && key !== undefined && isListed(key) && kind !== 'read' && kind !== 'get',
   );
   const latest = [...new Map(writes.map((row) => [row.key, row])).values()]
-    .filter(({ kind }) => kind === 'set')
+    .filter(({ kind }) => kind === 'set' || kind === 'cas')
     .slice(-MAX_WATCHED_KEYS)
     .map(({ key = '', value }) => ({ key, value: String(value), text: '' }));
-  return checkTrackedWrites(overview, rows, [...trackedWrites, ...latest]).some(({ retainedBy }) => retainedBy.length === 0);
+  return checkTrackedWrites(overview, rows, latest).flatMap(({ key, isBroken }) => (isBroken ? [key] : []));
 }
 
 /** The checker sees only reads, so the nodes must confirm its verdict. */
-function describeDurability({ operations }: ClusterSnapshot, hasLoss: boolean): readonly StyledSpan[] {
+function describeDurability({ operations }: ClusterSnapshot, lostKeys: readonly string[]): readonly StyledSpan[] {
   const valid = check(NO_LOST_WRITE, operations);
   if (valid === true) return [styled('no acknowledged write was lost', 'ok')];
-  return valid === false && hasLoss ? [styled('an acknowledged write was lost', 'lost')] : [];
+  const onLostKeys = operations.filter(({ key }) => lostKeys.includes(key));
+  return valid === false && check(NO_LOST_WRITE, onLostKeys) === false ? [styled('an acknowledged write was lost', 'lost')] : [];
 }
 
 const check = (model: string, operations: ClusterSnapshot['operations']): boolean | 'undecided' =>
@@ -108,8 +116,10 @@ const check = (model: string, operations: ClusterSnapshot['operations']): boolea
 
 function describeStaleReads({ rows }: ClusterSnapshot): readonly StyledSpan[] {
   const client = rows.findLast(({ stale }) => stale === true)?.client;
-  if (client === undefined) return [styled('no stale reads', 'dim')];
-  return [styled(`a stale read by ${client}`, 'stale')];
+  if (client !== undefined) return [styled(`a stale read by ${client}`, 'stale')];
+  // Reads of counters, collections and siblings are not checked for staleness.
+  const hasUnchecked = rows.some(({ kind, outcome, stale }) => kind === 'read' && outcome === 'ok' && stale === undefined);
+  return hasUnchecked ? [] : [styled('no stale reads', 'dim')];
 }
 
 /** Stops at the strongest model that holds, because it implies the weaker ones. */

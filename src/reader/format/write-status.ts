@@ -1,8 +1,8 @@
 import { joinWithAnd } from '../../core/text.ts';
 import { type Line, styled } from '../../view/block.ts';
 import { lineWidth } from '../../view/line-layout.ts';
-import { describeWait } from '../../view/operation-result.ts';
-import { checkTrackedWrites, ONCE, type TrackedWrite } from '../../view/tracked-writes.ts';
+import { describeWait, displayValue } from '../../view/operation-result.ts';
+import { checkTrackedWrites, isMatchingWrite, ONCE, type TrackedWrite } from '../../view/tracked-writes.ts';
 import type { ClusterOverview, NodeOverview } from '../../view/view-model.ts';
 import type { ClusterSnapshot } from '../playback/record-run.ts';
 
@@ -29,10 +29,17 @@ export function renderWriteStatus(
   const lost: Line[] = [];
   const kept: Line[] = [];
   for (const status of tracked) {
-    const { write, retainedBy, instead } = status;
-    const leader = retainedBy.length === 0 ? undefined : findLeaderMissingWrite(overview, write.key, retainedBy);
-    if (retainedBy.length > 0 && leader === undefined) kept.push(describeKeptWrite(status, describeHolders(overview, retainedBy)));
-    else lost.push(describeLostWrite(status, leader === undefined ? instead : `leader ${leader} lacks the write`));
+    const { key, value, storedOn, instead } = status;
+    if (value === ONCE) {
+      const attempts = rows.filter((row) => row.outcome !== 'fail' && isMatchingWrite(row, status));
+      // A second write with an unknown outcome may or may not have broken the rule.
+      if (status.isBroken) lost.push(describeLostWrite(status, instead));
+      else kept.push(attempts.length === 1 ? [`The rule "${status.text}" `, styled('holds', 'ok'), '.'] : describeAcknowledgement(status));
+      continue;
+    }
+    const problem = status.isBroken ? instead : describeDissentingLeader(overview, key, storedOn);
+    if (problem === undefined) kept.push(describeKeptWrite(status, describeHolders(overview, storedOn)));
+    else lost.push(describeLostWrite(status, problem));
   }
   return [...keepWhatFits([...lost, ...kept], ROW_WIDTH - widthOf(others) - SENTENCE_GAP.length * Math.min(1, others.length)), ...others];
 }
@@ -51,8 +58,7 @@ function describeAcknowledgement({ text, value }: TrackedWrite): Line {
   return [isClause(text) ? `${text}.` : `The write "${text}" was acknowledged.`];
 }
 
-function describeKeptWrite({ text, value }: TrackedWrite, holders: string): Line {
-  if (value === ONCE) return [`The rule "${text}" `, styled('holds', 'ok'), '.'];
+function describeKeptWrite({ text }: TrackedWrite, holders: string): Line {
   return isClause(text) ? [`${text} (`, styled(`stored ${holders}`, 'ok'), ').'] : [`The write "${text}" is `, styled(holders, 'ok'), '.'];
 }
 
@@ -68,29 +74,28 @@ const MAX_NAMED_HOLDERS = 4;
 function describeHolders({ nodes }: ClusterOverview, holders: readonly string[]): string {
   if (nodes.every(({ name, auxiliary }) => auxiliary === true || holders.includes(name))) return 'on all nodes';
   if (holders.length > MAX_NAMED_HOLDERS) return `on ${holders.length} nodes`;
-  return `${holders.length === 1 ? 'only ' : ''}on ${joinWithAnd(holders)}`;
+  return `on ${joinWithAnd(holders)}`;
 }
 
 /**
- * The most recently chosen leader, if it lacks a write that only `holders` have. A write that it
- * has yet to apply is not lost.
+ * Says what the most recently chosen leader has, if it is not among the `holders` of a value. The
+ * stored values do not show whether it overwrote that value or never received it.
  */
-function findLeaderMissingWrite(
-  { nodes, sides }: ClusterOverview,
-  key: string | undefined,
-  holders: readonly string[],
-): string | undefined {
+function describeDissentingLeader({ nodes, sides }: ClusterOverview, key: string, holders: readonly string[]): string | undefined {
   const members = nodes.filter(({ condition, auxiliary }) => condition === 'up' && auxiliary !== true);
   const leaders = members.filter(({ leads }) => leads).sort((a, b) => (b.term ?? 0) - (a.term ?? 0));
   const [newest] = leaders;
-  const hasWrite = ({ name, unread = [] }: NodeOverview): boolean => holders.includes(name) || unread.some((entry) => entry.key === key);
+  const hasWrite = ({ name }: NodeOverview): boolean => holders.includes(name);
   // If no member has the write, it is in a separate store beside the cluster.
   if (newest === undefined || hasWrite(newest) || !members.some(hasWrite)) return undefined;
+  // The leader's value is about to change.
+  if (newest.unread?.some((entry) => entry.key === key) === true) return undefined;
   // A sharded system has several leaders that can reach each other, and each stores different keys.
   const side = sides.find((entry) => entry.includes(newest.name)) ?? [];
-  const isOtherShard =
-    !newest.values.some((entry) => entry.key === key) && leaders.some((entry) => hasWrite(entry) && side.includes(entry.name));
-  return isOtherShard ? undefined : newest.name;
+  const held = newest.values.find((entry) => entry.key === key);
+  if (held === undefined && leaders.some((entry) => hasWrite(entry) && side.includes(entry.name))) return undefined;
+  const value = held?.value ?? null;
+  return `leader ${newest.name} has ${value === null ? `no ${key}` : `${key}=${displayValue(value, 16)}`}`;
 }
 
 /** The desired and running replica counts of a workload, across the whole cluster. */

@@ -43,7 +43,7 @@ export function* runReaderLine(
   const numbers: number[] = [];
   for (const statement of statements) {
     const writes = checkTrackedWrites(session.overview(), session.runHistory().rows, trackedWrites);
-    const lost = writes.find(({ retainedBy }) => retainedBy.length === 0);
+    const lost = writes.find(({ isBroken }) => isBroken);
     if (statement.text === 'why' && lost !== undefined) pushAll(blocks, yield* explainLostWrite(session, lost));
     const reply = yield* runStatement(session, statement, undefined, undefined, files === 'replayed' ? undefined : files);
     if (reply.quit === true) return { blocks, numbers, quit: true, ...effect };
@@ -104,28 +104,28 @@ function renderReply(session: SessionApi, reply: CommandReply, several: boolean,
 function explainOverwrite({ rows, n }: CommandReply, writes: readonly TrackedWriteStatus[]): readonly Block[] {
   const row = rows.find((result) => result.n === n && result.kind === 'set' && result.outcome === 'ok');
   const overwritten = writes.find(
-    ({ write, retainedBy }) => write.key === row?.key && write.value !== row?.value && retainedBy.includes(row?.node ?? ''),
+    ({ write, value, retainedBy }) =>
+      write.key === row?.key && String(write.value) === value && write.value !== row?.value && retainedBy.includes(row?.node ?? ''),
   );
   return overwritten === undefined
     ? []
-    : [textBlock([{ text: `The value was ${overwritten.write.value}. set is unconditional; cas checks it first.`, style: 'dim' }])];
+    : [textBlock([{ text: `${row?.node} had ${overwritten.value} before. set is unconditional; cas checks it first.`, style: 'dim' }])];
 }
 
 /** Makes a bare `why` start with the lost write that the header highlights. */
 function* explainLostWrite(session: SessionApi, lost: TrackedWriteStatus): Task<readonly Block[]> {
   const { write } = lost;
   const { rows } = session.runHistory();
-  const summary = toPlainText(describeLostWrite(lost, lost.instead)).slice(0, -1);
-  const held = session.overview().nodes.flatMap(({ values }) => values.flatMap(({ key, value }) => (key === write.key ? [value] : [])));
-  const overwrite = rows.findLast(
-    ({ n, key, value, answered, outcome }) =>
-      n > write.n && key === write.key && !answered && outcome !== 'fail' && value !== undefined && held.includes(value),
-  );
+  const summary = toPlainText(describeLostWrite(lost, lost.instead));
   const last = rows.at(-1);
   const nextHeading = textBlock([{ text: 'About the last command:', style: 'dim' }]);
-  if (overwrite !== undefined)
-    return [textBlock([`${summary}: the write was replaced by `, { text: overwrite.command, style: 'command' }, '.']), nextHeading];
-  if (last === write || write.kind === 'remove') return [textBlock([`${summary}.`])];
+  if (last === write || write.kind === 'remove') return [textBlock([summary])];
   const ran = yield* runLines(session, [parseGeneratedCommand(`why ${write.n}`)]);
-  return [textBlock([`${summary}.`]), ...ran.flatMap(({ reply }) => reply.blocks), nextHeading];
+  const later = session
+    .operations()
+    .findLast(({ id, key, effect, status }) => id > write.n && key === write.key && effect !== 'read' && status === 'ok');
+  const command = rows.find(({ n }) => n === later?.id)?.command;
+  const laterWrite: Line =
+    command === undefined ? [] : [' A later write was also acknowledged: ', { text: command, style: 'command' }, '.'];
+  return [textBlock([summary, ...laterWrite]), ...ran.flatMap(({ reply }) => reply.blocks), nextHeading];
 }

@@ -1,8 +1,9 @@
+import { addToGroup } from '../../core/arrays.ts';
 import { type Line, type StyledSpan, styled } from '../block.ts';
 import { clipLine, lineWidth } from '../line-layout.ts';
 import { formatRoundedTime } from '../rounded-time.ts';
 import { SLOW_LINK_US } from './node-state.ts';
-import type { StageModel, StageNode } from './stage-model.ts';
+import type { StageModel, StageNode, StageValue } from './stage-model.ts';
 import { valueText } from './stage-node.ts';
 
 /** Describes the partition and the cut links. */
@@ -24,24 +25,29 @@ export function describeSlowLinks({ slowLinks }: StageModel, drawn: string): rea
 export function describeLeadersAndOutages(model: StageModel): readonly StyledSpan[] {
   const label = ({ condition, leadership, role }: StageNode): string =>
     condition !== 'up' ? condition : leadership !== 'none' ? role : '';
-  return groupNames(model, label).map(([text, names]) => styled(`${names} ${text}`, 'strong'));
+  return groupNames(model, (node) => [label(node)]).map(([text, names]) => styled(`${names} ${text}`, 'strong'));
 }
 
-/** Lists the nodes that hold each value of the most relevant key: `x=apple on a b`. */
+/** Lists the nodes that hold each value of the most relevant key: `x=apple on a b`, `pending: pear on a`. */
 export function describeValues(model: StageModel): readonly StyledSpan[] {
   const [key] = model.keys;
   if (key === undefined) return [];
-  return groupNames(model, (node) => valueText(node, key)).map(([text, names], i) =>
-    styled(`${i === 0 ? `${key}=` : ''}${text} on ${names}`, 'value'),
-  );
+  const isPending = (value: StageValue): boolean => value.key === key && value.kind === 'pending';
+  const storedTexts = (node: StageNode): readonly string[] =>
+    node.hidden ? ['?'] : node.values.filter((value) => !isPending(value)).map((value) => valueText({ ...node, values: [value] }, key));
+  const pendingTexts = (node: StageNode): readonly string[] => (node.hidden ? [] : node.values.filter(isPending).map(({ text }) => text));
+  const stored = groupNames(model, storedTexts).map(([text, names], i) => `${i === 0 ? `${key}=` : ''}${text} on ${names}`);
+  const pending = groupNames(model, pendingTexts).map(([text, names]) => `${text} on ${names}`);
+  const items = pending.length === 0 ? stored : [...stored, `pending: ${stored.length === 0 ? `${key}=` : ''}${pending.join(', ')}`];
+  return items.map((text) => styled(text, 'value'));
 }
 
-function groupNames(model: StageModel, labelOf: (node: StageNode) => string): readonly (readonly [label: string, names: string])[] {
+function groupNames(
+  model: StageModel,
+  labelsOf: (node: StageNode) => readonly string[],
+): readonly (readonly [label: string, names: string])[] {
   const groups = new Map<string, string[]>();
-  for (const node of model.nodes) {
-    const label = labelOf(node);
-    if (label !== '') groups.set(label, [...(groups.get(label) ?? []), node.name]);
-  }
+  for (const node of model.nodes) for (const label of new Set(labelsOf(node))) if (label !== '') addToGroup(groups, label, node.name);
   return [...groups].map(([label, names]) => [label, listNames(names, model)]);
 }
 
@@ -62,11 +68,11 @@ export function listNames(names: readonly string[], { nodes }: StageModel): stri
   return runs.map((run) => (run.length < 4 ? run.join(' ') : `${run[0]}…${run.at(-1)}`)).join(' ');
 }
 
-/** Fills exactly `height` lines with as many items as fit, and counts the rest. */
+/** Fills exactly `height` lines with as many items as fit, and marks an omission. */
 export function layOutCaption(items: readonly StyledSpan[], width: number, height: number): readonly Line[] {
   let next = 0;
   return Array.from({ length: height }, (_, row) => {
-    const remainder = (shown: number): string => (row === height - 1 && shown < items.length ? ` +${items.length - shown} more` : '');
+    const remainder = (shown: number): string => (row === height - 1 && shown < items.length ? ' · …' : '');
     let line: Line = [];
     for (const item of items.slice(next)) {
       const longer: Line = line.length === 0 ? [item] : [...line, ' · ', item];
