@@ -47,7 +47,7 @@ export const isRead = ({ kind }: ResultRecord): boolean => kind === 'read' || ki
 export function describeResult(client: MachineId, row: ResultRecord, command: string | undefined, isConcluded: boolean): Clause {
   const when = command === undefined ? '' : ' for {command:code}, {took:time} after the request';
   const facts = { client, command: command ?? '', took: row.tookUs, error: row.error === undefined ? '' : ` "${clipWords(row.error)}"` };
-  const doubt = row.outcome === 'unknown' && !isRead(row) ? ', so the outcome is unknown' : '';
+  const doubt = row.outcome === 'unknown' && !isRead(row) ? ' (outcome unknown)' : '';
   if (row.outcome !== 'ok') return clause(`{client:node} received the error{error}${when}${doubt}`, facts);
   const stale = row.stale === true && !isConcluded ? ', which is stale' : '';
   return clause(`{client:node} received {answer}${when}${stale}`, { ...facts, answer: describeAnswer(row) });

@@ -111,12 +111,16 @@ function findCauses(trace: Trace, rows: readonly number[], first: number = 1): R
   return causes;
 }
 
+/** A quorum that a retry gathers again is a repetition, even if it has other members. */
+const withoutVoters = (sentence: Sentence): Sentence =>
+  sentence.rule !== undefined && Array.isArray(sentence.facts['have']) ? { ...sentence, facts: { ...sentence.facts, have: [] } } : sentence;
+
 /** Keeps only the first of several decisions with the same wording. */
 function foldRepeats(moments: readonly Moment[], wordingOf: MomentTests['wordingOf']): readonly Moment[] {
   const firsts = new Map<string, Moment>();
   return moments.flatMap((moment) => {
     if (moment.rank === RANKS.essential || isAboutClient(moment)) return [moment];
-    const key = moment.sentences.length === 0 ? String(moment.machines) : wordingOf(moment.sentences);
+    const key = moment.sentences.length === 0 ? String(moment.machines) : wordingOf(moment.sentences.map(withoutVoters));
     const first = firsts.get(key);
     if (first !== undefined) {
       first.times += moment.times - (moment.atUs - first.atUs < SIMULTANEOUS_US ? 1 : 0);

@@ -5,12 +5,13 @@ import type { ExplanationRule } from '../sim/explanation-rules.ts';
 import { findDecidingOptions, withOptions } from './causes/defaults-and-recovery.ts';
 import { CLUSTER_EVENT_EFFECTS } from './causes/leader-changes.ts';
 import { describeCauses } from './causes/replay-findings.ts';
-import { describeChangedValues, describeValues, findLeaderOutage, replicasDiffer } from './conclusion/cluster-state.ts';
+import { findLeaderOutage } from './conclusion/cluster-state.ts';
 import { concludeCommand, describeAcknowledgedDuring } from './conclusion/conclude-command.ts';
 import { findRoute } from './conclusion/copies.ts';
 import { withObstacles } from './conclusion/obstacles.ts';
+import { describeQuietWait } from './conclusion/quiet-command.ts';
 import { findFaultsBehindEvents } from './diagnosis/suspects.ts';
-import { findObstacle, findUnmetWaits, isPending, missingPeersOf, periodBetween } from './facts/waits.ts';
+import { findObstacle, periodBetween } from './facts/waits.ts';
 import type { IndexedRun } from './indexed-run.ts';
 import { type Clause, clause, durationsIn, nodesIn } from './text/clause.ts';
 import { count } from './text/format.ts';
@@ -22,7 +23,6 @@ import {
   summarizeReasons,
   unreachableIn,
 } from './trace/protocol-decisions.ts';
-import { lastRowOfWait } from './trace/quorum-waits.ts';
 import type { CommandToExplain } from './types.ts';
 
 const MAX_EVENTS = 4;
@@ -50,34 +50,7 @@ export function summarizeCommand(
   const causes = lost.length === 0 ? describeCauses(run, blamed, events, [...work, ...conclusion]) : [];
   const account = [...losses, ...events, ...causes, ...work];
   const sentences = [...withOptions(account, findDecidingOptions(run, [...account, ...conclusion])), ...conclusion];
-  return input.isWait === true && sentences.length === 0 ? [...describeChangedValues(run), ...describePending(run)] : sentences;
-}
-
-/** Says what the latest write that was still open at the end of the trace was waiting for. */
-function describePending(run: IndexedRun): readonly Clause[] {
-  const op = run.context.facts.writes.findLast((life) => isPending(run, life))?.write.op;
-  const wait = op === undefined ? undefined : findUnmetWaits(run, op).at(-1);
-  if (wait === undefined) return op === undefined ? [] : [clause('{op:command} was still pending', { op })];
-  const period = periodBetween(run, lastRowOfWait(wait), run.index.lastRow, run.context.facts.after.atUs);
-  const obstacles = missingPeersOf(wait).flatMap((peer) => findObstacle(run, wait.proc, peer, period, wait.op) ?? []);
-  const facts = { op: wait.op, node: wait.proc, what: clause(wait.need.what, wait.need.facts) };
-  return [withObstacles(run, clause('{op:command} was still pending while {node:node} waited for {what:clause}', facts), [], obstacles)];
-}
-
-/** For a fault or repair after which no time has passed: says so, and gives the state from which the cluster goes on. */
-export function describeFreshFault(run: IndexedRun, { n, facts }: CommandToExplain): readonly Clause[] {
-  const { before, now, leadership, leaderTitle: title, writes } = facts;
-  if (now.atUs > before.atUs) return [];
-  const stopped = leadership.leadersAt(before.row).filter(({ node }) => run.faults.on(node, ['down', 'off', 'paused'])?.command === n);
-  const key = writes.findLast(({ write }) => replicasDiffer(run, write.key, now))?.write.key;
-  return [
-    ...stopped.slice(-1).map(({ node }) => clause('{n:quote} stopped the {title}, {node:node}', { n, title, node })),
-    clause(
-      'no time has passed since {n:quote}, so no message or timeout has shown its effect yet. An operation or {wait:code} lets time pass',
-      { n, wait: 'wait' },
-    ),
-    ...(key === undefined ? [] : describeValues(run, key, now)),
-  ];
+  return input.isWait === true && sentences.length === 0 ? describeQuietWait(run) : sentences;
 }
 
 /** The latest step of background work, such as a rollout. A minor step counts only if there was no other. */
@@ -134,20 +107,20 @@ function describeEvents(
   const behind = findFaultsBehindEvents(run, firsts);
   const inEffect = behind.filter((command) => run.faults.isInEffect(command, row));
   if (inEffect.length > 0) return { events, blamed: inEffect };
-  const stalls = leaderChanges.length > 0 ? findStalledLeaders(run, row, firsts) : [];
+  const leaders = run.context.facts.leadership.leadersAt(run.index.handlerOf(row) - 1).map(({ node }) => node);
+  const stalls = findStalls(run, row, firsts, leaderChanges.length > 0 ? leaders : events.flatMap(nodesIn));
   return { events, blamed: stalls.length > 0 || hasConclusion ? stalls : behind };
 }
 
-/** A paused or slow leader loses no messages. Its fault is a cause if it outlasts a timeout that one of the events names. */
-function findStalledLeaders(run: IndexedRun, row: number, events: readonly number[]): readonly number[] {
+/** A paused or slow node loses no messages. Its fault is a cause if it outlasts a timeout that one of the events names. */
+function findStalls(run: IndexedRun, row: number, events: readonly number[], involved: readonly MachineId[]): readonly number[] {
   const timeoutUs = minOf(
     events.flatMap((event) => durationsIn(run.reasonAt(event))),
     Number.POSITIVE_INFINITY,
   );
-  const leaders = run.context.facts.leadership.leadersAt(run.index.handlerOf(row) - 1);
   return run.faults
     .active(['paused', 'slow', 'slow disk'], row)
-    .filter(({ nodes, delayUs }) => delayUs >= timeoutUs && leaders.some(({ node }) => nodes.includes(node)))
+    .filter(({ nodes, delayUs }) => delayUs >= timeoutUs && involved.some((node) => nodes.includes(node)))
     .map(({ command }) => command);
 }
 

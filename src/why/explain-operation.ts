@@ -29,6 +29,8 @@ export function explainOperation(diagnosis: Diagnosis): Explanation {
     blamed: causes.flatMap((command) => run.whole.faults.injectedBy(command) ?? []),
     isPurged: purges.some((row) => run.index.trace.op[row] !== NO_OP),
 
+    hasNoEffect:
+      input.gaps !== true && lifeOf(input.facts, input.op)?.attempts.length === 0 && run.whole.index.underwayTo(input.op).length === 0,
     headline: headline(input),
     roots: roots.length > 0 ? roots : [tree(run.format(describeBareOutcome(diagnosis)))],
     history: buildWriteHistory(diagnosis),

@@ -7,7 +7,7 @@ import type { Absence } from './diagnosis/absence.ts';
 import type { Diagnosis, Slow, Unavailable } from './diagnosis/diagnose.ts';
 import { sourcesOf } from './facts/reading.ts';
 import { lifeOf } from './facts/run-facts.ts';
-import { findLocalWait } from './facts/waits.ts';
+import { findClientAttempts, findLocalWait } from './facts/waits.ts';
 import type { IndexedRun } from './indexed-run.ts';
 import type { Clause } from './text/clause.ts';
 import { claimsOf, clause } from './text/clause.ts';
@@ -72,8 +72,8 @@ function describeSlow({ run, input, segments }: Diagnosis, { leaderChanges }: Sl
   const events = summarizeReasons(run, [...leaderChanges, ...findOperationReasons(run, op, ['noted'])]).slice(0, 2);
   const stall = segments[0]?.obstacle;
   const waitedForOwnServer = stall !== undefined && ['paused', 'slow'].includes(stall.fault.kind) && stall.node === input.outcome?.node;
-  const isTold =
-    input.reading === undefined ? !waitedForOwnServer : events.length === 0 && segments[0]?.kind === 'link' && !waitedForOwnServer;
+  const isSlowRoundTrip = events.length === 0 && segments[0]?.kind === 'link';
+  const isTold = !waitedForOwnServer && (input.reading === undefined ? leaderChanges.length === 0 : isSlowRoundTrip);
   const answer = isTold ? describeAnswer(run, op) : summarizeReasons(run, findClientMerges(run, op)).slice(-1);
   return { leading: [...events, ...answer], trailing: describeLaterOverwrite(run.whole, input) };
 }
@@ -150,9 +150,10 @@ export function describeTimeout(
   if (run.isClient(machine) && isClientWait) return [];
   const tookUs = returnUs - callUs;
   const arrival = index.rowsOfOperation(op).find((row) => trace.machine[row] === machine) ?? timeoutRow;
-  const template =
-    run.timeUs(arrival) - callUs < SLOW_OPERATION_US
-      ? '{subject:clause} gave up after {tookUs:time}'
-      : '{subject:clause} got the request late, and gave up {tookUs:time} after the operation began';
-  return [clause(template, { subject: nameWaiter(run, machine), tookUs }, { kind: 'time', op, tookUs })];
+  const lateUs = run.timeUs(arrival) - callUs;
+  const first = findClientAttempts(run, op, returnUs)[0]?.server ?? machine;
+  const detour = first !== machine && run.isClient(trace.peer[arrival] as MachineId) ? 'the client tried {first:node} first, so ' : '';
+  const late = `${detour}{subject:clause} got the request after {lateUs:time}, and gave up {restUs:time} later`;
+  const facts = { subject: nameWaiter(run, machine), first, tookUs, lateUs, restUs: run.timeUs(timeoutRow) - run.timeUs(arrival) };
+  return [clause(lateUs < SLOW_OPERATION_US ? '{subject:clause} gave up after {tookUs:time}' : late, facts, { kind: 'time', op, tookUs })];
 }

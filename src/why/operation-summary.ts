@@ -43,8 +43,9 @@ export function summarizeOperation(diagnosis: Diagnosis, causes: readonly number
 export function concludeOperationReplay(diagnosis: Diagnosis): readonly Clause[] {
   const { run, input, result } = diagnosis;
   const causes = listCauses(diagnosis);
-  const { account: all, now, routine } = giveAccount(diagnosis, causes, []);
-  const account = all.filter((sentence) => !routine.includes(sentence));
+  const all = giveAccount(diagnosis, causes, []);
+  const isNews = (sentence: Clause): boolean => !all.routine.includes(sentence);
+  const [account, now] = [all.account.filter(isNews), all.now.filter(isNews)];
   // An option can keep a write from replicating, which no step shows.
   const options =
     result.kind === 'stale'

@@ -169,6 +169,8 @@ export interface Explanation {
   readonly blamed: readonly BlamedFault[];
   /** True if a command purged the tombstone of the delete that a stale read missed. */
   readonly isPurged?: boolean;
+  /** True if the operation's write reached no node, and no message of it is on its way. */
+  readonly hasNoEffect?: boolean;
   readonly headline: Line;
   readonly roots: readonly TreeNode[];
   /** For a read: what each node did with the write that it returned, and with its rivals. */

@@ -153,6 +153,7 @@ export class TracedCluster {
       writes: [],
       readings: new Map(),
       probed: [],
+      failedRepairs: [],
       leadership: new Leadership(),
       leaderTitle: 'leader',
       replicasOf,

@@ -167,12 +167,7 @@ export function* concludeEntry(context: CommandContext, input: ObservedEntry): G
   const isShort = (path.at(-1)?.events ?? 0) + path.length * EVENTS_PER_COMMAND <= MAX_VERIFIED_EVENTS;
   const diagnosis = diagnose(input);
   const findings = isShort ? yield* findCauses(context, diagnosis, false) : undefined;
-  if (findings === undefined) return concludeOperationReplay(diagnosis);
-  // A replay tells what happened, so it leaves out the faults that the actual cause hid.
-  const hidden = findings.counterfactuals.flatMap(({ removed, hidesOthers }) => (hidesOthers ? removed.slice(1) : []));
-  const causes = findings.causes.filter((n) => !hidden.some(({ commands }) => commands.includes(n)));
-  const counterfactuals = findings.counterfactuals.filter(({ hidesOthers }) => !hidesOthers);
-  return concludeOperationReplay(withFindings(diagnosis, { causes, counterfactuals, safer: undefined, reachedLimit: false }));
+  return concludeOperationReplay(withFindings(diagnosis, findings && { ...findings, reachedLimit: false }));
 }
 
 /** The timeline entry of an operation, or the latest entry if `op` is undefined. */

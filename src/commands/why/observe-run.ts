@@ -69,6 +69,7 @@ export function* observeRun(context: ReplayContext, entry: TimelineEntry, option
     replicasOf: (key: string) =>
       system.owners?.(key, state.world.config as object, state.servers.length).toSorted((a, b) => a - b) ?? servers,
     adminCommands: session.path().flatMap((other) => (isAdministrative(session, other) ? [other.n] : [])),
+    failedRepairs: session.path().flatMap((other) => (other.n < entry.n && isFailedRepair(session.state, other) ? [other.n] : [])),
     isOpaque: system.identifiesWritesByValue === true,
     repairCommand: system.repairCommands?.[0],
     before: before ?? end,
@@ -91,6 +92,13 @@ export function isAdministrative({ state }: SessionInternals, { command, stateme
   if (command.verb === 'member') return true;
   return state.system.operations.some(
     (spec) => spec.verb === verb && spec.kind === 'admin' && spec.transaction === undefined && spec.readOnly !== true,
+  );
+}
+
+function isFailedRepair({ system, results }: SessionState, { n, statement }: TimelineEntry): boolean {
+  return (
+    (results.get(n)?.outcome ?? 'ok') !== 'ok' &&
+    system.operations.some(({ verb, copiesWrites }) => verb === statement.verb && copiesWrites)
   );
 }
 

@@ -21,7 +21,7 @@ export interface ExplainedOperation extends Pick<OperationToExplain, 'outcome' |
   readonly call: OperationCall;
   /** Undefined while the operation is pending. */
   readonly row: ResultRecord | undefined;
-  readonly explanation: Pick<Explanation, 'blamed' | 'isPurged'>;
+  readonly explanation: Pick<Explanation, 'blamed' | 'isPurged' | 'hasNoEffect'>;
   readonly conditions: readonly NodeCondition[];
   readonly findings: ReplayFindings | undefined;
 }

@@ -13,12 +13,16 @@ export interface RemedyTrial {
 }
 
 /** Everything that the user must know before trusting a remedy's success. */
-export function describeCaveats({ entry, call, row }: ExplainedOperation, remedy: Remedy, trial: RemedyTrial): string | undefined {
+export function describeCaveats(
+  { entry, call, row, explanation }: ExplainedOperation,
+  remedy: Remedy,
+  trial: RemedyTrial,
+): string | undefined {
   const isStale = trial.result.stale === true && remedy.kind !== 'recovery';
   const own = isStale ? 'returns a stale value' : (remedy.caveat ?? trial.writeRisk);
   const effect = call.kind === 'add' ? 'counts' : call.kind === 'append' ? 'appears' : undefined;
   const repeated =
-    effect !== undefined && (row === undefined || row.outcome === 'unknown')
+    effect !== undefined && (row === undefined || (row.outcome === 'unknown' && explanation.hasNoEffect !== true))
       ? `${effect} twice if command ${entry.n} took effect`
       : undefined;
   const caveats = [own, repeated].filter((caveat) => caveat !== undefined);
@@ -39,6 +43,8 @@ export function findWriteRisk(branch: SessionInternals, after: number): string |
   const { network } = state.world;
   const reachable = running.filter((id) => id === node || network.areConnected(node, id));
   const term = leaderTermOf(state, node);
+  // Where an operator attaches the replicas, they forward no writes.
+  if (term === 0 && state.system.verbs.includes('follow')) return `${write.node} is a replica; its source misses the write`;
   const rival = term === 0 ? undefined : running.find((id) => id !== node && leaderTermOf(state, id) >= term);
   if (rival !== undefined) return `may be lost: ${state.name(rival)} also takes writes`;
   // Other nodes, such as Kubernetes workers, do not count towards a majority.

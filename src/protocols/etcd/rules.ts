@@ -213,6 +213,6 @@ export const etcdRules = defineRules({
     effect: 'refused',
     template: '{node:node} abandoned its ReadIndex request because the leader changed to {leader:node}',
     summary: 'the read at {node:node} had to be retried because the leader changed',
-    caption: '{node:node} abandoned the read, because the leader had changed',
+    caption: '{node:node} abandoned this attempt at the read, because the leader had changed',
   },
 });

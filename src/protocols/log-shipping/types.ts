@@ -48,7 +48,7 @@ export const logShippingRules = defineRules({
   confirmed: {
     effect: 'answered',
     template: '{have:nodes} acknowledged {subject}, so {node:node} can reply',
-    summary: '{node:node} replied after {have:nodes} had acknowledged {subject}',
+    summary: '{node:node} replied after {have:nodes} had acknowledged {subject} ({setting})',
     holders: 'have',
     replaces: ['waits', 'waitsForMore'],
     caption: '{node:node} had the acknowledgement from {have:nodes}, and so could reply',

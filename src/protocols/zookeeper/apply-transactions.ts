@@ -70,6 +70,7 @@ function replyToClient(
       zxid: formatZxid(zxid),
       ...(change.kind === 'lock' ? expiryFactsOf(zk, change.key) : {}),
     });
+    if (change.kind === 'lock' && fence !== undefined) effects.because?.(zkRules.lockTaken, { key: change.key, fence });
     effects.reply(op, { kind: 'done', zxid, fence });
     return;
   }

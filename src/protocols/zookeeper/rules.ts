@@ -124,6 +124,12 @@ export const zkRules = defineRules({
     template: '{node:node} applied transaction {zxid} and replied',
     caption: '{node:node} applied {change} and replied to the client',
   },
+  lockTaken: {
+    effect: 'answered',
+    template: 'no other session held {key}, so this one got the lock, with fencing token {fence}',
+    summary: 'no other session held {key}, so the client got the lock: an ephemeral znode that lasts as long as its session',
+    replaces: ['applied'],
+  },
   changedNothing: {
     effect: 'refused',
     template: '{node:node} applied transaction {zxid}, which changed nothing: {error}',

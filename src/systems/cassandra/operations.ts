@@ -48,6 +48,7 @@ export const operations: readonly OperationSpec[] = [
   { ...standardOperations.remove, help: 'UPDATE sets SET s = s - {value} WHERE k = key', buildRequest },
   {
     verb: 'repair',
+    copiesWrites: true,
     wording: { text: 'repair finished', style: 'dim' },
     kind: 'admin',
     params: ['nodes?'],

@@ -88,6 +88,7 @@ export const operations: readonly OperationSpec[] = [
   },
   {
     verb: 'replicate',
+    copiesWrites: true,
     wording: { text: ({ args }) => `replicated from ${args[0]} to ${args[1]}`, style: 'dim' },
     kind: 'admin',
     params: ['nodes'],

@@ -79,7 +79,7 @@ export const hbase: System = {
       rules: ['sessionExpired'],
       whenSet: true,
       unless: ['HBASE_MANAGES_ZK'],
-      consequence: 'a session lasts that long (4 s at least)',
+      consequence: 'a silent session expires after that many milliseconds',
     },
     { option: 'HBASE_MANAGES_ZK', value: 'false', rules: ['sessionExpired'], consequence: 'ZooKeeper grants a session of at most 40 s' },
     {

@@ -1,3 +1,4 @@
+import { NO_MACHINE } from '../../core/ids.ts';
 import { compareCodeUnits } from '../../core/order.ts';
 import { nodeReference } from '../../core/references.ts';
 import { ReplicatedLog } from '../../core/replicated-log.ts';
@@ -236,5 +237,9 @@ export const leaderProbe: LeaderProbe = {
     return raft === undefined
       ? -1
       : (raft.term * 4 + ['follower', 'pre-candidate', 'candidate', 'leader'].indexOf(raft.role)) * 1024 + raft.vote + 1;
+  },
+  upstream: (machine) => {
+    const raft = processStateOf<StoreState>(machine, 'etcd')?.raft;
+    return raft && { source: raft.lead, isConnected: raft.lead !== NO_MACHINE };
   },
 };

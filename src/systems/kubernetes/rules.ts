@@ -151,7 +151,8 @@ export const rules = defineRules({
     template: '{node:node} marked {worker:node} NotReady after {limit:time} without a heartbeat from its kubelet',
     summary: 'the node controller marked {worker:node} NotReady after {limit:time} without a heartbeat (node-monitor-grace-period)',
     caption:
-      'the node controller on {node:node} had no heartbeat from {worker:each} for {limit:time}, so it marked {worker:each} NotReady and took the pods on {worker:each} out of their Services',
+      'the node controller on {node:node} had no heartbeat from {worker:each} for {limit:time}, so it marked {worker:each} NotReady, which takes any pods there out of their Services',
+    prominence: 'background',
   },
   evicted: {
     effect: 'progressed',
@@ -259,7 +260,7 @@ export const rules = defineRules({
     effect: 'refused',
     template: 'CoreDNS on {node:node} has not received the list of Services since it started',
     summary:
-      'CoreDNS on {node:node} keeps the list of Services only in memory, and has not been able to load it from an API server since it started',
+      'CoreDNS on {node:node} keeps the list of Services only in memory, so a restart empties it. It has not been able to load the list from an API server since it started',
     caption: 'CoreDNS on {node:node} had not received the list of Services since it started',
   },
   dnsNotFound: {

@@ -1,6 +1,6 @@
 import { SharedMap } from '../../core/copy.ts';
 import type { OpId } from '../../core/ids.ts';
-import { captionOnly, defineRules } from '../../sim/explanation-rules.ts';
+import { defineRules } from '../../sim/explanation-rules.ts';
 import type { Process } from '../../sim/process.ts';
 
 export const fencedStoreRules = defineRules({
@@ -15,7 +15,12 @@ export const fencedStoreRules = defineRules({
     template: '{bank:node} returned the last write to {key} that it had accepted, {write:command}',
     summary: '{bank:node} returned the last write to {key} that it had accepted, {write:command}',
   },
-  tokenAccepted: captionOnly('{bank:node} accepted {change}, because it had seen no fencing token newer than {fence}', 'answered'),
+  tokenAccepted: {
+    effect: 'answered',
+    template: '{bank:node} accepted a write with fencing token {fence}',
+    summary: '{bank:node} accepted the write, because it had seen no fencing token newer than {fence}',
+    caption: '{bank:node} accepted {change}, because it had seen no fencing token newer than {fence}',
+  },
   fenced: {
     effect: 'refused',
     template: '{bank:node} rejected fencing token {fence} for {key}: it has already seen token {highest}',

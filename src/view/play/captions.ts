@@ -30,7 +30,7 @@ export function drawCaptions(play: Play, width: number): readonly Line[] {
     ...steps.flatMap(({ caption }, i) => {
       const time = times[i] === times[i - 1] ? '' : (times[i] ?? '');
       const label = `${String(i + 1).padStart(numberWidth)}. ${time.padStart(timeWidth)}  `;
-      return wrapLine([styled(label, 'dim'), caption], width, label.length);
+      return wrapLine([styled(label, 'dim'), caption], width, label.trimStart().length);
     }),
   ];
 }

@@ -18,21 +18,25 @@ export function describeCauses(
 ): readonly Clause[] {
   const { causes = [], counterfactuals = [], safer, reachedLimit = false } = run.context.findings ?? {};
   const cited = new Set(earlier.flatMap(commandsCitedBy));
-  // A command is quoted the first time, and after that only numbered.
+
   const cite = ({ setting, commands }: Factor): Clause => {
     const numbers = clause('{commands?command|commands} {list}', { commands, list: formatNameList(commands.map(String)) });
     if (setting !== undefined)
       return clause(commands.length === 0 ? '{text:code}' : '{text:code} ({numbers:clause})', { text: setting.text, numbers });
-    const isNew = commands.some((n) => !cited.has(n));
+
     for (const n of commands) cited.add(n);
-    return isNew ? clause('{commands:command}', { commands }) : numbers;
+    return clause('{commands:command}', { commands });
   };
   const decisive = new Map<string, Factor[]>();
 
   // The other sentences have already shown how the commands that they cite mattered.
   const isEvident = ({ setting, commands }: Factor): boolean =>
     setting === undefined && (blamed.length === 1 || commands.every((n) => cited.has(n)));
-  const telling = counterfactuals.filter(({ removed }) => !removed.every(isEvident));
+  // A fault that the actual cause hid had no part in the result.
+  const hidden = counterfactuals.flatMap(({ hidesOthers, removed }) =>
+    hidesOthers ? removed.slice(1).flatMap(({ commands }) => commands) : [],
+  );
+  const telling = counterfactuals.filter(({ hidesOthers, removed }) => !hidesOthers && !removed.every(isEvident));
   for (const { removed, effect } of telling) if (removed.length === 1) decisive.set(effect, [...(decisive.get(effect) ?? []), ...removed]);
   const alone = [...decisive].map(([effect, factors]) =>
     clause('without {factors:clause}, {effect}', { factors: either(sort(factors).map(cite)), effect }),
@@ -44,7 +48,7 @@ export function describeCauses(
     .map((counterfactual) => describeRedundant(counterfactual, cite));
   const commands = blamed
     .toSorted(compareNumbers)
-    .filter((n) => !cited.has(n) && !later.flatMap(commandsCitedBy).includes(n))
+    .filter((n) => !cited.has(n) && !hidden.includes(n) && !later.flatMap(commandsCitedBy).includes(n))
     .filter((n, i, all) => i >= all.length - MAX_CAUSES || causes.includes(n));
   const hasOthers = blamed.some((n) => cited.has(n));
   const list =
@@ -62,14 +66,12 @@ export function describeCauses(
   ];
 }
 
-function describeRedundant({ removed, hidesOthers, effect }: Counterfactual, cite: (factor: Factor) => Clause): Clause {
-  if (hidesOthers) {
-    const [cause, ...others] = removed.map(cite);
-    const facts = { cause: cause as Clause, others: either(others) };
-    return clause('the cause is {cause:clause}; without it, {others:clause} would give another error', facts);
-  }
-  const facts = { factors: either(sort(removed).map(cite)), none: removed.length === 2 ? 'neither' : 'none of them', effect };
-  return clause('{factors:clause} alone causes this; with {none}, {effect}', facts);
+function describeRedundant({ removed, effect }: Counterfactual, cite: (factor: Factor) => Clause): Clause {
+  return clause('if {factors:clause} are {all} removed, {effect}', {
+    all: removed.length === 2 ? 'both' : 'all',
+    factors: sort(removed).map(cite),
+    effect,
+  });
 }
 
 function describeUnsafeDefault({ defaults, options, effect, protectsWrite }: SaferSetting): Clause {

@@ -21,6 +21,7 @@ import {
   claimCopies,
   claimFate,
   describeDrops,
+  describeFailedRepairs,
   describeHints,
   describeLateOverwrite,
   findDiscardReasons,
@@ -257,7 +258,8 @@ function describeDivergence(run: IndexedRun, lives: readonly WriteLife[], key: s
   const facts = { nodes, op: life.write.op };
   const lack = clause('{nodes:nodes} still lacked {op:command}', facts, claimCopies(life, nodes, 'missing', after.atUs));
   const option = run.context.defaults?.find(({ when }) => when === 'diverged');
-  if (option !== undefined) return [lack, describeDefault(option)];
+  const failures = describeFailedRepairs(run, life.write.op);
+  if (option !== undefined) return [lack, describeDefault(option), ...failures];
   const { trace } = run.index;
   const decisions = findStandingDecisions(
     run,
@@ -269,5 +271,10 @@ function describeDivergence(run: IndexedRun, lives: readonly WriteLife[], key: s
   if (decisions.length > 0) return [lack, ...summarizeReasons(run, decisions, 'decisionSummary').slice(-1)];
   const advice =
     repairCommand === undefined ? [] : [clause('{repairCommand:code} copies missed writes between replicas', { repairCommand })];
-  return [lack, ...describeConditions(run, findDetached(run, nodes, life.origin?.node, after.row)), ...advice];
+  const missed = withObstacles(run, lack, nodes, findReplicationObstacles(run, life.origin, nodes, life.origin?.row ?? 0));
+  return [
+    missed,
+    ...describeConditions(run, findDetached(run, nodes, life.origin?.node, after.row)),
+    ...(failures.length > 0 ? failures : advice),
+  ];
 }

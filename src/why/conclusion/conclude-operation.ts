@@ -14,7 +14,7 @@ import { describeRefusedStart } from './obstacles.ts';
 import { describeEarlierOperation } from './other-operations.ts';
 import { concludeStaleRead } from './stale-read.ts';
 import { describeProvenance } from './value-source.ts';
-import { describeClientFailover, describeEarlierOutage, describeUnansweredWait } from './waiting.ts';
+import { describeClientFailover, describeEarlierOutage, describeRedirection, describeUnansweredWait } from './waiting.ts';
 import { concludeAcknowledgedWrite, concludeLostWrite, describeUncertainWrite } from './write-fate.ts';
 
 /**
@@ -38,7 +38,11 @@ export function concludeOperation(
       return concludeLostWrite(run, input, stated);
     case 'slow': {
       const success = concludeSuccess(diagnosis, stated, decisions);
-      return { ...success, told: [...describeLatency(diagnosis), ...success.told] };
+      const told = [...describeLatency(diagnosis, result), ...describeRedirection(run, input)];
+      const reasons = [...describeConditions(run, diagnosis.conditions), ...success.reasons];
+      // The causes are those of the delay, so the source of a value comes after them.
+      if (input.reading !== undefined) return { ...success, told, reasons, now: success.told };
+      return { ...success, told: [...told, ...success.told], reasons };
     }
     case 'ordinary': {
       const success = concludeSuccess(diagnosis, stated, decisions);
@@ -74,5 +78,9 @@ function concludeUnavailable(diagnosis: Diagnosis, result: Unavailable, causes: 
   const vacancy = [...stated, ...reasons].flatMap(commandsCitedBy).length === 0 ? describeVacancy(run, causes) : [];
   const isQueued = input.outcome === undefined && findLocalWait(run, input.op) !== undefined;
   const now = isRefused || isQueued ? [] : describeUncertainWrite(run.whole, input, hasElection);
-  return { told: [], reasons: [...reasons, ...vacancy, ...describeRefusedStart(run, causes)], now };
+  return {
+    told: stated.length === 0 ? describeRedirection(run, input) : [],
+    reasons: [...reasons, ...vacancy, ...describeRefusedStart(run, causes)],
+    now,
+  };
 }

@@ -95,6 +95,12 @@ function replicatesByItself({ index, context }: IndexedRun): boolean {
   return false;
 }
 
+/** Reports the latest attempts to copy missed writes that have failed since a write. */
+export function describeFailedRepairs({ context }: IndexedRun, write: OpId): readonly Clause[] {
+  const commands = context.facts.failedRepairs.filter((command) => command > write).slice(-2);
+  return commands.length === 0 ? [] : [clause('{commands:command} had not succeeded', { commands })];
+}
+
 export function describeHints(holders: readonly MachineId[]): readonly Clause[] {
   return holders.length === 0 ? [] : [clause('{holders:nodes} still held the write as a hint', { holders })];
 }

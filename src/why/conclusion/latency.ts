@@ -1,16 +1,20 @@
 import { groupBy, sum } from '../../core/arrays.ts';
 import type { MachineId } from '../../core/ids.ts';
+import { NO_OP } from '../../core/ids.ts';
 import { compareNumbers } from '../../core/order.ts';
+import { TRACE_INVOKED } from '../../sim/trace.ts';
 import type { SegmentTotal } from '../causes/critical-path.ts';
-import type { Diagnosis } from '../diagnosis/diagnose.ts';
+import type { Diagnosis, Slow } from '../diagnosis/diagnose.ts';
 import type { Obstacle } from '../facts/waits.ts';
 import { findLocalWait, findObstacle, MESSAGE_OBSTACLES, periodBetween } from '../facts/waits.ts';
 import type { IndexedRun } from '../indexed-run.ts';
 import type { Claim } from '../text/claim.ts';
 import type { Clause } from '../text/clause.ts';
 import { claimsOf, clause } from '../text/clause.ts';
+import type { QuorumWait } from '../trace/quorum-waits.ts';
 import { collectQuorumWaits } from '../trace/quorum-waits.ts';
 import type { OperationToExplain } from '../types.ts';
+import { findLeaderOutage } from './cluster-state.ts';
 import { describeObstacles, describeWaitFor, nameWaiter } from './obstacles.ts';
 import { endOf, findClientObstacles, MAX_FAULTS, preventQuorum } from './waiting.ts';
 
@@ -18,7 +22,7 @@ import { endOf, findClientObstacles, MAX_FAULTS, preventQuorum } from './waiting
 const NEARLY_ALL = 0.99;
 
 /** Says where the time of a slow operation went. */
-export function describeLatency({ run, input, segments }: Diagnosis): readonly Clause[] {
+export function describeLatency({ run, input, segments }: Diagnosis, { leaderChanges }: Slow): readonly Clause[] {
   const { op, callUs } = input;
   const tookUs = endOf(input) - callUs;
   const claim = { kind: 'time', op, tookUs } as const;
@@ -30,6 +34,11 @@ export function describeLatency({ run, input, segments }: Diagnosis): readonly C
   const obstacles = findSlowingObstacles(run, input, segments, tookUs);
   const duration = clause('{tookUs:time}', { tookUs }, claim);
   const took = clause('the operation took {duration:clause}', { duration });
+  const outage = leaderChanges.length === 0 ? undefined : findLeaderOutage(run, run.index.rowsOfOperation(op)[0] ?? 0);
+  if (outage !== undefined && obstacles.every(({ fault }) => fault.command === outage.command)) {
+    const facts = { took, command: outage.command, title: input.facts.leaderTitle, nodes: outage.nodes };
+    return [clause('{took:clause}: {command:command} had stopped the {title}, {nodes:nodes}', facts)];
+  }
   const isWhole = obstacles.every(({ period, fault }) => fault.kind === 'slow' || period.toUs - period.fromUs >= tookUs * NEARLY_ALL);
   const [cause, ...others] = describeWaitFor(run, obstacles, isWhole ? duration : undefined).slice(0, MAX_FAULTS);
   if (cause === undefined) {
@@ -81,16 +90,26 @@ function findSlowingObstacles(
   tookUs: number,
 ): readonly Obstacle[] {
   const waits = collectQuorumWaits(run, run.index.rowsOfOperation(input.op));
+  const invoked = run.index.lastRowOfKind(input.op, TRACE_INVOKED);
+  if ((run.timeUs(invoked) - input.callUs) * 2 > tookUs) {
+    const client = run.index.trace.machine[invoked] as MachineId;
+    const period = { first: 0, last: invoked, fromUs: input.callUs, toUs: run.timeUs(invoked) };
+    return [findObstacle(run, client, client, period, NO_OP, ['paused']) ?? []].flat();
+  }
+  const bystanders: Obstacle[] = [];
   const byFault = groupBy(segments, ({ obstacle }) => obstacle?.fault.command);
   for (const same of byFault.values()) {
     const obstacle = same[0]?.obstacle;
     if (obstacle === undefined || sum(same.map(({ us }) => us)) * 2 <= tookUs) continue;
     // The path can run through background messages, whose senders were not waiting for this operation.
-    const wasWaiting =
-      run.index.trace.op[obstacle.period.last] === input.op ||
-      waits.some(({ proc, rows }) => proc === obstacle.waiter && run.timeUs(rows[0] ?? 0) < obstacle.period.toUs);
+    const isAwaited = ({ proc, need, rows }: QuorumWait): boolean =>
+      proc === obstacle.waiter &&
+      (proc === obstacle.node || need.of.includes(obstacle.node)) &&
+      run.timeUs(rows[0] ?? 0) < obstacle.period.toUs;
+    const wasWaiting = run.index.trace.op[obstacle.period.last] === input.op || waits.some(isAwaited);
     const ofClient = findClientObstacles(run, input, [obstacle.fault.kind]).filter(({ node }) => node === obstacle.node);
-    return wasWaiting || ofClient.length === 0 ? [obstacle] : ofClient.slice(-1);
+    if (wasWaiting || ofClient.length > 0) return wasWaiting ? [obstacle] : ofClient.slice(-1);
+    bystanders.push(obstacle);
   }
   // A client may also contact other nodes, for metadata, so a server's long wait comes first.
   for (const wait of waits) {
@@ -99,5 +118,5 @@ function findSlowingObstacles(
     const obstacles = need.of.flatMap((peer) => findObstacle(run, proc, peer, period, input.op) ?? []);
     if (preventQuorum(wait, obstacles) && (period.toUs - period.fromUs) * 2 > tookUs) return obstacles;
   }
-  return findClientObstacles(run, input, MESSAGE_OBSTACLES);
+  return bystanders.length > 0 ? bystanders : findClientObstacles(run, input, MESSAGE_OBSTACLES);
 }

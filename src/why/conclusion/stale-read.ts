@@ -23,6 +23,7 @@ import {
   claimFate,
   describeAcknowledgement,
   describeDrops,
+  describeFailedRepairs,
   describeHints,
   describeLateOverwrite,
   describeLeaderWithout,
@@ -188,6 +189,7 @@ function describeMissingCopies(
     hasEnded && failover.length + conditions.length === 0 ? clause('{cause:clause}, and had not caught up since', { cause }) : cause,
     ...describeConditions(run, conditions),
     ...hints,
+    ...describeFailedRepairs(run, op),
     ...(failover.length > 0 ? failover : describeDeposedLeader(run, life, first, row)),
   ];
 }

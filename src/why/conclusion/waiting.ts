@@ -2,7 +2,7 @@ import type { MachineId } from '../../core/ids.ts';
 import { NO_OP } from '../../core/ids.ts';
 import { compareNumbers } from '../../core/order.ts';
 import type { CloseReason } from '../../sim/process.ts';
-import { TRACE_FINISHED, TRACE_REPLIED } from '../../sim/trace.ts';
+import { TRACE_FINISHED, TRACE_REPLIED, TRACE_RESPONSE } from '../../sim/trace.ts';
 import type { BrokenConnection, Diagnosis, Unavailable } from '../diagnosis/diagnose.ts';
 import {
   findClientAttempts,
@@ -155,4 +155,18 @@ export function describeClientFailover(run: IndexedRun, input: OperationToExplai
   return node === undefined
     ? []
     : describeObstacles(run, obstacles).map((cause) => clause('{cause:clause}, so the client used {node:node}', { cause, node }));
+}
+
+/** Reports that the client went straight on from the node that it asked first to a leader, where it was held up. */
+export function describeRedirection(run: IndexedRun, input: OperationToExplain): readonly Clause[] {
+  const { leadership, leaderTitle: title } = input.facts;
+  const [first, second, ...others] = findClientAttempts(run, input.op, endOf(input));
+  if (first === undefined || second === undefined || others.length > 0) return [];
+  const { trace } = run.index;
+  const { client, server, period } = second;
+  const handler = run.index.handlerOf(period.first);
+  const isReferred = trace.kind[handler] === TRACE_RESPONSE && trace.peer[handler] === first.server;
+  const hasLed = leadership.periods.some(({ node, row }) => node === server && row <= period.first);
+  if (!isReferred || !hasLed || findObstacle(run, client, server, period, input.op) === undefined) return [];
+  return [clause('{first:node} referred the client to {server:node} as the {title}', { first: first.server, server, title })];
 }

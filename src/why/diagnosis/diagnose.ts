@@ -82,15 +82,16 @@ export function diagnose(input: OperationToExplain): Diagnosis {
   const run = finished === 0 || input.writeLost === true ? whole : whole.until(finished);
   const path = criticalPathOf(run, finished, input.op);
   const result = classify(run, input, path);
+  const segments = latencyBreakdownOf(run, path, input.callUs);
   const decisions = findDecisions(run, input, result);
   // A recorded decision, such as a stopped replica, says more than the lack of a connection does.
-  const conditions = findConditions(run, input, result).filter(({ kind }) => kind === 'follows' || decisions.length === 0);
+  const conditions = findConditions(run, input, result, segments).filter(({ kind }) => kind === 'follows' || decisions.length === 0);
   return {
     input,
     run,
     result,
     path,
-    segments: latencyBreakdownOf(run, path, input.callUs),
+    segments,
     decisions,
     conditions,
   };
@@ -155,15 +156,25 @@ function findLeaderChanges(run: IndexedRun, { op, facts, callUs, returnUs = call
   );
   const during = rows.filter((row) => run.timeUs(row) >= callUs);
   const before = rows.findLast((row) => run.timeUs(row) < callUs);
-  const leaderless = during.length > 0 && before !== undefined && trace.because(before).rule.effect === 'stepped-down';
+  const leaderless =
+    during.length > 0 &&
+    before !== undefined &&
+    trace.because(before).rule.effect === 'stepped-down' &&
+    facts.leadership.leadersAt(before).length === 0;
   // If the same kind of step-down recurred during the operation, the earlier one did not cause the
   // wait.
   return leaderless && !during.some((row) => trace.because(row).rule === trace.because(before).rule) ? [before, ...during] : during;
 }
 
-function findConditions(run: IndexedRun, input: OperationToExplain, result: ResultCase): readonly NodeCondition[] {
+function findConditions(
+  run: IndexedRun,
+  input: OperationToExplain,
+  result: ResultCase,
+  [longest]: readonly SegmentTotal[],
+): readonly NodeCondition[] {
   if (input.facts.adminCommands.includes(input.op)) return [];
-  if (result.kind === 'ordinary') return findMajority(run, input.op, input.key ?? '');
+  const isSlowByDistance = result.kind === 'slow' && longest?.kind === 'link' && longest.obstacle === undefined;
+  if (result.kind === 'ordinary' || isSlowByDistance) return findMajority(run, input.op, input.key ?? '');
   if (result.kind === 'refused' || result.kind === 'unanswered') return findDetachedParticipants(run, input);
   if (result.kind !== 'stale' || (result.absence.kind !== 'missing' && result.absence.kind !== 'dropped')) return [];
   const { life, copies } = result.absence;

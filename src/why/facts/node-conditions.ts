@@ -45,7 +45,7 @@ export function findDetached(
 }
 
 /** True if a chain of connected replicas leads from the node to the leader. */
-function isFedBy(leadership: Leadership, node: MachineId, leader: MachineId, row: number): boolean {
+export function isFedBy(leadership: Leadership, node: MachineId, leader: MachineId, row: number): boolean {
   const seen = new Set<MachineId>();
   for (let at = node; at !== leader; ) {
     const upstream = leadership.upstreamAt(at, row);

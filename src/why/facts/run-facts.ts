@@ -20,6 +20,8 @@ export interface RunFacts {
   readonly replicasOf: (key: string) => readonly MachineId[];
   /** The commands by which an operator changes the cluster, such as `promote b`. */
   readonly adminCommands: readonly number[];
+  /** Those among them that should have copied missed writes, but did not succeed. */
+  readonly failedRepairs: readonly number[];
   /** True for a learner's code: where a value went is known, but not what its copies mean. */
   readonly isOpaque?: boolean;
   /** The system's manual anti-entropy command, such as `repair`. */

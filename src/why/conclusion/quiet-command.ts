@@ -1,0 +1,56 @@
+import { isFedBy } from '../facts/node-conditions.ts';
+import { findObstacle, findUnmetWaits, isPending, missingPeersOf, periodBetween } from '../facts/waits.ts';
+import type { IndexedRun } from '../indexed-run.ts';
+import type { Clause } from '../text/clause.ts';
+import { clause } from '../text/clause.ts';
+import { lastRowOfWait } from '../trace/quorum-waits.ts';
+import type { CommandToExplain } from '../types.ts';
+import { describeChangedValues, describeValues, replicasDiffer } from './cluster-state.ts';
+import { withObstacles } from './obstacles.ts';
+
+// What can be said of a wait or fault that has set off no decision and moved no followed write.
+
+export function describeQuietWait(run: IndexedRun): readonly Clause[] {
+  return [...describeRejoined(run), ...describeChangedValues(run), ...describePending(run)];
+}
+
+function describeRejoined(run: IndexedRun): readonly Clause[] {
+  const { leadership, leaderTitle: title, before, after } = run.context.facts;
+  const servers = Array.from({ length: run.context.machineCount }, (_, node) => node);
+  return leadership.leadersAt(after.row).flatMap(({ node: leader }) => {
+    const nodes = servers.filter(
+      (node) =>
+        !isFedBy(leadership, node, leader, before.row) &&
+        isFedBy(leadership, node, leader, after.row) &&
+        run.faults.outages(node, leader, after.row, after.row).length === 0,
+    );
+    return nodes.length === 0 ? [] : [clause('{nodes:nodes} rejoined the {title}, {leader:node}', { nodes, title, leader })];
+  });
+}
+
+/** Says what the latest write that was still open at the end of the trace was waiting for. */
+function describePending(run: IndexedRun): readonly Clause[] {
+  const op = run.context.facts.writes.findLast((life) => isPending(run, life))?.write.op;
+  const wait = op === undefined ? undefined : findUnmetWaits(run, op).at(-1);
+  if (wait === undefined) return op === undefined ? [] : [clause('{op:command} was still pending', { op })];
+  const period = periodBetween(run, lastRowOfWait(wait), run.index.lastRow, run.context.facts.after.atUs);
+  const obstacles = missingPeersOf(wait).flatMap((peer) => findObstacle(run, wait.proc, peer, period, wait.op) ?? []);
+  const facts = { op: wait.op, node: wait.proc, what: clause(wait.need.what, wait.need.facts) };
+  return [withObstacles(run, clause('{op:command} was still pending while {node:node} waited for {what:clause}', facts), [], obstacles)];
+}
+
+/** For a fault or repair after which no time has passed: says so, and gives the state from which the cluster goes on. */
+export function describeFreshFault(run: IndexedRun, { n, facts }: CommandToExplain): readonly Clause[] {
+  const { before, now, leadership, leaderTitle: title, writes } = facts;
+  if (now.atUs > before.atUs) return [];
+  const stopped = leadership.leadersAt(before.row).filter(({ node }) => run.faults.on(node, ['down', 'off', 'paused'])?.command === n);
+  const key = writes.findLast(({ write }) => replicasDiffer(run, write.key, now))?.write.key;
+  return [
+    ...stopped.slice(-1).map(({ node }) => clause('{n:quote} stopped the {title}, {node:node}', { n, title, node })),
+    clause(
+      'no time has passed since {n:quote}, so no message or timeout has shown its effect yet. An operation or {wait:code} lets time pass',
+      { n, wait: 'wait' },
+    ),
+    ...(key === undefined ? [] : describeValues(run, key, now)),
+  ];
+}
