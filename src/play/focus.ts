@@ -40,7 +40,8 @@ export function focusMoments(moments: readonly Moment[], focus: Focus): readonly
 
 /**
  * Beside a read or write, an election is told by its outcome alone, and background decisions are left
- * out. So is all that the cluster decided, if the one node that the client addressed never acted.
+ * out, as are the failed trials of nodes that did not serve it. So is all that the cluster decided, if
+ * the one node that the client addressed never acted.
  */
 function omitContext(moments: readonly Moment[], { op, isQuick, isSlowRead, isConcluded, hasOneServer }: Focus): readonly Moment[] {
   const rules = moments.flatMap(({ sentences }) => sentences.flatMap(({ rule }) => rule ?? []));
@@ -51,6 +52,11 @@ function omitContext(moments: readonly Moment[], { op, isQuick, isSlowRead, isCo
   const isUnheard = hasOneServer && service.length === 0;
   const lateService = isSlowRead && hasOneServer && service.length === 1 ? service[0] : undefined;
   const start = moments.findIndex(({ request }) => request === op);
+  const hasElection = rules.some(({ effect }) => effect === 'elected');
+  const isUnrelatedTrial = (moment: Moment): boolean => {
+    const candidate = isTrial(moment) ? moment.machines[0] : moment.answersTrialOf;
+    return !hasElection && candidate !== undefined && service.every(({ machines }) => !machines.includes(candidate));
+  };
   return moments.flatMap((moment, i) => {
     // If a command such as `cut` did affect a quick operation, the caption of the lost message cites it.
     const isIdle = (): boolean => (isQuick && !isConcluded) || conditionsAt(moments[i - 1]) === conditionsAt(moment);
@@ -60,6 +66,7 @@ function omitContext(moments: readonly Moment[], { op, isQuick, isSlowRead, isCo
     if (isAboutClient(moment) || moment.sentences.length === 0) return [moment];
     // The story of a slow read is the delay, and not how a node then simply answered it.
     if (moment === lateService && moment.rank < RANKS.decision && hasEffect(moment, 'answered')) return [];
+    if (isUnrelatedTrial(moment)) return [];
     if (isUnheard && moment.changes === 0 && !moment.ops.includes(op)) return [];
     const sentences = moment.sentences.filter((sentence) => !isContext(sentence) && !(refusesOther(sentence) && moment.ops.includes(op)));
     return sentences.length === 0 ? [] : [{ ...moment, sentences }];

@@ -18,7 +18,7 @@ export const crdtMergeExplanations = defineRules({
   },
   joined: {
     template: 'the set contains every element with an add that no remove has observed: {parts}',
-    summary: 'a remove cancels only the adds that it has seen (add wins), so the set contains {parts}',
+    summary: 'the set contains the adds that no remove has seen: {parts}',
     effect: 'answered',
     caption: null,
   },

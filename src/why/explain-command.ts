@@ -78,7 +78,7 @@ function headline(input: CommandToExplain, fault: boolean, lines: number): Line 
       lines === 0 ? ' has not caused any message loss, leader change or failure detection so far' : ' was followed by these events:',
     );
   if (tookUs === 0) return line(name, ' took no time', lines === 0 ? '' : ':');
-  const quiet = input.gaps === true ? ', which is too long to trace in full' : ', with only routine background activity';
+  const quiet = input.gaps === true ? ', which is too long to trace in full' : ', with no leader change or failure detection';
   return line(name, ` advanced time by ${formatDuration(tookUs)}`, lines === 0 ? quiet : ':');
 }
 

@@ -38,7 +38,7 @@ export function describeMechanism(diagnosis: Diagnosis): Mechanism {
     case 'stale':
       return describeStaleRead(diagnosis, result.absence);
     case 'lost':
-      return { leading: wasWipedAfterReplication(run, lifeOf(input.facts, op)) ? [] : describeAnswer(run, op), trailing: [] };
+      return { leading: wasWipedAfterReplication(run, lifeOf(input.facts, op)) ? [] : describeAnswer(run, input), trailing: [] };
     case 'slow':
       return describeSlow(diagnosis, result);
     case 'ordinary': {
@@ -46,7 +46,7 @@ export function describeMechanism(diagnosis: Diagnosis): Mechanism {
       const isSurprising = sourcesOf(input.reading).some(
         ({ write }) => write.status === 'unknown' && run.index.lastRowOfKind(write.op, TRACE_FINISHED) > 0,
       );
-      const leading = isSurprising ? summarizeReasons(run, findClientMerges(run, op)).slice(-1) : describeAnswer(run, op);
+      const leading = isSurprising ? summarizeReasons(run, findClientMerges(run, op)).slice(-1) : describeAnswer(run, input);
       return { leading, trailing: describeLaterOverwrite(run.whole, input) };
     }
     default:
@@ -56,9 +56,15 @@ export function describeMechanism(diagnosis: Diagnosis): Mechanism {
 
 const later = (effect: Clause): Clause => clause('later, {effect:clause}', { effect });
 
-function describeAnswer(run: IndexedRun, op: OpId): readonly Clause[] {
-  const answered = lastSummary(run, op, ['answered']);
-  return answered.length > 0 ? answered : lastSummary(run, op, ['stored', 'repaired', 'dropped']);
+/** A read may go to several nodes at once. Only the answer of the one whose value it returned counts. */
+function findAnswers(run: IndexedRun, { op, reading, facts }: OperationToExplain): readonly number[] {
+  const ignored = (facts.readings.get(op) ?? []).map(({ node }) => node).filter((node) => reading !== undefined && node !== reading.node);
+  return findOperationReasons(run, op, ['answered']).filter((row) => !ignored.includes(run.index.trace.machine[row] as MachineId));
+}
+
+function describeAnswer(run: IndexedRun, input: OperationToExplain): readonly Clause[] {
+  const answered = summarizeReasons(run, findAnswers(run, input)).slice(-1);
+  return answered.length > 0 ? answered : lastSummary(run, input.op, ['stored', 'repaired', 'dropped']);
 }
 
 /** The rows in which the client library merged the versions that it had read. */
@@ -74,7 +80,7 @@ function describeSlow({ run, input, segments }: Diagnosis, { leaderChanges }: Sl
   const waitedForOwnServer = stall !== undefined && ['paused', 'slow'].includes(stall.fault.kind) && stall.node === input.outcome?.node;
   const isSlowRoundTrip = events.length === 0 && segments[0]?.kind === 'link';
   const isTold = !waitedForOwnServer && (input.reading === undefined ? leaderChanges.length === 0 : isSlowRoundTrip);
-  const answer = isTold ? describeAnswer(run, op) : summarizeReasons(run, findClientMerges(run, op)).slice(-1);
+  const answer = isTold ? describeAnswer(run, input) : summarizeReasons(run, findClientMerges(run, op)).slice(-1);
   return { leading: [...events, ...answer], trailing: describeLaterOverwrite(run.whole, input) };
 }
 
@@ -90,9 +96,7 @@ function describeStaleRead({ run, input }: Diagnosis, { kind, write, life, isFai
   const leading = [...summarizeReasons(run, early).slice(-1), ...elections];
   // No way of serving the read would have found a write that has lost everywhere or, as a rule, one that a new leader lacks.
   if (kind === 'overruled' && input.missedWrite?.isLost === true) return { leading, trailing: [] };
-  const answers = findOperationReasons(run, input.op, ['answered']).filter(
-    (row) => !isFailover || trace.because(row).rule.staleSummary !== undefined,
-  );
+  const answers = findAnswers(run, input).filter((row) => !isFailover || trace.because(row).rule.staleSummary !== undefined);
   const replaced = answers.flatMap((row) => trace.because(row).rule.replaces ?? []);
   const merges = findClientMerges(run, input.op).slice(-1);
   const rows = merges.length > 0 ? merges : answers.filter((row) => !replaced.includes(trace.because(row).rule.id));

@@ -178,6 +178,7 @@ describe('JSON rows', () => {
       summary: blame,
       causes: expect.arrayContaining([{ text: expect.stringContaining('set x 2'), causes: [{ text: blame, causes: [] }] }]),
       remedies: expect.arrayContaining([{ text: 'heal; settle; read x@c level=serializable' }]),
+      history: expect.arrayContaining([expect.objectContaining({ text: expect.stringContaining('set x 2') })]),
       preventions: [],
       partial: false,
     });

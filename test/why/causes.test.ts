@@ -55,9 +55,9 @@ describe('why', () => {
       /cut off from b by `partition a` \(command 4\)/,
     ],
     [
-      'a fault that another one hid',
+      'only the fault that decided the result, and not one that it hid',
       'cassandra; crash c; cut a c; wait 1m; repair',
-      /The cause is `crash c` .* `cut a c` \(command 3\) would give another error/,
+      /^(?!.*cut a c).*Cause: `crash c`/s,
     ],
     [
       'the statement that aborted a transaction',
@@ -114,7 +114,11 @@ describe('why', () => {
       /`synchronous_standby_names=b` \(command 2\)/,
     ],
     ['a default', 'cassandra; set x 1; delay a c 1s; set x 2 @a; read x@c', /default `level=LOCAL_ONE` allowed this: with `level=QUORUM`/],
-    ['redundant faults', 'etcd; partition c; cut c a; cut c b; read x@c', /\(command 2\) or command \d alone causes this/],
+    [
+      'redundant faults',
+      'etcd; partition c; cut c a; cut c b; read x@c',
+      /If `partition c` \(command 2\) and `cut c a` \(command 3\) are both removed/,
+    ],
     ['a write lost before it was overwritten', 'redis; set x 1; powerloss a b c; restart; set x 2; why 2 #', /now lost.*`powerloss a b c`/],
     [
       'a lost commit',

@@ -25,7 +25,12 @@ describe('the source of a value', () => {
   it.each(['postgresql', 'mysql'])('is the write in the snapshot on %s', (system) => {
     const begun = `${system}; set x 1; ana: begin isolation=repeatable-read; ana: read x; set x 2`;
     expect(why(`${begun}; ana: read x`)).toMatch(/from `set x 1`.*snapshot/);
-    expect(why(`${begun}; ana: set y 3; ana: read y`)).toBe('The transaction saw its own uncommitted write to y.');
+    expect(why(`${begun}; ana: set y 3; ana: read y`)).toMatch(/^The transaction saw its own uncommitted write to y\./);
+  });
+
+  it('names the queried replica that lacked the value', () => {
+    const missed = 'cassandra read_repair=NONE hinted_handoff=false; set x 1; crash c; set x 2; restart c; wait 1m';
+    expect(why(`${missed}; read x@c level=QUORUM`)).toContain('c lacked it, but the read also reached a');
   });
 
   it.each([

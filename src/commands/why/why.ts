@@ -74,7 +74,7 @@ function findEntryToExplain(context: CommandContext, n: number | undefined): Tim
 export const whyCommand: Command<WhyArgs> = {
   verb: 'why',
   usage: ['why', 'why 3', 'why more'],
-  help: 'explain the result of the last command, or of a numbered one, and what would change it; `why more` adds the full tree of causes',
+  help: 'explain the result of the last command, or of a numbered one, and what would change it; `why more` adds the full tree of causes, and the history of a value',
   example: 'why',
   group: 'look',
   changes: 'view',

@@ -196,12 +196,12 @@ export const etcdRules = defineRules({
     template: '{node:node} served the read at revision {rev} (read index {index}, applied index {applied})',
     summary: '{node:node} confirmed that its data was up to date before serving the read',
     staleSummary: '{node:node} checked the read only against the current leader, whose log lacks that write',
-    caption: '{node:node} had applied every entry that was committed before the read, so it answered from its own data',
+    caption: '{node:node} had applied the log up to the commit index of the leader, so it answered',
   },
   leaseReadAnswered: {
     effect: 'answered',
     template: '{node:node} served the read at revision {rev} (read index {index}, applied index {applied})',
-    caption: '{node:node} had applied every entry that the leader knew to be committed, so it answered from its own data',
+    caption: '{node:node} had applied the log up to the commit index of the leader, so it answered',
   },
   readTimedOut: {
     effect: 'refused',

@@ -229,14 +229,13 @@ export function onReplicaResponse<K, W, C>(
     slot.copy = copy;
   }
   if (copy !== undefined) request.copy = dialect.store.merge(request.copy, copy);
-  if (!request.replied) replyIfQuorumMet(dialect, env, state, effects, request);
+  if (!request.replied) replyIfQuorumMet(dialect, env, effects, request);
   if (request.slots.every(({ done }) => done)) finishRequest(dialect, env, state, effects, request);
 }
 
 function replyIfQuorumMet<K, W, C>(
   dialect: QuorumDialect<K, W, C>,
   env: QuorumEnv<K, C>,
-  state: QuorumState<K>,
   effects: QuorumEffects<K, W>,
   request: CoordinatedRequest<K>,
 ): void {
@@ -247,7 +246,7 @@ function replyIfQuorumMet<K, W, C>(
   if ((have.all >= need.all && have.primary >= need.primary) || (isNotFound && have.all === 0)) {
     if (effects.because !== undefined) explainQuorum(dialect, env.config, effects, request);
     reply(effects, request, kind === 'put' ? { kind: 'done', copy } : { kind: 'got', copy });
-  } else if (isNotFound || request.slots.every(({ done }) => done)) failQuorum(dialect, env, state, effects, request, false);
+  } else if (isNotFound || request.slots.every(({ done }) => done)) failQuorum(dialect, env, effects, request, false);
 }
 
 function reply<K, W>(
@@ -263,7 +262,6 @@ function reply<K, W>(
 function failQuorum<K, W, C>(
   dialect: QuorumDialect<K, W, C>,
   env: QuorumEnv<K, C>,
-  state: QuorumState<K>,
   effects: QuorumEffects<K, W>,
   request: CoordinatedRequest<K>,
   timedOut: boolean,
@@ -276,20 +274,18 @@ function failQuorum<K, W, C>(
       have: have.all,
       unreachable: request.slots.filter((slot) => !isPrimary(slot)).map(({ home }) => home),
     });
-  else if (effects.because !== undefined) explainTimeout(env, state, effects, dialect.settings(env.config), request);
+  else if (effects.because !== undefined) explainTimeout(env, effects, dialect.settings(env.config), request);
   reply(effects, request, { kind: 'error', ...dialect.quorumError(kind, need, have, timedOut), copy });
 }
 
-/** Records who did not respond, and why no fallback took over. */
+/** Records who did not respond, and whether a fallback existed. */
 function explainTimeout<K, W, C>(
   env: QuorumEnv<K, C>,
-  state: QuorumState<K>,
   effects: QuorumEffects<K, W>,
   settings: QuorumSettings,
   request: CoordinatedRequest<K>,
 ): void {
-  const { kind, key, need, slots } = request;
-  const hasFallback = findFallbackNode(env, state, settings, key, slots) !== undefined;
+  const { kind, need } = request;
   const [have, missing] = [respondedNodes(request), pendingNodes(request)];
   effects.because?.(
     missing.includes(env.self) ? rule.stillFlushing : settings.silenceUs > 0 ? rule.failureUndetected : rule.quorumTimedOut,
@@ -303,11 +299,7 @@ function explainTimeout<K, W, C>(
       // Silence is checked only at each tick.
       silence: `${settings.silenceUs / US_PER_S} to ${(settings.silenceUs + settings.tickUs) / US_PER_S} s`,
       limit: settings.requestTimeoutUs,
-      fallback: hasFallback
-        ? 'there was no time to try another fallback'
-        : env.size > settings.n
-          ? 'no fallback was reachable'
-          : 'no fallback node existed',
+      fallback: env.size > settings.n ? ' in time' : ', and no fallback node existed',
     },
   );
 }
@@ -351,7 +343,7 @@ export function onRequestTimeout<K, W, C>(
   effects: QuorumEffects<K, W>,
   request: CoordinatedRequest<K>,
 ): void {
-  if (!request.replied) failQuorum(dialect, env, state, effects, request, true);
+  if (!request.replied) failQuorum(dialect, env, effects, request, true);
   finishRequest(dialect, env, state, effects, request);
 }
 

@@ -16,21 +16,21 @@ export const quorumRules = defineRules({
   },
   writeQuorumReached: {
     template: '{have:nodes} acknowledged the write ({need} required)',
-    summary: '{have:nodes} acknowledged the write, which met the write quorum',
+    summary: '{have:nodes} acknowledged the write, meeting the write quorum',
     effect: 'answered',
     decides: { topic: 'resurrection' },
-    caption: '{have:nodes} had acknowledged the write, which met the write quorum of {need}',
+    caption: '{have:nodes} had acknowledged the write, meeting the write quorum of {need}',
     holders: 'have',
   },
   sloppyWrite: {
     template: '{have:nodes} acknowledged the write ({need} required), with fallbacks for {replaced:nodes}',
     summary:
-      '{have:nodes} acknowledged the write, which met the write quorum, with {fallbacks:nodes} {counted}as {fallbacks?a fallback|fallbacks} for {replaced:nodes} (sloppy quorum)',
+      '{have:nodes} acknowledged the write, meeting the write quorum, with {fallbacks:nodes} {counted}as {fallbacks?a fallback|fallbacks} for {replaced:nodes} (sloppy quorum)',
     effect: 'answered',
     holders: 'have',
     decides: { topic: 'resurrection' },
     caption:
-      '{have:nodes} had acknowledged the write, which met the write quorum of {need}, with {fallbacks:nodes} {counted}as {fallbacks?a fallback|fallbacks} for {replaced:nodes} (sloppy quorum)',
+      '{have:nodes} had acknowledged the write, meeting the write quorum of {need}, with {fallbacks:nodes} {counted}as {fallbacks?a fallback|fallbacks} for {replaced:nodes} (sloppy quorum)',
   },
   siblingAdded: {
     template: 'the write is a sibling of {rivals}: {why}',
@@ -42,9 +42,9 @@ export const quorumRules = defineRules({
   readQuorumReached: {
     template: '{have:nodes} responded ({need} required)',
     summary: 'the read needed a quorum of {need}, and returned the latest versions known to {have:nodes}',
-    staleSummary: '{have:nodes} answered, which met the read quorum of {need}',
+    staleSummary: '{have:nodes} answered, meeting the read quorum of {need}',
     effect: 'answered',
-    caption: '{have:nodes} answered, which met the read quorum of {need}',
+    caption: '{have:nodes} answered, meeting the read quorum of {need}',
   },
   sloppyRead: {
     template: '{have:nodes} responded ({need} required), with fallbacks for {replaced:nodes}',
@@ -52,7 +52,7 @@ export const quorumRules = defineRules({
       'the read met its quorum of {need} with {fallbacks:nodes} {counted}as {fallbacks?a fallback|fallbacks} for {replaced:nodes} (sloppy quorum)',
     effect: 'answered',
     caption:
-      '{have:nodes} had answered, which met the read quorum of {need}, with {fallbacks:nodes} {counted}as {fallbacks?a fallback|fallbacks} for {replaced:nodes} (sloppy quorum)',
+      '{have:nodes} had answered, meeting the read quorum of {need}, with {fallbacks:nodes} {counted}as {fallbacks?a fallback|fallbacks} for {replaced:nodes} (sloppy quorum)',
   },
   keyNotFound: {
     template: '{have:nodes} responded ({need} required): {key} was not found',
@@ -68,9 +68,9 @@ export const quorumRules = defineRules({
   },
   quorumTimedOut: {
     template: 'the quorum is {need}, and {missing:nodes} did not respond within {limit:time}',
-    summary: 'the {request} needed a quorum of {need}, but {responders} responded, and {fallback}',
+    summary: 'the {request} needed a quorum of {need}, but {responders} responded{fallback}',
     effect: 'waited',
-    caption: 'the {kind} quorum of {need} was not met: {responders} responded, and {fallback}',
+    caption: 'the {kind} quorum of {need} was not met: {responders} responded{fallback}',
   },
   stillFlushing: {
     template: '{node:node} had not flushed the write within {limit:time}, so it had not sent it to the other replicas',
@@ -174,8 +174,8 @@ export const quorumRules = defineRules({
     effect: 'noted',
     caption: '{node:each} loaded {node?its|their} data from disk',
   },
-  readSent: captionOnly('the coordinator, {node:node}, asked replicas {places:nodes} for {key}, and waited for {need} of them'),
-  writeSent: captionOnly('{node:node} sent the write to replicas {places:nodes}, and waited for {need} of them'),
+  readSent: captionOnly('the coordinator, {node:node}, asked {places:nodes} for {key}, and waited for {need} of them'),
+  writeSent: captionOnly('{node:node} sent the write to {places:nodes}, and waited for {need} of them'),
   versioned: captionOnly('{node:node} coordinated the write, and stored {change} with the version vector {vector}'),
   replicaStored: captionOnly('{node:each} stored {change} and acknowledged the write'),
   hintStored: captionOnly('{node:each} stored {change} as a hint for {homes:nodes}, and acknowledged the write'),

@@ -142,7 +142,7 @@ export const raftRules = defineRules({
     effect: 'stepped-down',
     template: '{node:node} stepped down in term {term}: it could not reach a quorum for {window:time} (reachable: {heard:nodes})',
     summary: '{node:node} lost contact with the majority and stepped down as leader',
-    caption: '{node:node} stepped down as leader, because it had not heard from a majority for {window:time}',
+    caption: '{node:node} stepped down as leader, because no majority had answered within the last {window:time}',
   },
   higherTerm: {
     effect: 'stepped-down',
@@ -250,7 +250,7 @@ export const raftRules = defineRules({
   readConfirmed: {
     effect: 'noted',
     template: '{have:nodes} confirmed that {leader:node} was still the leader: the read can be served once entry {index} is applied',
-    caption: 'a majority ({have:nodes}) confirmed that {leader:node} was still the leader, so its log had every acknowledged write',
+    caption: 'a majority ({have:nodes}) confirmed that {leader:node} was still the leader',
     unansweredSummary: 'a quorum confirmed {leader:node} as the leader, but the client got no result',
   },
   readByLease: {

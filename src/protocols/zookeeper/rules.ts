@@ -128,6 +128,7 @@ export const zkRules = defineRules({
     effect: 'answered',
     template: 'no other session held {key}, so this one got the lock, with fencing token {fence}',
     summary: 'no other session held {key}, so the client got the lock: an ephemeral znode that lasts as long as its session',
+    caption: 'the client held the lock {key}, with fencing token {fence}',
     replaces: ['applied'],
   },
   changedNothing: {

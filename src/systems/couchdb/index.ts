@@ -62,6 +62,7 @@ export const couchdb: System = {
   alternatives,
   notableDefaults: [
     { ...SEPARATE_DATABASES, rules: ['localRead'], when: 'stale' },
+    { ...SEPARATE_DATABASES, rules: ['absent'] },
     { ...SEPARATE_DATABASES, rules: [], when: 'diverged' },
   ],
   configurations: [

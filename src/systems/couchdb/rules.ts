@@ -25,8 +25,7 @@ export const rules = defineRules({
     effect: 'refused',
     template: '{node:each} rejected the update of {key}: it had no _rev, and {node:each} already {node?has|have} {has}',
     summary: 'the client had not read {key} on {node:each}, so its update lacked the current revision',
-    caption:
-      '{node:each} rejected the update with 409 Conflict, because {key} already existed and the client had not named the revision to replace',
+    caption: '{node:each} rejected the update with 409 Conflict, because {key} already existed and the request named no revision',
   },
   recreatedWithRevision: {
     effect: 'refused',
@@ -56,16 +55,16 @@ export const rules = defineRules({
     effect: 'answered',
     template: '{node:node} has {count} live revisions of {key}; {winner} wins over {loser} because it {why}. Timestamps are not used',
     summary:
-      '{node:node} found the conflicting values {all} and returned {shown}: the revision that {why} wins ({first} over {second}), whichever was written last',
+      '{node:node} found the conflicting values {all} and returned {shown}: the revision that {why} wins ({first} over {second}), regardless of write order',
     caption:
-      '{node:node} found {count} conflicting revisions of {key}, and chose the value {shown}, whose revision {why}, regardless of which was written last',
+      '{node:node} found {count} conflicting revisions of {key}, and chose the value {shown}, whose revision {why}, regardless of write order',
   },
   // Explanations of replication between databases.
   keptAsConflict: {
     effect: 'dropped',
     template: '{node:each} kept revision {loser} of {key} as a conflict; {held} won because it {why}',
     summary:
-      '{node:each} kept both revisions as a conflict, and {winner:command} won because its revision {why} ({first} over {second}), whichever was written last',
+      '{node:each} kept both revisions as a conflict, and {winner:command} won because its revision {why} ({first} over {second}), regardless of write order',
     caption: '{node:each} kept both revisions of {key} as a conflict, and chose {winner:quote} as the winning revision, because it {why}',
   },
   deletionLost: {
@@ -89,20 +88,20 @@ export const rules = defineRules({
   coordinated: {
     effect: 'noted',
     template: '{node:node} contacts the replicas of {key} ({copies:nodes}) and waits for {need}',
-    caption: 'as the coordinator, {node:node} sent the request to the replicas of {key} ({copies:nodes}), and waited for {need} of them',
+    caption: 'the coordinator, {node:node}, sent the request to replicas {copies:nodes}, and waited for {need} of them',
   },
   written: {
     effect: 'answered',
     template: '{have:nodes} flushed the write to disk (w={need})',
-    summary: '{have:nodes} acknowledged the write, which met the write quorum',
-    caption: '{have:nodes} had written the revision to disk, which met the write quorum of {need}',
+    summary: '{have:nodes} acknowledged the write, meeting the write quorum',
+    caption: '{have:nodes} had written the revision to disk, meeting the write quorum of {need}',
     holders: 'have',
   },
   read: {
     effect: 'answered',
     template: '{have:nodes} responded (r={need})',
     summary: 'the read needed a quorum of {need}, and returned the winning revision among the answers of {have:nodes}',
-    caption: '{have:nodes} had answered, which met the read quorum of {need}',
+    caption: '{have:nodes} had answered, meeting the read quorum of {need}',
   },
   accepted: {
     effect: 'answered',

@@ -9,7 +9,7 @@ import type { DiskLoss } from '../system.ts';
  */
 export const diskLoss: DiskLoss = {
   process: 'etcd',
-  recovery: (node) => `replace it: \`member remove ${node}\`, then \`member add\` with a new name`,
+  recovery: (node) => `replace it while a majority runs:  \`member remove ${node}\`, then \`member add\` with a new name`,
   startFailure({ self }, [peer], options, config) {
     const members = initialCluster(self, config as EtcdConfig, options);
     const name = nodeReference(self);

@@ -170,6 +170,7 @@ export const rules = defineRules({
     decides: { topic: 'eligibility', explains: ['unavailable'], sharedFact: 'leaderlessEpoch' },
     template: 'the controllers removed {broker:each} from the eligible leader replicas after an unclean shutdown',
     summary: '{broker:each} was no longer eligible to lead, because an unclean shutdown can lose records',
+    caption: null,
   },
   noEligibleLeader: {
     effect: 'stepped-down',

@@ -11,7 +11,7 @@ export const rules = defineRules({
     effect: 'waited',
     template: 'the API server on {node:node} sent a linearizable read to its local etcd member',
     unansweredSummary: 'the API server on {node:node} was still waiting for etcd, where a linearizable read needs a quorum of {all:nodes}',
-    caption: 'the API server on {node:node} asked its etcd member for a linearizable read, which needs a quorum',
+    caption: 'the API server on {node:node} asked etcd for a linearizable read, which needs a quorum',
   },
   etcdWriteSent: {
     effect: 'waited',
@@ -121,6 +121,13 @@ export const rules = defineRules({
     template: 'the rollout of {name} waits for pod {pod} on {unreachable:node} to become ready',
     summary: 'the rollout of {name} had to wait for pod {pod} on {unreachable:node}',
     caption: null,
+  },
+  podStopped: {
+    effect: 'progressed',
+    template: 'the kubelet on {node:node} stops {pod}, which is marked for deletion',
+    summary: 'the kubelet on {node:node} stopped pod {pod}, which was marked for deletion',
+    caption: null,
+    prominence: 'minor',
   },
   orphanStopped: {
     effect: 'progressed',

@@ -249,9 +249,9 @@ export const rules = defineRules({
   notYetDown: {
     effect: 'noted',
     template: 'Sentinel {node:node} has not yet marked {unreachable:node} as down',
-    summary: 'a failover starts only once {unreachable:node} has been silent for {limit:time} (down-after-milliseconds)',
+    summary: 'an automatic failover starts only once {unreachable:node} has been silent for {limit:time} (down-after-milliseconds)',
     decides: NO_FAILOVER,
-    caption: 'no failover had started, because {unreachable:node} had not yet been silent for {limit:time}',
+    caption: '{unreachable:node} had not yet been silent for the {limit:time} that start an automatic failover',
   },
   restartedInTime: {
     effect: 'noted',

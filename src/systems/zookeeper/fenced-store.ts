@@ -7,8 +7,8 @@ export const fencedStoreRules = defineRules({
   unfenced: {
     effect: 'answered',
     template: '{bank:node} accepted a write without a fencing token',
-    summary: '{bank:node} accepted the write: it knows nothing about locks, and there was no fencing token to check',
-    caption: '{bank:node} accepted {change}, because it knew nothing about locks and had no fencing token to check',
+    summary: '{bank:node} accepted the write: it knows nothing about locks, and the write carried no fencing token (the fence option)',
+    caption: '{bank:node} accepted {change}, because it knew nothing about locks, and the write carried no fencing token',
   },
   storeRead: {
     effect: 'answered',

@@ -38,11 +38,13 @@ export function concludeOperation(
       return concludeLostWrite(run, input, stated);
     case 'slow': {
       const success = concludeSuccess(diagnosis, stated, decisions);
-      const told = [...describeLatency(diagnosis, result), ...describeRedirection(run, input)];
+      const redirection = describeRedirection(run, input);
+      const told = [...describeLatency(diagnosis, result), ...redirection];
+      const routine = [...(success.routine ?? []), ...redirection];
       const reasons = [...describeConditions(run, diagnosis.conditions), ...success.reasons];
       // The causes are those of the delay, so the source of a value comes after them.
-      if (input.reading !== undefined) return { ...success, told, reasons, now: success.told };
-      return { ...success, told: [...told, ...success.told], reasons };
+      if (input.reading !== undefined) return { told, reasons, routine, now: success.told };
+      return { ...success, told: [...told, ...success.told], reasons, routine };
     }
     case 'ordinary': {
       const success = concludeSuccess(diagnosis, stated, decisions);

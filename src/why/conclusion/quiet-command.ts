@@ -46,7 +46,7 @@ export function describeFreshFault(run: IndexedRun, { n, facts }: CommandToExpla
   const stopped = leadership.leadersAt(before.row).filter(({ node }) => run.faults.on(node, ['down', 'off', 'paused'])?.command === n);
   const key = writes.findLast(({ write }) => replicasDiffer(run, write.key, now))?.write.key;
   return [
-    ...stopped.slice(-1).map(({ node }) => clause('{n:quote} stopped the {title}, {node:node}', { n, title, node })),
+    ...stopped.slice(-1).map(({ node }) => clause('{n:quote} affects the {title}, {node:node}', { n, title, node })),
     clause(
       'no time has passed since {n:quote}, so no message or timeout has shown its effect yet. An operation or {wait:code} lets time pass',
       { n, wait: 'wait' },

@@ -6,7 +6,7 @@ import { TRACE_REPLIED } from '../../sim/trace.ts';
 import { findHintedHandoffEvents, findUnappliedWriteEvents } from '../causes/missed-write.ts';
 import type { Absence, QueriedCopy } from '../diagnosis/absence.ts';
 import type { Diagnosis } from '../diagnosis/diagnose.ts';
-import { involvedServers } from '../facts/waits.ts';
+import { findObstacle, involvedServers, periodBetween } from '../facts/waits.ts';
 import { APPLIED, type WriteLife } from '../facts/write-life.ts';
 import type { IndexedRun } from '../indexed-run.ts';
 import type { Claim } from '../text/claim.ts';
@@ -132,9 +132,13 @@ function describeAbsence(diagnosis: Diagnosis, absence: Absence, isIntroduced: b
       return [clause('{nodes:nodes} had that write, but answered from an older snapshot', { nodes }, ...claim('held'))];
     case 'unapplied': {
       const stated = summarizeReasons(run, findUnappliedWriteEvents(run, write, nodes)).slice(-1);
-      return stated.length > 0
-        ? stated
-        : [clause('{nodes:nodes} had stored that write, but had not applied it yet', { nodes }, ...claim('not visible'))];
+      if (stated.length > 0) return stated;
+      const unapplied = clause('{nodes:nodes} had stored that write, but had not applied it yet', { nodes }, ...claim('not visible'));
+      const stalls = concerned.flatMap(
+        ({ node, row }) =>
+          findObstacle(run, node, node, periodBetween(run, absence.life.origin?.row ?? row, row), NO_OP, ['slow disk']) ?? [],
+      );
+      return [withObstacles(run, unapplied, nodes, stalls)];
     }
     case 'dropped':
       return [

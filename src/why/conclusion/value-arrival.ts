@@ -51,6 +51,24 @@ export function describeRoutes(
   );
 }
 
+/** Reports the replicas that served a read without having the write that it returned. */
+export function describeDisagreement(run: IndexedRun, reading: Reading, isIntroduced: boolean): readonly Clause[] {
+  const [life, ...others] = sourcesOf(reading);
+  if (life === undefined || others.length > 0 || life.changes.some(({ isExact }) => !isExact)) return [];
+  const { replicas, row } = reading;
+  const lacking = replicas.filter((node) => life.stateOn(node, row) === undefined);
+  const holders = replicas.filter((node) => life.stateOn(node, row) === 'visible');
+  if (lacking.length === 0 || holders.length === 0) return [];
+  const facts = { lacking, holders, write: nameWrite(life, isIntroduced) };
+  return [
+    clause(
+      '{lacking:nodes} lacked {write:clause}, but the read also reached {holders:nodes}, which had it',
+      facts,
+      claimCopies(life, lacking, 'missing', run.timeUs(row)),
+    ),
+  ];
+}
+
 export function describeDisturbances(run: IndexedRun, reading: Reading, isIntroduced: boolean): readonly Clause[] {
   const sentences = sourcesOf(reading).flatMap((life) =>
     findGains(reading, life).flatMap(({ node }) => describeDisturbedCopy(run, life, node, reading.row, nameWrite(life, isIntroduced))),

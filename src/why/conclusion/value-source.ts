@@ -14,7 +14,7 @@ import { formatInlineValue } from '../text/format.ts';
 import { summarizeReasons } from '../trace/protocol-decisions.ts';
 import type { OperationToExplain } from '../types.ts';
 import { claimCopies, claimFate } from './copies.ts';
-import { describeDisturbances, describeRoutes } from './value-arrival.ts';
+import { describeDisagreement, describeDisturbances, describeRoutes } from './value-arrival.ts';
 import { describeLoss } from './write-fate.ts';
 
 // Where the value of a read or failed compare-and-set came from, and what became of its rivals.
@@ -67,7 +67,7 @@ export function describeProvenance({ run, input, result, conditions }: Diagnosis
   const named = surprises.length === 0 && sources.some(isNews) ? [nameSources(input, sources.slice(-MAX_SOURCES))] : surprises;
   if (facts.isOpaque) return { sentences: named, isRoutine: surprises.length === 0 };
   const isIntroduced = sources.length === 1 && named.length === 1;
-  const routes = describeRoutes(run, input, isIntroduced);
+  const routes = [...describeRoutes(run, input, isIntroduced), ...describeDisagreement(run, reading, isIntroduced)].slice(0, 1);
   // How a value came through a fault is the point only if nothing else about the result needs explaining.
   const isPlain = result.kind === 'ordinary' && named.length > 0 && surprises.length + conditions.length + routes.length === 0;
   const arrival = isPlain ? describeDisturbances(run, reading, isIntroduced) : routes;
@@ -166,7 +166,13 @@ function describeRival(run: IndexedRun, reading: Reading, life: WriteLife, cited
   if (holders.length === 0)
     return (status === 'ok' && !isPending(run, life)) || run.context.gaps === true
       ? []
-      : [clause('{op:command} had not taken effect on any node', { op }, claimCopies(life, replicas, 'missing', atUs))];
+      : [
+          clause(
+            `{op:command} ${isPending(run, life) ? 'was still pending, and ' : ''}had not taken effect on any node`,
+            { op },
+            claimCopies(life, replicas, 'missing', atUs),
+          ),
+        ];
   const nodes = life.nodesWith(['stored', 'visible', 'hinted'], row);
   if (nodes.length === 0) return [];
   const isApplied = life.nodesWith(APPLIED, row).length > 0;

@@ -57,7 +57,7 @@ export function tree(head: Line, children: readonly TreeNode[] = []): TreeNode {
  * Formats `a`, `a and b` or `a, b and c`. Lists of more than five show the first four and a count.
  */
 export function formatNameList(names: readonly string[], conjunction: 'and' | 'or' = 'and'): string {
-  const shown = names.length > 5 ? [...names.slice(0, 4), `${names.length - 4} more`] : names;
+  const shown = names.length > 5 ? [...names.slice(0, 4), `${names.length - 4} others`] : names;
   return shown.length < 2 ? shown.join('') : `${shown.slice(0, -1).join(', ')} ${conjunction} ${shown.at(-1)}`;
 }
 

@@ -211,6 +211,7 @@ function syncPods(env: KubeEnv, state: KubeletState, effects: KubeEffects): void
       if (container === undefined) sendWrite(state.pendingWrites, effects, server, { verb: 'delete', key, uid, force: true });
       else {
         if (object.phase === 'Pending') effects.because?.(rules.startedTooLate, { node: env.self, pod: objectNameOf(key) });
+        else effects.because?.(rules.podStopped, { node: env.self, pod: objectNameOf(key) });
         effects.call('containers', env.self, { verb: 'stop', uid });
       }
     } else if (container === undefined) {
