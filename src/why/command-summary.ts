@@ -53,11 +53,11 @@ export function summarizeCommand(
   return input.isWait === true && sentences.length === 0 ? describeQuietWait(run) : sentences;
 }
 
-/** The latest step of background work, such as a rollout. A minor step counts only if there was no other. */
+/** The latest step of background work, such as a rollout. Minor steps count only if there was no other. */
 function findProgress(run: IndexedRun, first: number, last: number): readonly Clause[] {
   const steps = summarizeReasons(run, findReasons(run, first, last, ['progressed']));
   const notable = steps.filter(({ rule }) => rule?.prominence !== 'minor');
-  return [...describeHeldUpWork(run, first), ...(notable.length > 0 ? notable : steps).slice(-1)];
+  return [...describeHeldUpWork(run, first), ...(notable.length > 0 ? notable.slice(-1) : steps.slice(-2))];
 }
 
 /** Reports the background work that was waiting, when the command began, for a node that a fault had cut off. */

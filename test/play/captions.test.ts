@@ -22,7 +22,7 @@ describe('an overdue message', () => {
 
 it('two writes in one replay are named', async () => {
   const captions = await captionsOf('cassandra seed=665; partition a; add x 1 @a; wait 2s; add x 1 @c; heal; wait 1m');
-  expect(captions).toContain('for `add x 1 @c`, a stored x = 2 and acknowledged the write');
+  expect(captions).toContain('for `add x 1 @c`, a stored the write as x = 2');
   expect(captions).toContain('For `add x 1 @a`, a kept the write as a hint');
 });
 

@@ -75,6 +75,29 @@ describe('why', () => {
       /serializable read by ben had taken a shared lock on x/,
     ],
     [
+      'a wait for a dead node that outlasted the election',
+      'kubernetes; apply web replicas=2; wait 10s; powerloss cp1; apply web replicas=3',
+      /^The client waited 30 s for cp1/,
+    ],
+    ['an expired key, which nothing overwrote', 'etcd; set x 1 ttl=5s; wait 7s', /^(?!.*overwritten).*lease on x expired/],
+    [
+      'the row behind a serialization failure',
+      'postgresql isolation=serializable; set x 1; set y 1; ana: begin; ben: begin; ana: read y; ben: read x; ana: set x 2; ben: set y 2; ana: commit; ben: commit',
+      /read x, which a concurrent one changed and committed first/,
+    ],
+    ['a write that changed nothing', 'mysql; set x 1; set x 1', /already had that value/],
+    [
+      'the sloppy quorum behind a stale read',
+      'dynamo nodes=5; set x 1; settle; partition d e; ben@e: set x 2; ana@a: read x',
+      /sloppy quorum/,
+    ],
+    [
+      'a slow read at another node',
+      'cassandra net=wan; set x 1; settle; crash b; wait 1m; ben@b: read x',
+      /b was down .* so the client used c/,
+    ],
+    ['the retries behind a late failure', 'dynamodb max_attempts=10; crash a; read x @a', /`max_attempts=10`, the SDK retries/],
+    [
       'a leader without a successor',
       'zookeeper seed=644; set x 1; settle; wipe a; ana: set x 2 @a; wait 100ms; ana: read x @c',
       /`wipe a` \(command 4\) had stopped the leader, a/,
@@ -114,11 +137,7 @@ describe('why', () => {
       /`synchronous_standby_names=b` \(command 2\)/,
     ],
     ['a default', 'cassandra; set x 1; delay a c 1s; set x 2 @a; read x@c', /default `level=LOCAL_ONE` allowed this: with `level=QUORUM`/],
-    [
-      'redundant faults',
-      'etcd; partition c; cut c a; cut c b; read x@c',
-      /If `partition c` \(command 2\) and `cut c a` \(command 3\) are both removed/,
-    ],
+    ['redundant faults', 'etcd; partition c; cut c a; cut c b; read x@c', /If `partition c` \(command 2\) and `cut c a` are both removed/],
     ['a write lost before it was overwritten', 'redis; set x 1; powerloss a b c; restart; set x 2; why 2 #', /now lost.*`powerloss a b c`/],
     [
       'a lost commit',

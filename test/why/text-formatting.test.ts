@@ -71,6 +71,6 @@ describe('text helpers', () => {
       'a and b',
       'a, b and c',
     ]);
-    expect(formatNameList(['a', 'b', 'c', 'd', 'e', 'f'])).toBe('a, b, c, d and 2 more');
+    expect(formatNameList(['a', 'b', 'c', 'd', 'e', 'f'])).toBe('a, b, c, d and 2 others');
   });
 });

@@ -28,6 +28,7 @@ export const quorumRules = defineRules({
       '{have:nodes} acknowledged the write, meeting the write quorum, with {fallbacks:nodes} {counted}as {fallbacks?a fallback|fallbacks} for {replaced:nodes} (sloppy quorum)',
     effect: 'answered',
     holders: 'have',
+    weakensAcknowledgement: true,
     decides: { topic: 'resurrection' },
     caption:
       '{have:nodes} had acknowledged the write, meeting the write quorum of {need}, with {fallbacks:nodes} {counted}as {fallbacks?a fallback|fallbacks} for {replaced:nodes} (sloppy quorum)',
@@ -177,8 +178,8 @@ export const quorumRules = defineRules({
   readSent: captionOnly('the coordinator, {node:node}, asked {places:nodes} for {key}, and waited for {need} of them'),
   writeSent: captionOnly('{node:node} sent the write to {places:nodes}, and waited for {need} of them'),
   versioned: captionOnly('{node:node} coordinated the write, and stored {change} with the version vector {vector}'),
-  replicaStored: captionOnly('{node:each} stored {change} and acknowledged the write'),
-  hintStored: captionOnly('{node:each} stored {change} as a hint for {homes:nodes}, and acknowledged the write'),
+  replicaStored: captionOnly('{node:each} stored the write as {change}'),
+  hintStored: captionOnly('{node:each} stored {change} as a hint for {homes:nodes}'),
   readRepaired: captionOnly('{node:each} caught up by storing {change} (read repair)'),
   caughtUp: captionOnly('{node:each} caught up by storing {change}'),
   siblingsKept: {

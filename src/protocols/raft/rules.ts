@@ -179,7 +179,7 @@ export const raftRules = defineRules({
   committed: {
     effect: 'stored',
     template: 'entry {index} is committed: it is on disk on {have:nodes} (quorum: {need})',
-    summary: 'the write was committed once a majority ({have:nodes}) had stored it',
+    summary: 'the write was committed: a majority ({have:nodes}) had stored it',
     caption: 'a majority ({have:nodes}) had entry {index} on disk, so the leader, {leader:node}, committed it',
     holders: 'have',
     unansweredSummary: '{leader:node} committed the write, but the client got no confirmation',

@@ -110,11 +110,11 @@ export const zkRules = defineRules({
     unansweredSummary: '{leader:node} logged the write, but had too few acknowledgements to commit it',
     caption: 'the leader, {leader:node}, logged the change as a transaction, and had no follower to propose it to',
   },
-  proposalLogged: captionOnly('{node:each} wrote the transaction to disk and acknowledged it', 'stored'),
+  proposalLogged: captionOnly('{node:each} logged the transaction', 'stored'),
   committed: {
     effect: 'stored',
     template: 'transaction {zxid} is committed: it is on disk on {have:nodes} (quorum: {need})',
-    summary: 'the write was committed once a majority ({have:nodes}) had stored it',
+    summary: 'the write was committed: a majority ({have:nodes}) had stored it',
     caption: 'a majority ({have:nodes}) had the transaction on disk, so the leader, {leader:node}, committed it',
     holders: 'have',
     unansweredSummary: '{leader:node} committed the write, but the client got no confirmation',

@@ -363,7 +363,7 @@ export const rules = defineRules({
     caption: '{node:each} dropped a delayed message, because the coordinator had stopped waiting for it after {limit:time}',
     prominence: 'minor',
   },
-  replicaStored: captionOnly('{node:each} stored {change} and acknowledged the write'),
+  replicaStored: captionOnly('{node:each} stored the write as {change}'),
   replicaRepaired: captionOnly('{node:each} replaced {node?its stale row|their stale rows} with {change} (read repair)'),
   hintApplied: {
     route: 'hinted handoff',

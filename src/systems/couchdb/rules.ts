@@ -55,7 +55,7 @@ export const rules = defineRules({
     effect: 'answered',
     template: '{node:node} has {count} live revisions of {key}; {winner} wins over {loser} because it {why}. Timestamps are not used',
     summary:
-      '{node:node} found the conflicting values {all} and returned {shown}: the revision that {why} wins ({first} over {second}), regardless of write order',
+      '{node:node} found the conflicting values {all}, and chose {shown} as the winner: the revision that {why} wins ({first} over {second}), regardless of write order',
     caption:
       '{node:node} found {count} conflicting revisions of {key}, and chose the value {shown}, whose revision {why}, regardless of write order',
   },

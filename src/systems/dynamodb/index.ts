@@ -66,6 +66,14 @@ export const dynamodb: System = {
       verbs: ['add', 'cas'],
       consequence: 'the SDK resends a failed request, even if an earlier attempt may have taken effect',
     },
+    {
+      option: 'max_attempts',
+      whenSet: true,
+      rules: ['retried', 'attemptFailed'],
+      verbs: ['read', 'get', 'set', 'delete'],
+      when: 'unavailable',
+      consequence: 'the SDK retries with exponential backoff before it gives up',
+    },
   ],
   configurations: [
     {

@@ -22,7 +22,8 @@ export const rules = defineRules({
   fromSecondary: {
     effect: 'answered',
     template: '{server:node} answered from a secondary replica of the region',
-    summary: '{server:node} answered from a secondary replica, which may be stale, as consistency=timeline allows',
+    summary:
+      '{server:node} answered from a secondary replica, which may be stale, as consistency=timeline allows when the primary does not answer in time',
     caption: '{server:node} answered from its secondary replica of the region, which can lag behind the primary',
   },
   walAppendStarted: {

@@ -16,7 +16,8 @@ export const rules = defineRules({
   etcdWriteSent: {
     effect: 'waited',
     template: 'the API server on {node:node} sent a compare-and-set of {key} to its local etcd member',
-    unansweredSummary: 'the API server on {node:node} was still waiting for etcd, where a write needs a quorum of {all:nodes}',
+    unansweredSummary:
+      'the API server on {node:node} was still waiting for its etcd member to apply the write, which needs a majority of {all:nodes}',
     caption: 'the API server on {node:node} asked etcd to store {key}',
   },
   etcdCommitted: {

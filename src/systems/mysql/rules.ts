@@ -190,6 +190,11 @@ export const rules = defineRules({
     template: '{node:node} is a source, not a replica; the follow command makes it one',
     caption: '{node:node} was a source, so it had no replication threads',
   },
+  rowUnchanged: {
+    effect: 'answered',
+    template: '{node:node} wrote no binlog event, because {key} already had that value',
+    summary: '{key} already had that value, so {node:node} had nothing to log or replicate',
+  },
   status: {
     effect: 'answered',
     template: '{node:node} computed its lag from its own relay log, without contacting the source',

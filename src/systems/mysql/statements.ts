@@ -91,6 +91,7 @@ function executeWithLock(env: MysqlEnv, state: MysqlState, effects: MysqlEffects
   // An unchanged row is not written: there is no binlog event, no wait for a replica, and the
   // transaction's snapshot still shows the old version.
   if (current === null || String(next) !== String(current)) txn.writes.set(key, next);
+  else if (!txn.explicit) effects.because?.(rules.rowUnchanged, { node: env.self, key });
   if (txn.explicit) effects.because?.(sqlRules.uncommitted, { key, owner: txn.client });
   completeStatement(env, state, effects, txn, call, statement.kind === 'add' ? { status: 'ok', value: next } : { status: 'ok' });
 }

@@ -94,7 +94,9 @@ function describeLosses(run: IndexedRun, lives: readonly WriteLife[]): readonly 
     .flatMap((life) => {
       const reasons = summarizeReasons(run, findDiscardReasons(run, life.write.op, life).filter(isDuring)).slice(-1);
       if (reasons.length === 0) return [describeLateOverwrite(run, life, before.row, after.row)].filter(({ length }) => length > 0);
-      return [[...describeEnds([life], 'overwritten', after.atUs), ...reasons]];
+      // A key can also expire.
+      const wasOverwritten = isKeyPresent(run, life) || reasons.some(({ facts }) => 'winner' in facts);
+      return [wasOverwritten ? [...describeEnds([life], 'overwritten', after.atUs), ...reasons] : reasons];
     });
   const last = removed.at(-1);
   if (last === undefined) return overruled.slice(-MAX_WRITES).flat();

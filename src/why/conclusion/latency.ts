@@ -16,7 +16,7 @@ import { collectQuorumWaits } from '../trace/quorum-waits.ts';
 import type { OperationToExplain } from '../types.ts';
 import { findLeaderOutage } from './cluster-state.ts';
 import { describeObstacles, describeWaitFor, nameWaiter } from './obstacles.ts';
-import { endOf, findClientObstacles, MAX_FAULTS, preventQuorum } from './waiting.ts';
+import { describeClientFailover, endOf, findClientObstacles, MAX_FAULTS, preventQuorum } from './waiting.ts';
 
 /** A wait that took this share of an operation's time is given its whole duration. */
 const NEARLY_ALL = 0.99;
@@ -29,13 +29,15 @@ export function describeLatency({ run, input, segments }: Diagnosis, { leaderCha
   const [largest] = segments;
   if (largest?.kind === 'link' && largest.us * 2 > tookUs) {
     const transit = describeTransit(run, input, largest, claim);
-    if (transit !== undefined) return [transit];
+    if (transit !== undefined) return [...describeClientFailover(run, input), transit];
   }
   const obstacles = findSlowingObstacles(run, input, segments, tookUs);
   const duration = clause('{tookUs:time}', { tookUs }, claim);
   const took = clause('the operation took {duration:clause}', { duration });
   const outage = leaderChanges.length === 0 ? undefined : findLeaderOutage(run, run.index.rowsOfOperation(op)[0] ?? 0);
-  if (outage !== undefined && obstacles.every(({ fault }) => fault.command === outage.command)) {
+  // A client can wait for a dead node long after the election is over.
+  const awaitedElection = obstacles.length === 0 || leaderChanges.some((row) => (run.timeUs(row) - callUs) * 2 > tookUs);
+  if (outage !== undefined && awaitedElection && obstacles.every(({ fault }) => fault.command === outage.command)) {
     const facts = { took, command: outage.command, title: input.facts.leaderTitle, nodes: outage.nodes };
     return [clause('{took:clause}: {command:command} had stopped the {title}, {nodes:nodes}', facts)];
   }
@@ -108,7 +110,12 @@ function findSlowingObstacles(
       run.timeUs(rows[0] ?? 0) < obstacle.period.toUs;
     const wasWaiting = run.index.trace.op[obstacle.period.last] === input.op || waits.some(isAwaited);
     const ofClient = findClientObstacles(run, input, [obstacle.fault.kind]).filter(({ node }) => node === obstacle.node);
-    if (wasWaiting || ofClient.length > 0) return wasWaiting ? [obstacle] : ofClient.slice(-1);
+    // One fault can keep a client from several servers in turn.
+    const others = same
+      .flatMap((segment) => segment.obstacle ?? [])
+      .filter(({ waiter, node }) => waiter === obstacle.waiter && node !== obstacle.node);
+    if (wasWaiting) return run.isClient(obstacle.waiter) ? [obstacle, ...others] : [obstacle];
+    if (ofClient.length > 0) return ofClient.slice(-1);
     bystanders.push(obstacle);
   }
   // A client may also contact other nodes, for metadata, so a server's long wait comes first.

@@ -115,9 +115,9 @@ export const rules = defineRules({
     template:
       '{node:node} found read/write dependencies between concurrent transactions that might not be serializable, and aborted this one',
     summary:
-      'concurrent transactions changed rows that others had read. The result might not be serializable, so {node:node} aborted this one',
+      'this transaction read {row}, which a concurrent one changed and committed first. With a second such dependency, the result might not be serializable, so {node:node} aborted this one',
     caption:
-      '{node:node} aborted the transaction started by {owner:node}: concurrent transactions had changed rows that the others had read, which might not be serializable',
+      '{node:node} aborted the transaction started by {owner:node}: it had read {row} without seeing a concurrent commit, which might not be serializable',
   },
   recovered: {
     effect: 'repaired',

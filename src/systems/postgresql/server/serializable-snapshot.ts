@@ -17,8 +17,8 @@ interface SerializableTxn {
   readonly reads: SharedMap<string, true>;
   /** Transactions that read a version which this one overwrote. */
   readonly inConflicts: Set<OpId>;
-  /** Transactions that overwrote a version which this one read. */
-  readonly outConflicts: Set<OpId>;
+  /** Transactions that overwrote a version which this one read, each with the first such row. */
+  readonly outConflicts: Map<OpId, string>;
   /** The commit sequence number, or 0 if the transaction has not committed. */
   commitSeq: number;
   wrote: boolean;
@@ -44,7 +44,7 @@ export function beginSerializable(ssi: SsiState, id: OpId): void {
     snapshotSeq: ssi.commits,
     reads: new SharedMap<string, true>(),
     inConflicts: new Set<OpId>(),
-    outConflicts: new Set<OpId>(),
+    outConflicts: new Map<OpId, string>(),
   };
   ssi.txns.set(id, { ...base, commitSeq: 0, wrote: false, doomed: false });
 }
@@ -61,7 +61,7 @@ export function checkReadConflicts(ssi: SsiState, id: OpId, key: string, writers
   for (const writer of writers) {
     const other = ssi.txns.get(writer);
     if (other === undefined || other.doomed || other === current) continue;
-    const reason = flagRwConflict(ssi, current, other, current);
+    const reason = flagRwConflict(ssi, current, other, current, key);
     if (reason !== undefined) return reason;
   }
   return undefined;
@@ -79,10 +79,16 @@ export function checkWriteConflicts(ssi: SsiState, id: OpId, key: string): Seria
   for (const other of ssi.txns.values()) {
     const concurrent = other.commitSeq === 0 || other.commitSeq > current.snapshotSeq;
     if (other === current || other.doomed || !concurrent || !other.reads.has(key)) continue;
-    const reason = flagRwConflict(ssi, other, current, current);
+    const reason = flagRwConflict(ssi, other, current, current, key);
     if (reason !== undefined) return reason;
   }
   return undefined;
+}
+
+/** A row of which a transaction missed a committed change. Every transaction that SSI aborts has one. */
+export function findMissedRow({ txns }: SsiState, id: OpId): string {
+  const conflicts = [...(txns.get(id)?.outConflicts ?? [])];
+  return conflicts.find(([writer]) => txns.get(writer)?.commitSeq !== 0)?.[1] ?? 'a row';
 }
 
 const isReadOnly = (txn: SerializableTxn): boolean => txn.commitSeq > 0 && !txn.wrote;
@@ -96,9 +102,10 @@ function flagRwConflict(
   reader: SerializableTxn,
   writer: SerializableTxn,
   current: SerializableTxn,
+  key: string,
 ): SerializationFailure | undefined {
   if (reader.outConflicts.has(writer.id)) return undefined;
-  reader.outConflicts.add(writer.id);
+  reader.outConflicts.set(writer.id, key);
   writer.inConflicts.add(reader.id);
   const dangerous = writerIsPivot(ssi, reader, writer) || readerIsPivot(ssi, reader, writer);
   if (!dangerous) return undefined;
@@ -110,7 +117,7 @@ function flagRwConflict(
 
 /** Whether there are rw-conflicts reader → writer → third, where `third` committed first. */
 function writerIsPivot({ txns }: SsiState, reader: SerializableTxn, writer: SerializableTxn): boolean {
-  return [...writer.outConflicts].some((id) => {
+  return [...writer.outConflicts.keys()].some((id) => {
     const third = txns.get(id);
     if (third === undefined || third.commitSeq === 0) return false;
     const commitsBefore = (txn: SerializableTxn): boolean => txn.commitSeq === 0 || third.commitSeq <= txn.commitSeq;

@@ -5,7 +5,7 @@ import { sqlRules } from '../../../protocols/mvcc/rules.ts';
 import { findPendingCommit, recordRowRead, type StatementResult, sendResult, wakeLockWaiters } from '../../../protocols/mvcc/sql-server.ts';
 import type { RowStatement, WriteStatement } from '../../../protocols/mvcc/sql-statement.ts';
 import { rules } from './rules.ts';
-import { beginSerializable, checkReadConflicts, checkWriteConflicts } from './serializable-snapshot.ts';
+import { beginSerializable, checkReadConflicts, checkWriteConflicts, findMissedRow } from './serializable-snapshot.ts';
 import { commit, failTransaction, SERIALIZATION_ERROR } from './transactions.ts';
 import { formatLsn, type PgEffects, type PgEnv, type PgState, pgTimers, type Query, type Txn } from './types.ts';
 import { wal } from './wal.ts';
@@ -135,7 +135,7 @@ function failConcurrentUpdate(env: PgEnv, state: PgState, effects: PgEffects, tx
 }
 
 function failSerialization(env: PgEnv, state: PgState, effects: PgEffects, txn: Txn, call: OpId): void {
-  effects.because?.(rules.pivot, { node: env.self, owner: txn.client });
+  effects.because?.(rules.pivot, { node: env.self, owner: txn.client, row: findMissedRow(state.ssi, txn.id) });
   failTransaction(env, state, effects, txn, call, SERIALIZATION_ERROR);
 }
 

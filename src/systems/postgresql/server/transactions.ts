@@ -4,7 +4,7 @@ import { sqlRules } from '../../../protocols/mvcc/rules.ts';
 import type { CommitId } from '../../../protocols/mvcc/sql-server.ts';
 import { createTxn, publishWrites, type StatementResult, sendResult, wakeLockWaiters } from '../../../protocols/mvcc/sql-server.ts';
 import { rules } from './rules.ts';
-import { abortSerializable, commitSerializable } from './serializable-snapshot.ts';
+import { abortSerializable, commitSerializable, findMissedRow } from './serializable-snapshot.ts';
 import { type PgEffects, type PgEnv, type PgState, pgTimers, type Query, type SynchronousCommitLevel, type Txn } from './types.ts';
 import { wal } from './wal.ts';
 
@@ -35,7 +35,7 @@ export function commit(
   if (txn.isolation === 'serializable') {
     const reason = commitSerializable(state.ssi, txn.id);
     if (reason !== undefined) {
-      effects.because?.(rules.pivot, { node: env.self, owner: txn.client });
+      effects.because?.(rules.pivot, { node: env.self, owner: txn.client, row: findMissedRow(state.ssi, txn.id) });
       abort(env, state, effects, txn);
       sendResult(effects, call, { status: 'fail', error: SERIALIZATION_ERROR });
       return;
