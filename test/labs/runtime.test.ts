@@ -1,3 +1,4 @@
+import { runInNewContext } from 'node:vm';
 import { afterAll, describe, expect, it } from 'vitest';
 import { openSession } from '../../src/commands/index.ts';
 import { loadCode } from '../../src/frontends/labs/load-code.ts';
@@ -73,6 +74,41 @@ describe('the API', () => {
   });
 });
 
+describe('instrumented code', () => {
+  const FAIL = 'async function fail() { throw "boom"; }';
+
+  it.each([
+    'async function f(value) { var value = value.trim(); return value; } return f(" a ")',
+    'const f = async (value) => { var value; return value; }; return f(1)',
+    'function f() { var g; function g() { return 1; } function g() { return 2; } return g(); } return f()',
+    'async function f({ a }) {} return f(null).catch((error) => error.name)',
+    'async function f(a, b = a + 1, ...c) { return [a, b, c, arguments.length, f.length, f.name]; } return [await f(1), await f(1, 5, 6, 7)]',
+    'const f = async x => async (y = x, ...z) => [y, z]; return [f.name, f.length, await (await f(1))()]',
+    'async function f(a = (1), /* ) */ b = async () => (2),)\n{ return a + await b(); } return f()',
+    'return (async function again(n) { return n === 0 ? this : again.call(this + n, n - 1); }).call(0, 3)',
+    'class A { async f() { return 1; } } class B extends A { async f() { return 1 + await super.f() + await this.#g(); } async #g() { return 3; } } return new B().f()',
+    'class A { n = 4\n async ["f"]() { return this.n; }\n static async async() { return 5; } } return [await new A().f(), await A.async()]',
+    'const async = "f", o = { async [async]() { return 1; }, async() { return 2; }, get g() { return 3; } }; return [await o.f(), o.async(), o.g]',
+    'let n = 1\nasync () => {}\nnew Map([[n++, 1]])\nreturn n',
+    'let n = 0; if (n === 0) while (n < 3) n++\nelse n = 9\ndo n++\nwhile (n < 5) return n',
+    'const out = []; outer: for (let i = 0; i < 3; i++) for (const j in [0, 1]) { if (j > 0) continue outer; out.push(() => i); } return out.map((f) => f())',
+    'function F() { return class { n = 1; }; } return [new new F()().n, new Map().size, typeof new F]',
+    'return Promise.missing?.().promise',
+    'try { throw 1, 2 } catch (error) { return error }',
+    'try { for await (const x of [fail()]); } catch (error) { return error; }',
+    'async function* g() { yield fail(); } async function* h() { yield* g(); } try { for await (const x of h()); } catch (error) { return error; }',
+    'async function* g() { return fail(); } return g().next().catch((error) => error)',
+    'try { await Object.freeze(Promise.resolve(1)); await Promise.resolve(fail()); } catch (error) { return error; }',
+    'class P extends Promise {} try { await new P((_, reject) => reject(1)); } catch (error) { return error; }',
+    'const out = []; const f = async (n) => { out.push(n); await 0; out.push(n); }; await Promise.all([f(1), Promise.resolve().then(() => out.push(0)), f(2)]); return out',
+    'class L extends Array {} return [L.from([1]) instanceof L, new Date(0).constructor === Date, Promise.resolve().constructor === Promise]',
+  ])('gives the result of plain evaluation: %s', async (body) => {
+    const program = `${FAIL}\nasync function main() { ${body} }`;
+    const plain = await runInNewContext(`'use strict'; ${program}; main()`);
+    expect(evaluate('JSON.stringify(await main())', program)).toBe(String(JSON.stringify(plain)));
+  });
+});
+
 describe('an error in the code', () => {
   const fail = 'async function fail() { await sleep(5); throw new Error("boom"); }';
 
@@ -86,6 +122,10 @@ describe('an error in the code', () => {
     ['fail().finally(() => {})', '1: Error: boom'],
     ['sleep(1).then(() => missing)', '3: ReferenceError: missing is not defined'],
     ['new Promise((_, reject) => reject(new Error("lost")))', '3: Error: lost'],
+    ['Promise.resolve(fail())', '1: Error: boom'],
+    ['(async function* () { throw new Error("lost"); })().next()', '3: Error: lost'],
+    ['const P = Promise; P.reject(new Error("lost"))', '3: Error: lost'],
+    ['class P extends Promise {} new P((_, reject) => reject(new Error("lost")))', '3: Error: lost'],
     ['setInterval(fail, 100)', '1: Error: boom'],
     ['send("z", 1)', '3: RangeError: there is no node "z"; the nodes are a, b, c'],
     ['ask(others, 1, 3)', '3: RangeError: ask cannot get 3 answers from 2 nodes'],
@@ -95,6 +135,27 @@ describe('an error in the code', () => {
     ['throw new Error("\\u001b[2J")', '3: Error: ·[2J'],
   ])('is reported with its line: %s', (body, expected) => {
     expect(defectOf(body, fail)).toBe(`a stopped: store.js:${expected}`);
+  });
+
+  it.runIf('withResolvers' in Promise)('is reported for a promise of withResolvers', () => {
+    expect(defectOf('Promise.withResolvers().reject(new Error("lost"))')).toBe('a stopped: store.js:3: Error: lost');
+  });
+
+  it('has no line if none is known', () => {
+    const session = open('const entry = () => ({});\nfunction set() {}\nfunction read() { return entry(); }');
+    expect(executeLine(session, 'read x')[0].defects[0]).toContain('store.js: TypeError: read must return');
+  });
+
+  it.each([
+    ['function read() {\r\n  let x = ;\r\n}', 'Unexpected token in `let x = ;`; correct the file'],
+    ['function read(key: string) {}', 'if this is TypeScript'],
+    ['type Entry = {};', 'if this is TypeScript'],
+    ['function read() {\n', 'Unexpected end of file'],
+    ['const fs = require("fs");', 'store.js:1: ReferenceError: require is not defined; a solution is not a module'],
+    ['module.exports = {};', 'a solution is not a module'],
+    ['for await (const x of []);', 'only inside an async function'],
+  ])('comes with advice: %j', (source, expected) => {
+    expect(String(loadCode({ file: 'store.js', source }))).toContain(expected);
   });
 
   it.each([

@@ -9,24 +9,61 @@ import type { Realm, RealmHost } from '../../labs/runtime/types.ts';
 export function prepareRealm(host: RealmHost): Realm {
   const HANDLED = Symbol('handled');
   type Tracked = Promise<unknown> & { [HANDLED]?: true };
-  const { Promise: RealmPromise, JSON: json, Date: SystemDate } = globalThis;
+  const { Promise: RealmPromise, JSON: json } = globalThis;
   const { then } = RealmPromise.prototype;
   let rejected: (readonly [Tracked, unknown])[] = [];
 
+  let isObserving = false;
+
+  /** Calls a built-in function without counting that as handling a promise. */
+  function observe(method: (...args: never[]) => unknown, receiver: unknown, args: readonly unknown[]): unknown {
+    const wasObserving = isObserving;
+    isObserving = true;
+    try {
+      return Reflect.apply(method, receiver, args);
+    } finally {
+      isObserving = wasObserving;
+    }
+  }
+
   function track<T>(value: T): T {
-    if (value instanceof RealmPromise) then.call(value, undefined, (error) => rejected.push([value, error]));
+    if (value instanceof RealmPromise) observe(then, value, [undefined, (error: unknown) => rejected.push([value, error])]);
     return value;
   }
 
   function handle<T>(value: T): T {
-    if (value instanceof RealmPromise) (value as Tracked)[HANDLED] = true;
+    if (value instanceof RealmPromise) Reflect.set(value, HANDLED, true);
     return value;
   }
 
+  /** Tracks the promises that built-in methods return. Older versions of Node.js lack some of them. */
+  function trackMethods(owner: object, names: readonly string[]): void {
+    for (const name of names.filter((each) => each in owner)) {
+      const method = Reflect.get(owner, name);
+      Reflect.set(owner, name, function (this: unknown, ...args: unknown[]) {
+        const result = name === 'resolve' ? observe(method, this, args) : method.apply(this, args);
+        track(name === 'withResolvers' ? result.promise : result);
+        return result;
+      });
+    }
+  }
+
+  // Every `await` looks up its promise's constructor, including those implied by `for await` and `yield`.
+  Reflect.defineProperty(RealmPromise.prototype, 'constructor', {
+    get(this: Tracked) {
+      if (!isObserving) handle(this);
+      return RealmPromise;
+    },
+  });
   // `catch`, `finally`, `Promise.all` and returning a promise all go through `then`.
   Reflect.set(RealmPromise.prototype, 'then', function (this: Tracked, ...callbacks: Parameters<typeof then>) {
     return track(then.apply(handle(this), callbacks));
   });
+  trackMethods(RealmPromise, ['all', 'allSettled', 'any', 'race', 'reject', 'resolve', 'try', 'withResolvers']);
+  trackMethods(Array, ['fromAsync']);
+  trackMethods(Object.getPrototypeOf(async function* () {}).prototype, ['next', 'return', 'throw']);
+  trackMethods(Reflect.get(globalThis, 'AsyncDisposableStack')?.prototype ?? {}, ['disposeAsync']);
+  trackMethods(Reflect, ['construct']);
   // One such call could exhaust the heap, which ends the whole process.
   const { from, prototype } = Array;
   const { fill } = prototype;
@@ -34,22 +71,19 @@ export function prepareRealm(host: RealmHost): Realm {
     if (((items as Partial<ArrayLike<unknown>>)?.length ?? 0) <= 5_000_000) return items;
     throw new RangeError('an array of more than 5 million elements needs too much memory');
   };
-  Reflect.set(Array, 'from', (items: unknown, ...rest: unknown[]) => Reflect.apply(from, Array, [limited(items), ...rest]));
+  Reflect.set(Array, 'from', function (this: unknown, items: unknown, ...rest: unknown[]) {
+    return Reflect.apply(from, this, [limited(items), ...rest]);
+  });
   Reflect.set(prototype, 'fill', function (this: unknown[], ...args: Parameters<typeof fill>) {
     return fill.apply(limited(this), args);
   });
   Math.random = () => host.random();
-  SystemDate.now = () => host.nowMs();
-  const VirtualDate = new Proxy(SystemDate, {
-    construct: (target, args, subclass) => Reflect.construct(target, args.length === 0 ? [host.nowMs()] : args, subclass),
-    apply: () => new SystemDate(host.nowMs()).toUTCString(),
-  });
   class Refused extends Error {
     override name = 'Refused';
   }
 
   // These can block, or depend on the machine or its garbage collector.
-  const hidden = ['Atomics', 'FinalizationRegistry', 'Intl', 'SharedArrayBuffer', 'WeakRef', 'WebAssembly', 'console'];
+  const hidden = ['Atomics', 'FinalizationRegistry', 'Intl', 'SharedArrayBuffer', 'Temporal', 'WeakRef', 'WebAssembly', 'console'];
   for (const name of hidden) Reflect.deleteProperty(globalThis, name);
   const names = Object.getOwnPropertyNames(globalThis).filter((name) => !['eval', 'globalThis', 'undefined'].includes(name));
   const globals = Object.fromEntries(names.map((name) => [name, Reflect.get(globalThis, name)]));
@@ -61,7 +95,7 @@ export function prepareRealm(host: RealmHost): Realm {
   }
 
   return {
-    globals: { ...globals, Date: VirtualDate },
+    globals,
     Refused: Refused as unknown as ErrorConstructor,
     parseJson: json.parse,
     toArray: (items) => [...items],
@@ -83,7 +117,6 @@ export function prepareRealm(host: RealmHost): Realm {
       }
     },
     track,
-    handle,
     takeUnhandled() {
       if (rejected.length === 0) return rejected;
       const errors = rejected.flatMap(([promise, error]) => (promise[HANDLED] ? [] : [error]));

@@ -3,6 +3,7 @@ import { createContext, runInContext, Script } from 'node:vm';
 import type { Sandbox } from '../../labs/runtime/types.ts';
 import { liveBytes } from '../io/memory-guard.ts';
 import { prepareRealm } from './realm.ts';
+import { prepareClock } from './realm-clock.ts';
 
 /** The processor time that one step may take. */
 export const MAX_STEP_MS = 2000;
@@ -28,7 +29,10 @@ export function createSandbox(): Sandbox {
   const nothing = new Script('');
   const evaluate = (expression: string, filename: string): unknown => runInContext(expression, context, { filename });
   return {
-    prepare: (host) => (evaluate(`(${prepareRealm})`, 'cap-tutor') as typeof prepareRealm)(host),
+    prepare(host) {
+      (evaluate(`(${prepareClock})`, 'cap-tutor') as typeof prepareClock)(host);
+      return (evaluate(`(${prepareRealm})`, 'cap-tutor') as typeof prepareRealm)(host);
+    },
     evaluate,
     endStep(mayHaveMicrotasks) {
       if (mayHaveMicrotasks) nothing.runInContext(context);

@@ -1,10 +1,11 @@
-import { isProblem, Problem } from '../../core/problem.ts';
+import { isProblem, type Problem } from '../../core/problem.ts';
 import { clipInput } from '../../core/text.ts';
 import { assertDefined } from '../../core/unreachable.ts';
 import { majoritySize } from '../../protocols/raft/follower-progress.ts';
 import { createApi } from './api.ts';
 import { HOOKS, type Hooks, instrument } from './instrument.ts';
 import { formatValue, type Handlers, NodeRuntime, type RuntimeHost } from './node-runtime.ts';
+import { explainCompileError } from './syntax-errors.ts';
 import {
   type BootInput,
   type Defect,
@@ -28,6 +29,8 @@ const MAX_MESSAGE_LENGTH = 300;
 const SOURCE_NAME = 'learner-source';
 const SOURCE_LINE = new RegExp(`${SOURCE_NAME}:(\\d+)`);
 
+const COMMONJS_ERROR = /^ReferenceError: (require|module|exports) is not defined$/;
+
 const RUNAWAYS = {
   time: 'this code ran without stopping; is there an endless loop?',
   memory: 'this code uses more and more memory; does something grow without bound?',
@@ -41,7 +44,7 @@ export function createEngine(file: string, source: string, sandbox: Sandbox): En
   const code = instrument(file, source);
   if (isProblem(code)) return code;
   const runner = new Runner(file, sandbox);
-  const problem = runner.compile(code);
+  const problem = runner.compile(code, source);
   if (problem !== undefined) return problem;
   const boot: BootInput = { kind: 'boot', self: 0, nodes: ['a', 'b', 'c'], seed: 1, disk: [] };
   const probe = new NodeRuntime(runner, boot);
@@ -64,7 +67,6 @@ export function createEngine(file: string, source: string, sandbox: Sandbox): En
 class Runner implements RuntimeHost, Hooks {
   readonly realm: Realm;
   readonly track: Hooks['track'];
-  readonly handle: Hooks['handle'];
   private readonly file: string;
   private readonly sandbox: Sandbox;
   private evaluate: Evaluate | undefined;
@@ -74,7 +76,7 @@ class Runner implements RuntimeHost, Hooks {
   private ticks = 0;
   private outputs: Output[] = [];
   private defect: Defect | undefined;
-  /** The line of the latest call or `throw`, for an error without a stack trace. */
+  /** The line of the latest function or loop, for code that runs away. */
   private line = 1;
   private thrown: { readonly error: unknown; readonly line: number } | undefined;
 
@@ -83,7 +85,6 @@ class Runner implements RuntimeHost, Hooks {
     this.sandbox = sandbox;
     this.realm = sandbox.prepare({ nowMs: () => this.nowMs, random: () => this.running().random() });
     this.track = this.realm.track;
-    this.handle = this.realm.handle;
   }
 
   private readonly running = (): NodeRuntime => assertDefined(this.node, 'code runs only during a step');
@@ -92,7 +93,7 @@ class Runner implements RuntimeHost, Hooks {
    * The globals are parameters, because those of a sandbox are slow to look up. The file has a
    * function of its own, so that it may declare any name.
    */
-  compile(code: string): Problem | undefined {
+  compile(code: string, source: string): Problem | undefined {
     const globals = { ...this.realm.globals, ...createApi(this, this.running), [HOOKS]: this };
     const handlers = [...VERBS, 'onMessage'].map((name) => `${name}: typeof ${name} === 'function' ? ${name} : undefined`);
     const head = `'use strict'; (${Object.keys(globals)}) => (me, nodes, others, majority, globalThis) => (function () {`;
@@ -101,8 +102,7 @@ class Runner implements RuntimeHost, Hooks {
       this.evaluate = bind(...Object.values(globals));
       return undefined;
     } catch (error) {
-      // The parser accepts a module, which may have `await` at its top level.
-      return new Problem(this.describeError(error), 'use `await` only inside an async function, and no `import.meta`');
+      return explainCompileError(this.describeError(error), source, this.lineOf(error));
     }
   }
 
@@ -176,10 +176,17 @@ class Runner implements RuntimeHost, Hooks {
     throw this.defect;
   }
 
-  private describeError(error: unknown): string {
+  private lineOf(error: unknown): number | undefined {
     const stack = (error as Partial<Error> | undefined)?.stack;
-    const thrownAt = this.thrown !== undefined && this.thrown.error === error ? this.thrown.line : this.line;
-    const line = SOURCE_LINE.exec(typeof stack === 'string' ? stack : '')?.[1] ?? thrownAt;
-    return `${this.file}:${line}: ${clipInput(formatValue(error), MAX_MESSAGE_LENGTH)}`;
+    const traced = SOURCE_LINE.exec(typeof stack === 'string' ? stack : '')?.[1];
+    if (traced !== undefined) return Number(traced);
+    return this.thrown?.error === error ? this.thrown?.line : undefined;
+  }
+
+  private describeError(error: unknown): string {
+    const line = this.lineOf(error);
+    const text = clipInput(formatValue(error), MAX_MESSAGE_LENGTH);
+    const advice = COMMONJS_ERROR.test(text) ? '; a solution is not a module, so just define plain functions' : '';
+    return `${this.file}${line === undefined ? '' : `:${line}`}: ${text}${advice}`;
   }
 }

@@ -1,6 +1,8 @@
 import { type AnyNode, type Node, type Program, parse } from 'acorn';
 import { full } from 'acorn-walk';
 import { Problem } from '../../core/problem.ts';
+import { assertDefined } from '../../core/unreachable.ts';
+import { explainParseError, type ParseError } from './syntax-errors.ts';
 
 /**
  * The functions that instrumented code calls. Counting loops and calls stops an endless loop at the
@@ -15,8 +17,6 @@ export interface Hooks {
   throwing<T>(line: number, error: T): T;
   /** If the value is a promise, its rejection is an error unless something handles it. */
   track<T>(value: T): T;
-  /** The value is about to be awaited, which handles its rejection. */
-  handle<T>(value: T): T;
 }
 
 /** The name under which instrumented code expects its hooks. */
@@ -24,9 +24,15 @@ export const HOOKS = '$capTutor';
 
 type FunctionNode = Extract<AnyNode, { type: 'FunctionDeclaration' | 'FunctionExpression' | 'ArrowFunctionExpression' }>;
 
+/** Offsets in the source that the syntax tree does not have. */
+interface Landmarks {
+  readonly tokens: Readonly<Record<'async' | '(' | ')', number[]>>;
+  readonly insertedSemicolons: Set<number>;
+}
+
 /** Adds calls of the hooks, and removes `export`. Every line keeps its number. */
 export function instrument(file: string, source: string): string | Problem {
-  const asyncKeywords: number[] = [];
+  const landmarks: Landmarks = { tokens: { async: [], '(': [], ')': [] }, insertedSemicolons: new Set() };
   let program: Program;
   try {
     program = parse(source, {
@@ -35,15 +41,15 @@ export function instrument(file: string, source: string): string | Problem {
       locations: true,
       preserveParens: true,
       onToken: ({ type, start, end }) => {
-        if (type.label === 'name' && source.slice(start, end) === 'async') asyncKeywords.push(start);
+        const text = type.label === 'name' ? source.slice(start, end) : type.label;
+        if (text === 'async' || text === '(' || text === ')') landmarks.tokens[text].push(start);
       },
+      onInsertedSemicolon: (offset) => landmarks.insertedSemicolons.add(offset),
     });
   } catch (error) {
-    const { message, loc } = error as SyntaxError & { readonly loc?: { readonly line: number; readonly column: number } };
-    const place = loc === undefined ? file : `${file}:${loc.line}:${loc.column + 1}`;
-    return new Problem(`${place}: SyntaxError: ${message.replace(/ \(\d+:\d+\)$/, '')}`, 'correct the file and try again');
+    return explainParseError(file, source, error as ParseError);
   }
-  const edits = new Edits(source, asyncKeywords);
+  const edits = new Edits(source, landmarks);
   let problem: Problem | undefined;
   full(program, (node) => {
     if (isModuleSyntax(node))
@@ -63,22 +69,26 @@ function isModuleSyntax(node: AnyNode): boolean {
   return ['ImportDeclaration', 'ImportExpression', 'ExportAllDeclaration', 'ExportDefaultDeclaration'].includes(node.type);
 }
 
-function createsPromise({ callee }: Extract<AnyNode, { type: 'CallExpression' | 'NewExpression' }>): boolean {
-  const root = callee.type === 'MemberExpression' ? callee.object : callee;
-  return root.type === 'Identifier' && root.name === 'Promise';
+const returnsPromise = ({ async, generator }: FunctionNode): boolean => async && !generator;
+
+/** Parameters that pass on a function's arguments, and give the same `length`. */
+function forwardingParameters({ params }: FunctionNode): string {
+  const optional = params.findIndex(({ type }) => type === 'AssignmentPattern' || type === 'RestElement');
+  const names = params.map((_, i) => `${HOOKS}${i}`);
+  return (optional < 0 ? names : [...names.slice(0, optional), `...${HOOKS}Rest`]).join();
 }
 
 /** Changes to the source by offset. Inner nodes must be instrumented before outer ones. */
 class Edits {
   private readonly source: string;
-  private readonly asyncKeywords: readonly number[];
+  private readonly landmarks: Landmarks;
   private readonly opening = new Map<number, string>();
   private readonly closing = new Map<number, string>();
   private readonly characters: string[];
 
-  constructor(source: string, asyncKeywords: readonly number[]) {
+  constructor(source: string, landmarks: Landmarks) {
     this.source = source;
-    this.asyncKeywords = asyncKeywords;
+    this.landmarks = landmarks;
     this.characters = source.split('');
     if (source.startsWith('#!')) this.characters.splice(0, 2, '/', '/');
   }
@@ -97,15 +107,24 @@ class Edits {
       case 'ArrowFunctionExpression':
         this.instrumentFunction(node);
         break;
-      case 'AwaitExpression':
-        this.wrap(node.argument, ` ${HOOKS}.handle(`, ')');
+      case 'Property':
+        if (node.method) this.eraseAsync(node.value as FunctionNode, node.start);
+        break;
+      case 'MethodDefinition':
+        this.eraseAsync(node.value, node.start);
         break;
       case 'ThrowStatement':
         this.wrap(node.argument, ` ${HOOKS}.throwing(${lineOf(node)},(`, '))');
+        this.terminate(node);
         break;
-      case 'CallExpression':
+      case 'ExpressionStatement':
+      case 'VariableDeclaration':
+      case 'ReturnStatement':
+      case 'PropertyDefinition':
+        this.terminate(node);
+        break;
       case 'NewExpression':
-        if (createsPromise(node)) this.wrap(node, `${HOOKS}.track(`, ')');
+        this.wrap(node, `(${HOOKS}.track(`, '))');
         break;
       case 'ExportNamedDeclaration':
         this.erase(node.start, node.declaration?.start ?? node.end);
@@ -113,25 +132,56 @@ class Edits {
     }
   }
 
-  /** An async function becomes a plain one that calls an async arrow, so that its promise can be tracked. */
+  /** Writes out an automatic semicolon, because an edit may begin the next line with a bracket. */
+  private terminate({ end }: Node): void {
+    if (this.landmarks.insertedSemicolons.has(end)) this.append(end, ';');
+  }
+
   private instrumentFunction(node: FunctionNode): void {
     const { body } = node;
     const enter = `${HOOKS}.enter(${lineOf(node)})`;
-    const isBlock = body.type === 'BlockStatement';
-    if (!node.async || node.generator) {
-      this.wrap(body, isBlock ? `{${enter};` : `(${enter},`, isBlock ? '}' : ')');
-      return;
-    }
-    // A method's node begins after its name, and so after the keyword.
-    const keyword = this.asyncKeywords.findLast((start) => start <= node.start) ?? node.start;
-    this.erase(keyword, keyword + 'async'.length);
-    const [before, after] = [`${HOOKS}.track((async()=>`, ')())'];
-    this.wrap(body, isBlock ? `{${enter};return ${before}` : `(${enter},${before}`, isBlock ? `${after}}` : `${after})`);
+    if (body.type === 'BlockStatement') this.append(body.start + 1, `${enter};`);
+    else this.wrap(body, `(${enter},`, ')');
+    if (returnsPromise(node)) this.trackResult(node);
   }
 
-  private wrap({ start, end }: Node, before: string, after: string): void {
+  /**
+   * An async function becomes a plain one that calls an async arrow, so that its promise can be tracked.
+   * The arrow has the original parameters and body, and inherits `this`, `arguments` and `super`.
+   */
+  private trackResult(node: FunctionNode): void {
+    const parameters = forwardingParameters(node);
+    if (node.type === 'ArrowFunctionExpression') {
+      this.wrap(node, `(${parameters})=>${HOOKS}.track((`, `)(${parameters}))`);
+      return;
+    }
+    const { tokens } = this.landmarks;
+    const open = assertDefined(
+      tokens['('].find((start) => start >= node.start),
+      'a function has a parameter list',
+    );
+    const close = assertDefined(
+      tokens[')'].findLast((start) => start < node.body.start),
+      'a function has a parameter list',
+    );
+    // A method's node begins at its parameters, after the keyword.
+    if (open > node.start) this.eraseAsync(node, node.start);
+    this.append(close + 1, '=>');
+    this.wrap({ start: open, end: node.end }, `(${parameters}){return ${HOOKS}.track((async`, `)(${parameters}))}`);
+  }
+
+  private eraseAsync(node: FunctionNode, from: number): void {
+    const keyword = returnsPromise(node) ? this.landmarks.tokens.async.find((start) => start >= from) : undefined;
+    if (keyword !== undefined) this.erase(keyword, keyword + 'async'.length);
+  }
+
+  private wrap({ start, end }: Pick<Node, 'start' | 'end'>, before: string, after: string): void {
     this.opening.set(start, before + (this.opening.get(start) ?? ''));
-    this.closing.set(end, (this.closing.get(end) ?? '') + after);
+    this.append(end, after);
+  }
+
+  private append(offset: number, text: string): void {
+    this.closing.set(offset, (this.closing.get(offset) ?? '') + text);
   }
 
   private erase(start: number, end: number): void {

@@ -57,7 +57,7 @@ export type Output =
 
 /** A fault of the code itself, which stops its node. */
 export interface Defect {
-  /** Begins with the file and line. */
+  /** Begins with the file and, if it is known, the line. */
   readonly text: string;
   /** True for an endless loop or unbounded memory, which are slow to reproduce. */
   readonly isRunaway: boolean;
@@ -97,7 +97,6 @@ export interface Realm {
   /** Calls `work` now, and passes on its result or error, after awaiting it if it is a promise. */
   readonly attempt: (work: () => unknown, onValue: (value: unknown) => void, onError: (error: unknown) => void) => void;
   readonly track: <T>(value: T) => T;
-  readonly handle: <T>(value: T) => T;
   /** Returns and forgets the errors of the rejected promises that nothing has handled. */
   readonly takeUnhandled: () => readonly unknown[];
 }
