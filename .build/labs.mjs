@@ -25,12 +25,16 @@ function readLab(file, common) {
   };
   const unwrap = ({ text }) => text.replaceAll('\n', ' ');
   const code = (tokens) => tokens.map(({ text }) => `${text}\n`).join('\n');
+  const fields = load(header, { filename: file });
+  const handlers = [fields.write, 'read', ...(fields.nodes.length > 1 ? ['onMessage'] : [])];
+  const signatures = common.get('Signatures').filter(({ text }) => handlers.some((name) => text.includes(`function ${name}(`)));
   return {
     name: basename(file, '.md'),
-    ...load(header, { filename: file }),
+    ...fields,
     task: [...section('Task'), ...common.get('Task')].map(unwrap),
     hints: section('Hints')[0].items.map(unwrap),
     starter: code([...common.get('Starter'), ...section('Starter')]),
+    blank: code([...common.get('Starter'), ...signatures]),
     solution: code(section('Solution')),
     scripts: section('Scripts').map(({ text }) => text.split(/\n|; /)),
   };

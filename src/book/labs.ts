@@ -25,6 +25,8 @@ export interface Lab {
   readonly task: readonly string[];
   readonly hints: readonly string[];
   readonly starter: string;
+  /** A starter with only the signatures of the functions to define. */
+  readonly blank: string;
   readonly solution: string;
   /** The commands of the scripts that are run before the random runs. */
   readonly scripts: readonly (readonly string[])[];

@@ -44,6 +44,19 @@ describe('cap-tutor lab', () => {
       expect(run(command).stdout).toMatch(/^durable +A server.* {2}passed\nbackup .* not passed$/m);
   });
 
+  it.each([
+    ['durable', ['set', 'read']],
+    ['counter', ['add', 'read', 'onMessage']],
+    ['paxos', ['cas', 'read', 'onMessage']],
+  ])('writes only the signatures of %s with --blank, and overwrites nothing', (name, functions) => {
+    expect(run(`lab ${name} --blank`)).toMatchObject({ code: 0, stderr: '' });
+    expect(read(`${name}.js`).match(/(?<=^async function )\w+(?=.*\{\}$)/gm)).toEqual(functions);
+    expect(run(`lab ${name}`).code).toBe(1);
+    place.writeFile('own.js', '// mine');
+    expect(run(`lab ${name} own.js --blank`)).toMatchObject({ code: 2, stderr: expect.stringContaining('own.js already exists') });
+    expect(read('own.js')).toBe('// mine');
+  });
+
   it('gives the same results in any time zone and locale', () => {
     const parts = `new Date().getHours(), new Date(0), +new Date(1970, 0, 1), Date.parse('1970-01-01T00:00'), +new Date('Jan 1 1970'),
       Date.parse('1970-01-01T01:00+01:00'), new Date(0).toLocaleDateString(), (1234.5).toLocaleString(), 'ä'.localeCompare('z'), typeof Temporal`;

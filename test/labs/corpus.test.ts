@@ -26,6 +26,7 @@ const STARTER_FAILURES = {
 const SAME_ENTRY = 'it only replaces an entry with itself';
 const NEVER_EQUAL = 'this branch never has equal numbers';
 const NO_SHORT_CUT = 'it only adds a phase, and accepting an empty value leaves later proposers free';
+const NO_CONVERGENCE = 'only concurrent writes share a version, and the task does not require agreement on them';
 const IN_ORDER = 'a link keeps the order of its messages';
 
 /** The mutants that are correct too, and why. */
@@ -36,8 +37,11 @@ const CORRECT_MUTANTS = {
   'gossip 5: entry.time > other.time => entry.time >= other.time': NEVER_EQUAL,
   'causal 8: write.by > other.by => write.by >= other.by': 'one node never uses a time twice',
   'causal 40: write.by === me => true': "passing on other nodes' writes does no harm",
-  'quorum 4: entry.version > other.version => entry.version >= other.version':
-    'only concurrent writes share a version, and neither is stale',
+  'quorum 7: entry.version === other.version => false': NO_CONVERGENCE,
+  'quorum 7: entry.value > other.value => true': NO_CONVERGENCE,
+  'quorum 7: entry.value > other.value => false': NO_CONVERGENCE,
+  'quorum 7: entry.value > other.value => entry.value >= other.value': SAME_ENTRY,
+  'quorum 7: entry.version > other.version => entry.version >= other.version': NEVER_EQUAL,
   'abd 7: entry.value > other.value => entry.value >= other.value': SAME_ENTRY,
   'abd 7: entry.version > other.version => entry.version >= other.version': NEVER_EQUAL,
   'paxos 7: await sleep(Math.random() * 20) => sleep(Math.random() * 20)': 'varying latency also ends a duel',

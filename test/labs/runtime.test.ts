@@ -192,6 +192,19 @@ describe('an error in the code', () => {
   });
 });
 
+describe('the reference solution', () => {
+  it('of causal applies a long chain of dependencies within the deadline', () => {
+    const chain = Array.from({ length: 25 }, (_, i) => `set x a${i} @a; wait 10ms; set x b${i} @b; wait 10ms`).join('; ');
+    expect(resultOf(open(findLab('causal').solution), `partition c; ${chain}; heal; wait 10s; read x@c`).value).toBe('b24');
+  });
+
+  it('of quorum agrees after concurrent writes', () => {
+    const session = open(findLab('quorum').solution);
+    executeLine(session, 'set x apple @a &; set x banana @b &; wait 1m');
+    for (const node of 'abc') expect(resultOf(session, `read x@${node}`).value).toBe('banana');
+  });
+});
+
 describe('the system mine', () => {
   const race = 'cas x none apple @a &; cas x none banana @c &; step 14';
 

@@ -38,6 +38,11 @@ export function addLabCommand(program: Command): void {
   for (const [mode, help] of Object.entries(MODES))
     lab.addOption(new Option(`--${mode}`, help).conflicts(Object.keys(MODES).filter((other) => other !== mode)));
   lab
+    .addOption(
+      new Option('--blank', 'write a starter with only the function signatures').conflicts(
+        Object.keys(MODES).filter((mode) => mode !== 'watch'),
+      ),
+    )
     .option('--seed <number>', 'random seed (default: 1)')
     .addHelpText('after', LAB_HELP)
     .action(async (name: string | undefined, file: string | undefined, _: object, command: Command) => {

@@ -1,5 +1,5 @@
 import { lstatSync } from 'node:fs';
-import { type Lab, labProgress, listLabs } from '../../book/labs.ts';
+import { labProgress, listLabs } from '../../book/labs.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
 import { clipInput, joinWithAnd, toJsonLine } from '../../core/text.ts';
 import { labTable } from '../../reader/progress/labs.ts';
@@ -15,12 +15,13 @@ import { describeTask, GAP, withCode } from './describe-lab.ts';
 import { LabWatcher } from './watch.ts';
 import { Workbench, type WorkbenchOptions } from './workbench.ts';
 
-/** The unvalidated arguments of `cap-tutor lab`. At most one of the flags is set, besides `ascii`. */
+/** The unvalidated arguments of `cap-tutor lab`. At most one of the flags is set, besides `ascii` and `blank`. */
 export interface LabArgs {
   readonly name: string | undefined;
   readonly file: string | undefined;
   readonly seed?: string;
   readonly ascii?: boolean;
+  readonly blank?: boolean;
   readonly json?: boolean;
   readonly watch?: boolean;
   readonly open?: boolean;
@@ -31,8 +32,8 @@ export interface LabArgs {
 
 /** Returns the exit code. The prompt is loaded only if `runRepl` is called. */
 export async function runLabCommand(args: LabArgs, runRepl: WorkbenchOptions['runRepl']): Promise<number> {
-  const { name, file, watch, open, task, hint, solution } = args;
-  if (name === undefined && !(watch || open || task || hint || solution)) return printLabs(args);
+  const { name, file, watch, open, task, hint, solution, blank } = args;
+  if (name === undefined && !(blank || watch || open || task || hint || solution)) return printLabs(args);
   const lab = listLabs().find((candidate) => candidate.name === name);
   if (lab === undefined) {
     const what = name === undefined ? 'name a lab' : `there is no lab "${clipInput(name)}"`;
@@ -46,10 +47,14 @@ export async function runLabCommand(args: LabArgs, runRepl: WorkbenchOptions['ru
   if (hint) workbench.printHints();
   if (solution) workbench.printSolution();
   if (task || hint || solution) return EXIT_CODE.ok;
-  const isNew = file === undefined && writeStarter(lab, workbench.options.path);
+  const { path } = workbench.options;
+  const isNew = blank ? writeStarter(lab.blank, path) : file === undefined && writeStarter(lab.starter, path);
   if (isProblem(isNew)) return reportProblem(isNew);
-  if (isNew && !args.json) workbench.print(...describeTask(lab), GAP, textBlock([`Wrote a starter to ${workbench.options.path}.`]));
+  if (blank && !isNew)
+    return reportProblem(new Problem(`${path} already exists`, 'name another file after the lab, or omit --blank to grade this one'));
+  if (isNew && !args.json) workbench.print(...describeTask(lab), GAP, textBlock([`Wrote a starter to ${path}.`]));
   if (watch) return new LabWatcher(workbench).run(isNew);
+  if (blank) return EXIT_CODE.ok;
   if (isNew && !args.json) workbench.print(GAP);
   return gradeOnce(workbench, args);
 }
@@ -66,7 +71,7 @@ function printLabs({ json, ascii }: LabArgs): number {
 }
 
 /** Returns false if anything has that name already. */
-function writeStarter({ starter }: Lab, path: string): boolean | Problem {
+function writeStarter(starter: string, path: string): boolean | Problem {
   try {
     if (lstatSync(path, { throwIfNoEntry: false }) !== undefined) return false;
     createFile(path, starter);
