@@ -137,7 +137,7 @@ describe('an error in the code', () => {
     expect(defectOf(body, fail)).toBe(`a stopped: store.js:${expected}`);
   });
 
-  it.runIf('withResolvers' in Promise)('is reported for a promise of withResolvers', () => {
+  it.skipIf(!('withResolvers' in Promise))('is reported for a promise of withResolvers', () => {
     expect(defectOf('Promise.withResolvers().reject(new Error("lost"))')).toBe('a stopped: store.js:3: Error: lost');
   });
 

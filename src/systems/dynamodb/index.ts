@@ -70,7 +70,7 @@ export const dynamodb: System = {
       option: 'max_attempts',
       whenSet: true,
       rules: ['retried', 'attemptFailed'],
-      verbs: ['read', 'get', 'set', 'delete'],
+      verbs: ['read', 'set', 'delete'],
       when: 'unavailable',
       consequence: 'the SDK retries with exponential backoff before it gives up',
     },
