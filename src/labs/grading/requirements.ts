@@ -35,7 +35,10 @@ export function findBrokenGuarantee({ guarantee, available }: Lab, state: Sessio
       op: invented.id,
     };
   const stale = reads.find(({ id }) => state.results.get(id)?.stale === true);
-  if (guarantee === 'no stale read') return stale && { check: guarantee, reason: 'a read was stale', op: stale.id };
+  if (guarantee === 'no stale read') {
+    if (stale !== undefined) return { check: guarantee, reason: 'a read was stale', op: stale.id };
+    return available === 'healthy' ? findReplacedValue(guarantee, operations, reads) : undefined;
+  }
   const model = assertDefined(findModel(guarantee), 'a lab names a model');
   // A store that always answers owes nothing to a client that moves, so each node has sessions of its own.
   const sessions = available === 'isolated' ? operations.map((each) => ({ ...each, process: `${each.process}@${each.node}` })) : operations;
@@ -52,6 +55,27 @@ export function findBrokenGuarantee({ guarantee, available }: Lab, state: Sessio
 
 const mayHaveWritten = ({ key, effect, status }: Operation, wanted: string): boolean =>
   key === wanted && effect !== 'read' && status !== 'fail';
+
+/**
+ * A write replaces a value that a read had returned before it began, even if that value's own write
+ * was never acknowledged. A read of no value after an acknowledged write is stale anyway.
+ */
+function findReplacedValue(check: string, operations: readonly Operation[], reads: readonly Operation[]): Violation | undefined {
+  for (const { id, key, value, callRank } of reads) {
+    const writes = operations.filter((write) => mayHaveWritten(write, key));
+    // A value that was written twice may return.
+    if (writes.filter((write) => write.value === value).length !== 1) continue;
+    const [seen] = reads.filter((read) => read.key === key && read.value === value).sort((a, b) => a.returnRank - b.returnRank);
+    if (seen === undefined) continue;
+    const later = writes.find(
+      (write) => write.status === 'ok' && write.value !== value && seen.returnRank < write.callRank && write.returnRank < callRank,
+    );
+    if (later === undefined) continue;
+    const replaced = `#${later.id} had replaced it with ${displayValue(later.value)} after #${seen.id} read it`;
+    return { check, reason: `#${id} read ${displayValue(value)}, although ${replaced}`, op: id };
+  }
+  return undefined;
+}
 
 /** Whether a node restarted in a period. */
 export type RestartTest = (node: MachineId, fromUs: number, toUs: number) => boolean;
@@ -75,7 +99,8 @@ function describeWrongTotal(history: readonly Operation[], read: Operation): str
   const amountsOf = (wanted: Operation['status']): readonly number[] =>
     history.flatMap(({ effect, status, value }) => (effect === 'add' && status === wanted ? [Number(value)] : []));
   const [acknowledged, unknown] = [sum(amountsOf('ok')), amountsOf('unknown')];
-  // Several uncertain adds have amounts that are distinct powers of two, so this finds any subset with that sum.
+  // The amounts of uncertain adds are powers of two, which may repeat. Each divides the larger ones, so
+  // taking the largest that fits finds a subset with that sum if there is one.
   const rest = unknown
     .toSorted((a, b) => b - a)
     .reduce((left, amount) => (amount <= left ? left - amount : left), Number(read.value) - acknowledged);
