@@ -32,6 +32,8 @@ export interface ExplanationRule {
   readonly replaces?: readonly string[];
   /** Set if the node only asks whether an attempt would succeed. `play` tells the answers only if no attempt follows. */
   readonly isTrial?: true;
+  /** Whether `diagram` shows the rule. By default, that depends on `effect`. */
+  readonly isDrawn?: boolean;
   /** Set if only `play` shows the rule. */
   readonly isCaptionOnly?: true;
   /** Replaces `summary` if the operation never received a response. */

@@ -171,7 +171,7 @@ export class LearnerNode implements Process<NodeMemory, DiskRecord, Message, Con
       effects.because?.(rules.refused, { ...facts, text: error });
       effects.reply(call, { status: 'fail', error });
     } else {
-      effects.because?.(ruleOfReply(env, output, memory.journal?.input), { ...facts, value: clipInput(String(output.value ?? 'nothing')) });
+      effects.because?.(ruleOfReply(output), { ...facts, value: clipInput(String(output.value ?? 'nothing')) });
       if (output.verb === 'read')
         effects.read?.(call, { stateOf: (version) => (version === JSON.stringify(output.value) ? 'visible' : undefined) });
       effects.reply(call, this.toOutcome(output));
@@ -195,8 +195,7 @@ function recordWait(node: MachineId, effects: Effects<Message>, { body, need, of
   if (need > 0 && have.length === need) effects.because?.(rules.collected, { node, message, have: have.toSorted(compareNumbers) });
 }
 
-function ruleOfReply({ disk }: NodeEnv, { verb, value, call }: Reply, input: Input | undefined): ExplanationRule {
+function ruleOfReply({ verb, value }: Reply): ExplanationRule {
   if (value === false) return rules.compared;
-  if (verb === 'read') return input?.kind === 'request' && input.call === call ? rules.returnedAtOnce : rules.returned;
-  return disk.durable < disk.length ? rules.acknowledgedUnflushed : rules.acknowledged;
+  return verb === 'read' ? rules.returned : rules.acknowledged;
 }

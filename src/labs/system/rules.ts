@@ -1,32 +1,22 @@
 import { captionOnly, defineRules } from '../../sim/explanation-rules.ts';
 
 export const rules = defineRules({
-  logged: { effect: 'noted', template: '{node:node} logged {text:code}', prominence: 'major' },
+  logged: { effect: 'noted', template: '{node:node} logged {text:code}', prominence: 'major', isDrawn: true },
   asked: captionOnly('{node:node} sent {message:code} to {of:nodes}, and waited for {need} of them to answer', 'waited'),
   received: captionOnly('{node:each} received {message:code} from {from:node}, and stored {change}'),
   collected: {
     effect: 'answered',
     template: '{node:node} had the {have?answer|answers} of {have:nodes} to {message:code}, and went on',
     summary: '{node:node} went by the {have?answer|answers} of {have:nodes} to {message:code}',
+    isDrawn: false,
   },
   returned: {
     effect: 'answered',
     template: '{verb:code} returned {value:value} on {node:node}',
   },
-  returnedAtOnce: {
-    effect: 'answered',
-    template: '{verb:code} returned {value:value} on {node:node}, without waiting for anything',
-    summary: '{node:node} answered from its own data, without waiting for anything',
-  },
   acknowledged: {
     effect: 'answered',
     template: '{verb:code} returned on {node:node}, which acknowledged the write',
-  },
-  acknowledgedUnflushed: {
-    effect: 'answered',
-    template: '{verb:code} returned on {node:node} while its disk had unflushed data',
-    summary: '{verb:code} returned on {node:node} while its disk had unflushed data',
-    weakensAcknowledgement: true,
   },
   compared: {
     effect: 'refused',

@@ -184,6 +184,8 @@ function describeMissingCopies(
     obstacles.every(({ node }) => node === life.origin?.node) &&
     run.context.gaps !== true &&
     nodes.every((node) => run.index.underwayTo(op).includes(node));
+  // A learner's code may have discarded the write before it left its node.
+  if (run.context.facts.isOpaque && !isUnderway && obstacles.length === 0) return describeConditions(run, conditions);
   const cause = isUnderway
     ? clause('that write was still on its way to {nodes:nodes}', { nodes }, ...claims)
     : withObstacles(run, missing, nodes, obstacles);

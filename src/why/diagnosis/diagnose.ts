@@ -81,8 +81,8 @@ export function diagnose(input: OperationToExplain): Diagnosis {
   const finished = whole.index.lastRowOfKind(input.op, TRACE_FINISHED);
   const run = finished === 0 || input.writeLost === true ? whole : whole.until(finished);
   const path = criticalPathOf(run, finished, input.op);
-  const result = classify(run, input, path);
   const segments = latencyBreakdownOf(run, path, input.callUs);
+  const result = classify(run, input, path, segments);
   const decisions = findDecisions(run, input, result);
   // A recorded decision, such as a stopped replica, says more than the lack of a connection does.
   const conditions = findConditions(run, input, result, segments).filter(({ kind }) => kind === 'follows' || decisions.length === 0);
@@ -102,7 +102,7 @@ export function withFindings(diagnosis: Diagnosis, findings: ReplayFindings | un
   return findings === undefined ? diagnosis : { ...diagnosis, run: diagnosis.run.withFindings(findings) };
 }
 
-function classify(run: IndexedRun, input: OperationToExplain, path: readonly number[]): ResultCase {
+function classify(run: IndexedRun, input: OperationToExplain, path: readonly number[], segments: readonly SegmentTotal[]): ResultCase {
   const status = input.outcome?.status;
   if (status !== 'ok')
     return {
@@ -113,6 +113,8 @@ function classify(run: IndexedRun, input: OperationToExplain, path: readonly num
   const missed = input.missedWrite ?? input.vanishedWrite;
   if (missed !== undefined) return { kind: 'stale', absence: diagnoseAbsence(run, input, missed.op) };
   if (input.writeLost === true) return { kind: 'lost' };
+  // Why a learner's code waited for a timer of its own is unknown.
+  if (input.facts.isOpaque && segments[0]?.kind === 'timer') return { kind: 'ordinary' };
   return isSlowOperation(input) ? { kind: 'slow', leaderChanges: findLeaderChanges(run, input) } : { kind: 'ordinary' };
 }
 

@@ -40,6 +40,7 @@ export interface DiagramTimeRange {
  * what happens to a request or its data.
  */
 const DRAWN_EFFECTS: readonly ExplanationRule['effect'][] = ['elected', 'stepped-down', 'detected', 'refused', 'dropped', 'answered'];
+const isDrawn = (rule: ExplanationRule): boolean => rule.isDrawn ?? DRAWN_EFFECTS.includes(rule.effect);
 /** Number of trace rows to process between yields. */
 const SLICE_ROWS = 5000;
 
@@ -119,7 +120,7 @@ class DiagramBuilder {
       const isEvent = kind <= TRACE_CALL_CLOSED || kind === TRACE_FAULT;
       const handlerRow = isEvent ? row : (handler[trace.cause[row] as number] as number);
       handler[row] = handlerRow;
-      const isSignificant = kind === TRACE_REPLIED || (kind === TRACE_REASON && DRAWN_EFFECTS.includes(trace.because(row).rule.effect));
+      const isSignificant = kind === TRACE_REPLIED || (kind === TRACE_REASON && isDrawn(trace.because(row).rule));
       if (isSignificant && isArrival(trace.kind[handlerRow] as number)) this.messageStates[trace.cause[handlerRow] as number] = SIGNIFICANT;
     }
     this.first = firstRowOfCommand(this.context, this.span, this.first);
@@ -240,7 +241,7 @@ class DiagramBuilder {
 
   private addReason(row: number): void {
     const { rule, facts } = this.context.trace.because(row);
-    if (!DRAWN_EFFECTS.includes(rule.effect)) return;
+    if (!isDrawn(rule)) return;
     const as: TextStyle = rule.effect === 'elected' ? 'leader' : rule.effect === 'refused' || rule.effect === 'dropped' ? 'lost' : 'accent';
     this.addEvent(row, formatClauseAsText({ template: rule.template, facts, rule }, { names: this.context.names }), as);
   }
