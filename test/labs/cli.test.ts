@@ -110,6 +110,12 @@ describe('cap-tutor lab', () => {
     await term.waitForText('o open at the prompt');
     term.send('h');
     await term.waitForText('Hint 1 of 3');
+    for (const hint of ['Hint 2 of 3', 'Hint 3 of 3']) {
+      term.send('h');
+      await term.waitForText(hint);
+    }
+    expect(term.screen()).toMatch(/✗ durable: not linearizable.*the power loss erased.*Hint 3 of 3/s);
+    expect(term.screen()).not.toContain('Hint 2');
     term.send('o');
     // Until the prompt is drawn, the terminal itself would consume Ctrl-D.
     await term.waitUntil((screen) => /Ctrl-D leaves the prompt\.\nmine .*>/.test(screen));
@@ -120,6 +126,7 @@ describe('cap-tutor lab', () => {
     await term.waitForText('durable.js:1:10: SyntaxError');
     place.writeFile('durable.js', findLab('durable').solution);
     await term.waitForText('random runs');
+    expect(term.screen()).toContain('SyntaxError');
     term.send('\u0003');
     expect((await term.waitForExit()).code).toBe(130);
   });

@@ -88,7 +88,7 @@ async function gradeOnce(workbench: Workbench, args: LabArgs): Promise<number> {
   const { lab, path, seed } = workbench.options;
   const { code, grade } = result;
   if (args.json) process.stdout.write(`${toJsonLine({ format: 1, lab: lab.name, file: path, seed, ...grade })}\n`);
-  else workbench.printGrade(grade);
+  else workbench.print(...workbench.describeGrade(grade));
   if (grade.passed) return EXIT_CODE.ok;
   const { failure } = grade;
   if (args.json || failure.script.length === 0) return EXIT_CODE.checkFailed;

@@ -1,17 +1,25 @@
 import { unwatchFile, watchFile } from 'node:fs';
 import { isProblem } from '../../core/problem.ts';
 import { sanitizeForTerminal } from '../../core/text.ts';
-import { styled, textBlock } from '../../view/block.ts';
+import type { Grade } from '../../labs/grading/grade.ts';
+import { type Block, styled, textBlock } from '../../view/block.ts';
 import { formatErrorMessage } from '../diagnostics.ts';
 import { EXIT_CODE } from '../exit-codes.ts';
 import { canRedraw } from '../io/output.ts';
-import { describeTask, GAP } from './describe-lab.ts';
+import { describeTask, GAP, type ReportLimits } from './describe-lab.ts';
 import type { GradedCode, Workbench } from './workbench.ts';
 
 /** Polling also sees an editor that saves by replacing the file. */
 const POLL_INTERVAL_MS = 150;
+const screenRows = (): number => process.stdout.rows || 24;
 /** Scrolls the screen's text away, so that it stays in the scrollback. */
-const newScreen = (): string => `${'\n'.repeat(process.stdout.rows || 24)}\u001b[H`;
+const newScreen = (): string => (canRedraw(process.stdout) ? `${'\n'.repeat(screenRows())}\u001b[H` : '\n');
+/** From the whole report to the least of it. Evidence goes before commands do. */
+const REPORT_SIZES: readonly ReportLimits[] = [
+  ...[6, 3, 2].map((rows) => ({ commands: Infinity, changes: rows, logs: rows })),
+  ...[Infinity, 12, 9].map((commands) => ({ commands, changes: 1, logs: 1 })),
+  ...[12, 9, 6, 3].map((commands) => ({ commands, changes: 0, logs: 0 })),
+];
 const [CTRL_C, CTRL_D] = ['\u0003', '\u0004'];
 
 /** `lab --watch`: grades on every save, and answers keys in between. */
@@ -67,15 +75,17 @@ export class LabWatcher {
   private answer(key: string): void {
     const { workbench } = this;
     const printers: Readonly<Record<string, () => void>> = {
-      h: () => workbench.printHints(),
+      h: () => workbench.print(workbench.takeHint()),
       s: () => workbench.printSolution(),
       t: () => workbench.print(...describeTask(workbench.options.lab)),
     };
     if (key === 'o') this.open().catch(this.fail);
-    if (!Object.hasOwn(printers, key)) return;
-    workbench.print(GAP);
-    printers[key]?.();
-    this.printKeys();
+    else if (key === 'h' && this.graded !== undefined && canRedraw(process.stdout)) this.showGrade(this.graded.grade, workbench.takeHint());
+    else if (Object.hasOwn(printers, key)) {
+      workbench.print(GAP);
+      printers[key]?.();
+      this.printKeys();
+    }
   }
 
   private onSave(): void {
@@ -89,16 +99,34 @@ export class LabWatcher {
     const grading = new AbortController();
     this.grading = grading;
     this.graded = undefined;
-    process.stdout.write(canRedraw(process.stdout) ? newScreen() : '\n');
+    // The last result stays on the screen until there is a new one.
     const result = await workbench.grade(grading.signal);
     if (result === undefined || grading.signal.aborted) return;
     this.grading = undefined;
-    if (isProblem(result)) process.stderr.write(formatErrorMessage(result));
-    else {
+    if (isProblem(result)) {
+      process.stdout.write(newScreen());
+      process.stderr.write(formatErrorMessage(result));
+      this.printKeys();
+    } else {
       this.graded = result;
-      workbench.printGrade(result.grade);
+      this.showGrade(result.grade);
     }
-    this.printKeys();
+  }
+
+  /** Shows as much of a grade as fits on a new screen, whose last row is left for the progress of the next. */
+  private showGrade(grade: Grade, hint?: Block): void {
+    const { workbench } = this;
+    const keys = this.describeKeys();
+    const screens = REPORT_SIZES.flatMap((limits) => {
+      const report = [...workbench.describeGrade(grade, limits), ...(hint === undefined ? [] : [GAP, hint])];
+      return [
+        [...report, GAP, ...keys],
+        [...report.filter((block) => block !== GAP), ...keys.slice(-1)],
+      ];
+    });
+    const fits = (blocks: readonly Block[]): boolean => !canRedraw(process.stdout) || workbench.render(blocks).length < screenRows();
+    process.stdout.write(newScreen());
+    workbench.print(...(screens.find(fits) ?? screens.at(-1) ?? []));
   }
 
   private get canOpen(): boolean {
@@ -116,10 +144,14 @@ export class LabWatcher {
     this.listen(true);
     if (code === EXIT_CODE.hangUp || code === EXIT_CODE.terminated) this.exit(code);
     else if (this.changedAtPrompt) this.onSave();
-    else this.printKeys();
+    else this.showGrade(graded.grade);
   }
 
   private printKeys(): void {
+    this.workbench.print(GAP, ...this.describeKeys());
+  }
+
+  private describeKeys(): readonly Block[] {
     const { workbench } = this;
     const keys = [
       ...(this.canOpen ? [['o', 'open at the prompt']] : [['Enter', 'grade']]),
@@ -130,6 +162,6 @@ export class LabWatcher {
     ];
     const legend = keys.flatMap(([key = '', action], i) => [i === 0 ? '' : '   ', styled(key, 'key'), ` ${action}`]);
     const waiting = [`Edit ${sanitizeForTerminal(workbench.options.path)}; it is graded on every save.`];
-    workbench.print(GAP, this.hasKeys ? textBlock(waiting, legend) : textBlock(waiting));
+    return this.hasKeys ? [textBlock(waiting), textBlock(legend)] : [textBlock(waiting)];
   }
 }

@@ -10,7 +10,7 @@ import { formatErrorMessage, reportProblem } from '../diagnostics.ts';
 import { renderOptionsFor } from '../io/output.ts';
 import { BUILT_IN_FILE, loadProgress, saveProgress } from '../io/progress-file.ts';
 import type { ReplOptions } from '../repl/repl.ts';
-import { describeGrade, describeHint, GAP, withCode } from './describe-lab.ts';
+import { describeGrade, describeHint, GAP, type ReportLimits, withCode } from './describe-lab.ts';
 import { gradeInWorkers } from './grade-in-workers.ts';
 import { type Code, loadCode, readCode } from './load-code.ts';
 
@@ -30,15 +30,18 @@ export interface GradedCode {
 /** What a learner can do with one lab and one file, by an option or by a key in `--watch`. */
 export class Workbench {
   readonly options: WorkbenchOptions;
-  /** Also counted here, in case progress cannot be saved. */
-  private hintsShown = 0;
+  private hintsTaken = 0;
 
   constructor(options: WorkbenchOptions) {
     this.options = options;
   }
 
   print(...blocks: readonly Block[]): void {
-    process.stdout.write(`${render(blocks, renderOptionsFor(process.stdout, this.options.ascii)).join('\n')}\n`);
+    process.stdout.write(`${this.render(blocks).join('\n')}\n`);
+  }
+
+  render(blocks: readonly Block[]): readonly string[] {
+    return render(blocks, renderOptionsFor(process.stdout, this.options.ascii));
   }
 
   /** Grades the file as it is now, and stores a pass. Resolves to undefined if `signal` aborts it. */
@@ -52,20 +55,27 @@ export class Workbench {
     return { code, grade };
   }
 
-  printGrade(grade: Grade): void {
+  describeGrade(grade: Grade, limits?: ReportLimits): readonly Block[] {
     const { lab } = this.options;
     const next = listLabs()[listLabs().indexOf(lab) + 1];
     const onward = grade.passed && next !== undefined ? [GAP, textBlock(withCode(`Next: \`cap-tutor lab ${next.name} --watch\``))] : [];
-    this.print(...describeGrade(lab, grade), ...onward);
+    return [...describeGrade(lab, grade, limits), ...onward];
   }
 
   /** Prints the hints so far, and one more. */
   printHints(): void {
     const { lab } = this.options;
-    const before = Math.max(this.hintsShown, labProgress(loadProgress(false).progress, lab).hints);
-    this.hintsShown = Math.min(lab.hints.length, before + 1);
-    this.record({ hints: this.hintsShown });
-    this.print(...lab.hints.slice(0, this.hintsShown).map((_, i) => describeHint(lab, i)));
+    const count = Math.min(lab.hints.length, labProgress(loadProgress(false).progress, lab).hints + 1);
+    this.record({ hints: count });
+    this.print(...lab.hints.slice(0, count).map((_, i) => describeHint(lab, i)));
+  }
+
+  /** The hint after the one that this method gave last. After the last hint, it starts again. */
+  takeHint(): Block {
+    const { lab } = this.options;
+    const index = this.hintsTaken++ % lab.hints.length;
+    this.record({ hints: index + 1 });
+    return describeHint(lab, index);
   }
 
   printSolution(): void {

@@ -2,10 +2,12 @@ import { openSession } from '../../commands/index.ts';
 import { isProblem } from '../../core/problem.ts';
 import { runToCompletion } from '../../core/run-to-completion.ts';
 import { assertDefined } from '../../core/unreachable.ts';
+import { operationHistoryOf } from '../../session/history-operations.ts';
 import { runStatement } from '../../session/run-statement.ts';
 import { formatUseCommand } from '../../session/script.ts';
 import { displayValue } from '../../view/operation-result.ts';
 import type { ResultRecord } from '../../view/view-model.ts';
+import { collectEvidence, type Evidence } from './evidence.ts';
 import type { LabRun } from './lab-run.ts';
 
 /** A failed requirement, as plain data. The field names are those of `lab --json`. */
@@ -18,27 +20,37 @@ export interface LabFailure {
   readonly op?: number;
   /** What `why` says about that command. */
   readonly explanation?: string;
+  /** Absent if the code did not start, or ran away. */
+  readonly evidence?: Evidence;
 }
 
-export function describeFailure({ trial, violation }: LabRun): LabFailure {
+export function describeFailure({ trial, violation, isRunaway }: LabRun): LabFailure {
   const { check, reason, op } = assertDefined(violation, 'the run failed');
   const commands = [formatUseCommand(trial.setup), ...trial.lines];
+  const casCalls = operationHistoryOf(trial.state).flatMap(({ id, effect }) => (effect === 'cas' ? [id] : []));
   const script = commands.map((command, i) => {
     const result = trial.state.results.get(i + 1);
     if (result !== undefined)
       return {
         command,
-        result: result.error === reason ? 'the code stopped' : describeResult(result),
+        result: result.error === reason ? 'the code stopped' : describeResult(result, casCalls.includes(i + 1)),
         ...(result.stale === true ? { stale: true as const } : {}),
       };
     return trial.state.open.has(i + 1) ? { command, result: 'no reply yet' } : { command };
   });
   const explanation = op === undefined ? undefined : explain(commands, op);
-  return { check, reason, script, ...(op === undefined ? {} : { op }), ...(explanation === undefined ? {} : { explanation }) };
+  return {
+    check,
+    reason,
+    script,
+    ...(op === undefined ? {} : { op }),
+    ...(explanation === undefined ? {} : { explanation }),
+    ...(isRunaway ? {} : { evidence: collectEvidence(trial, op) }),
+  };
 }
 
-function describeResult({ outcome, kind, value, compared, error }: ResultRecord): string {
-  if (outcome === 'ok') return kind === 'read' ? displayValue(value ?? null) : 'ok';
+function describeResult({ outcome, kind, value, compared, error }: ResultRecord, isCas: boolean): string {
+  if (outcome === 'ok') return kind === 'read' ? displayValue(value ?? null) : isCas ? 'true' : 'ok';
   return compared === true ? 'false' : `${outcome === 'fail' ? 'failed' : 'unknown'}: ${error}`;
 }
 

@@ -2,8 +2,10 @@ import type { Lab } from '../../book/labs.ts';
 import { checkOperations, findModel } from '../../checkers/index.ts';
 import { maxOf, sum } from '../../core/arrays.ts';
 import type { MachineId, OpId } from '../../core/ids.ts';
+import { joinWithAnd } from '../../core/text.ts';
 import { assertDefined } from '../../core/unreachable.ts';
 import type { Operation } from '../../history/operation.ts';
+import { checkReadStaleness } from '../../history/stale-read.ts';
 import { operationHistoryOf } from '../../session/history-operations.ts';
 import type { SessionState } from '../../session/state.ts';
 import { displayValue } from '../../view/operation-result.ts';
@@ -28,15 +30,10 @@ export function findBrokenGuarantee({ guarantee, available }: Lab, state: Sessio
   const invented = reads.find(
     (read) => read.value !== null && !operations.some((write) => mayHaveWritten(write, read.key) && write.value === read.value),
   );
-  if (invented !== undefined)
-    return {
-      check: guarantee,
-      reason: `a read returned ${displayValue(invented.value)}, which was never stored under that key`,
-      op: invented.id,
-    };
+  if (invented !== undefined) return { check: guarantee, reason: describeInventedValue(operations, invented), op: invented.id };
   const stale = reads.find(({ id }) => state.results.get(id)?.stale === true);
   if (guarantee === 'no stale read') {
-    if (stale !== undefined) return { check: guarantee, reason: 'a read was stale', op: stale.id };
+    if (stale !== undefined) return { check: guarantee, reason: describeStaleRead(operations, stale), op: stale.id };
     return available === 'healthy' ? findReplacedValue(guarantee, operations, reads) : undefined;
   }
   const model = assertDefined(findModel(guarantee), 'a lab names a model');
@@ -50,11 +47,43 @@ export function findBrokenGuarantee({ guarantee, available }: Lab, state: Sessio
     observers.map(({ id }) => id),
     0,
   );
-  return { check: guarantee, reason: verdict.reason ?? `the history is not ${guarantee}`, ...(op === 0 ? {} : { op }) };
+  // The checker takes a `cas` for a read and a write, which its caller does not.
+  const reason = witness.some(({ effect }) => effect === 'cas') ? describeContradiction(witness) : verdict.reason;
+  return { check: guarantee, reason: reason ?? `the history is not ${guarantee}`, ...(op === 0 ? {} : { op }) };
 }
 
 const mayHaveWritten = ({ key, effect, status }: Operation, wanted: string): boolean =>
   key === wanted && effect !== 'read' && status !== 'fail';
+
+function describeInventedValue(operations: readonly Operation[], { id, key, value }: Operation): string {
+  const failed = operations.findLast((write) => write.key === key && write.effect !== 'read' && write.value === value);
+  const read = `#${id} read ${displayValue(value)}`;
+  if (failed === undefined) return `${read}, which no client had written to ${key}`;
+  const result = failed.compared === true ? 'returned false' : 'failed, as by `Refused`';
+  return `${read}, although its write (#${failed.id}) ${result}, which means that it had no effect`;
+}
+
+function describeStaleRead(operations: readonly Operation[], read: Operation): string {
+  const { latest, latestOp } = checkReadStaleness(operations, read);
+  const write = `the write of ${displayValue(latest)} (#${latestOp})`;
+  return `#${read.id} read ${displayValue(read.value)}, although ${write} had been acknowledged before #${read.id} began`;
+}
+
+/** Words operations on one key, among them a `cas`, that no order explains. */
+function describeContradiction(witness: readonly Operation[]): string {
+  const [first, second] = witness.filter(({ effect, status, expected }) => effect === 'cas' && status === 'ok' && expected === undefined);
+  if (first !== undefined && second !== undefined)
+    return `both \`cas\` calls (#${first.id} and #${second.id}) returned true, but only one can find ${first.key} without a value`;
+  const results = witness
+    .filter(({ status }) => status !== 'unknown')
+    .map(({ id, effect, status, value }) =>
+      effect === 'read'
+        ? `#${id} read ${displayValue(value)}`
+        : `the \`cas\` of ${displayValue(value)} (#${id}) returned ${status === 'ok'}`,
+    );
+  if (witness.length === 1) return `${results[0]}, although no other write can have taken effect before it`;
+  return `${joinWithAnd(results)}, which no order of the operations allows`;
+}
 
 /**
  * A write replaces a value that a read had returned before it began, even if that value's own write

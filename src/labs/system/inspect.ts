@@ -9,7 +9,7 @@ import type { Journal, NodeMemory } from './node-memory.ts';
 export const PROCESS = 'node';
 
 const memoryOf = (machine: Machine): NodeMemory | undefined => machine.process(PROCESS).memory as NodeMemory | undefined;
-const recordsOf = (machine: Machine): readonly DiskRecord[] => machine.process(PROCESS).disk.records as readonly DiskRecord[];
+export const recordsOf = (machine: Machine): readonly DiskRecord[] => machine.process(PROCESS).disk.records as readonly DiskRecord[];
 
 export const defectOf = (machine: Machine): Defect | undefined => memoryOf(machine)?.defect;
 
