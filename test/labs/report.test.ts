@@ -98,7 +98,7 @@ describe('the reason', () => {
   it('says that both `cas` calls returned true', () => {
     const text = report('paxos', 'function read() {} const cas = () => true;', 'cas x none apple; cas x none banana');
     expect(text).toContain('Both `cas` calls (#2 and #3) returned true');
-    expect(text).toContain('cas x none banana true No node wrote to its disk.');
+    expect(text).toContain('cas x none banana true No disk changed.');
   });
 
   it('does not take a `cas` for a read, or its own timer for a fault', () => {

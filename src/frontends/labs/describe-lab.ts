@@ -90,7 +90,7 @@ const place = (node: string, command: number): Line => ['  ', styled(node, 'node
 
 function describeDisks({ nodes }: Lab, { changes, changeCount }: Evidence, limit: number): readonly Line[] {
   if (limit === 0) return [];
-  if (changes.length === 0) return [['No node wrote to its disk.']];
+  if (changes.length === 0) return [['No disk changed.']];
   const shown = nodes.map((name) => {
     const own = changes.filter(({ node }) => node === name);
     const erased = own.findLast(({ erasedBy }) => erasedBy !== undefined);
@@ -110,7 +110,8 @@ function describeDisks({ nodes }: Lab, { changes, changeCount }: Evidence, limit
     const erased = count === 1 ? 'that change, which was' : `those ${count} changes, which were`;
     return [row, [...place(node, erasedBy), styled(`the power loss erased ${erased} not flushed`, 'lost')]];
   };
-  const title = records.length < changeCount ? `The last changes on disk (${records.length} of ${changeCount})` : 'Changes on disk';
+  const title =
+    records.length < changeCount ? `The last changes on disk (${records.length} of ${formatThousands(changeCount)})` : 'Changes on disk';
   return [
     [styled(`${title}, by node and command:`, 'strong')],
     ...shown.flatMap((own, i) => (own.length === 0 ? [['  ', styled(nodes[i] ?? '', 'node'), '       no changes']] : own.flatMap(toLines))),

@@ -8,7 +8,7 @@ import { SessionState } from '../../session/state.ts';
 import { TRACE_BOOT, TRACE_CALL_CLOSED, TRACE_MESSAGE, TRACE_REASON, TRACE_TIMER, Trace } from '../../sim/trace.ts';
 import { LEARNER_SYSTEM } from '../../systems/index.ts';
 import type { DiskRecord } from '../runtime/types.ts';
-import { recordsOf } from '../system/inspect.ts';
+import { defectOf, recordsOf } from '../system/inspect.ts';
 import { describe, labelOf, type Message } from '../system/messages.ts';
 import { rules } from '../system/rules.ts';
 
@@ -59,13 +59,15 @@ interface DiskEvent {
 }
 
 /** Replays a script with tracing. It prefers the last erased change, and then those that mention the key of command `op`. */
-export function collectEvidence({ setup, lines, state }: Trial, op: OpId | undefined): Evidence {
+export function collectEvidence({ setup, lines, state }: Trial, op: OpId | undefined): Evidence | undefined {
   const history = operationHistoryOf(state);
   const key = history.find(({ id }) => id === op)?.key;
   const written = history.filter((each) => (key ?? each.key) === each.key && each.effect !== 'read' && each.effect !== 'add');
   const values = written.map(({ value }) => JSON.stringify(value));
   const trial = new Trial(new StatementCache(openSession(), LEARNER_SYSTEM), setup, Number.POSITIVE_INFINITY);
   const { trace, events, logs } = observeReplay(trial, lines, values);
+  // The trace counts towards the code's memory, so the replay of a busy store can stop where the run did not.
+  if (trial.state.world.machines.some((machine) => defectOf(machine)?.isRunaway)) return undefined;
   const origins = new Set(events.flatMap(({ origin, record }) => (record === undefined ? [] : [origin])));
   const toChange = ({ node, command, origin, record, before, erasedBy }: DiskEvent): DiskChange => ({
     node: state.name(node),

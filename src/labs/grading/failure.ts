@@ -20,7 +20,7 @@ export interface LabFailure {
   readonly op?: number;
   /** What `why` says about that command. */
   readonly explanation?: string;
-  /** Absent if the code did not start, or ran away. */
+  /** Absent if the code did not start, ran away, or was too busy to trace. */
   readonly evidence?: Evidence;
 }
 
@@ -39,13 +39,14 @@ export function describeFailure({ trial, violation, isRunaway }: LabRun): LabFai
     return trial.state.open.has(i + 1) ? { command, result: 'no reply yet' } : { command };
   });
   const explanation = op === undefined ? undefined : explain(commands, op);
+  const evidence = isRunaway ? undefined : collectEvidence(trial, op);
   return {
     check,
     reason,
     script,
     ...(op === undefined ? {} : { op }),
     ...(explanation === undefined ? {} : { explanation }),
-    ...(isRunaway ? {} : { evidence: collectEvidence(trial, op) }),
+    ...(evidence === undefined ? {} : { evidence }),
   };
 }
 
