@@ -211,7 +211,8 @@ export function* runCommand<A>(context: CommandContext, command: Command<A>, arg
   const { state, n } = context;
   const startUs = state.world.nowUs;
   const result = yield* command.run(context, args);
-  if (command.changes === 'world' && state.world.changedUs >= startUs) {
+  // A hunt's trials draw no history.
+  if (context.needsOutput && command.changes === 'world' && state.world.changedUs >= startUs) {
     const injects = command.group === 'faults' && command.repairs !== true;
     state.faultLog = updateFaultLog(state.faultLog, state.world, injects ? { n, verb: command.verb } : undefined);
   }

@@ -32,7 +32,7 @@ export function prepareRealm(host: RealmHost): Realm {
   }
 
   function handle<T>(value: T): T {
-    if (value instanceof RealmPromise) Reflect.set(value, HANDLED, true);
+    if (value instanceof RealmPromise && Object.isExtensible(value)) (value as Tracked)[HANDLED] = true;
     return value;
   }
 
