@@ -98,7 +98,7 @@ function checkResult({ replay, template, facts, atUs }: Statement): boolean {
   const [, value] = /^the value (\w+)$/.exec(String(facts['answer'])) ?? [];
   return rows.some((row) => {
     const outcome = data[row] as Outcome;
-    if (template.includes('the outcome is unknown')) return outcome.status === 'unknown';
+    if (template.includes('outcome unknown')) return outcome.status === 'unknown';
     if (template.includes('the error')) return outcome.status !== 'ok';
     return outcome.status === 'ok' && (value === undefined || String(outcome.value) === value);
   });
