@@ -1,11 +1,11 @@
-import type { MachineId } from '../core/ids.ts';
+import { type MachineId, NO_OP } from '../core/ids.ts';
 import { isProblem, type Problem } from '../core/problem.ts';
 import type { Statement } from '../lang/statement.ts';
 import { inspectNode } from '../session/cluster-overview.ts';
 import { type CommandContext, type CommandResult, type ResolvedStatement, runCommand, type SessionInternals } from '../session/command.ts';
 import { ExecutionContext } from '../session/execution-context.ts';
 import { type ClusterSetup, SessionState } from '../session/state.ts';
-import type { Machine } from '../sim/entities.ts';
+import type { Machine, SimEvent } from '../sim/entities.ts';
 
 /** The cache is cleared when it reaches this size. */
 const MAX_CACHE_SIZE = 20_000;
@@ -123,6 +123,22 @@ export class Trial {
     if (us > 0) this.recordLine(`wait ${formatExactDuration(us)}`, us);
     else this.commandNumber--;
     return us;
+  }
+
+  /** Runs at most `maxEvents` events as one `step`, and stops before the first for which `isStop` is true. */
+  stepUntil(maxEvents: number, isStop: (next: SimEvent) => boolean): void {
+    const { world } = this.state;
+    const fromUs = world.nowUs;
+    let count = 0;
+    for (let next = world.queue.peek(); next !== undefined && count < maxEvents && !isStop(next); next = world.queue.peek()) {
+      world.run(Number.POSITIVE_INFINITY, NO_OP, 1);
+      count++;
+    }
+    if (count === 0) return;
+    const line = `step ${count}`;
+    this.readOnlyContext(line).collectFinished();
+    this.commandNumber++;
+    this.recordLine(line, world.nowUs - fromUs);
   }
 
   private recordLine(line: string, us: number): void {

@@ -2,64 +2,59 @@ import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { listLabs } from '../../src/book/labs.ts';
+import { sum } from '../../src/core/arrays.ts';
 import { TemporaryHome } from '../harness/terminal.ts';
 import { readCorpus } from '../labs/helpers.ts';
-import { formatNumber, type Metric, measureWallNs, median, ratios } from './measure.ts';
+import { formatNumber, type Metric, median, ratios } from './measure.ts';
 
 const ROUNDS = 3;
-const UNIT = ['hunt', 'not linearizable', '--runs', '2000', '--jobs', '1'];
-const COPS_HUNT = ['hunt', 'not causal', '--system', 'cops', '--clients', 'stay', '--runs', '5000', '--jobs', '1'];
+/** Each round grades another part of this many wrong solutions. */
+const BUG_STRIDE = 9;
+/** Makes a process print the processor time of all its threads and its peak memory. */
+const REPORT_USAGE = `data:text/javascript,import { isMainThread } from 'node:worker_threads';
+  if (isMainThread) process.on('exit', () => console.error(JSON.stringify(process.resourceUsage())))`;
 
-/** Times grading in units of the old checkout's `hunt`, and compares the two checkouts' hunts. */
+/** Grades the same solutions with both checkouts in turn, and compares their processor time. */
 export function compareLabs(newRoot: string, oldRoot: string): readonly Metric[] {
   const home = new TemporaryHome();
-  const time = (root: string, args: readonly string[], status: number = 0): number =>
-    measureWallNs(() => {
-      const run = spawnSync(process.execPath, [join(root, 'bin/cap-tutor.js'), ...args], {
-        cwd: home.path,
-        env: { ...process.env, ...home.env },
-      });
-      if (run.status !== status) throw new Error(`${args.join(' ')} exited with ${run.status ?? run.signal}`);
-    }) / 1e9;
-  const grade = (lab: string, source: string, status: number): number => {
+  const grade = (root: string, lab: string, source: string) => {
     writeFileSync(join(home.path, `${lab}.js`), source);
-    return time(newRoot, ['lab', lab], status);
+    const { status, stderr } = spawnSync(process.execPath, ['--import', REPORT_USAGE, join(root, 'bin/cap-tutor.js'), 'lab', lab], {
+      cwd: home.path,
+      env: { ...process.env, ...home.env },
+      encoding: 'utf8',
+    });
+    if (status !== 0 && status !== 1) throw new Error(`lab ${lab} exited with ${status}: ${stderr}`);
+    const { userCPUTime, systemCPUTime, maxRSS } = JSON.parse(stderr.trim().split('\n').at(-1));
+    return { passed: status === 0, seconds: (userCPUTime + systemCPUTime) / 1e6, megabytes: maxRSS / 1024 };
   };
-  const bugs = listLabs().flatMap(({ name }) => readCorpus(name).flatMap(({ isRight, source }) => (isRight ? [] : [{ name, source }])));
+  const gradeBoth = ({ name, solution }) => [newRoot, oldRoot].map((root) => grade(root, name, solution));
+  const bugs = listLabs().flatMap(({ name }) =>
+    readCorpus(name).flatMap(({ isRight, source }) => (isRight ? [] : [{ name, solution: source }])),
+  );
   const rounds = Array.from({ length: ROUNDS }, (_, round) => ({
-    unit: time(oldRoot, UNIT),
-    hunt: time(newRoot, UNIT),
-    cops: time(newRoot, COPS_HUNT) / time(oldRoot, COPS_HUNT),
-    passes: listLabs().map(({ name, solution }) => grade(name, solution, 0)),
-    // Each round takes another part of the corpus.
-    bug: median(bugs.filter((_, i) => i % ROUNDS === round).map(({ name, source }) => grade(name, source, 1))),
+    passes: listLabs().map(gradeBoth),
+    failures: bugs
+      .filter((_, i) => i % BUG_STRIDE === round)
+      .map(gradeBoth)
+      .filter((pair) => pair.every(({ passed }) => !passed)),
   }));
   home.remove();
-  const units = rounds.map(({ unit }) => unit);
-  const inUnits = (label: string, seconds: readonly number[], atMost?: number): Metric => ({
-    label,
-    samples: ratios(seconds, units),
-    unit: 'x',
-    ...(atMost === undefined ? {} : { target: { atMost } }),
-    note: `${formatNumber(median(seconds))} : ${formatNumber(median(units))} s`,
-  });
+  if (rounds.some(({ passes }) => passes.flat().some(({ passed }) => !passed))) throw new Error("a lab's own solution failed");
+  const compare = (label: string, atMost: number, secondsOf: (round: (typeof rounds)[number], side: number) => number): Metric => {
+    const [now, before] = [0, 1].map((side) => rounds.map((round) => secondsOf(round, side)));
+    const note = `${formatNumber(median(now))} : ${formatNumber(median(before))} s`;
+    return { label, samples: ratios(now, before), unit: 'x', target: { atMost }, note };
+  };
   return [
-    ...listLabs().map(({ name }, i) =>
-      inUnits(
-        `${name}: a pass`,
-        rounds.map(({ passes }) => passes[i]),
-        2,
-      ),
-    ),
-    inUnits(
-      'the median bug',
-      rounds.map(({ bug }) => bug),
-      0.2,
-    ),
-    inUnits(
-      'hunt on etcd',
-      rounds.map(({ hunt }) => hunt),
-    ),
-    { label: 'hunt on COPS', samples: rounds.map(({ cops }) => cops), unit: 'x' },
+    ...listLabs().map(({ name }, i) => compare(`${name}: a pass`, 1, ({ passes }, side) => passes[i][side].seconds)),
+    compare('all eight passes', 0.75, ({ passes }, side) => sum(passes.map((pair) => pair[side].seconds))),
+    compare('the median failure', 1, ({ failures }, side) => median(failures.map((pair) => pair[side].seconds))),
+    {
+      label: 'peak memory of a pass',
+      samples: rounds.map(({ passes }) => Math.max(...passes.map(([{ megabytes }]) => megabytes))),
+      unit: ' MB',
+      target: { atMost: 1000 },
+    },
   ];
 }

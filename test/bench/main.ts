@@ -60,7 +60,7 @@ const USAGE = `Usage: npm run bench                        headline ratios
        npm run bench -- --against DIR       compare with another built checkout
        npm run bench -- --against DIR play  the same, for a Kubernetes eviction and its diagram
        npm run bench -- --against DIR why   the same, for \`why\` and \`play\` with 500 keys
-       npm run bench -- --against DIR labs  grading, in units of that checkout's hunt
+       npm run bench -- --against DIR labs  the processor time of grading
 
 Suites:
 ${benchmarks.map(({ name, title }) => `  ${name.padEnd(12)}${title}`).join('\n')}`;

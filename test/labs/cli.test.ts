@@ -93,8 +93,8 @@ describe('cap-tutor lab', () => {
     ['sleep(50).then(() => null.x)', /^store.js:2: TypeError/],
     ['for (;;);', /^store.js:2: .*endless loop/],
     ['let a = []; for (;;) a = [...a, 1];', /^store.js:2: .*endless loop/],
-    ['let a = [1]; for (;;) a = a.concat(a);', /^store.js:2: .*more and more memory/],
-    ['const kept = []; setInterval(() => kept.push(new Array(1e6).fill(1)), 10);', /^store.js:2: .*more and more memory/],
+    ['let a = [1]; for (;;) a = a.concat(a);', /^store.js:2: .*uses too much memory/],
+    ['const kept = []; setInterval(() => kept.push(new Array(1e6).fill(1)), 10);', /^store.js:2: .*uses too much memory/],
     ['/(a+)+$/.test("a".repeat(99) + "b");', /^store.js: one call ran without stopping/],
   ])('fails with the cause of `%s`', (body, reason) => {
     const result = run(`lab quorum ${withSet(body)} --json`);

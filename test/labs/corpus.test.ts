@@ -10,6 +10,9 @@ import { listMutants } from './mutants.ts';
 /** A pass takes seconds, so outside thorough mode a right solution gets only the first runs. */
 const RUNS_OF_A_PASS = isThoroughMode ? undefined : 100;
 const MAX_SCRIPT_LENGTH = 16;
+/** The bugs that need more commands. */
+const LONGER_SCRIPTS = { 'wrong: applies a long chain too slowly': 40 };
+const SEEDS = isThoroughMode ? [1, 2, 3] : [1];
 
 /** What each starter must fail, so that it teaches the lab's own lesson. */
 const STARTER_FAILURES = {
@@ -53,10 +56,10 @@ const CORRECT_MUTANTS = {
 
 afterAll(() => registerLearnerSystem(undefined));
 
-function expectShortFailure(name, source) {
-  const { passed, failure } = grade(name, source);
+function expectShortFailure(name, source, seed = 1, maxLength = MAX_SCRIPT_LENGTH) {
+  const { passed, failure } = grade(name, source, undefined, seed);
   expect(passed).toBe(false);
-  expect(failure.script.length).toBeLessThanOrEqual(MAX_SCRIPT_LENGTH);
+  expect(failure.script.length).toBeLessThanOrEqual(maxLength);
   if (failure.check !== 'no errors') expectToReproduce(failure.script);
   return failure;
 }
@@ -76,9 +79,10 @@ describe.each(listLabs())('the lab $name', ({ name, starter, solution, hints }) 
     expect(grade(name, solution, RUNS_OF_A_PASS)).toMatchObject({ passed: true });
   });
 
-  it.each(readCorpus(name))('grades $title', ({ isRight, source }) => {
-    if (isRight) expect(grade(name, source, RUNS_OF_A_PASS)).toMatchObject({ passed: true });
-    else expect(expectShortFailure(name, source).check).not.toBe('no errors');
+  it.each(readCorpus(name))('grades $title', ({ title, isRight, source }) => {
+    for (const seed of SEEDS)
+      if (isRight) expect(grade(name, source, RUNS_OF_A_PASS, seed)).toMatchObject({ passed: true });
+      else expect(expectShortFailure(name, source, seed, LONGER_SCRIPTS[title]).check).not.toBe('no errors');
   });
 
   it.skipIf(!isThoroughMode).each(listMutants(solution))('grades the mutant at line $name', (mutant) => {

@@ -13,8 +13,8 @@ import type { Engine } from '../runtime/types.ts';
 import { createLearnerSystem } from '../system/index.ts';
 import { describeFailure, type LabFailure } from './failure.ts';
 import { DEADLINE_US, LabRun } from './lab-run.ts';
+import { executeRandomRun } from './random-run.ts';
 import { RandomScript } from './random-script.ts';
-import { executeShortRun } from './short-run.ts';
 
 export const RANDOM_RUNS = 5000;
 
@@ -118,7 +118,7 @@ class Grader {
   runRandomly(seed: number, n: number): LabRun {
     const random = new SeededRandom(seed, 'lab', n);
     const run = new LabRun(this.lab, this.statements, { ...this.setup, seed: random.uint32() });
-    executeShortRun(new RandomScript(run, random));
+    executeRandomRun(new RandomScript(run, random), n);
     if (run.rejected !== undefined) throw new Error(`a random run had a faulty command: ${run.rejected}`);
     run.finish();
     this.tally.runs++;
@@ -147,7 +147,14 @@ class Grader {
         return { events: run.isRunaway ? RUNAWAY_EVENTS : run.trial.events, found: run.violation && counterexampleOf(run) };
       },
     };
-    const { setup, lines } = runToCompletion(shrinkScript(target, counterexampleOf(failed))).found;
+    // Reads take time, so once the writes are minimal, a long run may depend on reads that show nothing.
+    const all = failed.trial.lines;
+    const quiet = replay(
+      failed.trial.setup,
+      all.filter((line, i) => i === all.length - 1 || !/\bread /.test(line)),
+    );
+    const start = quiet.violation?.check === failed.violation?.check ? quiet : failed;
+    const { setup, lines } = runToCompletion(shrinkScript(target, counterexampleOf(start))).found;
     const shrunk = replay(setup, lines);
     // A memory limit need not be reached at the same place again.
     if (shrunk.violation === undefined) return failed;

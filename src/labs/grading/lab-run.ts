@@ -68,6 +68,13 @@ export class LabRun {
     this.violation = this.findDefect() ?? (result && this.checkResult(result));
   }
 
+  /** Lets a scheduler pass time through the trial, which records that as a `wait` or a `step`. */
+  advance(passTime: (trial: Trial) => void): void {
+    if (this.isOver) return;
+    passTime(this.trial);
+    this.violation = this.findDefect();
+  }
+
   /** Checks the whole history. A broken guarantee says more than the symptom that ended the run. */
   finish(): Violation | undefined {
     if (this.checksResults && this.violation?.check !== 'no errors')

@@ -2,6 +2,9 @@ import type { SeededRandom } from '../../core/random.ts';
 import { STICKY_CLIENT_PREFIX } from '../../hunt/swarm-testing-profile.ts';
 import type { LabRun } from './lab-run.ts';
 
+/** A larger shift would overflow. */
+const MAX_AMOUNT_BITS = 30;
+
 /** The random choices and the commands that a short run is made of. Each command runs at once. */
 export class RandomScript {
   readonly run: LabRun;
@@ -86,7 +89,7 @@ export class RandomScript {
   write(node: string, key: string, inBackground: boolean): void {
     const { write } = this.run.lab;
     const n = ++this.writes;
-    const operands = { set: `v${n}`, cas: `none v${n}`, add: 1 << (this.bits[n - 1] ?? n) };
+    const operands = { set: `v${n}`, cas: `none v${n}`, add: 1 << (this.bits[n - 1] ?? n % MAX_AMOUNT_BITS) };
     this.operate(node, `${write} ${key} ${operands[write]}`, inBackground);
   }
 

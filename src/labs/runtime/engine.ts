@@ -33,7 +33,7 @@ const COMMONJS_ERROR = /^ReferenceError: (require|module|exports) is not defined
 
 const RUNAWAYS = {
   time: 'this code ran without stopping; is there an endless loop?',
-  memory: 'this code uses more and more memory; does something grow without bound?',
+  memory: 'this code uses too much memory; is a value or message very large, or does something keep growing?',
   outputs: 'this code sent messages, wrote or set timers without stopping; is there an endless loop?',
 } as const;
 

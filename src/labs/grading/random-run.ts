@@ -1,4 +1,6 @@
+import { scheduleEvents } from './event-schedule.ts';
 import type { RandomScript } from './random-script.ts';
+import { scheduleRounds } from './round-schedule.ts';
 
 /** The waits between the attempts after a repair. Together they reach the deadline. */
 const RECOVERY_WAITS = ['600ms', '1400ms', '3s', '5s'];
@@ -19,25 +21,66 @@ const OPENINGS: readonly Opening[] = [
   { weight: 2, minNodes: 2, actions: [0, 4], execute: openWithSlowLinks },
   { weight: 3, minNodes: 3, actions: [0, 4], execute: openWithRivals },
   { weight: 1, minNodes: 3, actions: [0, 4], execute: openWithLateMessage },
+  { weight: 0.5, minNodes: 3, actions: [0, 2], execute: openWithDeposedLeader },
 ];
 
-/** Generates and executes one run: an opening with some writes, random actions, and reads that show the damage. */
-export function executeShortRun(script: RandomScript): void {
-  const { random, nodes } = script;
-  const actions = chooseActions(script);
+type RunKind = 'actions' | 'long' | 'rounds' | 'events';
+
+/** Each scheduler finds bugs that random actions miss, and misses most of theirs. Agreement has the deepest bugs. */
+function kindOfRun({ run: { lab }, isCausal }: RandomScript, n: number): RunKind {
+  if (n % 100 === 0) return 'long';
+  if (lab.available === 'majority' && n % (lab.write === 'cas' ? 2 : 4) === 1) return 'rounds';
+  return isCausal && n % 8 === 1 ? 'events' : 'actions';
+}
+
+/** Generates and executes run number `n`: writes and faults, then reads that show the damage. */
+export function executeRandomRun(script: RandomScript, n: number): void {
+  const { random } = script;
   // Some solutions first elect a leader.
   if (random.chance(0.5)) script.execute(`wait ${random.chance(0.8) ? '1s' : '4s'}`);
+  for (const stage of STAGES[kindOfRun(script, n)]) stage(script);
+}
+
+const STAGES: Readonly<Record<RunKind, readonly ((script: RandomScript) => void)[]>> = {
+  actions: [actRandomly, endWithRecovery],
+  long: [writeMany, endWithRecovery],
+  rounds: [scheduleRounds, readEveryMajority],
+  events: [scheduleEvents],
+};
+
+function endWithRecovery(script: RandomScript): void {
+  if (script.run.lab.available === 'majority') endWithMajorities(script);
+  else {
+    script.readAllKeys(script.nodes);
+    script.repair();
+    awaitRecovery(script, script.nodes);
+  }
+}
+
+/** An opening with some writes, and then random actions. */
+function actRandomly(script: RandomScript): void {
+  const { random, nodes } = script;
+  const actions = chooseActions(script);
   const opening = OPENINGS[random.weightedIndex(OPENINGS.map(({ weight, minNodes }) => (nodes.length < minNodes ? 0 : weight)))] as Opening;
   opening.execute(script);
   for (let left = random.int(...opening.actions); left > 0; left--) {
     if (random.chance(0.7)) script.passTime();
     random.pick(actions)();
   }
-  if (script.run.lab.available === 'majority') endWithMajorities(script);
-  else {
-    script.readAllKeys(nodes);
-    script.repair();
-    awaitRecovery(script, nodes);
+}
+
+/** Many writes to one key, so that versions gain digits and a node that is cut off has much to catch up on. */
+function writeMany(script: RandomScript): void {
+  const { random, nodes, run } = script;
+  const absent = run.lab.available !== 'healthy' && random.chance(0.5) ? random.pick(nodes) : undefined;
+  const present = nodes.filter((node) => node !== absent);
+  const writers = random.chance(0.3) ? [random.pick(present)] : present;
+  const pauses = random.chance(0.5);
+  if (absent !== undefined) script.execute(`partition ${absent}`);
+  for (let i = 0, count = random.pick([12, 35, 70]); i < count; i++) {
+    script.write(writers[i % writers.length] as string, 'x', false);
+    if (pauses) script.execute('wait 10ms');
+    if (random.chance(0.3)) script.read(random.pick(present), 'x', false);
   }
 }
 
@@ -112,14 +155,36 @@ function openWithRivals(script: RandomScript): void {
   script.execute(`wait ${delayMs * random.int(1, 4)}ms`);
 }
 
-/** A message of one write reaches a node only after the next write has. */
+/** A message of one operation reaches a node only after the next write has. That of a read may repair the node. */
 function openWithLateMessage(script: RandomScript): void {
   const [late, first = '', second = ''] = script.random.shuffle(script.nodes);
-  script.execute(`delay ${first} ${late} 300ms`);
-  script.write(first, 'x', false);
+  if (script.random.chance(0.5)) {
+    script.execute(`delay ${first} ${late} 300ms`);
+    script.write(first, 'x', false);
+  } else {
+    script.execute(`partition ${late}`);
+    script.write(first, 'x', false);
+    script.execute(`partition ${second}`);
+    script.read(first, 'x', true);
+    script.execute(`delay ${first} -> ${late} 100ms`);
+    script.execute('wait 110ms');
+    script.execute(`heal ${second}`);
+  }
   script.execute(`cut ${first} ${second}`);
   script.write(second, 'x', false);
   script.execute('wait 300ms');
+}
+
+/** A node that may lead is cut off with a wrong clock, and is asked after the others have moved on. */
+function openWithDeposedLeader(script: RandomScript): void {
+  const [deposed = '', other = ''] = script.random.shuffle(script.nodes);
+  script.execute('wait 3s');
+  script.read(deposed, 'x', false);
+  script.execute(`partition ${deposed}`);
+  script.execute(`skew ${deposed} -60s`);
+  script.execute('wait 3s');
+  script.write(other, 'x', false);
+  script.read(deposed, 'x', false);
 }
 
 /** An action that is listed twice is twice as likely. Each run uses only some kinds of fault. */
@@ -151,14 +216,19 @@ function chooseActions(script: RandomScript): readonly (() => void)[] {
   ];
 }
 
-/** With each node cut off in turn, reads see every majority. That leaves little for a recovery to find, so only some runs have one. */
+/** With each node cut off in turn, reads see every majority. */
+function readEveryMajority(script: RandomScript): void {
+  for (const node of script.random.shuffle(script.nodes)) {
+    script.execute(`partition ${node}`);
+    script.readAllKeys([script.random.pick(script.othersThan(node))]);
+  }
+}
+
+/** Reading every majority leaves little for a recovery to find, so only some runs have one. */
 function endWithMajorities(script: RandomScript): void {
   const { random, nodes } = script;
   script.readAllKeys(random.subset(nodes, 0.5));
-  for (const node of random.shuffle(nodes)) {
-    script.execute(`partition ${node}`);
-    script.readAllKeys([random.pick(script.othersThan(node))]);
-  }
+  readEveryMajority(script);
   if (!random.chance(0.4)) return;
   script.repair();
   awaitRecovery(script, nodes);

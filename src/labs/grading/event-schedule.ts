@@ -1,0 +1,54 @@
+import type { SimEvent } from '../../sim/entities.ts';
+import { EVENT_DELIVER } from '../../sim/event-kinds.ts';
+import type { PeerMessage } from '../runtime/types.ts';
+import type { NodeMessage } from '../system/messages.ts';
+import type { RandomScript } from './random-script.ts';
+
+/** A cluster that sends no message in this many events is left alone. */
+const MAX_QUIET_EVENTS = 40;
+
+/** The message that an event delivers from one node to another, if it does. */
+export function peerMessageOf({ kind, call, from, to, body }: SimEvent): PeerMessage | undefined {
+  const message = kind === EVENT_DELIVER && call === undefined && from !== to ? (body as NodeMessage) : undefined;
+  return message?.kind === 'peer' ? message.message : undefined;
+}
+
+const isPeerMessage = (event: SimEvent): boolean => peerMessageOf(event) !== undefined;
+
+/**
+ * Makes dependent writes, then stops before each message between nodes. It may lose the message, or ask
+ * the receiver what it shows just after it. No fault at a random time falls between two messages of a burst.
+ */
+export function scheduleEvents(script: RandomScript): void {
+  const { random, nodes, keys, run } = script;
+  const { queue } = run.trial.state.world;
+  const write = (node: string): void => {
+    if (random.chance(0.3)) script.readAllKeys([node]);
+    script.write(node, random.pick(keys), false);
+  };
+  const first = script.pickNode();
+  if (random.chance(0.5)) script.execute(`partition ${random.pick(nodes)}`);
+  for (let left = random.int(2, 4); left > 0; left--) write(random.chance(0.8) ? first : script.pickNode());
+  script.repair();
+  // A write that is sent at once can overtake those that the partition held back.
+  if (random.chance(0.4)) {
+    write(first);
+    script.readAllKeys(script.othersThan(first));
+  }
+  for (let left = random.int(4, 12); left > 0; left--) {
+    run.advance((trial) => trial.stepUntil(MAX_QUIET_EVENTS, isPeerMessage));
+    const next = queue.peek();
+    if (next === undefined || !isPeerMessage(next)) return;
+    const [from = '', to = ''] = [nodes[next.from.self], nodes[next.to.self]];
+    const fate = random.weightedIndex([4, 2, 3, 1]);
+    if (fate === 1) script.execute(`cut ${from} ${to}`);
+    script.execute('step 1');
+    if (fate === 2) {
+      // The reads take time, in which the rest of the burst would arrive.
+      script.execute(`partition ${to}`);
+      script.readAllKeys([to]);
+    }
+    if (fate === 3) write(to);
+    script.repair();
+  }
+}

@@ -1,0 +1,150 @@
+import type { Machine, SimEvent } from '../../sim/entities.ts';
+import { peerMessageOf } from './event-schedule.ts';
+import type { RandomScript } from './random-script.ts';
+
+// Quorum algorithms work in phases: a node sends a request, and waits for a majority to answer. Their
+// deep bugs need several operations that each stop at the right phase, which random timing almost never
+// gives. This scheduler follows one operation at a time, and decides the fate of each of its phases.
+
+/** An operation that starts no phase for this long is left alone. It allows for a short backoff. */
+const STALL_US = 30_000;
+const MAX_PHASES = 8;
+/** Long enough for other operations to run first, and short enough for the client to see the result. */
+const HOLD_MS = [50, 100, 200];
+/** The values of `RandomScript.write`, in a message. A phase that carries one is the likeliest to do damage. */
+const WRITTEN_VALUE = /\bv\d/;
+
+type Fate = 'completed' | 'abandoned' | 'held';
+
+/** The operations of one run. A fate that is listed twice is twice as likely. */
+interface Mix {
+  readonly operations: readonly [number, number];
+  readonly first: readonly Fate[];
+  readonly later: readonly Fate[];
+  /** The chance that an operation's next phase goes to another peer. */
+  readonly switchChance: number;
+}
+
+/** One bug needs several abandoned operations and another needs a late one, so each run has its own mix. */
+const MIXES: readonly Mix[] = [
+  { operations: [3, 4], first: ['abandoned'], later: ['abandoned'], switchChance: 0 },
+  { operations: [2, 3], first: ['held'], later: ['completed', 'completed', 'completed', 'held'], switchChance: 0.6 },
+  { operations: [2, 5], first: ['completed', 'abandoned', 'held'], later: ['completed', 'abandoned', 'held'], switchChance: 0.4 },
+];
+
+/** Runs a few operations on one key, which are interleaved or abandoned between their phases. */
+export function scheduleRounds(script: RandomScript): void {
+  new RoundScheduler(script).run();
+}
+
+class RoundScheduler {
+  private readonly script: RandomScript;
+  private readonly mix: Mix;
+  /** The nodes whose operation has a delayed message, and when it has arrived at the latest. */
+  private readonly held: { readonly node: string; readonly untilUs: number }[] = [];
+  private isolated: string | undefined;
+
+  constructor(script: RandomScript) {
+    this.script = script;
+    this.mix = script.random.pick(MIXES);
+  }
+
+  run(): void {
+    const { script, mix } = this;
+    const { random, nodes } = script;
+    const restartChance = random.pick([0, 0, 0.4]);
+    // Agreement needs two proposals to go wrong, whereas a register can fail with a write and a read.
+    const rivals = script.run.lab.write === 'cas' ? 2 : 1;
+    const rotation = random.shuffle(nodes);
+    let node = random.pick(nodes);
+    for (let i = 0, count = random.int(...mix.operations); i < count; i++) {
+      const previous = node;
+      node = random.chance(0.75) ? (rotation[(rotation.indexOf(node) + 1) % nodes.length] as string) : random.pick(nodes);
+      // An operation that cannot reach the node of the last one is the likeliest to miss it.
+      this.isolate(node !== previous && random.chance(0.6) ? previous : random.pick(script.othersThan(node)));
+      if (i < rivals || random.chance(0.5)) script.write(node, 'x', true);
+      else script.read(node, 'x', true);
+      this.follow(node, random.pick(i === 0 ? mix.first : mix.later), STALL_US);
+      if (random.chance(restartChance)) script.restart([random.pick(nodes)]);
+      if (i > 0 && random.chance(0.5)) this.resumeHeld();
+    }
+    while (this.held.length > 0) this.resumeHeld();
+    script.repair();
+  }
+
+  /** Decides about each phase while its requests are in flight. */
+  private follow(node: string, fate: Fate, firstLimitUs: number): void {
+    const { script } = this;
+    const { random } = script;
+    let lastAbsent: string | undefined;
+    let request = this.awaitPhase(node, firstLimitUs);
+    for (let left = MAX_PHASES; left > 0 && request !== undefined; left--) {
+      if (fate === 'abandoned' && random.chance(WRITTEN_VALUE.test(request) ? 0.9 : 0.05)) {
+        this.abandon(node);
+        return;
+      }
+      // A request to an isolated node is lost when it is sent. So a heal affects only the next
+      // phase, which can then be confined to the peer that missed this one.
+      const absent = this.isolated;
+      if (absent === undefined) this.isolate(random.pick(script.othersThan(node).filter((peer) => peer !== lastAbsent)));
+      else if (random.chance(this.mix.switchChance)) this.isolate(undefined);
+      lastAbsent = absent;
+      request = fate === 'held' && random.chance(0.7) ? this.hold(node) : this.awaitPhase(node, STALL_US);
+    }
+  }
+
+  /** The phase reaches only its own node, or a peer whose answer is lost, or a peer and not its own disk. */
+  private abandon(node: string): void {
+    const { script } = this;
+    const fate = script.random.weightedIndex([8, 1, 1]);
+    if (fate === 1) script.execute('wait 800us');
+    if (fate === 2) script.restart([node], 'powerloss');
+    else this.isolate(node);
+    script.execute('wait 2ms');
+  }
+
+  /** Delays a peer's answer to this phase, or its copy of the next one. Returns the next request, if any. */
+  private hold(node: string): string | undefined {
+    const { script } = this;
+    const { random, run } = script;
+    const peer = random.pick(script.othersThan(node).filter((other) => other !== this.isolated));
+    const ms = random.pick(HOLD_MS);
+    const link = random.chance(0.5) ? `${peer} -> ${node}` : `${node} -> ${peer}`;
+    script.execute(`delay ${link} ${ms}ms`);
+    const request = this.awaitPhase(node, 3000);
+    script.execute(`delay ${link} 0ms`);
+    this.held.push({ node, untilUs: run.trial.state.world.nowUs + (ms + 2) * 1000 });
+    return request;
+  }
+
+  private resumeHeld(): void {
+    const { world } = this.script.run.trial.state;
+    const [first] = this.held.sort((a, b) => a.untilUs - b.untilUs).splice(0, 1);
+    if (first === undefined || first.untilUs <= world.nowUs) return;
+    this.isolate(undefined);
+    this.follow(first.node, this.script.random.pick(['completed', 'completed', 'abandoned']), first.untilUs - world.nowUs);
+  }
+
+  private isolate(node: string | undefined): void {
+    if (node !== this.isolated) this.script.execute(node === undefined ? 'heal' : `partition ${node}`);
+    this.isolated = node;
+  }
+
+  /** Waits until the node sends a request to a peer, and returns it. Gives up when an operation ends. */
+  private awaitPhase(node: string, limitUs: number): string | undefined {
+    const { run, nodes } = this.script;
+    const { world } = run.trial.state;
+    const { seq, open } = world;
+    const [sender, openCount] = [nodes.indexOf(node), open.size];
+    const isRequest = (event: SimEvent): boolean =>
+      event.stamp >= seq && event.from.self === sender && (peerMessageOf(event)?.kind ?? 'answer') !== 'answer';
+    let request: string | undefined;
+    const isDone = (machine: Machine | undefined): boolean => {
+      const event = machine?.self === sender ? world.queue.heap.find(isRequest) : undefined;
+      request = event && peerMessageOf(event)?.body;
+      return request !== undefined || open.size < openCount;
+    };
+    run.advance((trial) => trial.waitUntil(world.nowUs + limitUs, isDone));
+    return request;
+  }
+}
