@@ -11,7 +11,11 @@ import { listMutants } from './mutants.ts';
 const RUNS_OF_A_PASS = isThoroughMode ? undefined : 100;
 const MAX_SCRIPT_LENGTH = 16;
 /** The bugs that need more commands. */
-const LONGER_SCRIPTS = { 'wrong: applies a long chain too slowly': 40 };
+const LONGER_SCRIPTS = {
+  'wrong: applies a long chain too slowly': 40,
+  'wrong: accept keeps old promise': 20,
+  'wrong: accept does not raise the promise': 20,
+};
 const SEEDS = isThoroughMode ? [1, 2, 3] : [1];
 
 /** What each starter must fail, so that it teaches the lab's own lesson. */
