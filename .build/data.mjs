@@ -13,6 +13,7 @@ const DATA_SETS = {
   glossary: () => listFiles('chapters/glossary', '.yaml').flatMap(readYaml),
   labs: () => readLabs(listFiles('chapters/labs', '.md')),
   landing: () => readYaml('chapters/landing.yaml'),
+  levels: () => readFileSync('chapters/workshops/levels.md', 'utf8'),
   practice: readSkills,
   prompt: () => readYaml('chapters/prompt.yaml'),
   'released-layout': () => readYaml('chapters/released-layout.yaml'),

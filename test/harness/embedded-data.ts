@@ -1,12 +1,21 @@
 import glossary from '#data/glossary';
 import labs from '#data/labs';
 import landing from '#data/landing';
+import levels from '#data/levels';
 import practice from '#data/practice';
 import prompt from '#data/prompt';
 import releasedLayout from '#data/released-layout';
 import { DATA_NAMES, type DataName, provideData } from '../../src/core/shipped-data.ts';
 
-const EMBEDDED: Readonly<Record<DataName, unknown>> = { glossary, labs, landing, practice, prompt, 'released-layout': releasedLayout };
+const EMBEDDED: Readonly<Record<DataName, unknown>> = {
+  glossary,
+  labs,
+  landing,
+  levels,
+  practice,
+  prompt,
+  'released-layout': releasedLayout,
+};
 
 /** Provides all shipped data from inside the bundle, for tests and benchmarks. */
 export function provideEmbeddedData(): void {

@@ -1,28 +1,38 @@
 import './systems.ts';
 import { writeFileSync } from 'node:fs';
-import { parseLesson } from '../../src/book/parse/lesson.ts';
-import { assertDefined } from '../../src/core/unreachable.ts';
+import { EMPTY_PROGRESS } from '../../src/book/progress.ts';
+import { openSession } from '../../src/commands/index.ts';
 import { screenToSvg } from '../../src/frontends/export/screen-to-svg.ts';
-import { HeadlessPresentation } from '../../src/frontends/tui/headless-presentation.ts';
 import { withForcedColour } from '../../src/frontends/tui/markdown/force-colour.ts';
+import { NODE_HOST } from '../../src/frontends/tui/node-host.ts';
+import { createTuiState, reduce } from '../../src/frontends/tui/state/reducer.ts';
+import { renderScreenText } from '../../src/frontends/tui/views/frame.ts';
+import { JobRunner } from '../../src/reader/controller/job-runner.ts';
+import { findStartingLevel } from '../../src/reader/controller/start.ts';
 import { provideEmbeddedData } from './embedded-data.ts';
 
-// Draws the README's picture: the player at the step of an etcd election that shows the votes. This
-// is not a test; run it with `npm run picture`, or with `npm run picture -- 5` for step 5.
+// Draws the README's picture: level 3 at the moment that it is solved. This is not a test; run it
+// with `npm run picture`.
 
-const COMMANDS = 'use etcd; set x 1; crash a; wait 3s; play';
-const SIZE = { columns: 80, rows: 24 };
+const LINES = ['set x pear', 'next', 'partition c', 'set x pear', 'next', 'partition c', 'set x pear', 'read x @c'];
+const size = { columns: 80, rows: 24 };
 
 provideEmbeddedData();
 const screen = withForcedColour(() => {
-  const chapter = assertDefined(parseLesson('use etcd', 'picture.cap').chapter, 'the script is valid');
-  const show = new HeadlessPresentation(chapter, { size: SIZE, look: { colour: true, ascii: false } });
-  show.dispatch({ type: 'run-command', line: COMMANDS });
-  const { steps } = assertDefined(show.state.player, 'play opens the player').play;
-  const votes = steps.findLastIndex(({ messages }) => messages.some(({ label }) => label.startsWith('RequestVote')));
-  if (votes < 0) throw new Error('no step of the election requests votes');
-  show.dispatch({ type: 'seek-player', step: process.argv[2] === undefined ? votes : Number(process.argv[2]) - 1 });
-  return show.screen;
+  const start = findStartingLevel([], EMPTY_PROGRESS, '1');
+  let state = createTuiState({ ...start, size, look: { colour: true, ascii: false }, problems: [], history: [], notes: [] });
+  const tasks = [];
+  const dispatch = (action) => {
+    const result = reduce(state, action, () => undefined);
+    state = result.state;
+    for (const effect of result.effects) tasks.push(() => jobs.perform(effect, state));
+  };
+  const jobs = new JobRunner(openSession, { ...NODE_HOST, schedule: (task) => tasks.push(task) }, dispatch);
+  for (const action of [{ type: 'opened' }, ...LINES.map((line) => ({ type: 'run-command', line }))]) {
+    dispatch(action);
+    while (tasks.length > 0) tasks.shift()();
+  }
+  return renderScreenText(state);
 });
-writeFileSync('.github/book.svg', screenToSvg(screen.split('\n'), SIZE.columns, 'npx cap-tutor'));
+writeFileSync('.github/book.svg', screenToSvg(screen.split('\n'), size.columns, 'npx cap-tutor levels'));
 process.stdout.write(`${screen}\n`);

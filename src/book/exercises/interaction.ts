@@ -81,8 +81,11 @@ export interface SimulationResult<S> {
 }
 
 export interface ClusterSupport<E, S> {
-  /** `saved` restores earlier attempts, such as the hints already shown. */
-  open(exercise: E, open: SessionFactory, saved: ExerciseProgress): ExerciseCluster<S>;
+  /**
+   * `saved` restores earlier attempts, such as the hints already shown. With `keepsSetup`, only the
+   * cluster of the setup can solve the exercise.
+   */
+  open(exercise: E, open: SessionFactory, saved: ExerciseProgress, keepsSetup: boolean): ExerciseCluster<S>;
   /** The commands that a presentation runs after the exercise, such as a solution. */
   demonstration(exercise: E): { readonly title: string; readonly lines: readonly CommandLine[] };
   /** The lines whose expectations decide whether the exercise is solved. */
@@ -122,6 +125,6 @@ export interface ExerciseCluster<S> {
 }
 
 export interface ClusterReport<S> extends ExerciseUpdate<S> {
-  /** A cluster to show instead of the reader's, after commands that tested the solution. */
-  readonly followUpSession?: SessionApi | undefined;
+  /** The commands that have just tested a solution, on a fork. They are shown with their results. */
+  readonly test?: readonly CommandLine[] | undefined;
 }

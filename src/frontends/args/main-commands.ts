@@ -1,7 +1,6 @@
 import { type Command, Option } from 'commander';
 import { isProblem } from '../../core/problem.ts';
 import { parseDuration, US_PER_MS } from '../../core/units.ts';
-import type { RoundOptions } from '../../reader/practice/round.ts';
 import type { SessionOptions } from '../../session/types.ts';
 import { LEARNER_SYSTEM } from '../../systems/index.ts';
 import { type ClusterArgs, parseClusterArgs } from '../cluster-options.ts';
@@ -9,13 +8,17 @@ import { formatErrorMessage } from '../diagnostics.ts';
 import { EXIT_CODE } from '../exit-codes.ts';
 import { expandPatterns } from '../io/file-patterns.ts';
 import { REPORT_FORMATS, runScriptFiles } from '../run/run.ts';
+import type { BookOptions } from '../tui/index.ts';
 import { codeOption, loadCodeOption } from './lab.ts';
 import { type GlobalOptions, HELP_GROUP, loadLazyCommands, reportUsageError } from './shared.ts';
 
-export async function openTextbook(chapter: string | undefined, options: GlobalOptions, practice?: RoundOptions): Promise<void> {
+/** What to open instead of a chapter. */
+type Entrance = Pick<BookOptions, 'practice' | 'level'>;
+
+export async function openTextbook(chapter: string | undefined, options: GlobalOptions, entrance: Entrance = {}): Promise<void> {
   if (!process.stdin.isTTY || !process.stdout.isTTY || process.env['TERM'] === 'dumb') {
     reportUsageError(
-      practice === undefined
+      entrance.practice === undefined
         ? 'the textbook needs an interactive terminal; `cap-tutor repl` and `cap-tutor run` work without one'
         : 'practice needs an interactive terminal; `cap-tutor practice --json` prints questions without one',
     );
@@ -26,7 +29,7 @@ export async function openTextbook(chapter: string | undefined, options: GlobalO
     ...(chapter === undefined ? {} : { chapter }),
     ...(options.book === undefined ? {} : { book: options.book }),
     ascii: options.ascii === true,
-    practice,
+    ...entrance,
   });
 }
 
@@ -90,7 +93,12 @@ async function startRepl(options: ClusterArgs & GlobalOptions): Promise<void> {
   process.exitCode = await runRepl({ ascii: options.ascii === true, session });
 }
 
-/** Registers `learn` and `repl`. */
+async function openLevels(level: string, options: GlobalOptions): Promise<void> {
+  if (options.book === undefined) await openTextbook(undefined, options, { level });
+  else reportUsageError('the levels are part of the built-in book; remove --book');
+}
+
+/** Registers `learn`, `levels` and `repl`. */
 export function addMainCommands(program: Command): void {
   program
     .command('learn')
@@ -99,6 +107,12 @@ export function addMainCommands(program: Command): void {
     .argument('[place]', 'a chapter, section, exercise or file: 1, 1.3, cap-theorem/two-sides, talk.md')
     .addHelpText('after', '\nExamples:\n  cap-tutor learn\n  cap-tutor learn 1\n  cap-tutor learn 1.3\n  cap-tutor learn talk.md\n')
     .action((place: string | undefined, _: object, command: Command) => openTextbook(place, command.optsWithGlobals()));
+  program
+    .command('levels')
+    .helpGroup(HELP_GROUP.learners)
+    .description('break and fix a cluster in twelve short levels')
+    .argument('[level]', 'a number or a name; by default the first unsolved level')
+    .action((level: string | undefined, _: object, command: Command) => openLevels(level ?? '', command.optsWithGlobals()));
   addClusterOptions(program.command('repl'))
     .helpGroup(HELP_GROUP.learners)
     .description('start an interactive prompt on a simulated cluster')

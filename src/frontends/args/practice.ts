@@ -70,5 +70,5 @@ async function practise(topic: string, options: PracticeArgs): Promise<void> {
   const listing = { topic, book: options.book, ascii: options.ascii === true, json: options.json === true };
   if (options.list === true) process.exitCode = (await loadLazyCommands()).printSkills(listing);
   else if (listing.json) process.exitCode = await (await loadLazyCommands()).printQuestions(listing, seed ?? 1, count);
-  else await openTextbook(undefined, options, { topic, seed, count });
+  else await openTextbook(undefined, options, { practice: { topic, seed, count } });
 }

@@ -7,6 +7,7 @@ import type { Problem } from '../../core/problem.ts';
 import type { DataName } from '../../core/shipped-data.ts';
 import { shippedData } from '../../core/shipped-data.ts';
 import { assertDefined } from '../../core/unreachable.ts';
+import { hasLevels } from '../../reader/controller/levels.ts';
 import { contentSectionsOf } from '../../reader/reference/back-matter.ts';
 import { isBuiltInChapter } from '../../reader/reference/glossary.ts';
 import { renderAsciicast } from './asciicast.ts';
@@ -76,6 +77,7 @@ function dataFor({ builtIn, chapters }: ExportInput): EmbeddedBook['data'] {
     glossary: load('glossary'),
     labs: [],
     landing: builtIn ? load('landing') : undefined,
+    levels: hasLevels(chapters) ? load('levels') : '',
     prompt: load('prompt'),
     'released-layout': load('released-layout'),
     practice: chapters.some(isBuiltInChapter) ? load('practice') : [],

@@ -4,7 +4,13 @@ import { type BookVerb, parseBookCommand } from '../../lang/book-commands.ts';
 import type { SessionApi } from '../../session/types.ts';
 
 /** The book's commands that the program also has. */
-const SUBCOMMANDS: Partial<Record<BookVerb, string>> = { learn: 'learn', contents: 'chapters', practice: 'practice', progress: 'progress' };
+const SUBCOMMANDS: Partial<Record<BookVerb, string>> = {
+  learn: 'learn',
+  levels: 'levels',
+  contents: 'chapters',
+  practice: 'practice',
+  progress: 'progress',
+};
 
 /** Like `interpretLine`, but a command of the book becomes the shell command that does the same. */
 export function interpretOutsideBook(line: string, problem: Problem, session: SessionApi): Interpretation | undefined {

@@ -6,12 +6,14 @@ import { sanitizeForTerminal } from '../../core/text.ts';
 import { type BookState, type CommandLogEntry, currentChapter } from '../../reader/controller/book-state.ts';
 import { createBookmark } from '../../reader/controller/bookmark.ts';
 import { JobRunner } from '../../reader/controller/job-runner.ts';
+import { isInLevels } from '../../reader/controller/levels.ts';
 import { goBack } from '../../reader/controller/navigation.ts';
 import { isLookingUp, showRound } from '../../reader/controller/practice.ts';
-import { describePosition, findStartingPoint } from '../../reader/controller/start.ts';
+import { describePosition, findStartingLevel, findStartingPoint } from '../../reader/controller/start.ts';
 import { BookStore } from '../../reader/controller/store.ts';
 import type { RoundOptions } from '../../reader/practice/round.ts';
 import { createRound } from '../../reader/practice/round.ts';
+import { formatSolvedLevels, listLevelResults } from '../../reader/progress/levels.ts';
 import { markFinished } from '../../reader/progress/score.ts';
 import { loadSystems } from '../../systems/index.ts';
 import { styled, textBlock } from '../../view/block.ts';
@@ -42,6 +44,8 @@ export interface BookOptions {
   readonly ascii: boolean;
   /** Opens a round of practice instead of the bookmark. */
   readonly practice?: RoundOptions | undefined;
+  /** Opens a level instead of the bookmark. If empty, it is the first unsolved one. */
+  readonly level?: string | undefined;
 }
 
 /** Opens the textbook full screen. Resolves with the exit code when the reader leaves. */
@@ -60,7 +64,10 @@ export async function openBook(options: BookOptions): Promise<number> {
   }
   const progressFile = progressFileFor(path);
   const saved = loadProgress(true, progressFile);
-  const start = findStartingPoint(book.chapters, saved.progress, lesson === undefined ? options.chapter : undefined);
+  const start =
+    options.level === undefined
+      ? findStartingPoint(book.chapters, saved.progress, lesson === undefined ? options.chapter : undefined)
+      : findStartingLevel(book.chapters, saved.progress, options.level);
   if (isProblem(start)) return reportProblem(start);
   const { resumeAt, ...position } = start;
   const now = readDate();
@@ -99,7 +106,8 @@ export async function openBook(options: BookOptions): Promise<number> {
   });
   // Bookmark the opening position even if no key is pressed. When resuming, keep the old bookmark
   // and its typed commands. Either way, a failure shows before the reader has done any work.
-  saver.scheduleSave(resumeAt === undefined && round === undefined ? withBookmark(state.progress, createBookmark(state)) : state.progress);
+  const movesBookmark = resumeAt === undefined && round === undefined && !isInLevels(state);
+  saver.scheduleSave(movesBookmark ? withBookmark(state.progress, createBookmark(state)) : state.progress);
   const begin = (): void => {
     store?.dispatch(round === undefined ? { type: 'opened', at: resumeAt } : { type: 'advance' });
     indexWhileIdle(book.chapters, () => store?.state);
@@ -113,6 +121,8 @@ function exitMessage(state: TuiState, opening: ReaderProgress): string {
   // A review, a round of practice and a section opened from one do not move the bookmark.
   let page: BookState = state;
   while ((page.activity.kind !== 'chapter' || isLookingUp(page)) && page.backStack.length > 0) page = goBack(page);
+  if (isInLevels(page))
+    return `Levels: ${formatSolvedLevels(listLevelResults(state.progress))}. \`cap-tutor levels\` continues, and \`cap-tutor\` opens the book.\n`;
   if (page.activity.kind !== 'practice') return `Bookmark saved at: ${sanitizeForTerminal(describePosition(page.reading))}\n`;
   const hasResults = state.progress.practice !== opening.practice || state.progress.chapters !== opening.chapters;
   return `${hasResults ? 'Practice results saved. ' : ''}\`cap-tutor progress\` shows what is due.\n`;

@@ -25,6 +25,7 @@ import { practiceRoundOf, resetSandboxPanel, withoutEffects } from './book-state
 import { currentContentsIndex } from './contents.ts';
 import { disclosureOf, isClusterHidden } from './disclosure.ts';
 import { sendToExercise } from './exercises.ts';
+import { findLevel, hasLevels, isInLevels } from './levels.ts';
 import { closeLink } from './link-sandbox.ts';
 import { findLocation } from './locations.ts';
 import { goBack, goToLocation, moveByChapter, moveBySection } from './navigation.ts';
@@ -115,6 +116,8 @@ function runCommand(state: BookState, line: string): ReducerResult {
       const skill = argument === '' ? practiceRoundOf(state)?.current?.request.skill : undefined;
       return withoutEffects(skill === undefined ? openPlace(state, argument) : openTeachingSection(state, skill));
     }
+    case 'levels':
+      return withoutEffects(openLevel(state, argument));
     case 'practice':
       if (state.presentation !== undefined)
         return withoutEffects({ ...state, notice: 'A presentation has no practice rounds. Run cap-tutor practice instead.' });
@@ -144,6 +147,16 @@ function openPlace(state: BookState, name: string): BookState {
   const definitions = isProblem(place) ? definitionsAskedFor(name, bookGlossary(state.chapters)) : undefined;
   if (definitions !== undefined) return showReference(state, definitions);
   return isProblem(place) ? { ...state, notice: place.toString() } : goToLocation(state, place);
+}
+
+/** Within the levels, no name or an unknown one shows the map. */
+function openLevel(state: BookState, name: string): BookState {
+  if (!hasLevels(state.chapters) || state.presentation !== undefined)
+    return { ...state, notice: 'The levels are part of the built-in book. Run cap-tutor levels.' };
+  const place = findLevel(name, state.progress);
+  const notice = isProblem(place) ? place.toString() : undefined;
+  if (isInLevels(state) && (name === '' || isProblem(place))) return { ...openPlace(state, ''), notice };
+  return isProblem(place) ? { ...state, notice } : goToLocation(state, place);
 }
 
 function handleExerciseCommand(state: BookState, verb: ExerciseVerb): ReducerResult {

@@ -19,6 +19,7 @@ import type { PresentationScene, PresentationStep } from '../presentation/steps.
 import type { SearchHit } from '../reference/search.ts';
 import type { BackgroundPart, ComparisonPart, ExercisePart, ReviewItem, RunPart, Scene } from '../state/page-parts.ts';
 import type { ReaderState } from '../state/reader-state.ts';
+import { chapterAt } from './levels.ts';
 import type { BookLocation } from './locations.ts';
 
 /** The complete, immutable state of an open book, shared by all front ends. */
@@ -26,7 +27,7 @@ export interface BookState {
   readonly chapters: readonly Chapter[];
   /** Errors found in chapter files, each prefixed with its file and line. */
   readonly problems: readonly Problem[];
-  /** Index of the open chapter in `chapters`. */
+  /** Index of the open chapter in `chapters`, or `LEVELS`. */
   readonly chapter: number;
   readonly reading: ReaderState;
   /** Set if the chapter is being presented one line at a time. */
@@ -199,6 +200,8 @@ export type BookEffect =
       readonly part: ExercisePart;
       readonly savedProgress: ExerciseProgress;
       readonly typed: readonly string[];
+      /** True if `use` cannot solve the exercise. Other authors' exercises may rely on it. */
+      readonly keepsSetup: boolean;
       readonly isHidden?: boolean;
     }
   | {
@@ -342,7 +345,7 @@ export function createInitialState({ notes, now = { day: 0, ms: 0 }, ...rest }: 
 }
 
 export const currentChapter = ({ chapters, chapter }: BookState): Chapter =>
-  assertDefined(chapters[chapter], 'one chapter of the book is open');
+  assertDefined(chapterAt(chapters, chapter), 'one chapter of the book is open');
 
 /** A reference page that is made of the chapters' text. */
 export interface ProsePage {

@@ -1,8 +1,10 @@
 import { backgroundsOf } from '../../book/background.ts';
 import { progressKeysOf } from '../../book/exercises/progress-keys.ts';
+import { builtInLevels } from '../../book/levels.ts';
 import { chapterProgress } from '../../book/progress.ts';
 import { contentSectionsOf } from '../reference/back-matter.ts';
 import type { BookState } from './book-state.ts';
+import { isInLevels, LEVELS } from './levels.ts';
 import type { BookLocation } from './locations.ts';
 
 interface ContentsEntry extends BookLocation {
@@ -11,8 +13,13 @@ interface ContentsEntry extends BookLocation {
   readonly tasks: readonly string[];
 }
 
-/** Lists every section in reading order, each followed by its optional background (with `part`). */
+/**
+ * Lists every section in reading order, each followed by its optional background (with `part`).
+ * Within the levels, it lists those instead.
+ */
 export function listContentsEntries(state: BookState): readonly ContentsEntry[] {
+  if (isInLevels(state))
+    return builtInLevels().sections.map(({ number, title }, scene) => ({ chapter: LEVELS, scene, number, title, tasks: [] }));
   return state.chapters.flatMap((chapter, c) =>
     contentSectionsOf(chapter).flatMap((section, scene): readonly ContentsEntry[] => {
       const place = { chapter: c, scene, number: section.number };

@@ -2,7 +2,7 @@ import type { Question } from '../../book/exercises/generator.ts';
 import type { ClientAccess, ClusterReport, ExerciseCluster } from '../../book/exercises/interaction.ts';
 import { playBlockCommand } from '../../book/run/play.ts';
 import { chapterSessionFactory } from '../../book/run/section-setup.ts';
-import type { Chapter, SessionFactory, Task } from '../../book/types.ts';
+import type { Chapter, CommandLine, SessionFactory, Task } from '../../book/types.ts';
 import { interpretLine, renderAdvice, withoutSpoilers } from '../../commands/prompt/interpret.ts';
 import { isProblem, type Problem } from '../../core/problem.ts';
 import { runToCompletion } from '../../core/run-to-completion.ts';
@@ -11,8 +11,9 @@ import type { FileAccess, SessionApi } from '../../session/types.ts';
 import { styled, textBlock } from '../../view/block.ts';
 import { LINK_SETTINGS, runLink } from '../links/run-link.ts';
 import { compareScenarios } from '../playback/compare-scenarios.ts';
+import { showExerciseTest } from '../playback/exercise-test.ts';
 import { explainMistake } from '../playback/mistake.ts';
-import { takeSnapshot } from '../playback/record-run.ts';
+import { type ClusterSnapshot, takeSnapshot } from '../playback/record-run.ts';
 import { type LineResult, replaceRemedies, runReaderLine } from '../playback/sandbox-command.ts';
 import { SceneRunner } from '../playback/scene-runner.ts';
 import type { QuestionRequest } from '../practice/round.ts';
@@ -261,8 +262,13 @@ export class JobRunner {
     this.dispatch({ type: 'exercise-simulated', part, isLoading, result: yield* simulation(this.open) });
   }
 
-  private *startExercise({ part, savedProgress, typed, isHidden }: JobOf<'start-exercise'>): Task<void> {
-    const cluster = assertDefined(part.interaction.cluster, 'the exercise takes commands').open(part.exercise, this.open, savedProgress);
+  private *startExercise({ part, savedProgress, typed, isHidden, keepsSetup }: JobOf<'start-exercise'>): Task<void> {
+    const cluster = assertDefined(part.interaction.cluster, 'the exercise takes commands').open(
+      part.exercise,
+      this.open,
+      savedProgress,
+      keepsSetup,
+    );
     this.exercises.set(part, cluster);
     yield* this.reportCluster(part, cluster.start());
     const rejection = typed.length === 0 || cluster.rejectSavedLines === undefined ? undefined : yield* cluster.rejectSavedLines(typed);
@@ -348,9 +354,18 @@ export class JobRunner {
   }
 
   private *reportCluster(part: ExercisePart, task: Task<ClusterReport<unknown>>): Task<void> {
-    const { output, followUpSession, ...update } = yield* task;
+    const { output, test, ...update } = yield* task;
     if (output !== undefined) this.dispatch({ type: 'output', entry: output });
-    const snapshot = takeSnapshot(this.clusterOf(part).session);
-    this.dispatch({ type: 'exercise-updated', part, update, snapshot, followUpSnapshot: followUpSession && takeSnapshot(followUpSession) });
+    const { session } = this.clusterOf(part);
+    const followUpSnapshot = test === undefined ? undefined : yield* this.showTest(session.fork(), test);
+    this.dispatch({ type: 'exercise-updated', part, update, snapshot: takeSnapshot(session), followUpSnapshot });
+  }
+
+  /** Returns the cluster as the test leaves it, which is what the goal is about. */
+  private *showTest(fork: SessionApi, test: readonly CommandLine[]): Task<ClusterSnapshot | undefined> {
+    const blocks = yield* showExerciseTest(fork, test);
+    if (blocks.length === 0) return undefined;
+    this.dispatch({ type: 'output', entry: { blocks } });
+    return takeSnapshot(fork);
   }
 }

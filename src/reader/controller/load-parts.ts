@@ -1,10 +1,15 @@
+import { LEVELS_SLUG } from '../../book/levels.ts';
 import { exerciseProgress } from '../../book/progress.ts';
+import { isBuiltInChapter } from '../reference/glossary.ts';
 import type { PagePart } from '../state/page-parts.ts';
 import { takesCommands } from '../state/page-parts.ts';
 import { exerciseStateOf, expandedParts, revealedParts, runStateOf } from '../state/reader-state.ts';
 import type { BookEffect, BookState } from './book-state.ts';
 import { currentChapter } from './book-state.ts';
 import { isClusterHidden } from './disclosure.ts';
+
+/** The slugs of the lessons in chapters/workshops. */
+const BUILT_IN_LESSONS: readonly string[] = [LEVELS_SLUG, 'cap-60'];
 
 /**
  * Requests simulations for the parts revealed since `before` that have no result yet. `typed` holds
@@ -24,7 +29,9 @@ export function effectsForNewParts(state: BookState, before?: BookState, typed: 
     const simulation = part.interaction.load(part.exercise, exerciseStateOf(reading, part));
     const load: readonly BookEffect[] = simulation === undefined ? [] : [{ type: 'simulate-exercise', part, simulation, isLoading: true }];
     if (!takesCommands(part) || part !== last || reading.exerciseClusters.has(part)) return load;
-    const record = exerciseProgress(progress, currentChapter(state).slug, part.exercise.slug);
-    return [...load, { type: 'start-exercise', part, savedProgress: record, typed, isHidden: isClusterHidden(reading, part) }];
+    const chapter = currentChapter(state);
+    const savedProgress = exerciseProgress(progress, chapter.slug, part.exercise.slug);
+    const keepsSetup = isBuiltInChapter(chapter) || BUILT_IN_LESSONS.includes(chapter.slug);
+    return [...load, { type: 'start-exercise', part, savedProgress, typed, keepsSetup, isHidden: isClusterHidden(reading, part) }];
   });
 }

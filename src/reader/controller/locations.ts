@@ -1,5 +1,6 @@
 import { inNumberingOrder } from '../../book/exercises/registry.ts';
-import { type Bookmark, chapterProgress, type ReaderProgress, withBookmark } from '../../book/progress.ts';
+import { LEVELS_SLUG } from '../../book/levels.ts';
+import { type Bookmark, chapterProgress, EMPTY_PROGRESS, type ReaderProgress, withBookmark } from '../../book/progress.ts';
 import type { Chapter } from '../../book/types.ts';
 import { Problem } from '../../core/problem.ts';
 import { didYouMean } from '../../core/suggest.ts';
@@ -20,6 +21,7 @@ import {
   returnToUnread,
   showBackground,
 } from '../state/reader-state.ts';
+import { chapterAt, findLevel, hasLevels, LEVELS } from './levels.ts';
 
 export interface BookLocation {
   readonly chapter: number;
@@ -37,8 +39,10 @@ const MAX_REPEATED_QUESTIONS = 3;
  * previous one.
  */
 export function buildScenesForReader(chapters: readonly Chapter[], index: number, progress: ReaderProgress): readonly Scene[] {
-  const chapter = chapters[index];
+  const chapter = chapterAt(chapters, index);
   if (chapter === undefined) return [];
+  // The levels define no terms, but their pictures must show which node leads.
+  if (index === LEVELS) return buildScenes(chapter, ['leader']);
   const terms = chapters.slice(0, index).flatMap((earlier) => earlier.terms);
   // A question that can be drawn anew waits for `review`, which has a simulator to draw it.
   const missed = missedQuestions(chapters[index - 1], progress).filter((item) => generatorOf(item) === undefined);
@@ -53,7 +57,7 @@ export function openChapterAt(
   at?: Bookmark,
 ): ReaderState {
   const scenes = buildScenesForReader(chapters, chapter, progress);
-  const { exercises } = chapterProgress(progress, chapters[chapter]?.slug ?? '');
+  const { exercises } = chapterProgress(progress, chapterAt(chapters, chapter)?.slug ?? '');
   const initial = createReaderState(scenes, scene);
   const isRevealed = part < (initial.revealedCounts[scene] ?? 0);
   const position = at?.open !== undefined ? at : isRevealed ? undefined : { open: part + 1 };
@@ -107,6 +111,8 @@ export function findLocation(chapters: readonly Chapter[], query: string): BookL
     for (const { names, ...place } of all) if (names.some((name) => name.toLowerCase() === candidate)) return place;
   const heading = findHeading(chapters, wanted);
   if (heading !== undefined) return heading;
+  const [prefix, level = '1'] = wanted.split('/', 2);
+  if (prefix === LEVELS_SLUG && hasLevels(chapters)) return findLevel(level, EMPTY_PROGRESS);
   const suggestion = didYouMean(
     wanted,
     all.flatMap(({ names }) => names),

@@ -4,8 +4,9 @@ import type { RunPart } from '../state/page-parts.ts';
 import { goToScene, type ReaderState, recallAnswers, revealedParts, runStateOf, skipAnimation } from '../state/reader-state.ts';
 import type { BookState, NavigationEntry, VisitedPage } from './book-state.ts';
 import { currentChapter, resetSandboxPanel } from './book-state.ts';
+import { isInLevels } from './levels.ts';
 import type { BookLocation } from './locations.ts';
-import { openChapterAt } from './locations.ts';
+import { bookmarkedLocation, openChapterAt } from './locations.ts';
 
 const MAX_BACK_STACK = 50;
 
@@ -33,7 +34,9 @@ export function jump(
   const { chapter, reading, panel, activity } = state;
   const searchTarget = lookup && target.scenes[target.scene];
   const entry = { chapter, reading: skipAnimation(reading), panel, activity, searchTarget, searchHit: lookup?.hit };
-  const origin = { chapter: reading.scenes[reading.scene]?.number, review: 'the review', practice: 'your practice' }[activity.kind];
+  const origin = { chapter: reading.scenes[reading.scene]?.number || 'the levels', review: 'the review', practice: 'your practice' }[
+    activity.kind
+  ];
   return {
     ...showReading(state, to, target),
     backStack: [...state.backStack, entry].slice(-MAX_BACK_STACK),
@@ -99,6 +102,7 @@ export function moveByChapter(state: BookState, by: 1 | -1): BookState {
 /** Advances past the last part of a chapter or a review. */
 export function leaveChapter(state: BookState): BookState {
   if (state.activity.kind !== 'chapter') return goBack(state);
+  if (isInLevels(state)) return followLink(state, bookmarkedLocation(state.chapters, state.progress.at), undefined);
   const chapter = state.chapter + 1;
   if (state.chapters[chapter] === undefined)
     return { ...state, notice: 'That was the last page. Type practice, review, contents or quit.' };

@@ -20,6 +20,7 @@ import { resetSandboxPanel, withoutEffects } from './book-state.ts';
 import { createBookmark, restoreBookmark } from './bookmark.ts';
 import { appendToLinkLog, appendToLog } from './command-log.ts';
 import { applyClusterUpdate, applyExerciseUpdate, sendToExercise } from './exercises.ts';
+import { isInLevels } from './levels.ts';
 import { closeLink, closeLinkOnReturn, openLink } from './link-sandbox.ts';
 import { effectsForNewParts } from './load-parts.ts';
 import { dismiss, followLink, tryExample } from './navigation.ts';
@@ -175,6 +176,6 @@ function applyUserAction(state: BookState, action: UserAction): ReducerResult {
 /** Records predictions and the bookmark after every step, so quitting loses nothing. */
 function recordProgress(current: BookState, before: ReaderState): BookState {
   const state = recordPredictions(markSpoiledPrediction(current), before);
-  if (state.activity.kind !== 'chapter' || isLookingUp(state)) return state;
+  if (state.activity.kind !== 'chapter' || isLookingUp(state) || isInLevels(state)) return state;
   return { ...state, progress: withBookmark(state.progress, createBookmark(state)) };
 }

@@ -4,6 +4,7 @@ import { isProblem, type Problem } from '../../core/problem.ts';
 import { isInReplacedChapter } from '../progress/migrate.ts';
 import type { ReaderState } from '../state/reader-state.ts';
 import type { BookState } from './book-state.ts';
+import { findLevel } from './levels.ts';
 import { type BookLocation, bookmarkedLocation, findLocation, openChapterAt, reconcileProgress } from './locations.ts';
 
 export const WELCOME_BACK = 'Welcome back.';
@@ -17,6 +18,12 @@ export interface StartingPoint extends Pick<BookState, 'chapters' | 'chapter' | 
 /** Migrates stored progress and opens the named place, or else the bookmark. */
 export function findStartingPoint(chapters: readonly Chapter[], stored: ReaderProgress, name?: string): StartingPoint | Problem {
   const place = name === undefined ? undefined : findLocation(chapters, name);
+  return isProblem(place) ? place : startAt(chapters, stored, place);
+}
+
+/** Opens a level, by default the first unsolved one. */
+export function findStartingLevel(chapters: readonly Chapter[], stored: ReaderProgress, name: string): StartingPoint | Problem {
+  const place = findLevel(name, stored);
   return isProblem(place) ? place : startAt(chapters, stored, place);
 }
 

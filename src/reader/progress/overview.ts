@@ -3,6 +3,7 @@ import { styled, textBlock } from '../../view/block.ts';
 import type { Learner } from '../practice/plan.ts';
 import { describeDays, type SkillStatus } from '../practice/schedule.ts';
 import { labTable } from './labs.ts';
+import { formatSolvedLevels } from './levels.ts';
 import { describeWrittenAnswers } from './score.ts';
 import { type ChapterSummary, type ProgressSummary, type SkillSummary, summarizeProgress } from './summary.ts';
 
@@ -45,7 +46,10 @@ export const describeStatuses = (skills: readonly SkillSummary[]): string =>
 
 export const describeFinished = (chapter: ChapterSummary): string => (chapter.new === 0 ? '✓ done' : `✓ done, ${chapter.new} new`);
 
-function describeChapters({ totals, written, chapters, skills, weakTopics, next }: ProgressSummary, prompt: Prompt): readonly Block[] {
+function describeChapters(
+  { totals, written, chapters, levels, skills, weakTopics, next }: ProgressSummary,
+  prompt: Prompt,
+): readonly Block[] {
   const finished = chapters.flatMap(({ number, finished, new: added }) =>
     finished ? [added === 0 ? number : `${number} (${added} new)`] : [],
   );
@@ -53,6 +57,7 @@ function describeChapters({ totals, written, chapters, skills, weakTopics, next 
     finished.length > 0 && [`Finished chapters: ${finished.join(', ')}.`],
     totals.questions > 0 && [`Questions: ${ratio(totals.right, totals.questions)} right at first try, ${totals.unanswered} not answered.`],
     totals.exercises > 0 && [`Exercises: ${ratio(totals.solved, totals.exercises)} solved.`],
+    levels.length > 0 && [`Levels: ${formatSolvedLevels(levels)}.`],
     written.total > 0 && [describeWrittenAnswers(written)],
     written.skipped.length > 0 && [`Not written: ${written.skipped.join(', ')}.`],
     skills.length > 0 && [`Skills: ${describeStatuses(skills)}.`],

@@ -6,6 +6,7 @@ import { inReadingOrder, listSkills, type Skill, teachingSection } from '../prac
 import { isBuiltInChapter } from '../reference/glossary.ts';
 import { describeOutstanding, missedQuestions, writtenAnswers } from '../review/items.ts';
 import { type LabResult, listLabResults } from './labs.ts';
+import { type LevelResult, listLevelResults } from './levels.ts';
 import { type ChapterScore, countTasks, isFinished, scoreChapter, scoreWrittenAnswers, type WrittenScore } from './score.ts';
 
 /** What the terminal and the page show. `progress --json` prints it, so its field names are public. */
@@ -15,6 +16,7 @@ export interface ProgressSummary {
   readonly written: WrittenScore & { readonly skipped: readonly string[] };
   readonly chapters: readonly ChapterSummary[];
   readonly skills: readonly SkillSummary[];
+  readonly levels: readonly LevelResult[];
   readonly labs: readonly LabResult[];
   readonly weakTopics: readonly string[];
   /** `command` is one of the book's prompt. */
@@ -79,6 +81,7 @@ export function summarizeProgress(learner: Learner): ProgressSummary {
     written: { ...scoreWrittenAnswers(written), skipped: [...new Set(skipped.map(({ section }) => section.number))] },
     chapters: rows,
     skills,
+    levels: chapters.some(isBuiltInChapter) ? listLevelResults(progress) : [],
     labs: chapters.some(isBuiltInChapter) ? listLabResults(progress) : [],
     weakTopics: findWeakTopics(learner, listSkills(chapters)),
     next: suggestNextStep(learner, rows),

@@ -29,7 +29,7 @@ import {
 export type EnterAction =
   | { readonly action: 'skip-animation' | 'run' | 'replay' | 'play' | 'prediction' | 'reveal-text' | 'reveal-exercise' | 'chapter' }
   | { readonly action: 'exercise'; readonly part: ExercisePart }
-  | { readonly action: 'scene'; readonly number: string; readonly title: string };
+  | { readonly action: 'scene'; readonly name: string };
 
 export function nextEnterAction(reading: ReaderState): EnterAction {
   if (playingRun(reading) !== undefined) return { action: 'skip-animation' };
@@ -45,7 +45,7 @@ export function nextEnterAction(reading: ReaderState): EnterAction {
   const rest = scenes[scene]?.parts.slice(revealedCounts[scene]) ?? [];
   if (rest.length > 0) return { action: isFullExercise(rest[0]) ? 'reveal-exercise' : 'reveal-text' };
   const next = scenes[scene + 1];
-  return next === undefined ? { action: 'chapter' } : { action: 'scene', number: next.number, title: next.title };
+  return next === undefined ? { action: 'chapter' } : { action: 'scene', name: `${next.number} ${next.title}`.trim() };
 }
 
 /**

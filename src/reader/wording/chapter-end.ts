@@ -2,7 +2,9 @@ import type { InputDevice } from '../../book/exercises/view.ts';
 import type { Block } from '../../view/block.ts';
 import type { BookState } from '../controller/book-state.ts';
 import { currentChapter } from '../controller/book-state.ts';
+import { isInLevels } from '../controller/levels.ts';
 import { listSkills } from '../practice/skills.ts';
+import { formatLevelsScore, listLevelResults } from '../progress/levels.ts';
 import { describeBookResult } from '../progress/overview.ts';
 import { formatChapterScore } from '../progress/score.ts';
 import { describeOutstanding } from '../review/items.ts';
@@ -22,6 +24,8 @@ export interface ChapterEnd {
 
 export function chapterEndOf(state: BookState, device: InputDevice): ChapterEnd {
   const { chapters, chapter, activity, reading, progress } = state;
+  if (isInLevels(state))
+    return { score: formatLevelsScore(listLevelResults(progress)), reviewCommand: undefined, practiceTopic: undefined, overview: [] };
   const reviewing = activity.kind === 'review';
   const current = currentChapter(state);
   const command = reviewing || chapters.length === 1 ? 'review' : `review ${current.number}`;

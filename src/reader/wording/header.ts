@@ -5,10 +5,12 @@ import type { TrackedWrite } from '../../view/tracked-writes.ts';
 import type { BookState } from '../controller/book-state.ts';
 import { currentChapter } from '../controller/book-state.ts';
 import { disclosureOf, isClusterHidden } from '../controller/disclosure.ts';
+import { isInLevels } from '../controller/levels.ts';
 import type { DiagramOptions } from '../format/cluster-model.ts';
 import { AVAILABILITY_TERMS, checkedModelOf, renderVerdictLine, type VerdictTopic } from '../format/consistency-verdict.ts';
 import { renderWriteStatus } from '../format/write-status.ts';
 import type { ClusterSnapshot } from '../playback/record-run.ts';
+import { formatSolvedLevels, listLevelResults } from '../progress/levels.ts';
 import { countTasks } from '../progress/score.ts';
 import { choiceExpectationsOf, type PagePart } from '../state/page-parts.ts';
 import { revealedParts } from '../state/reader-state.ts';
@@ -31,7 +33,7 @@ export const hiddenClusterNote = ({ reading, link }: BookState): string | undefi
   link === undefined && isClusterHidden(reading) ? 'The cluster is hidden until you answer. You see only what a client sees.' : undefined;
 
 export const clusterLabel = (state: BookState, snapshot: ClusterSnapshot): Line => [
-  ...(snapshot === state.panel.followUpSnapshot ? [{ text: 'test of your fix  ', style: 'accent' } as const] : []),
+  ...(snapshot === state.panel.followUpSnapshot ? [{ text: 'after the test  ', style: 'accent' } as const] : []),
   ...(headerSnapshot(state).isReaderCluster && (state.link ?? state.panel.sandbox) !== undefined
     ? [{ text: 'sandbox  ', style: 'accent' } as const]
     : []),
@@ -138,6 +140,7 @@ export function formatChapterProgress(state: BookState): string {
     const contrast = isLoose === true ? 'similar case · ' : 'one change · ';
     return `${isContrast ? contrast : ''}${current.number} of ${plan.length}`;
   }
+  if (isInLevels(state)) return formatSolvedLevels(listLevelResults(state.progress));
   const { sections, slug, number } = currentChapter(state);
   if (state.activity.kind === 'review') return `chapter ${number}`;
   const { done, total } = countTasks(sections, chapterProgress(state.progress, slug));

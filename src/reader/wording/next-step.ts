@@ -1,6 +1,7 @@
 import { capitalize } from '../../core/text.ts';
 import type { Line } from '../../view/block.ts';
 import type { BookState } from '../controller/book-state.ts';
+import { isInLevels, LEVELS } from '../controller/levels.ts';
 import { isLastStep } from '../playback/player.ts';
 import type { PracticeRound } from '../practice/round.ts';
 import { isRoundOver } from '../practice/round.ts';
@@ -35,7 +36,7 @@ export function nextStepHint(state: BookState): Line {
     case 'reveal-exercise':
       return enterHint('→ your turn');
     case 'scene':
-      return enterHint(`→ ${next.number} ${next.title}`);
+      return enterHint(`→ ${next.name}`);
     case 'chapter':
       return chapterEndHint(state);
     case 'reveal-text':
@@ -64,6 +65,7 @@ function chapterEndHint(state: BookState): Line {
   const { chapters, chapter, activity } = state;
   if (activity.kind === 'practice') return practiceHint(state, activity.round);
   if (activity.kind === 'review') return enterHint('ends the review');
+  if (isInLevels(state)) return enterHint('→ the book');
   const next = chapters[chapter + 1];
   return next === undefined ? [key('quit'), ' closes the book'] : [key('Enter'), ` → ${next.number} ${next.title}`];
 }
@@ -100,10 +102,11 @@ export function nextStepButton({ reading, chapters, chapter, activity, player }:
     case 'reveal-exercise':
       return { label: 'Continue to the exercise', passes: false };
     case 'scene':
-      return { label: `Continue to ${next.number} ${next.title}`, passes: false };
+      return { label: `Continue to ${next.name}`, passes: false };
     case 'chapter': {
       if (activity.kind === 'practice') return { label: capitalize(describeNextPracticePage(activity.round)), passes: false };
       if (activity.kind === 'review') return { label: 'End the review', passes: false };
+      if (chapter === LEVELS) return { label: 'Continue to the book', passes: false };
       const following = chapters[chapter + 1];
       return following && { label: `Continue to chapter ${following.number}: ${following.title}`, passes: false };
     }

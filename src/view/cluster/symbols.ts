@@ -35,7 +35,7 @@ export const PICTURE_SYMBOLS: readonly PictureSymbol[] = [
   { symbol: '■ □', meaning: 'a running pod; a pod that is starting or terminating', terminalOnly: true },
   { symbol: 'so far', meaning: 'covers all operations since the cluster started, not only the last one' },
   { symbol: 'sandbox', meaning: 'your own copy of the cluster' },
-  { symbol: 'test of your fix', meaning: 'the cluster after the extra faults and writes that checked your solution' },
+  { symbol: 'after the test', meaning: 'the cluster after the extra faults and writes that checked your solution' },
 ];
 
 const SYMBOL_WIDTH = 18;

@@ -25,15 +25,17 @@ async function measureFirstFrame(start: Start, folder: string): Promise<readonly
     await term.waitForExit();
     return elapsedMs;
   };
-  const [book, builtIn, own]: [number[], number[], number[]] = [[], [], []];
+  const [book, builtIn, own, levels]: [number[], number[], number[], number[]] = [[], [], [], []];
   for (let round = 0; round <= ROUNDS; round++) {
     book.push(await time('Enter →'));
     builtIn.push(await time('? keys', 'present', 'cap-60'));
     own.push(await time('? keys', 'present', copy));
+    levels.push(await time('Level 1', 'levels'));
   }
   return [
     compareTimes('first frame: cap-60 / the book', builtIn.slice(1), book.slice(1), 1.2),
     compareTimes("first frame: a host's copy of cap-60 / the book", own.slice(1), book.slice(1), 1.2),
+    compareTimes('first frame: levels / the book', levels.slice(1), book.slice(1), 1.2),
   ];
 }
 

@@ -1,6 +1,5 @@
 import type { Problem } from '../../../core/problem.ts';
 import { formatStatement } from '../../../lang/format.ts';
-import type { Statement } from '../../../lang/statement.ts';
 import type { SessionApi } from '../../../session/types.ts';
 import { EMPTY_EXERCISE_PROGRESS, type ExerciseProgress } from '../../progress.ts';
 import { firstRejection, runLines, runStatement } from '../../run/statements.ts';
@@ -28,6 +27,10 @@ export interface ExerciseRunState {
   readonly problem?: Problem;
 }
 
+const STARTED_NEW_CLUSTER =
+  '`use` starts a new cluster, and only the cluster of this exercise can solve it. Type `undo` to return to that one, or `reset`.';
+const UNDID_SETUP = 'That took back a part of the setup, so the goal cannot be met. Type `reset`.';
+
 /**
  * A command exercise in progress. It does no I/O: the caller drives its tasks and renders `state`.
  * Hint, skip, solution and reset work in every state, so the reader cannot get stuck.
@@ -35,6 +38,7 @@ export interface ExerciseRunState {
 export class ExerciseRun {
   readonly exercise: CommandExercise;
   private readonly open: SessionFactory;
+  private readonly keepsSetup: boolean;
   private currentSession: SessionApi;
   private baseline: readonly string[] = [];
   /** The number of lines that the setup added to the session's recording. */
@@ -42,7 +46,13 @@ export class ExerciseRun {
   private currentState: ExerciseRunState;
 
   /** `saved` restores the progress of earlier attempts, including the hints already shown. */
-  constructor(exercise: CommandExercise, open: SessionFactory, saved: ExerciseProgress = EMPTY_EXERCISE_PROGRESS) {
+  constructor(
+    exercise: CommandExercise,
+    open: SessionFactory,
+    saved: ExerciseProgress = EMPTY_EXERCISE_PROGRESS,
+    keepsSetup: boolean = false,
+  ) {
+    this.keepsSetup = keepsSetup;
     this.exercise = exercise;
     this.open = open;
     this.currentSession = open({});
@@ -74,7 +84,10 @@ export class ExerciseRun {
    * count as a new attempt.
    */
   *grade(replayed: boolean = false): Task<ExerciseVerdict> {
-    const typed = this.typedStatements();
+    const script = parseSessionScript(this.currentSession);
+    const continues = this.baseline.every((line, i) => script[i] !== undefined && formatStatement(script[i]) === line);
+    if (this.keepsSetup && !continues) return this.rejectOtherCluster(script.length);
+    const typed = continues ? script.slice(this.baseline.length) : script;
     const { most = Number.POSITIVE_INFINITY } = this.exercise;
     const graded = yield* gradeCommandExercise(this.exercise, this.currentSession, this.open);
     const exceedsLimit = graded.solved && typed.length > most;
@@ -112,7 +125,7 @@ export class ExerciseRun {
 
   /** True if the lines reach the goal at any point. They run in a session of their own. */
   *isSolvedBy(lines: readonly string[]): Task<boolean> {
-    const trial = new ExerciseRun(this.exercise, this.open);
+    const trial = new ExerciseRun(this.exercise, this.open, EMPTY_EXERCISE_PROGRESS, this.keepsSetup);
     yield* trial.start();
     for (const line of lines) {
       for (const statement of parseCommands(trial.session, [line])) yield* runStatement(trial.session, statement);
@@ -148,14 +161,11 @@ export class ExerciseRun {
     return { state: status, attempts, hints: hints.length, sawSolution };
   }
 
-  /**
-   * Returns the statements after the setup, or the whole script if the reader started a new
-   * cluster.
-   */
-  private typedStatements(): readonly Statement[] {
-    const script = parseSessionScript(this.currentSession);
-    const continued = this.baseline.every((line, i) => script[i] !== undefined && formatStatement(script[i]) === line);
-    return continued ? script.slice(this.baseline.length) : script;
+  /** The session no longer starts with the setup. */
+  private rejectOtherCluster(commandCount: number): ExerciseVerdict {
+    const typed = parseCommands(this.currentSession, this.recordedLines().slice(this.setupLength));
+    this.update({ goal: [], commandCount, feedback: typed.some(({ verb }) => verb === 'use') ? STARTED_NEW_CLUSTER : UNDID_SETUP });
+    return { solved: false, goal: [] };
   }
 
   private recordedLines(): readonly string[] {

@@ -12,8 +12,6 @@ import type { CommandExercise, NearMiss } from './types.ts';
 export interface ExerciseVerdict {
   readonly solved: boolean;
   readonly goal: readonly ExpectationResult[];
-  /** If solved, the forked session after the follow-up commands (`again:`) have run. */
-  readonly followUpSession?: SessionApi;
   /** The anticipated mistake that the reader's attempt matched, if the goal was not reached. */
   readonly nearMiss?: NearMiss;
 }
@@ -27,7 +25,7 @@ export interface ExerciseVerdict {
 export function* gradeCommandExercise(exercise: CommandExercise, session: SessionApi, open: SessionFactory): Task<ExerciseVerdict> {
   const fork = session.fork();
   const goal = yield* checkGoal(exercise, fork);
-  if (allExpectationsHold(goal)) return { solved: true, goal, followUpSession: fork };
+  if (allExpectationsHold(goal)) return { solved: true, goal };
   const result = { solved: false, goal };
   const before = exercise.again.length === 0 ? fork : session.fork();
   const ticks = listTicks(exercise, goal);

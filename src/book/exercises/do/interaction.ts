@@ -35,7 +35,8 @@ export const commandInteraction: Interaction<CommandExercise, CommandExerciseSta
   }),
   takesText: () => false,
   cluster: {
-    open: (exercise, open, saved) => clusterOf(new ExerciseRun(exercise, open, { ...saved, state: 'open' }), saved.state === 'solved'),
+    open: (exercise, open, saved, keepsSetup) =>
+      clusterOf(new ExerciseRun(exercise, open, { ...saved, state: 'open' }, keepsSetup), saved.state === 'solved'),
     goal: ({ again, goal }) => [...again, ...goal],
     demonstration({ solution, again }) {
       const heading = again.slice(0, 1).map(({ line, column }) => ({ source: '# Testing the solution', statements: [], line, column }));
@@ -73,15 +74,15 @@ function clusterOf(run: ExerciseRun, wasSolved: boolean): ExerciseCluster<Comman
 
   function* grade(replayed: boolean): Task<Report> {
     const before = run.state;
-    const { solved, followUpSession } = yield* run.grade(replayed);
+    const { solved } = yield* run.grade(replayed);
     const { feedback, commandCount, status } = run.state;
     // Give no feedback for commands that only inspect the cluster.
-    const hasFeedback = feedback !== undefined && status !== 'solved' && commandCount !== before.commandCount;
+    const hasChanged = commandCount !== before.commandCount || feedback !== before.feedback;
+    const hasFeedback = feedback !== undefined && status !== 'solved' && hasChanged;
     return {
       ...report(),
       ...(hasFeedback ? { output: { blocks: [], remark: feedback, isFeedback: true } } : {}),
-      // The goal concerns the state after the follow-up commands, so show that state.
-      followUpSession: solved && before.status !== 'solved' && run.exercise.again.length > 0 ? followUpSession : undefined,
+      test: solved && before.status !== 'solved' ? run.exercise.again : undefined,
     };
   }
 

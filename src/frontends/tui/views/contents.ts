@@ -1,5 +1,8 @@
+import { maxOf } from '../../../core/arrays.ts';
 import { sanitizeForTerminal } from '../../../core/text.ts';
 import { formatSectionProgress, listContentsEntries } from '../../../reader/controller/contents.ts';
+import { isInLevels } from '../../../reader/controller/levels.ts';
+import { LEVEL_MARKS, listLevelResults } from '../../../reader/progress/levels.ts';
 import { type Line, styled } from '../../../view/block.ts';
 import { renderLine } from '../../../view/render.ts';
 import { clipStyled } from '../markdown/ansi-width.ts';
@@ -13,6 +16,7 @@ export function renderContents(
   selected: number,
   width: number,
 ): { readonly rows: readonly string[]; readonly selectedRow: number } {
+  if (isInLevels(state)) return { rows: renderLevelMap(state, selected, width), selectedRow: selected };
   const rows: string[] = [];
   let selectedRow = 0;
   const addRow = (line: Line): void => void rows.push(clipStyled(renderLine(line, state.look), width));
@@ -31,4 +35,19 @@ export function renderContents(
   }
   for (const problem of state.problems) addRow([{ text: '✗ ', style: 'error' }, sanitizeForTerminal(problem.what)]);
   return { rows, selectedRow };
+}
+
+function renderLevelMap(state: TuiState, selected: number, width: number): readonly string[] {
+  const results = listLevelResults(state.progress);
+  const entries = listContentsEntries(state);
+  const titleWidth = maxOf(entries.map(({ title }) => title.length));
+  return entries.map(({ number, title }, i) => {
+    const status = results[i]?.status ?? 'open';
+    const line: Line = [
+      i === selected ? styled('▸ ', 'accent') : '  ',
+      styled(`${number.padEnd(10)}${title.padEnd(titleWidth)}  `, i === selected ? 'accent' : 'strong'),
+      styled(LEVEL_MARKS[status], status === 'solved' ? 'ok' : 'dim'),
+    ];
+    return clipStyled(renderLine(line, state.look), width);
+  });
 }

@@ -1,7 +1,13 @@
 import { renderHistoryDiagram } from '../../../reader/format/history-diagram.ts';
 import { SENTENCE_GAP } from '../../../reader/format/write-status.ts';
 import { isPresenting, type Presenting } from '../../../reader/presentation/state.ts';
-import { explainedTermsOf, headerSnapshot, headerVerdictLine, headerWriteStatusLines } from '../../../reader/wording/header.ts';
+import {
+  clusterLabel,
+  explainedTermsOf,
+  headerSnapshot,
+  headerVerdictLine,
+  headerWriteStatusLines,
+} from '../../../reader/wording/header.ts';
 import { LABELS } from '../../../reader/wording/labels.ts';
 import { toAscii } from '../../../view/ascii-fallback.ts';
 import type { Line } from '../../../view/block.ts';
@@ -12,7 +18,7 @@ import { promptLabelOf, visibleInputOf } from '../../terminal/visible-input.ts';
 import { fitToWidth, styledWidth } from '../markdown/ansi-width.ts';
 import { firstVisibleRow, hasMoreBelow, pageHeight, visibleRowsEnd } from '../state/scroll.ts';
 import type { TuiState } from '../state/tui-state.ts';
-import { renderCompactCluster, renderSidebarCluster, renderTitleRow } from './header.ts';
+import { renderCompactCluster, renderLargeCluster, renderSidebarCluster, renderTitleRow } from './header.ts';
 import { renderKeyHint, renderNotice } from './key-hint.ts';
 import { computeLayout, type ScreenLayout, wrapSaveWarning } from './layout.ts';
 import { renderOverlay } from './overlay.ts';
@@ -98,8 +104,18 @@ function renderPresentation(state: Presenting<TuiState>, { headerHeight, columns
   return [...renderPresentationHeader(state, headerHeight - 1), renderDivider(state, writes, fitsBoth ? verdict : [], columns), ...body];
 }
 
-function renderHeader(state: TuiState, { headerHeight, columns }: ScreenLayout): readonly string[] {
+function renderLargeHeader(state: TuiState, { headerHeight, stageHeight, columns }: ScreenLayout): readonly string[] {
+  const { snapshot } = headerSnapshot(state);
+  const writes = fitToWidth(renderLine([' ', ...acknowledgedWritesLine(state)], state.look), columns, '…');
+  // The levels track no writes, so their header has no row for them.
+  const top = [renderTitleRow(state, columns), ...renderLargeCluster(state, columns, stageHeight), writes].slice(0, headerHeight - 1);
+  return [...top, renderDivider(state, snapshot === undefined ? [] : clusterLabel(state, snapshot), headerVerdictLine(state), columns)];
+}
+
+function renderHeader(state: TuiState, layout: ScreenLayout): readonly string[] {
+  const { headerHeight, stageHeight, columns } = layout;
   if (headerHeight === 0) return [];
+  if (stageHeight > 0) return renderLargeHeader(state, layout);
   const [cluster = '', ...more] = renderCompactCluster(state, columns);
   const top = [renderTitleRow(state, columns), cluster];
   if (headerHeight < 4) return top.slice(0, headerHeight);

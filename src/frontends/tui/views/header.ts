@@ -3,7 +3,7 @@ import { currentChapter } from '../../../reader/controller/book-state.ts';
 import { buildBookClusterModel, drawHeaderCluster } from '../../../reader/format/cluster-model.ts';
 import { clusterLabel, diagramOptions, formatChapterProgress, headerSnapshot, hiddenClusterNote } from '../../../reader/wording/header.ts';
 import { type Line, styled } from '../../../view/block.ts';
-import { drawCluster } from '../../../view/cluster/stage.ts';
+import { drawCluster, drawStage } from '../../../view/cluster/stage.ts';
 import { layOutCaption } from '../../../view/cluster/stage-caption.ts';
 import { lineWidth } from '../../../view/line-layout.ts';
 import { renderLine } from '../../../view/render.ts';
@@ -15,7 +15,7 @@ import { createRowRenderer } from './renderer.ts';
 export function renderTitleRow(state: TuiState, width: number): string {
   const { reading, look } = state;
   const scene = reading.scenes[reading.scene];
-  const title: Line = [styled(`${scene?.number ?? ''} `, 'dim'), styled(scene?.title ?? '', 'strong')];
+  const title: Line = [styled(scene?.number ? `${scene.number} ` : '', 'dim'), styled(scene?.title ?? '', 'strong')];
   return justifyRow(title, [{ text: formatChapterProgress(state), style: 'dim' }], width, look);
 }
 
@@ -30,6 +30,21 @@ export function renderCompactCluster(state: TuiState, width: number): readonly s
   const [cluster = [], ...more] = drawHeaderCluster(snapshot.overview, diagramOptions(state, snapshot), width - 3, lineWidth(label) + 1);
   const first = justifyRow(cluster, lineWidth(cluster) + lineWidth(label) + 4 > width ? [] : label, width, state.look);
   return [first, ...more.map((line) => renderLine([' ', ...line], state.look))];
+}
+
+/** Renders the large picture in exactly `height` rows. Shows the chapter summary until a cluster exists. */
+export function renderLargeCluster(state: TuiState, width: number, height: number): readonly string[] {
+  const { snapshot } = headerSnapshot(state);
+  const model = snapshot && buildBookClusterModel(snapshot.overview, diagramOptions(state, snapshot));
+  const rows = model
+    ? drawStage(model, width - 2, height).map((line) => ` ${renderLine(line, state.look)}`)
+    : renderPlaceholder(state, width);
+  return centreVertically(rows, height);
+}
+
+export function centreVertically(rows: readonly string[], height: number): readonly string[] {
+  const top = Math.max(0, Math.ceil((height - rows.length) / 2));
+  return Array.from({ length: height }, (_, i) => rows[i - top] ?? '');
 }
 
 const MAX_NOTE_LINES = 4;

@@ -1,5 +1,6 @@
 import type { ReaderProgress } from '../../../book/progress.ts';
 import { maxOf, pushAll } from '../../../core/arrays.ts';
+import { isInLevels } from '../../../reader/controller/levels.ts';
 import { type BackgroundPart, isInteractivePart, type PagePart, type RunPart } from '../../../reader/state/page-parts.ts';
 import { exerciseStateOf, exerciseViewOf, revealedParts, runStateOf, takesText } from '../../../reader/state/reader-state.ts';
 import { feedbackFor, questionViewOf } from '../../../reader/state/selectors.ts';
@@ -12,6 +13,7 @@ import { renderNodeComparison } from './comparison.ts';
 import { renderExampleRun, renderQuestion } from './example-run.ts';
 import { renderExercise } from './exercise.ts';
 import { computeLayout } from './layout.ts';
+import { renderLevel } from './level.ts';
 import { findPageBreaks } from './page-breaks.ts';
 import { createRowRenderer, type RowRenderer } from './renderer.ts';
 
@@ -105,6 +107,8 @@ export function renderPart(state: TuiState, part: PagePart, draw: RowRenderer): 
     case 'run':
       return renderExampleRun(reading, part, draw, computeLayout(state).bodyHeight);
     case 'exercise': {
+      if (isInLevels(state))
+        return renderLevel(exerciseViewOf(reading, part, 'keyboard'), reading.scenes[reading.scene]?.number ?? '', draw);
       const draft = state.presentation === undefined && revealedParts(reading).at(-1) === part ? editor.line.text : '';
       return renderExercise(exerciseViewOf(reading, part, 'keyboard'), draft, computeLayout(state).bodyHeight, draw);
     }

@@ -9,7 +9,7 @@ import { buildStageModel } from '../../../view/cluster/stage-model.ts';
 import { lineWidth, wrapLine } from '../../../view/line-layout.ts';
 import { renderLine } from '../../../view/render.ts';
 import type { TuiState } from '../state/tui-state.ts';
-import { justifyRow } from './header.ts';
+import { centreVertically, justifyRow } from './header.ts';
 
 /** Renders the title row and the cluster diagram in exactly `height` rows. */
 export function renderPresentationHeader(state: Presenting<TuiState>, height: number): readonly string[] {
@@ -19,10 +19,12 @@ export function renderPresentationHeader(state: Presenting<TuiState>, height: nu
     styled(currentScene(presentation).title, 'strong'),
   ];
   const stage = stageLines(state, Math.max(2, size.columns - 2), height - 1);
-  const top = Math.max(0, Math.ceil((height - 1 - stage.length) / 2));
   return [
     justifyRow(title, positionLabel(state), size.columns, look),
-    ...Array.from({ length: height - 1 }, (_, i) => ` ${renderLine(stage[i - top] ?? [], look)}`),
+    ...centreVertically(
+      stage.map((line) => ` ${renderLine(line, look)}`),
+      height - 1,
+    ),
   ];
 }
 

@@ -1,4 +1,5 @@
 import type { CommandLogEntry } from '../../../reader/controller/book-state.ts';
+import { isInLevels } from '../../../reader/controller/levels.ts';
 import { takesCommands } from '../../../reader/state/page-parts.ts';
 import { revealedParts } from '../../../reader/state/reader-state.ts';
 import { LABELS } from '../../../reader/wording/labels.ts';
@@ -8,12 +9,17 @@ import { hasLaneHeadings } from '../../../view/diagram/figure.ts';
 import { render } from '../../../view/render.ts';
 import type { TuiState } from '../state/tui-state.ts';
 import { computeLayout } from './layout.ts';
+import { listEarlierCommands } from './level.ts';
 import { renderPage } from './page.ts';
 import { createRowRenderer, type RowRenderer } from './renderer.ts';
 
 /** Rows that the page keeps when the panel opens below it in the single-column layout. */
 const MIN_PAGE_ROWS = 7;
 const MIN_PANEL_ROWS = 7;
+/** Rows that the page keeps above a long output, such as that of `why`. They hold a level's goal. */
+const PAGE_ROWS_ABOVE_LONG_OUTPUT = 2;
+/** Rows that the sidebar keeps for the cluster. */
+const SIDEBAR_ROWS_ABOVE_LONG_OUTPUT = 8;
 
 export interface RenderedPanel {
   readonly rows: readonly string[];
@@ -43,12 +49,19 @@ export function renderSandboxPanel(state: TuiState): RenderedPanel {
   const all = entries.flat();
   const rows = all.map(({ text }) => text);
   const newest = entries.at(-1)?.length ?? 0;
-  const height = Math.min(maxHeight, rows.length);
+  const height = Math.min(Math.max(maxHeight, Math.min(newest, roomForLongOutput(state))), rows.length);
   const top = Math.min(Math.max(0, rows.length - Math.max(newest, height) + panel.scrollOffset), rows.length - height);
   // Pages overlap, so a diagram's heading can cover the first row.
   const heading = height > 2 ? all[top]?.heading : undefined;
   if (heading !== undefined) rows[top] = heading;
   return { rows, height, top };
+}
+
+/** The output of a typed command may push the page away. Feedback and tests refer to it, and do not. */
+function roomForLongOutput(state: TuiState): number {
+  const { wide, bodyHeight } = computeLayout(state);
+  if (state.presentation !== undefined || (state.panel.log.at(-1)?.numbers ?? []).length === 0) return 0;
+  return bodyHeight - 1 - (wide ? SIDEBAR_ROWS_ABOVE_LONG_OUTPUT : PAGE_ROWS_ABOVE_LONG_OUTPUT);
 }
 
 /** Keeps a whole exercise visible, provided that a command and its output still fit below it. */
@@ -92,10 +105,10 @@ function renderEntry({ command, blocks, remark }: CommandLogEntry, draw: RowRend
 }
 
 /** Suggestions for a reader who has not typed anything yet. */
-function renderSuggestions({ reading }: TuiState, draw: RowRenderer): readonly string[] {
-  const words = commandsToTry(reading).flatMap(
-    (text, i): Line => [i === 0 ? '' : '    ', { text: text.replaceAll(' ', '\u00a0'), style: 'command' }],
-  );
+function renderSuggestions(state: TuiState, draw: RowRenderer): readonly string[] {
+  const { reading } = state;
+  const commands = isInLevels(state) ? [...listEarlierCommands(reading), 'why', 'undo', 'levels'] : commandsToTry(reading);
+  const words = commands.flatMap((text, i): Line => [i === 0 ? '' : '    ', { text: text.replaceAll(' ', '\u00a0'), style: 'command' }]);
   return [
     draw.line([{ text: LABELS.suggestions, style: 'dim' }]),
     ...draw.indent(2, (inner) => inner.wrap(words).map((row) => row.replaceAll('\u00a0', ' '))),

@@ -6,6 +6,7 @@ import { assertDefined } from '../../../core/unreachable.ts';
 import type { BookState } from '../../../reader/controller/book-state.ts';
 import { type BookLocation, bookmarkedLocation } from '../../../reader/controller/locations.ts';
 import { describeDays } from '../../../reader/practice/schedule.ts';
+import { countSolvedLevels } from '../../../reader/progress/levels.ts';
 import { countWithStatus, describeFinished, describeStatuses } from '../../../reader/progress/overview.ts';
 import { countTasks } from '../../../reader/progress/score.ts';
 import { type ChapterSummary, type SkillSummary, summarizeProgress } from '../../../reader/progress/summary.ts';
@@ -20,7 +21,7 @@ import '../styles/progress.css';
 
 export function ProgressDialog(): ReactElement {
   const { state } = useBook();
-  const { totals, written, chapters, skills, weakTopics, next } = summarizeProgress(state);
+  const { totals, written, chapters, levels, skills, weakTopics, next } = summarizeProgress(state);
   const place = placeToContinue(state, chapters);
   const chapter = state.chapters[place.chapter];
   const section = chapter && contentSectionsOf(chapter)[place.scene];
@@ -41,6 +42,7 @@ export function ProgressDialog(): ReactElement {
         <div className="progress-totals">
           <Total label="Right at first try" count={totals.right} total={totals.questions} />
           <Total label="Exercises solved" count={totals.solved} total={totals.exercises} />
+          <Total label="Levels solved" count={countSolvedLevels(levels)} total={levels.length} />
           <Total label="Answers written" count={written.given} total={written.total} />
           <Total label="Strong skills" count={countWithStatus(skills, 'strong')} total={skills.length} />
         </div>

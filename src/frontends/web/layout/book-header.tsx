@@ -1,5 +1,6 @@
 import type { ReactElement } from 'react';
 import type { Overlay } from '../../../reader/controller/book-state.ts';
+import { isInLevels } from '../../../reader/controller/levels.ts';
 import { hasSkills } from '../../../reader/practice/skills.ts';
 import { formatChapterProgress } from '../../../reader/wording/header.ts';
 import { useBook } from '../book-context.ts';
@@ -36,7 +37,7 @@ export function BookHeader({ title, hasLanding, hasSidebar }: Props): ReactEleme
       {isReading && (
         <span className="book-progress">
           {formatChapterProgress(state)}
-          {state.chapters.length > 1 && state.activity.kind === 'chapter' && ' in this chapter'}
+          {state.chapters.length > 1 && state.activity.kind === 'chapter' && !isInLevels(state) && ' in this chapter'}
         </span>
       )}
       <button

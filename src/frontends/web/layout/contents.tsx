@@ -1,8 +1,10 @@
 import { type ReactElement, useMemo } from 'react';
 import { currentChapter } from '../../../reader/controller/book-state.ts';
+import { hasLevels, isInLevels } from '../../../reader/controller/levels.ts';
 import { buildCheatSheet, extractSources } from '../../../reader/reference/back-matter.ts';
 import { useBook } from '../book-context.ts';
 import { ContentsChapter } from './contents-chapter.tsx';
+import { LevelMap } from './level-map.tsx';
 import '../styles/contents.css';
 
 const BACK_MATTER = [
@@ -21,6 +23,7 @@ export function Contents(): ReactElement {
   const hasTakeaways = useMemo(() => state.chapters.some((each) => buildCheatSheet([each]).length > 0), [state.chapters]);
   const isEmpty = (line: string): boolean =>
     (line === 'sources' && extractSources(chapter).length === 0) || (line === 'keep' && !hasTakeaways);
+  if (isInLevels(state)) return <LevelMap />;
   return (
     <nav className="contents" aria-label="Contents">
       <ol>
@@ -29,6 +32,13 @@ export function Contents(): ReactElement {
         ))}
       </ol>
       <ul className="contents-back-matter">
+        {hasLevels(state.chapters) && (
+          <li>
+            <button type="button" className="contents-row" onClick={() => run('levels')}>
+              Levels
+            </button>
+          </li>
+        )}
         {BACK_MATTER.filter(({ line }) => !isEmpty(line)).map(({ label, line }) => (
           <li key={line}>
             <button type="button" className="contents-row" onClick={() => run(line)}>

@@ -2,6 +2,8 @@ import { type ReactElement, useEffect, useLayoutEffect } from 'react';
 import { builtInLanding } from '../../../book/landing.ts';
 import { openSession } from '../../../commands/index.ts';
 import { runToCompletion } from '../../../core/run-to-completion.ts';
+import { isInLevels, nextLevel } from '../../../reader/controller/levels.ts';
+import { bookmarkedLocation } from '../../../reader/controller/locations.ts';
 import { encodeRunLink } from '../../../reader/links/fragment.ts';
 import { playStory } from '../../../reader/playback/story.ts';
 import { contentSectionsOf } from '../../../reader/reference/back-matter.ts';
@@ -9,7 +11,7 @@ import { SUPPORTED_BROWSERS } from '../../supported-browsers.ts';
 import { useBook } from '../book-context.ts';
 import { ClusterFigure } from '../figures/cluster-figure.tsx';
 import { Markdown } from '../markdown.tsx';
-import { currentHash, currentPlace } from '../state/scene-links.ts';
+import { currentPlace, sceneHash } from '../state/scene-links.ts';
 import { useReducedMotion } from '../state/use-animation.ts';
 import { ErrorBoundary } from './error-boundary.tsx';
 import { Icon } from './icon.tsx';
@@ -40,6 +42,9 @@ export function LandingPage(): ReactElement {
               Open the playground
             </button>
           </div>
+          <p>
+            New to this? <a href={sceneHash(state.chapters, nextLevel(state.progress))}>Play twelve short levels</a> first.
+          </p>
         </div>
         <div className="card landing-cluster">
           <ErrorBoundary resetKey={state.link}>
@@ -76,11 +81,12 @@ export function LandingPage(): ReactElement {
 /** Leads to the open scene, which for a returning reader is the bookmarked one. */
 function ReadingLink(): ReactElement {
   const { state } = useBook();
-  const { chapter, scene } = currentPlace(state);
+  const place = isInLevels(state) ? bookmarkedLocation(state.chapters, state.progress.at) : currentPlace(state);
+  const { chapter, scene } = place;
   const open = state.chapters[chapter];
   const section = open && (chapter > 0 || scene > 0) ? contentSectionsOf(open)[scene] : undefined;
   return (
-    <a className="button primary" href={currentHash(state)}>
+    <a className="button primary" href={sceneHash(state.chapters, place)}>
       {section === undefined ? 'Start reading' : `Continue at ${section.number} ${section.title}`}
     </a>
   );

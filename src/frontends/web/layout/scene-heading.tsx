@@ -1,5 +1,6 @@
 import { type ReactElement, useEffect, useLayoutEffect, useRef } from 'react';
 import { currentChapter } from '../../../reader/controller/book-state.ts';
+import { isInLevels } from '../../../reader/controller/levels.ts';
 import { formatChapterProgress } from '../../../reader/wording/header.ts';
 import { useBook } from '../book-context.ts';
 import { Markdown } from '../markdown.tsx';
@@ -21,7 +22,10 @@ export function SceneHeading(): ReactElement {
   }, [scene]);
   const isPractice = state.activity.kind === 'practice';
   const isOpening = !isPractice && scene?.title === chapter.title;
-  const context = [...(state.chapters.length > 1 ? [`Chapter ${chapter.number}`] : []), ...(isOpening ? [] : [chapter.title])];
+  const context = [
+    ...(state.chapters.length > 1 && !isInLevels(state) ? [`Chapter ${chapter.number}`] : []),
+    ...(isOpening ? [] : [chapter.title]),
+  ];
   return (
     <hgroup className="scene-heading">
       <p className="scene-context">{isPractice ? formatChapterProgress(state) : context.join(' · ')}</p>

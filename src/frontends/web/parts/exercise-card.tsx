@@ -1,6 +1,7 @@
 // biome-ignore-all lint/suspicious/noArrayIndexKey: these lists are never reordered
 
 import type { ReactNode } from 'react';
+import { isInLevels } from '../../../reader/controller/levels.ts';
 import type { ExercisePart } from '../../../reader/state/page-parts.ts';
 import { takesCommands } from '../../../reader/state/page-parts.ts';
 import { currentInteractivePart, exerciseViewOf, revealedParts } from '../../../reader/state/reader-state.ts';
@@ -13,12 +14,13 @@ import { focusPrompt } from './focus-prompt.ts';
 
 /** Draws the view of any exercise. */
 export function ExerciseCard({ part, isOpen }: { readonly part: ExercisePart; readonly isOpen: boolean }): ReactNode {
-  const { reading } = useBook().state;
+  const { state } = useBook();
+  const { reading } = state;
   const { title, question, parts, problem, actions } = exerciseViewOf(reading, part, 'pointer');
   const status = { isOpen, isCurrent: currentInteractivePart(reading) === part, isLast: revealedParts(reading).at(-1) === part };
   return (
     <section className="card exercise-card part-stack">
-      {title !== undefined && <h2 className="part-title">{title}</h2>}
+      {title !== undefined && !isInLevels(state) && <h2 className="part-title">{title}</h2>}
       <Markdown source={question} />
       {parts.map((shown, i) => (
         <ExercisePartView key={i} part={shown} {...status} />

@@ -2,6 +2,7 @@ import type { Chapter } from '../../../book/types.ts';
 import { isProblem, Problem } from '../../../core/problem.ts';
 import { clipInput } from '../../../core/text.ts';
 import type { BookState } from '../../../reader/controller/book-state.ts';
+import { chapterAt } from '../../../reader/controller/levels.ts';
 import { type BookLocation, findLocation } from '../../../reader/controller/locations.ts';
 import { isRunLink } from '../../../reader/links/fragment.ts';
 import { decodeEscapes } from '../../../reader/links/headings.ts';
@@ -12,7 +13,7 @@ export const PLAYGROUND_HASH = '#view=playground';
 
 /** Returns `#chapter/scene`, because a scene's slug is unique only within its chapter. */
 export function sceneHash(chapters: readonly Chapter[], place: BookLocation): string {
-  const chapter = chapters[place.chapter];
+  const chapter = chapterAt(chapters, place.chapter);
   const slugs = chapter === undefined ? [] : [chapter.slug, contentSectionsOf(chapter)[place.scene]?.slug ?? ''];
   return `#${slugs.map(encodeURIComponent).join('/')}`;
 }

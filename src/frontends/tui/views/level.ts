@@ -1,0 +1,32 @@
+import { codeSpansOf } from '../../../book/exercises/hints.ts';
+import type { ExerciseView } from '../../../book/exercises/view.ts';
+import type { ReaderState } from '../../../reader/state/reader-state.ts';
+import { styled } from '../../../view/block.ts';
+import { textWidth } from '../../../view/text-width.ts';
+import type { RowRenderer } from './renderer.ts';
+
+/**
+ * Renders a level without blank rows, so that the picture, the goal and some output fit on 24
+ * rows. Once the level is solved or skipped, its lesson replaces the goal.
+ */
+export function renderLevel({ question, parts }: ExerciseView, number: string, draw: RowRenderer): readonly string[] {
+  const prose = (markdown: string): readonly string[] => draw.markdown(markdown).filter((row) => row !== '');
+  const lesson = parts.find((part) => part.kind === 'text');
+  if (lesson === undefined) {
+    const goals = parts.flatMap((part) => (part.kind === 'checklist' ? part.lines : []));
+    return [...prose(question), ...goals.flatMap((line) => draw.wrap(line, 2))];
+  }
+  const isSolved = parts.some((part) => part.kind === 'commands' && part.isSolved);
+  if (!isSolved) return [draw.line([styled(`${number} skipped.`, 'dim')]), ...prose(lesson.markdown)];
+  const banner = ` ✓ ${number.toUpperCase()} SOLVED `;
+  const rule = '━'.repeat(Math.max(0, Math.floor((draw.width - textWidth(banner)) / 2)));
+  return [draw.line([styled(`${rule}${banner}${rule}`, 'ok')]), ...prose(lesson.markdown)];
+}
+
+/** The commands of the earlier levels. Each level introduces one, in the first code span of its question. */
+export function listEarlierCommands({ scenes, scene }: ReaderState): readonly string[] {
+  const questions = scenes
+    .slice(0, scene)
+    .flatMap(({ parts }) => parts.flatMap((part) => (part.kind === 'exercise' ? [part.exercise.question] : [])));
+  return [...new Set(questions.flatMap((question) => codeSpansOf(question).slice(0, 1)))];
+}
