@@ -25,7 +25,7 @@ const progress = (): string => (existsSync(progressFile()) ? readFileSync(progre
 
 async function open(args: readonly string[] = [], options: TestTerminalOptions = {}): Promise<TestTerminal> {
   const folder = writeBookFolder(home.path);
-  return waitForFirstFrame(startCapTutor([...args, '--book', folder], home, { cols: 100, rows: 30, ...options }));
+  return waitForFirstFrame(startCapTutor([...args, '--book', folder], home, { cols: 100, rows: 28, ...options }));
 }
 
 /** Waits until the prompt row, the last of the frame, has been painted. */
@@ -193,7 +193,7 @@ describe('saved state', () => {
   it("opens a host's script in full detail and leaves the book's progress alone", async () => {
     const file = join(home.path, 'my talk.cap');
     writeFileSync(file, '# An isolated node.\npartition c; read x@c\n');
-    const term = startCapTutor(['learn', file], home, { cols: 100, rows: 30 });
+    const term = startCapTutor(['learn', file], home, { cols: 100, rows: 28 });
     await term.waitForText('read x@c');
     term.send(keys.enter);
     await term.waitForText('etcdserver: request timed out');

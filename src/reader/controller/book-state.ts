@@ -19,7 +19,7 @@ import type { PresentationScene, PresentationStep } from '../presentation/steps.
 import type { SearchHit } from '../reference/search.ts';
 import type { BackgroundPart, ComparisonPart, ExercisePart, ReviewItem, RunPart, Scene } from '../state/page-parts.ts';
 import type { ReaderState } from '../state/reader-state.ts';
-import { chapterAt } from './levels.ts';
+import { chapterAt, LEVELS } from './levels.ts';
 import type { BookLocation } from './locations.ts';
 
 /** The complete, immutable state of an open book, shared by all front ends. */
@@ -60,6 +60,9 @@ export type Activity = { readonly kind: 'chapter' | 'review' } | { readonly kind
 
 export const practiceRoundOf = ({ activity }: Pick<BookState, 'activity'>): PracticeRound | undefined =>
   activity.kind === 'practice' ? activity.round : undefined;
+
+export const isInLevels = ({ chapter, activity }: Pick<BookState, 'chapter' | 'activity'>): boolean =>
+  chapter === LEVELS && activity.kind === 'chapter';
 
 /** A page as the reader left it. */
 export type VisitedPage = Pick<BookState, 'chapter' | 'reading' | 'panel' | 'activity'>;

@@ -4,7 +4,8 @@ import { builtInLevels } from '../../book/levels.ts';
 import { chapterProgress } from '../../book/progress.ts';
 import { contentSectionsOf } from '../reference/back-matter.ts';
 import type { BookState } from './book-state.ts';
-import { isInLevels, LEVELS } from './levels.ts';
+import { isInLevels } from './book-state.ts';
+import { LEVELS } from './levels.ts';
 import type { BookLocation } from './locations.ts';
 
 interface ContentsEntry extends BookLocation {

@@ -5,8 +5,6 @@ import { Problem } from '../../core/problem.ts';
 import { clipInput } from '../../core/text.ts';
 import { listLevelResults } from '../progress/levels.ts';
 import { isBuiltInChapter } from '../reference/glossary.ts';
-import type { BookState } from './book-state.ts';
-import type { BookLocation } from './locations.ts';
 
 /**
  * The chapter index of the levels. They come before the first chapter and are not among the book's
@@ -19,18 +17,20 @@ export const hasLevels = (chapters: readonly Chapter[]): boolean => chapters.som
 export const chapterAt = (chapters: readonly Chapter[], index: number): Chapter | undefined =>
   index === LEVELS ? builtInLevels() : chapters[index];
 
-export const isInLevels = ({ chapter, activity }: Pick<BookState, 'chapter' | 'activity'>): boolean =>
-  chapter === LEVELS && activity.kind === 'chapter';
+interface LevelLocation {
+  readonly chapter: typeof LEVELS;
+  readonly scene: number;
+}
 
 /** The first unsolved level, or else the finish. */
-export function nextLevel(progress: ReaderProgress): BookLocation {
+export function nextLevel(progress: ReaderProgress): LevelLocation {
   const levels = listLevelResults(progress);
   const unsolved = levels.findIndex(({ status }) => status !== 'solved');
   return { chapter: LEVELS, scene: unsolved < 0 ? levels.length : unsolved };
 }
 
 /** Finds a level by number or slug. An empty name means the next level. */
-export function findLevel(name: string, progress: ReaderProgress): BookLocation | Problem {
+export function findLevel(name: string, progress: ReaderProgress): LevelLocation | Problem {
   const wanted = name.trim().toLowerCase();
   if (wanted === '') return nextLevel(progress);
   const scene = builtInLevels().sections.findIndex(

@@ -3,8 +3,7 @@ import { returnToReadingPosition } from '../state/navigation.ts';
 import type { RunPart } from '../state/page-parts.ts';
 import { goToScene, type ReaderState, recallAnswers, revealedParts, runStateOf, skipAnimation } from '../state/reader-state.ts';
 import type { BookState, NavigationEntry, VisitedPage } from './book-state.ts';
-import { currentChapter, resetSandboxPanel } from './book-state.ts';
-import { isInLevels } from './levels.ts';
+import { currentChapter, isInLevels, resetSandboxPanel } from './book-state.ts';
 import type { BookLocation } from './locations.ts';
 import { bookmarkedLocation, openChapterAt } from './locations.ts';
 

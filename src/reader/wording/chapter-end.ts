@@ -1,8 +1,7 @@
 import type { InputDevice } from '../../book/exercises/view.ts';
 import type { Block } from '../../view/block.ts';
 import type { BookState } from '../controller/book-state.ts';
-import { currentChapter } from '../controller/book-state.ts';
-import { isInLevels } from '../controller/levels.ts';
+import { currentChapter, isInLevels } from '../controller/book-state.ts';
 import { listSkills } from '../practice/skills.ts';
 import { formatLevelsScore, listLevelResults } from '../progress/levels.ts';
 import { describeBookResult } from '../progress/overview.ts';

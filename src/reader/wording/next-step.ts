@@ -1,7 +1,8 @@
 import { capitalize } from '../../core/text.ts';
 import type { Line } from '../../view/block.ts';
 import type { BookState } from '../controller/book-state.ts';
-import { isInLevels, LEVELS } from '../controller/levels.ts';
+import { isInLevels } from '../controller/book-state.ts';
+import { LEVELS } from '../controller/levels.ts';
 import { isLastStep } from '../playback/player.ts';
 import type { PracticeRound } from '../practice/round.ts';
 import { isRoundOver } from '../practice/round.ts';

@@ -1,7 +1,7 @@
 import { maxOf } from '../../../core/arrays.ts';
 import { sanitizeForTerminal } from '../../../core/text.ts';
+import { isInLevels } from '../../../reader/controller/book-state.ts';
 import { formatSectionProgress, listContentsEntries } from '../../../reader/controller/contents.ts';
-import { isInLevels } from '../../../reader/controller/levels.ts';
 import { LEVEL_MARKS, listLevelResults } from '../../../reader/progress/levels.ts';
 import { type Line, styled } from '../../../view/block.ts';
 import { renderLine } from '../../../view/render.ts';

@@ -1,6 +1,6 @@
 import type { ReaderProgress } from '../../../book/progress.ts';
 import { maxOf, pushAll } from '../../../core/arrays.ts';
-import { isInLevels } from '../../../reader/controller/levels.ts';
+import { isInLevels } from '../../../reader/controller/book-state.ts';
 import { type BackgroundPart, isInteractivePart, type PagePart, type RunPart } from '../../../reader/state/page-parts.ts';
 import { exerciseStateOf, exerciseViewOf, revealedParts, runStateOf, takesText } from '../../../reader/state/reader-state.ts';
 import { feedbackFor, questionViewOf } from '../../../reader/state/selectors.ts';

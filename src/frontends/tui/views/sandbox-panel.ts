@@ -1,5 +1,5 @@
 import type { CommandLogEntry } from '../../../reader/controller/book-state.ts';
-import { isInLevels } from '../../../reader/controller/levels.ts';
+import { isInLevels } from '../../../reader/controller/book-state.ts';
 import { takesCommands } from '../../../reader/state/page-parts.ts';
 import { revealedParts } from '../../../reader/state/reader-state.ts';
 import { LABELS } from '../../../reader/wording/labels.ts';

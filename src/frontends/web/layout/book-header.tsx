@@ -1,6 +1,6 @@
 import type { ReactElement } from 'react';
 import type { Overlay } from '../../../reader/controller/book-state.ts';
-import { isInLevels } from '../../../reader/controller/levels.ts';
+import { isInLevels } from '../../../reader/controller/book-state.ts';
 import { hasSkills } from '../../../reader/practice/skills.ts';
 import { formatChapterProgress } from '../../../reader/wording/header.ts';
 import { useBook } from '../book-context.ts';

@@ -1,6 +1,6 @@
 import { type ReactElement, useMemo } from 'react';
-import { currentChapter } from '../../../reader/controller/book-state.ts';
-import { hasLevels, isInLevels } from '../../../reader/controller/levels.ts';
+import { currentChapter, isInLevels } from '../../../reader/controller/book-state.ts';
+import { hasLevels } from '../../../reader/controller/levels.ts';
 import { buildCheatSheet, extractSources } from '../../../reader/reference/back-matter.ts';
 import { useBook } from '../book-context.ts';
 import { ContentsChapter } from './contents-chapter.tsx';

@@ -1,6 +1,5 @@
 import { type ReactElement, useEffect, useLayoutEffect, useRef } from 'react';
-import { currentChapter } from '../../../reader/controller/book-state.ts';
-import { isInLevels } from '../../../reader/controller/levels.ts';
+import { currentChapter, isInLevels } from '../../../reader/controller/book-state.ts';
 import { formatChapterProgress } from '../../../reader/wording/header.ts';
 import { useBook } from '../book-context.ts';
 import { Markdown } from '../markdown.tsx';

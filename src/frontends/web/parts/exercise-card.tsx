@@ -1,7 +1,7 @@
 // biome-ignore-all lint/suspicious/noArrayIndexKey: these lists are never reordered
 
 import type { ReactNode } from 'react';
-import { isInLevels } from '../../../reader/controller/levels.ts';
+import { isInLevels } from '../../../reader/controller/book-state.ts';
 import type { ExercisePart } from '../../../reader/state/page-parts.ts';
 import { takesCommands } from '../../../reader/state/page-parts.ts';
 import { currentInteractivePart, exerciseViewOf, revealedParts } from '../../../reader/state/reader-state.ts';
