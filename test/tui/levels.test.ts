@@ -40,13 +40,13 @@ describe.each(levels)('level $number, $slug', ({ number, slug, exercise }) => {
     const reader = await readerAt(`levels/${slug}`);
     await typeAll(reader, exercise.solution);
     expect(reader.screen).toContain(`LEVEL ${number} SOLVED`);
-    expect(reader.screen).toMatch(/\(`?learn\s+\d+\.\d+`?\)/);
+    expect(reader.screen).toMatch(/For more, type `?learn \d+\.\d+/);
     expect(reader.screen.includes('The test then ran')).toBe(exercise.again.length > 0);
     expect(reader.screen).not.toContain('▼ more');
   });
 
   it('points to a section by its number and title', () => {
-    const [, title, link, command] = /\[(.+)\]\(#([\d.]+)\) \(`learn ([\d.]+)`\)/.exec(exercise.lesson);
+    const [, command, title, link] = /`learn ([\d.]+)`: \[(.+)\]\(#([\d.]+)\)/.exec(exercise.lesson);
     const { chapter, scene } = findLocation(book, link);
     expect([book[chapter].sections[scene].title, command]).toEqual([title, link]);
   });
@@ -113,6 +113,13 @@ describe('an exercise', () => {
     await reader.waitUntilIdle();
     await typeAll(reader, NEW_CLUSTER);
     expect(reader.screen).toContain('Well done.');
+  });
+
+  it('shows how the background operations of its test ended', async () => {
+    const reader = await readerAt('4.3.1', { rows: 40 });
+    await reader.type('config synchronous_standby_names="b, c"');
+    expect(reader.screen).toMatch(/carl: set wine carl +acknowledged/);
+    expect(reader.screen).toMatch(/ben: set cart ben +(outcome unknown|no answer)/);
   });
 
   it('shows the read that misses the item', async () => {
