@@ -38,6 +38,27 @@ export function listNodes(state: SessionState, keys?: ReadonlySet<string>): Node
   return { nodes, staleValues: findStaleValues(state, nodes) };
 }
 
+/** About how many values a brief overview lists on all nodes together, besides the wanted keys. */
+const BRIEF_VALUES = 300;
+
+/** Lists the wanted keys and the first few others. A key is listed on all of its nodes or on none. */
+export function buildBriefOverview(state: SessionState, texts: ReadonlyMap<number, string>, wanted: readonly string[]): ClusterOverview {
+  const keys = new Set(wanted);
+  const limit = keys.size + Math.ceil(BRIEF_VALUES / state.nodes.length);
+  let omitsKeys = false;
+  const filter: KeyFilter = (data) => {
+    for (const key of data.keys()) {
+      if (keys.size >= limit) break;
+      keys.add(key);
+    }
+    const listed = filterFor(keys)(data);
+    omitsKeys ||= listed.size < data.size;
+    return listed;
+  };
+  const nodes = state.nodes.map((name, i) => nodeOverview(state, name, i, filter));
+  return { ...buildClusterOverview(state, texts, nodes), ...(omitsKeys ? { listedKeys: keys } : {}) };
+}
+
 export function overviewWithoutNodes(state: SessionState, texts: ReadonlyMap<number, string>): Omit<ClusterOverview, keyof NodeListing> {
   const sides = partitionSidesOf(state);
   const cutBy = sides.length > 1 ? latestPartitionCommand(state) : 0;

@@ -48,7 +48,7 @@ export class OverviewRecorder {
   }
 }
 
-function findRecentKeys({ state: { history, open }, capabilities }: SessionInternals): ReadonlySet<string> {
+export function findRecentKeys({ state: { history, open }, capabilities }: SessionInternals): ReadonlySet<string> {
   const operations = [...history.slice(Math.max(0, history.length - RECENT_OPERATIONS)), ...[...open.values()].map(({ call }) => call)];
   const newestFirst = new Set(operations.flatMap(({ key }) => key ?? []).reverse());
   const tracked = capabilities.trackedWrites?.map(({ key }) => key) ?? [];
