@@ -19,6 +19,7 @@ import { linearizabilityBenchmark } from './suites/linearizability.ts';
 import { measureEviction, playBenchmark } from './suites/play.ts';
 import { practiceBenchmark } from './suites/practice.ts';
 import { presentationBenchmark } from './suites/presentation.ts';
+import { replPictureBenchmark } from './suites/repl-picture.ts';
 import { responsivenessBenchmark } from './suites/responsiveness.ts';
 import { scriptLengthBenchmark } from './suites/script-length.ts';
 import { startupBenchmark } from './suites/startup.ts';
@@ -43,6 +44,7 @@ const benchmarks: readonly Benchmark[] = [
   startupBenchmark,
   practiceBenchmark,
   presentationBenchmark,
+  replPictureBenchmark,
   webPageBenchmark,
 ];
 

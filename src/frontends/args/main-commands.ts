@@ -82,7 +82,7 @@ async function runScripts(args: readonly string[], options: RunArgs): Promise<vo
   process.exitCode = await runScriptFiles({ scripts, format, echo, ascii: options.ascii === true, session, ...limit });
 }
 
-async function startRepl(options: ClusterArgs & GlobalOptions): Promise<void> {
+async function startRepl(options: ClusterArgs & GlobalOptions & { readonly picture: boolean }): Promise<void> {
   if (!process.stdin.isTTY) {
     await runScripts(['-'], { ...options, echo: false });
     return;
@@ -90,7 +90,7 @@ async function startRepl(options: ClusterArgs & GlobalOptions): Promise<void> {
   const session = await validateClusterArgs(options);
   if (session === undefined) return;
   const { runRepl } = await loadLazyCommands();
-  process.exitCode = await runRepl({ ascii: options.ascii === true, session });
+  process.exitCode = await runRepl({ ascii: options.ascii === true, session, picture: options.picture });
 }
 
 async function openLevels(level: string, options: GlobalOptions): Promise<void> {
@@ -116,6 +116,7 @@ export function addMainCommands(program: Command): void {
   addClusterOptions(program.command('repl'))
     .helpGroup(HELP_GROUP.learners)
     .description('start an interactive prompt on a simulated cluster')
+    .option('--no-picture', 'do not draw the cluster above the prompt')
     .addHelpText(
       'after',
       '\nExamples:\n  cap-tutor repl\n  cap-tutor repl --system cassandra --nodes a,b,c,d,e\n  echo "read x" | cap-tutor repl\n',

@@ -3,7 +3,7 @@ import { renderAdvice, renderDefinitions } from '../../commands/prompt/interpret
 import { isProblem, Problem } from '../../core/problem.ts';
 import { formatDuration } from '../../core/units.ts';
 import type { SessionApi, SessionOptions } from '../../session/types.ts';
-import { type Block, styled, textBlock } from '../../view/block.ts';
+import { type Block, type Line, styled, textBlock } from '../../view/block.ts';
 import { problemBlocks } from '../../view/error-display.ts';
 import { findPlay } from '../../view/play/captions.ts';
 import { render } from '../../view/render.ts';
@@ -17,9 +17,13 @@ import { renderOptionsFor } from '../io/output.ts';
 import type { Completion } from '../terminal/completion.ts';
 import { interpretOutsideBook } from './book-commands.ts';
 import { CommandHistoryWriter } from './history-file.ts';
+import { drawLivePicture, PICTURE_HELP } from './live-picture.ts';
 
 /** Commands that must still work when memory is nearly full. */
 const MEMORY_GUARD_EXEMPT: readonly string[] = ['save', 'quit'];
+
+/** `unavailable` on a terminal that cannot redraw, where `picture` is not a command. */
+export type PictureMode = 'on' | 'off' | 'unavailable';
 
 /** Commands that run before the first prompt, and what to try after them. */
 export interface Opening {
@@ -36,15 +40,17 @@ export class ReplDriver {
   play: Play | undefined;
   readonly ascii: boolean;
   private readonly history = new CommandHistoryWriter();
+  private picture: PictureMode;
   private historyWarning: string | undefined;
   private memory: MemoryGuard | undefined;
   private readonly session: SessionApi;
   private readonly progress = new JobProgressMeter(process.stdout);
   private readonly observer: JobObserver;
 
-  constructor(options: SessionOptions, ascii: boolean) {
+  constructor(options: SessionOptions, ascii: boolean, picture: PictureMode) {
     this.session = openSession({ ...options, files: new DiskFiles() });
     this.ascii = ascii;
+    this.picture = picture;
     this.observer = {
       shouldCancel: () => this.interrupted || this.memory?.isFull() === true,
       onProgress: (progress) => this.progress.show(progress, 'Ctrl-C cancels the command'),
@@ -59,6 +65,10 @@ export class ReplDriver {
   get prompt(): string {
     const { system, client, nowUs } = this.session;
     return `${system}${client === 'you' ? '' : ` ${client}`} ${formatDuration(nowUs)}> `;
+  }
+
+  drawPicture(): readonly Line[] {
+    return this.picture === 'on' ? drawLivePicture(this.session, process.stdout.columns || 80, process.stdout.rows || 24) : [];
   }
 
   /** Prints the banner. `note` is an optional warning about the command history file. */
@@ -109,6 +119,7 @@ export class ReplDriver {
   async runLine(source: string, isTyped: boolean = true): Promise<boolean> {
     this.interrupted = false;
     this.play = undefined;
+    if (this.runPictureCommand(source)) return false;
     const statements = this.session.parse(source);
     if (isProblem(statements)) {
       await this.reject(source, statements, isTyped);
@@ -127,6 +138,8 @@ export class ReplDriver {
           return false;
         }
         this.print(reply.blocks);
+        const listsCommands = statement.verb === 'help' && statement.words.every(({ text }) => text === 'all');
+        if (listsCommands && this.picture !== 'unavailable') this.print([PICTURE_HELP]);
         this.play = findPlay(reply.blocks) ?? this.play;
         if (reply.problem !== undefined) await this.reject(source, reply.problem, isTyped);
         if (reply.quit === true) return true;
@@ -135,6 +148,19 @@ export class ReplDriver {
       this.running = false;
     }
     return false;
+  }
+
+  /** Returns true if the line was about the picture. The session never sees it, so it has no command number. */
+  private runPictureCommand(source: string): boolean {
+    const line = source.trim().toLowerCase().replace(/\s+/g, ' ');
+    if (this.picture === 'unavailable') return false;
+    if (line === 'picture on') this.picture = 'on';
+    else if (line === 'picture off') this.picture = 'off';
+    else if (line === 'help picture') this.print([PICTURE_HELP]);
+    else if (line.startsWith('picture '))
+      this.print(problemBlocks(new Problem('picture takes on or off', 'type `picture on` or `picture off` on a line of its own'), source));
+    else return false;
+    return true;
   }
 
   /** Answers a rejected line if it is a question or a near form, and otherwise prints its error. */

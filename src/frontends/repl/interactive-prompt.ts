@@ -6,10 +6,13 @@ import { createEditor, handleEditorInput, type LineEditor } from '../terminal/li
 import { PasteDetector } from '../terminal/paste-detector.ts';
 import type { ReplDriver } from './driver.ts';
 import { PlayerScreen } from './player-screen.ts';
+import { PromptArea } from './prompt-area.ts';
 import { renderCompletions, renderPromptRow, renderSubmittedLine } from './render-prompt.ts';
 
 const BRACKETED_PASTE_ON = '\u001b[?2004h';
 const BRACKETED_PASTE_OFF = '\u001b[?2004l';
+/** The picture returns when the size has been stable for this long. tmux reports it every 250 ms. */
+const SETTLE_MS = 300;
 
 /**
  * The REPL prompt with line editing, in raw mode. Keys pressed while a command runs are queued,
@@ -21,6 +24,10 @@ export class InteractivePrompt {
   private readonly toText = keyboardDecoder();
   private readonly pasteDetector = new PasteDetector();
   private readonly player: PlayerScreen;
+  private readonly area: PromptArea;
+  /** True while the window's size is uncertain: a picture drawn then could not be erased exactly. */
+  private withholdsPicture = false;
+  private settleTimer: NodeJS.Timeout | undefined;
   private editor: LineEditor;
   private queue: InputEvent[] = [];
   private timer: NodeJS.Timeout | undefined;
@@ -32,6 +39,7 @@ export class InteractivePrompt {
   constructor(driver: ReplDriver, history: readonly string[]) {
     this.driver = driver;
     this.player = new PlayerScreen(driver.ascii);
+    this.area = new PromptArea(driver.ascii);
     this.editor = createEditor(history);
   }
 
@@ -54,6 +62,7 @@ export class InteractivePrompt {
     } finally {
       for (const [emitter, event, listener] of listeners) emitter.off(event, listener);
       clearTimeout(this.timer);
+      clearTimeout(this.settleTimer);
       this.leaveRawMode();
       stdin.pause();
       stdout.write('\n');
@@ -64,10 +73,10 @@ export class InteractivePrompt {
     const { stdin, stdout } = process;
     const exitWith = (code: number) => (): void => this.exit?.(code);
     return [
-      [stdin, 'data', (chunk: Uint8Array) => this.enqueue(this.pasteDetector.mark(this.decoder.push(this.toText(chunk))))],
+      [stdin, 'data', (chunk: Uint8Array) => this.onInput(this.toText(chunk))],
       [stdin, 'end', exitWith(EXIT_CODE.hangUp)],
       [stdin, 'error', exitWith(EXIT_CODE.hangUp)],
-      [stdout, 'resize', () => this.draw()],
+      [stdout, 'resize', () => this.onResize()],
       // In raw mode Ctrl-C arrives as a character, so this signal comes from another process.
       [process, 'SIGINT', () => this.enqueue([{ type: 'key', name: 'c', ctrl: true, meta: false, shift: false }])],
       [process, 'SIGTERM', exitWith(EXIT_CODE.terminated)],
@@ -86,12 +95,32 @@ export class InteractivePrompt {
 
   private leaveRawMode(): void {
     this.player.close();
+    this.area.removePicture();
     process.stdout.write(BRACKETED_PASTE_OFF);
     process.stdin.setRawMode(false);
   }
 
+  private onInput(text: string): void {
+    this.area.readInput(text);
+    this.enqueue(this.pasteDetector.mark(this.decoder.push(text)));
+  }
+
   private onResume(): void {
+    this.area.forget();
     this.enterRawMode();
+    // A suspended process is not told of a new size. This signal makes Node.js read it again.
+    process.kill(process.pid, 'SIGWINCH');
+    this.onResize();
+  }
+
+  private onResize(): void {
+    this.area.eraseAfterResize();
+    this.withholdsPicture = true;
+    clearTimeout(this.settleTimer);
+    this.settleTimer = setTimeout(() => {
+      this.withholdsPicture = false;
+      this.draw();
+    }, SETTLE_MS);
     this.draw();
   }
 
@@ -127,9 +156,11 @@ export class InteractivePrompt {
     const { editor, outcome } = handleEditorInput(before, event, (line, cursor) => this.driver.complete(line, cursor));
     this.editor = editor;
     const { stdout } = process;
+    if (outcome.type !== 'edited' && outcome.type !== 'pass') this.area.removePicture();
     switch (outcome.type) {
       case 'edited':
         if (editor.choices !== before.choices && editor.choices.length > 0) {
+          this.area.removePicture();
           stdout.write(`${renderSubmittedLine(this.driver.prompt, editor.line.text)}${renderCompletions(editor.choices, this.columns)}`);
         }
         return;
@@ -150,6 +181,7 @@ export class InteractivePrompt {
   }
 
   private async submit(lines: readonly string[]): Promise<void> {
+    this.withholdsPicture = false;
     this.driver.saveHistory(lines);
     for (const line of lines) {
       process.stdout.write(renderSubmittedLine(this.driver.prompt, line));
@@ -167,6 +199,8 @@ export class InteractivePrompt {
   private suspend(): void {
     if (process.platform === 'win32') return;
     this.leaveRawMode();
+    this.withholdsPicture = true;
+    clearTimeout(this.settleTimer);
     process.stdout.write('\n');
     process.kill(process.pid, 'SIGTSTP');
   }
@@ -177,6 +211,9 @@ export class InteractivePrompt {
 
   private draw(): void {
     if (this.player.isOpen) this.player.draw();
-    else if (!this.busy && this.exit !== undefined) process.stdout.write(renderPromptRow(this.editor, this.driver.prompt, this.columns));
+    else if (!this.busy && this.exit !== undefined) {
+      const row = renderPromptRow(this.editor, this.driver.prompt, this.columns);
+      this.area.draw(row, () => (this.withholdsPicture ? [] : this.driver.drawPicture()));
+    }
   }
 }

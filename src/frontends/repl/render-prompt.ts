@@ -5,19 +5,30 @@ import type { LineEditor } from '../terminal/line-editor.ts';
 import { promptLabelOf, visibleInputOf } from '../terminal/visible-input.ts';
 
 /**
+ * Erases the cursor's row and all below it. It takes two steps, because tmux copies the screen to
+ * the scrollback when all of it is erased at once.
+ */
+export const ERASE_DOWN = '\r\u001b[K\u001b[C\u001b[J\r';
+
+export interface PromptRow {
+  readonly text: string;
+  readonly cursorColumn: number;
+}
+
+/**
  * Renders the prompt row, which is redrawn in place after each key. Earlier rows are left to the
  * terminal's scrollback.
  */
-export function renderPromptRow(editor: LineEditor, prompt: string, columns: number): string {
+export function renderPromptRow(editor: LineEditor, prompt: string, columns: number): PromptRow {
   const label = truncateStart(promptLabelOf(editor, prompt), Math.max(1, columns - 10));
   const field = visibleInputOf(editor.line, Math.max(2, columns - textWidth(label)));
   const cursorColumn = textWidth(label) + field.column;
-  return `\r${label}${field.text}\u001b[J\r${cursorColumn === 0 ? '' : `\u001b[${cursorColumn}C`}`;
+  return { text: `\r${label}${field.text}\u001b[J\r${cursorColumn === 0 ? '' : `\u001b[${cursorColumn}C`}`, cursorColumn };
 }
 
 /** Renders a submitted line in full, so that the scrollback shows the whole command. */
 export function renderSubmittedLine(prompt: string, line: string): string {
-  return `\r\u001b[J${prompt}${line}\n`;
+  return `${ERASE_DOWN}${prompt}${line}\n`;
 }
 
 /** Lays out completion candidates in columns of equal width. */

@@ -9,15 +9,18 @@ export interface ReplOptions {
   readonly ascii: boolean;
   readonly session: SessionOptions;
   readonly opening?: Opening;
+  /** False to start without the picture of the cluster above the prompt. */
+  readonly picture?: boolean;
 }
 
 /** Runs `cap-tutor repl` on a terminal. Returns the exit code. */
-export async function runRepl({ ascii, session, opening }: ReplOptions): Promise<number> {
-  const driver = new ReplDriver(session, ascii);
+export async function runRepl({ ascii, session, opening, picture = true }: ReplOptions): Promise<number> {
+  const isInteractive = canRedraw(process.stdout);
+  const driver = new ReplDriver(session, ascii, isInteractive ? (picture ? 'on' : 'off') : 'unavailable');
   const { lines, note } = loadCommandHistory();
   if (opening === undefined) driver.greet(note);
   else await driver.runOpening(opening, note);
-  const code = await (canRedraw(process.stdout) ? new InteractivePrompt(driver, lines).run() : runDumbTerminalPrompt(driver));
+  const code = await (isInteractive ? new InteractivePrompt(driver, lines).run() : runDumbTerminalPrompt(driver));
   driver.close();
   return code;
 }

@@ -1,0 +1,104 @@
+import { sum } from '../../core/arrays.ts';
+import type { Line } from '../../view/block.ts';
+import { renderLine } from '../../view/render.ts';
+import { textWidth } from '../../view/text-width.ts';
+import { renderOptionsFor } from '../io/output.ts';
+import { ERASE_DOWN, type PromptRow } from './render-prompt.ts';
+
+const { TERM = '', XTERM_VERSION } = process.env;
+/** Most terminals rewrap their rows when the window narrows. The Linux console and xterm truncate them. */
+const TRUNCATES_ROWS = TERM === 'linux' || (TERM.startsWith('xterm') && XTERM_VERSION !== undefined);
+const IS_MULTIPLEXER = /^(tmux|screen)/.test(TERM);
+const CURSOR_REPORT = /\[(\d+);\d+R/;
+
+const heightOf = (width: number, columns: number): number => (TRUNCATES_ROWS ? 1 : Math.max(1, Math.ceil(width / columns)));
+const moveUp = (rows: number): string => (rows === 0 ? '' : `\u001b[${rows}A`);
+
+/** The picture and the input row below it. Rows of a picture are remembered by their widths. */
+export class PromptArea {
+  private readonly ascii: boolean;
+  private picture: readonly number[] = [];
+  /** Rows that a resize pushed into the scrollback, out of reach. A later resize may bring them back. */
+  private stranded: readonly number[] = [];
+  private row: PromptRow | undefined;
+  private onCursorReport: ((rowsAbove: number) => void) | undefined;
+
+  constructor(ascii: boolean) {
+    this.ascii = ascii;
+  }
+
+  /** Draws the input row. `drawPicture` is called only if there is no picture on the screen. */
+  draw(row: PromptRow, drawPicture: () => readonly Line[]): void {
+    const lines = this.picture.length === 0 ? drawPicture() : [];
+    this.row = row;
+    this.write(lines);
+    if (lines.length === 0 || !IS_MULTIPLEXER) return;
+    // When rows wrap, tmux pushes as many off the top of the screen, even if the bottom is empty.
+    // Blank rows keep the picture far enough from the top for the window to halve.
+    this.askForCursor((rowsAbove) => {
+      const gap = 2 * lines.length + 1 - rowsAbove;
+      if (gap > 0) this.write([...Array.from({ length: gap }, () => []), ...lines], moveUp(lines.length));
+    });
+  }
+
+  private write(lines: readonly Line[], toTop: string = ''): void {
+    const options = renderOptionsFor(process.stdout, this.ascii);
+    if (lines.length > 0) {
+      this.picture = lines.map((line) => textWidth(renderLine(line, { ...options, colour: false })));
+      process.stdout.write(toTop + ERASE_DOWN + lines.map((line) => `${renderLine(line, options)}\n`).join(''));
+    }
+    process.stdout.write(this.row?.text ?? '');
+  }
+
+  /** Call it before printing. The input row moves up in place of the picture, and is left to the caller. */
+  removePicture(): void {
+    if (this.row !== undefined && this.picture.length > 0) process.stdout.write(moveUp(this.picture.length) + ERASE_DOWN + this.row.text);
+    this.forget();
+  }
+
+  /** Erases the area, whose rows may have wrapped at the window's new width. */
+  eraseAfterResize(): void {
+    if (this.row === undefined) return;
+    const columns = process.stdout.columns || 80;
+    const { cursorColumn } = this.row;
+    // A cursor beyond the new width has either wrapped with its row or stayed in the last column.
+    // After two spaces it is on a later row in both cases. Only multiplexers are known to wrap it.
+    const [spaces, inputRows] = cursorColumn < columns ? ['', 0] : ['  ', IS_MULTIPLEXER ? Math.floor((cursorColumn + 1) / columns) : 1];
+    const widths = [...this.stranded, ...this.picture];
+    const up = inputRows + sum(widths.map((width) => heightOf(width, columns)));
+    this.forget();
+    process.stdout.write(spaces);
+    if (widths.length > 0)
+      this.askForCursor((rowsAbove) => {
+        this.stranded = firstRows(widths, up - rowsAbove, columns);
+      });
+    process.stdout.write(moveUp(up) + ERASE_DOWN);
+  }
+
+  private askForCursor(onReport: (rowsAbove: number) => void): void {
+    this.onCursorReport = onReport;
+    process.stdout.write('\u001b[6n');
+  }
+
+  /** Looks for the terminal's answer to `askForCursor`. */
+  readInput(text: string): void {
+    const report = this.onCursorReport && CURSOR_REPORT.exec(text);
+    if (!report) return;
+    this.onCursorReport?.(Number(report[1]) - 1);
+    this.onCursorReport = undefined;
+  }
+
+  /** For when other output may follow the area, which then must not be erased. */
+  forget(): void {
+    this.picture = [];
+    this.stranded = [];
+    this.row = undefined;
+    this.onCursorReport = undefined;
+  }
+}
+
+/** The part of the lines that fills the first `count` rows when they wrap at `columns`. */
+function firstRows([width, ...rest]: readonly number[], count: number, columns: number): readonly number[] {
+  if (width === undefined || count <= 0) return [];
+  return [Math.min(width, count * columns), ...firstRows(rest, count - heightOf(width, columns), columns)];
+}
