@@ -9,12 +9,12 @@ export interface ReplOptions {
   readonly ascii: boolean;
   readonly session: SessionOptions;
   readonly opening?: Opening;
-  /** False to start without the picture of the cluster above the prompt. */
+  /** True to start with the picture of the cluster above the prompt. */
   readonly picture?: boolean;
 }
 
 /** Runs `cap-tutor repl` on a terminal. Returns the exit code. */
-export async function runRepl({ ascii, session, opening, picture = true }: ReplOptions): Promise<number> {
+export async function runRepl({ ascii, session, opening, picture = false }: ReplOptions): Promise<number> {
   const isInteractive = canRedraw(process.stdout);
   const driver = new ReplDriver(session, ascii, isInteractive ? (picture ? 'on' : 'off') : 'unavailable');
   const { lines, note } = loadCommandHistory();
