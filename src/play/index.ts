@@ -6,6 +6,7 @@ import { buildClusterOverview } from '../session/cluster-overview.ts';
 import type { TimelineEntry } from '../session/command.ts';
 import type { SessionState } from '../session/state.ts';
 import type { Milestone } from '../sim/process.ts';
+import { findIdleNodes } from '../view/cluster/node-state.ts';
 import type { ClusterOverview, Play, PlayStep } from '../view/view-model.ts';
 import {
   type Clause,
@@ -21,9 +22,10 @@ import {
 } from '../why/index.ts';
 import { clipWords, describeRequest, describeResult, isRead, requestsOf } from './client-captions.ts';
 import { type Focus, focusMoments, markBackground } from './focus.ts';
+import { markLosses } from './losses.ts';
 import { describeRetry, MessageCaptions } from './message-captions.ts';
 import type { Moment } from './moment.ts';
-import { describeChanges } from './picture-changes.ts';
+import { describeChanges, describeSurplusPods } from './picture-changes.ts';
 import type { Recorder } from './recorder.ts';
 import { selectMoments } from './select-moments.ts';
 import { fitsCaption, formatCaption, packCaptions, type Sentence } from './sentence.ts';
@@ -57,6 +59,8 @@ export interface Replay {
   readonly milestones?: readonly Milestone[] | undefined;
   /** The replay ends with these sentences. */
   readonly conclusion: readonly Clause[];
+  /** Set if the conclusion also draws on commands that were not replayed: the first of them, and the present cluster. */
+  readonly sequel?: { readonly n: number; readonly cluster: ClusterOverview } | undefined;
 }
 
 interface DraftStep extends Omit<PlayStep, 'caption'> {
@@ -71,7 +75,6 @@ export const clausesOfStep = (step: PlayStep): readonly Clause[] => clausesBySte
 /** Returns undefined if nothing happened but routine background work. */
 export function buildPlay(replay: Replay): Play | undefined {
   const { entry, context, recorder, state, texts, milestones } = replay;
-  const { before } = recorder;
   const index = new TraceIndex(context.trace);
   const messages = new StepMessages(context, index, recorder);
   const fits = (sentences: readonly Sentence[]): boolean => fitsCaption(sentences, context);
@@ -98,19 +101,32 @@ export function buildPlay(replay: Replay): Play | undefined {
     fits,
   };
   const wordingOf = (sentences: readonly Sentence[]): string => formatCaption(sentences, context);
-  const startOf = (moment: Moment): readonly Sentence[] => describeStart(moment, before.nowUs);
+  const startOf = (moment: Moment): readonly Sentence[] => describeStart(moment, recorder.before.nowUs);
   const tests = { fits, wordingOf, startOf, losesRequest: messages.losesRequest };
   const moments = markBackground(selectMoments(context.trace, focusMoments(withRetries, focus), tests), focus);
   const after = buildClusterOverview(state, texts);
   const drafts = summarise(close(replay, describeMoments(replay, index, moments, messages), after));
   if (drafts.length === 0) return undefined;
-  const steps = drafts.map(({ sentences, ...draft }) => {
-    const step = { ...draft, caption: formatCaption(sentences, context) };
+  const withUsedNodes = revealUsedNodes(recorder.before, drafts);
+  const before = withUsedNodes(recorder.before);
+  const steps = markLosses(before, drafts, state.results).map(({ sentences, ...draft }) => {
+    const step = { ...draft, cluster: withUsedNodes(draft.cluster), caption: formatCaption(sentences, context) };
     clausesByStep.set(step, sentences);
     return step;
   });
   const title = milestones && findTitle({ milestones, moments, before, after, isConcluded: focus.isConcluded }, context);
   return { n: entry.n, command: context.commandText(entry.n), ...title, before, steps };
+}
+
+/** A node that any step draws or sends a message to is drawn in all steps. */
+function revealUsedNodes(before: ClusterOverview, steps: readonly DraftStep[]): (cluster: ClusterOverview) => ClusterOverview {
+  const idle = [before, ...steps.map(({ cluster }) => cluster)].map(findIdleNodes);
+  const ends = new Set(steps.flatMap(({ messages }) => messages.flatMap(({ from, to }) => [from, to])));
+  const isUsed = (name: string): boolean => ends.has(name) || idle.some((names) => !names.includes(name));
+  return (cluster) => ({
+    ...cluster,
+    nodes: cluster.nodes.map((node) => (node.isUnused && isUsed(node.name) ? { ...node, isUnused: false } : node)),
+  });
 }
 
 function describeMoments(replay: Replay, index: TraceIndex, moments: readonly Moment[], messages: StepMessages): readonly DraftStep[] {
@@ -176,19 +192,30 @@ function describeMoment(
   return [...news, describeResult(client, row, command, command === undefined && conclusion.length > 0)];
 }
 
-/** Adds what is left to say. The last step has the cluster as the replay left it. */
+/** Adds what is left to say. The last step has the cluster as the replay left it, or as it is now if the caption says so. */
 function close(replay: Replay, steps: readonly DraftStep[], cluster: ClusterOverview): readonly DraftStep[] {
-  const { context, recorder, conclusion } = replay;
+  const { context, recorder, conclusion, sequel } = replay;
   const last = steps.at(-1);
   const { roles, data } = describeChanges(recorder.moments.at(-1)?.cluster ?? recorder.before, cluster);
   const changes = packCaptions([...roles, ...data], context).slice(0, MAX_CAPTIONS_PER_MOMENT);
   const ending = describeEnding(replay, cluster, cluster.nowUs - (last?.atUs ?? recorder.before.nowUs));
   const told = steps.flatMap(({ sentences }) => sentences);
   const news = conclusion.filter((sentence) => !repeatsSteps(sentence, told, conclusion.length === 1));
-  const captions = packCaptions([...changes.flat(), ...ending, ...news], context);
+  const captions = packCaptions([...changes.flat(), ...ending, ...describeSurplusPods(recorder.before, cluster), ...news], context);
   if (captions.length === 0) return last === undefined ? [] : steps.with(-1, { ...last, cluster });
-  return [...steps, ...captions.map((sentences) => ({ atUs: cluster.nowUs, sentences, messages: [], cluster, isConclusion: true }))];
+  const firstLater = captions.findIndex((sentences) => sequel !== undefined && sentences.some((sentence) => tellsOf(sequel, sentence)));
+  const closing = captions.map((sentences, i): DraftStep => {
+    const picture =
+      sequel !== undefined && firstLater >= 0 && i >= firstLater ? { cluster: sequel.cluster, replayed: cluster } : { cluster };
+    return { atUs: picture.cluster.nowUs, sentences, messages: [], isConclusion: true, ...picture };
+  });
+  return [...steps, ...closing];
 }
+
+/** True if the sentence cites a command that was not replayed, or makes a claim about the present. */
+const tellsOf = ({ n, cluster }: NonNullable<Replay['sequel']>, sentence: Clause): boolean =>
+  commandsCitedBy(sentence).some((command) => command >= n) ||
+  withNestedClauses(sentence).some(({ claims = [] }) => claims.some((claim) => 'atUs' in claim && claim.atUs >= cluster.nowUs));
 
 /** True if the steps have told the sentence's rule, or if it only says whom a fault held up and they have too. */
 function repeatsSteps(sentence: Clause, told: readonly Sentence[], isAlone: boolean): boolean {

@@ -1,7 +1,7 @@
 import { groupBy } from '../core/arrays.ts';
 import { deepEqual } from '../core/copy.ts';
 import type { MachineId } from '../core/ids.ts';
-import { formatStoredValue } from '../view/cluster/node-state.ts';
+import { formatStoredValue, replicaCountsOf } from '../view/cluster/node-state.ts';
 import { displayValue } from '../view/operation-result.ts';
 import type { ClusterOverview, NodeOverview, Pod } from '../view/view-model.ts';
 import { clause } from '../why/index.ts';
@@ -63,6 +63,14 @@ function describePods(machine: MachineId, before: readonly Pod[] = [], after: re
     ['{node:each} began to shut down the deleted {items?pod|pods} {items:item}', changedTo('terminating')],
     ['{items?pod|pods} {items:item} stopped', [...oldStatuses.keys()].filter((name) => !names.has(name))],
   ]);
+}
+
+/** The workloads that have come to run more pods than are desired. */
+export function describeSurplusPods(before: ClusterOverview, after: ClusterOverview): readonly Sentence[] {
+  const earlier = new Map(replicaCountsOf(before).map(({ key, running }) => [key, running]));
+  return replicaCountsOf(after)
+    .filter(({ key, wanted, running }) => running > Math.max(wanted, earlier.get(key) ?? 0))
+    .map((count) => clause('that left {running} pods of {key} running, although the desired count was {wanted}', { ...count }));
 }
 
 const describeItems = (node: MachineId, templates: readonly (readonly [string, readonly string[]])[]): readonly Sentence[] =>

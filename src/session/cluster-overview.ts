@@ -200,6 +200,8 @@ export function nodeOverview(state: SessionState, name: string, machineId: Machi
     ...(nodeState.pods === undefined ? {} : { pods: nodeState.pods }),
     ...(!node.removed && state.system.isVoter?.(machineId, state.world.config as object) === true ? { votes: true } : {}),
     ...(nodeState.note === undefined ? {} : { note: nodeState.note }),
+    ...(nodeState.isUnused ? { isUnused: true } : {}),
+    ...(nodeState.isView ? { isView: true } : {}),
     ...(machineId >= state.servers.length ? { auxiliary: true } : {}),
   };
 }
@@ -255,9 +257,10 @@ function faultsOf(state: SessionState, texts: ReadonlyMap<number, string>, shown
     if (node.offsetUs !== 0)
       result.push({
         command: node.clockBy,
+        isClock: true,
         text: `clock of ${name} ${node.offsetUs > 0 ? '+' : '-'}${formatDuration(Math.abs(node.offsetUs))}`,
       });
-    if (node.rate !== 1) result.push({ command: node.clockBy, text: `clock of ${name} runs at ${node.rate}x` });
+    if (node.rate !== 1) result.push({ command: node.clockBy, isClock: true, text: `clock of ${name} runs at ${node.rate}x` });
   }
   return result;
 }

@@ -230,6 +230,9 @@ export function inspectQuorumNode<K>(machine: Machine, process: string, filter: 
   };
 }
 
+/** The key of a logged change, if it has one. */
+export const keysOf = (change: unknown): readonly string[] => [(change as { readonly key?: string } | null)?.key ?? []].flat();
+
 /** A snapshot of a Raft log. `describe` is not asked about the no-op of a new leader. */
 export function snapshotRaftLog(
   entries: SharedList<RaftEntry> | readonly RaftEntry[],
@@ -239,6 +242,7 @@ export function snapshotRaftLog(
   return ReplicatedLog.of(entries, { labels: ['index', 'term'], ...description }, (entry) => ({
     id: entry.term,
     term: entry.term,
+    keys: keysOf(entry.command),
     ...(entry.command === null ? { text: 'no-op' } : describe(entry)),
   }));
 }
@@ -256,7 +260,10 @@ export function inspectRaftElection(raft: RaftState, self: MachineId, { tickUs }
 
 const SHOWN_VERSIONS = 2;
 
-/** The versions of a node's first keys, such as `timestamp 1093`. They name their keys if there are several. */
+/** A timestamp in microseconds as a clock reading. It is not rounded, because one microsecond can decide a conflict. */
+export const formatTimestamp = (us: number): string => (us !== 0 && Math.abs(us) < 1e6 ? `${us / 1e3} ms` : `${us / 1e6} s`);
+
+/** The versions of a node's first keys, such as `revision 2-fb46`. They name their keys if there are several. */
 export function describeVersions(
   topic: string,
   label: string,
@@ -264,7 +271,7 @@ export function describeVersions(
 ): NonNullable<NodeState['internals']> {
   const hasOneKey = versions.every(({ key }) => key === versions[0]?.key);
   const format = ({ key, version = '' }: (typeof versions)[number]): string =>
-    `${hasOneKey ? '' : `${key}: `}${label} ${version.replace(/^@/, '')}`;
+    `${hasOneKey ? '' : `${key}: `}${label} ${version.replace(/^@(-?\d+)$/, (_, us) => formatTimestamp(Number(us)))}`;
   return { topic, lines: versions.slice(0, SHOWN_VERSIONS).map(format) };
 }
 

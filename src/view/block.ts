@@ -14,6 +14,7 @@ export type TextStyle =
   | 'leader'
   | 'cut'
   | 'lost'
+  | 'struck'
   | 'down'
   | 'key'
   | 'value'

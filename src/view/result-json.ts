@@ -127,12 +127,12 @@ function nodeToJson(node: NodeOverview): Unserialized<ClusterNode> {
   };
 }
 
-function stepToJson({ atUs, caption, messages, cluster }: PlayStep): Unserialized<ResultStep> {
+function stepToJson({ atUs, caption, messages, cluster, replayed }: PlayStep): Unserialized<ResultStep> {
   return {
-    at: toMs(atUs),
+    at: toMs(replayed?.nowUs ?? atUs),
     caption,
     messages: messages.map(({ from, to, label, lostAt }) => ({ from, to, label, lost: lostAt !== undefined })),
-    cluster: clusterToJson(cluster),
+    cluster: clusterToJson(replayed ?? cluster),
   };
 }
 

@@ -12,6 +12,7 @@ const SGR: Readonly<Record<TextStyle, string>> = {
   leader: '1;36',
   cut: '33',
   lost: '31',
+  struck: '9;31',
   down: '2',
   key: '36',
   value: '1',

@@ -90,7 +90,7 @@ export interface Play {
   readonly topic?: string;
   /** The cluster before the first step. */
   readonly before: ClusterOverview;
-  /** At least one step. The last one has the cluster as the command, or its operation, left it. */
+  /** At least one step. The last one has the cluster as the command, or its operation, left it; but see `replayed`. */
   readonly steps: readonly PlayStep[];
 }
 
@@ -103,6 +103,8 @@ export interface PlayStep {
   /** The messages that the caption tells of, or that led to the step, in the order in which they were sent. */
   readonly messages: readonly PlayMessage[];
   readonly cluster: ClusterOverview;
+  /** Set if the caption tells of later commands, and `cluster` is therefore the present one: the cluster as the replay left it. */
+  readonly replayed?: ClusterOverview;
 }
 
 /** `from` and `to` are different nodes or clients. */
@@ -200,6 +202,8 @@ export interface ClusterOverview {
     readonly text: string;
     /** True for a partition or a cut, whose effect is in `sides` and `cutLinks`. */
     readonly blocksLinks?: boolean;
+    /** True for a skew or drift, whose effect is in a node's `clock`. */
+    readonly isClock?: boolean;
   }[];
   /** Blocked links that `sides` does not imply: those within a side, and all one-way cuts. */
   readonly cutLinks?: readonly CutLink[];
@@ -254,6 +258,13 @@ export interface NodeOverview {
   readonly note?: string;
   /** True for an auxiliary machine, which is not a member of the cluster. */
   readonly auxiliary?: true;
+  /** See `NodeState`. */
+  readonly isUnused?: boolean;
+  readonly isView?: boolean;
+  /** In a step of `play`, the values that the node has lost since the replay began. */
+  readonly lostValues?: NodeOverview['values'];
+  /** Likewise its earlier log, and the position from which it has lost that. */
+  readonly lostEntries?: { readonly log: ReplicatedLog; readonly from: number } | undefined;
 }
 
 export interface Election {

@@ -52,7 +52,10 @@ describe('commands of the cluster diagram', () => {
     const session = openSeededSession(system, 1);
     for (const [i, { name }] of session.overview().nodes.entries()) {
       const click = (): string | undefined => {
-        executeVerbatim(session, nodeCommand(assertDefined(buildStageModel(session.overview()).nodes[i], 'the node exists')) ?? '');
+        executeVerbatim(
+          session,
+          nodeCommand(assertDefined(buildStageModel(session.overview(), { complete: true }).nodes[i], 'the node exists')) ?? '',
+        );
         return session.overview().nodes[i]?.condition;
       };
       expect([click(), click()]).toEqual(['crashed', 'up']);

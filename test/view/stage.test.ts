@@ -68,7 +68,7 @@ describe('the presentation diagram', () => {
     ['cut a c', /cut a ↔ c/],
     ['partition you', /╳ +you.*partition a b c \(majority\) \| you/s],
     ['pause b; crash c', /paused.*crashed/],
-    ['skew c 5s', /clock of c \+5 s/],
+    ['skew c 5s', /clock (of c )?\+5 s/],
     ['use postgresql synchronous_standby_names=b; crash b; set x 1', /1 \(pending\)/],
     ['use dynamo a b c d e; partition d e; ben@e: set x 2', /2 \(hint\)/],
     ['use hbase; set x apple; crash dn3', /apple.*dn3.*crashed/s],

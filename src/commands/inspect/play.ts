@@ -3,6 +3,7 @@ import { assertDefined } from '../../core/unreachable.ts';
 import { ArgumentReader } from '../../lang/argument-reader.ts';
 import { formatStatement } from '../../lang/format.ts';
 import { buildPlay, Recorder } from '../../play/index.ts';
+import { buildClusterOverview } from '../../session/cluster-overview.ts';
 import type { Command, CommandContext, CommandResult, TimelineEntry, TraceOptions } from '../../session/command.ts';
 import type { SessionState } from '../../session/state.ts';
 import { replayCommand } from '../../session/timeline.ts';
@@ -111,7 +112,8 @@ function* playEntry(context: CommandContext, entry: TimelineEntry): Generator<vo
   const milestones = lastMilestones.get(traced.trace);
   recorder.observe();
   const path = context.session.path();
-  yield* followOperation(context, state, entry, path.slice(path.indexOf(entry) + 1), recorder);
+  const later = path.slice(path.indexOf(entry) + 1);
+  const [unplayed] = later.slice(yield* followOperation(context, state, entry, later, recorder));
   recorder.observe();
   // Later commands may have added clients and nodes.
   const needsNumber = (n: number): boolean => path.some((other) => other.n !== n && texts.get(other.n) === texts.get(n));
@@ -132,30 +134,35 @@ function* playEntry(context: CommandContext, entry: TimelineEntry): Generator<vo
     operationText,
     milestones,
     conclusion,
+    sequel:
+      unplayed !== undefined && dependsOnLaterCommands(context, entry)
+        ? { n: unplayed.n, cluster: buildClusterOverview(context.state, texts) }
+        : undefined,
     isAdministrative: isAdministrative(context.session, entry),
   });
 }
 
-/** Replays the later commands for as long as the entry's operation is open, within the limit on events. */
+/** Replays the later commands for as long as the entry's operation is open, within the limit on events. Returns how many it began. */
 function* followOperation(
   context: CommandContext,
   state: SessionState,
   { n }: TimelineEntry,
   later: readonly TimelineEntry[],
   recorder: Recorder,
-): Generator<void, void> {
+): Generator<void, number> {
   const result = context.state.results.get(n);
   // A command stops as soon as it reaches its time limit, which may be before other events of that instant.
   const endUs = result === undefined ? Number.POSITIVE_INFINITY : result.atUs + result.tookUs + 1;
   const maxEvents = state.world.events + MAX_TRACED_EVENTS;
-  for (const next of later) {
-    if (!state.open.has(n) || (next.endUs < endUs && next.events > maxEvents)) return;
+  for (const [i, next] of later.entries()) {
+    if (!state.open.has(n) || (next.endUs < endUs && next.events > maxEvents)) return i;
     const untilUs = Math.min(endUs, next.untilUs ?? Number.POSITIVE_INFINITY);
     for (const _ of replayCommand(context.session, state, next.endUs > untilUs ? { ...next, untilUs } : next, context)) {
-      if (state.world.events > maxEvents) return;
+      if (state.world.events > maxEvents) return i + 1;
       yield;
     }
     // A fault is no event, so it would otherwise be seen only with the next one.
     recorder.observe();
   }
+  return later.length;
 }

@@ -1,5 +1,6 @@
 import { joinWithAnd } from '../../core/text.ts';
 import { type Line, styled } from '../../view/block.ts';
+import { type ReplicaCount, replicaCountsOf } from '../../view/cluster/node-state.ts';
 import { lineWidth } from '../../view/line-layout.ts';
 import { describeWait, displayValue } from '../../view/operation-result.ts';
 import { checkTrackedWrites, isMatchingWrite, ONCE, type TrackedWrite } from '../../view/tracked-writes.ts';
@@ -96,31 +97,6 @@ function describeDissentingLeader({ nodes, sides }: ClusterOverview, key: string
   if (held === undefined && leaders.some((entry) => hasWrite(entry) && side.includes(entry.name))) return undefined;
   const value = held?.value ?? null;
   return `leader ${newest.name} has ${value === null ? `no ${key}` : `${key}=${displayValue(value, 16)}`}`;
-}
-
-/** The desired and running replica counts of a workload, across the whole cluster. */
-interface ReplicaCount {
-  readonly key: string;
-  readonly wanted: number;
-  readonly running: number;
-}
-
-/**
- * Counts replicas per workload. The desired count comes from the partition side with the most live
- * control-plane nodes; the running count is summed over all live workers.
- */
-function replicaCountsOf({ nodes, sides }: ClusterOverview): readonly ReplicaCount[] {
-  const up = nodes.filter(({ condition }) => condition === 'up');
-  const controlPlane = up.filter(({ part }) => part === 'desired');
-  const controlPlaneCount = (side: readonly string[]): number => controlPlane.filter(({ name }) => side.includes(name)).length;
-  const side = sides.toSorted((a, b) => controlPlaneCount(b) - controlPlaneCount(a))[0] ?? [];
-  const desired = controlPlane.find(({ name }) => side.includes(name))?.values ?? [];
-  const runningCount = (node: NodeOverview, key: string): number => Number(node.values.find((entry) => entry.key === key)?.value ?? 0);
-  return desired.map(({ key, value }) => ({
-    key,
-    wanted: Number.parseInt(String(value), 10),
-    running: up.filter(({ part }) => part === 'running').reduce((sum, node) => sum + runningCount(node, key), 0),
-  }));
 }
 
 /** Such as `print: 1 pod desired, 2 running, one too many`. */

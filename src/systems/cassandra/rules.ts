@@ -91,7 +91,7 @@ export const rules = defineRules({
     template: '{node:each} discarded a write of {key} with timestamp {ts} in favour of {winner:command}, with timestamp {held}: {why}',
     summary: '{node:each} kept {winner:command} instead, by last-write-wins: {why}',
     effect: 'dropped',
-    caption: '{node:each} kept {winner:quote} (timestamp {held}) rather than {op:quote} (timestamp {ts}), by last-write-wins: {why}',
+    caption: '{node:each} kept {winner:quote} (timestamp {heldTime}) rather than {op:quote} (timestamp {time}), by last-write-wins: {why}',
     decisionSummary: 'last-write-wins chose {winner:command} over {op:command}: {why}',
   },
   counterLeader: {

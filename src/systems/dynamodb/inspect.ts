@@ -21,6 +21,7 @@ export function inspect(machine: Machine, config: object, _all: readonly Machine
   return {
     ...first,
     logTopic: undefined,
+    isView: true,
     entries: all.flatMap(({ entries }) => entries).sort((a, b) => compareCodeUnits(a.key, b.key)),
     details: all.flatMap(({ details }, i) => details.map(([name, value]) => [`partition ${i + 1}: ${name}`, value] as const)),
     json: { ...first.json, partitions: all.map(({ json }) => json) },
@@ -82,7 +83,7 @@ function inspectRegion(machine: Machine, filter: KeyFilter): NodeState {
     internals: describeVersions(
       'timestamp',
       'timestamp',
-      items.map(({ key, ts }) => ({ key, version: String(ts) })),
+      items.map(({ key, ts }) => ({ key, version: `@${ts}` })),
     ),
     protocolLines: unreplicated.length === 0 ? [] : [`not sent to ${formatNodeList(unreplicated.map(([peer]) => peer))}`],
     details: [

@@ -109,7 +109,12 @@ function snapshotLog(state: MysqlState, up: boolean, { self }: Machine, { names 
   return ReplicatedLog.of(
     state.log,
     { ...describeShippedLog(state, up, self, ...notes), labels: ['entry', isDetailed ? 'GTID' : 'source'] },
-    ({ term, change }) => ({ id: term, term: formatOrigin(change), text: formatBinlogTransaction(change) }),
+    ({ term, change }) => ({
+      id: term,
+      term: formatOrigin(change),
+      text: formatBinlogTransaction(change),
+      keys: change.events.map(({ key }) => key),
+    }),
   );
 }
 

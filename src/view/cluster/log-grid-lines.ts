@@ -8,6 +8,7 @@ import {
   followsGap,
   formatLogCell,
   groupRows,
+  hideConstantTerm,
   inLogOrder,
   isChangedCell,
   type LogCell,
@@ -33,9 +34,10 @@ function drawCell(cell: LogCell | undefined, isChanged = false): Line {
   if (cell === undefined) return [];
   const text = formatLogCell(cell);
   if (cell.isDivergent) return [styled(`≠${text}`, 'fail')];
+  if (cell.kind === 'lost') return [styled(formatLogCell({ ...cell, kind: 'committed' }), 'struck'), styled(' (lost)', 'lost')];
   if (isChanged) return [styled(text, 'accent')];
   return cell.kind === 'committed'
-    ? [styled(cell.term, 'key'), ` ${cell.text}`]
+    ? [styled(cell.term, 'key'), text.slice(cell.term.length)]
     : [styled(text, cell.kind === 'uncommitted' ? 'unknown' : 'dim')];
 }
 
@@ -100,7 +102,9 @@ const drawMarks = (marks: readonly string[]): Line => [styled(marks.join('   '),
  * function that draws one. To fit in `height`, it merges rows and then drops the key. If that fails,
  * it draws no lines.
  */
-export function layOutLogGrids(grids: readonly (LogGrid | undefined)[], width: number, height: number): (step: number) => readonly Line[] {
+export function layOutLogGrids(steps: readonly (LogGrid | undefined)[], width: number, height: number): (step: number) => readonly Line[] {
+  const simplify = hideConstantTerm(steps.filter((grid) => grid !== undefined));
+  const grids = steps.map((grid) => grid && simplify(grid));
   const drawn = grids.filter((grid) => grid !== undefined);
   const widths = new Map<number, number>();
   for (const column of drawn.flatMap(({ columns }) => columns))

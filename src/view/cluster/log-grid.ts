@@ -1,6 +1,6 @@
 import { groupBy, maxOf, minOf } from '../../core/arrays.ts';
 import { expandNodeReferences } from '../../core/references.ts';
-import type { ReplicatedLog } from '../../core/replicated-log.ts';
+import type { LogEntry, ReplicatedLog } from '../../core/replicated-log.ts';
 import { sanitizeForTerminal } from '../../core/text.ts';
 import { clipToWidth } from '../line-layout.ts';
 import type { NodeOverview } from '../view-model.ts';
@@ -9,7 +9,7 @@ import type { NodeOverview } from '../view-model.ts';
 
 export interface LogCell {
   /** A `missing` entry is on another node but not on this one. A `blank` position is still unused. */
-  readonly kind: 'committed' | 'uncommitted' | 'missing' | 'compacted' | 'blank';
+  readonly kind: 'committed' | 'uncommitted' | 'missing' | 'compacted' | 'blank' | 'lost';
   readonly term: string;
   readonly text: string;
   /** True from the first position at which the log conflicts with the reference log. */
@@ -27,6 +27,9 @@ export interface LogGrid {
   readonly positionLabel: string;
   readonly termLabel: string;
   readonly uncommittedLabel: string;
+  /** True if the nodes show their terms too. */
+  readonly nodesShowTerm: boolean;
+  /** A node has a second row for lost entries, if others have taken their place. */
   readonly rows: readonly Pick<NodeOverview, 'name' | 'condition'>[];
   /** The node whose log the others are compared with: the latest leader, or else the most up to date. */
   readonly reference: string;
@@ -52,6 +55,12 @@ export const hasLog = (node: NodeOverview): node is LogHolder => node.log !== un
 /** The last position in any log. */
 export const logEndOf = (nodes: readonly NodeOverview[]): number => maxOf(nodes.map(({ log }) => log?.last ?? -1));
 
+/** The entry that the node has lost at a position, unless it has received the same change again. */
+function lostEntryAt({ log, lostEntries }: LogHolder, position: number): LogEntry | undefined {
+  const entry = lostEntries !== undefined && position >= lostEntries.from ? lostEntries.log.at(position) : undefined;
+  return position < log.first || entry?.isRoutine || entry?.text === log.at(position)?.text ? undefined : entry;
+}
+
 /** Compares the logs of all nodes that have one. Only the entries in the columns are read. */
 export function buildLogGrid(nodes: readonly NodeOverview[], { listing, logEnd = -1 }: LogSelection = {}): LogGrid | undefined {
   const holders = nodes.filter(hasLog);
@@ -60,36 +69,61 @@ export function buildLogGrid(nodes: readonly NodeOverview[], { listing, logEnd =
   const rows = holders.filter(({ name }) => listing?.names.includes(name) ?? true);
   const conflicts = rows.map(({ log }) => log.findConflict(reference.log));
   const end = logEndOf(holders);
-  const cellAt = ({ log }: LogHolder, conflict: number, position: number): LogCell => {
-    const entry = log.at(position);
-    if (entry === undefined)
-      return { kind: position < log.first ? 'compacted' : position > end ? 'blank' : 'missing', term: '', text: '', isDivergent: false };
-    const text = sanitizeForTerminal(expandNodeReferences(entry.text, (node) => nodes[node]?.name ?? '?'));
-    return {
-      kind: position > (log.description.committed ?? end) ? 'uncommitted' : 'committed',
-      term: String(entry.term),
-      text: listing === undefined ? clipToWidth(text, MAX_TEXT_WIDTH) : text,
-      isDivergent: position >= conflict,
-    };
+  const cellOf = (kind: LogCell['kind'], entry?: LogEntry, isDivergent = false): LogCell => {
+    const text = sanitizeForTerminal(expandNodeReferences(entry?.text ?? '', (node) => nodes[node]?.name ?? '?'));
+    return { kind, term: String(entry?.term ?? ''), text: listing === undefined ? clipToWidth(text, MAX_TEXT_WIDTH) : text, isDivergent };
   };
+  const lostCellAt = (row: LogHolder, position: number): LogCell | undefined => {
+    const entry = lostEntryAt(row, position);
+    return entry && cellOf('lost', entry);
+  };
+  const cellAt = (row: LogHolder, conflict: number, position: number): LogCell => {
+    const { log } = row;
+    const entry = log.at(position);
+    if (entry !== undefined)
+      return cellOf(position > (log.description.committed ?? end) ? 'uncommitted' : 'committed', entry, position >= conflict);
+    const lost = replaced.includes(row) ? undefined : lostCellAt(row, position);
+    return lost ?? cellOf(position < log.first ? 'compacted' : position > end ? 'blank' : 'missing');
+  };
+  const losses = rows.flatMap((row) => findLostPositions(row));
   const logs = rows.map(({ log }) => log);
   const positions =
     listing === undefined
-      ? rankPositions(logs, conflicts, end, logEnd - end > MAX_FREE_COLUMNS ? end : Math.max(end, logEnd))
+      ? [...new Set([...losses, ...rankPositions(logs, conflicts, end, logEnd - end > MAX_FREE_COLUMNS ? end : Math.max(end, logEnd))])]
       : [...new Set(logs.flatMap((log) => listPositions(log).slice(-listing.count)))];
+  const replaced = rows.filter((row) => positions.some((position) => position <= row.log.last && lostEntryAt(row, position)));
   const { labels, uncommittedLabel = 'not known to be committed', formatPosition = String } = reference.log.description;
   return {
     positionLabel: labels[0],
     termLabel: labels[1],
     uncommittedLabel,
-    rows: rows.map(({ name, condition }) => ({ name, condition })),
+    nodesShowTerm: reference.internals !== undefined,
+    rows: [...rows, ...replaced].map(({ name, condition }) => ({ name, condition })),
     reference: reference.name,
     columns: positions.map((position) => ({
       position,
       label: formatPosition(position),
-      cells: rows.map((row, i) => cellAt(row, conflicts[i] ?? 0, position)),
+      cells: [
+        ...rows.map((row, i) => cellAt(row, conflicts[i] ?? 0, position)),
+        ...replaced.map((row) => lostCellAt(row, position) ?? cellOf('blank')),
+      ],
     })),
   };
+}
+
+/** The ends of what a node has lost and not received again. */
+function findLostPositions(node: LogHolder): readonly number[] {
+  const { lostEntries } = node;
+  const ends = lostEntries === undefined ? [] : [lostEntries.log.last, Math.max(lostEntries.from, node.log.last + 1), lostEntries.from];
+  return ends.filter((position) => lostEntryAt(node, position));
+}
+
+/** Returns a function that drops the terms from a grid, if no node shows one and they are the same in all these grids. */
+export function hideConstantTerm(grids: readonly LogGrid[]): (grid: LogGrid) => LogGrid {
+  const terms = new Set(grids.flatMap(({ columns }) => columns.flatMap(({ cells }) => cells.flatMap(({ term }) => term || []))));
+  if (terms.size > 1 || grids.some(({ nodesShowTerm }) => nodesShowTerm)) return (grid) => grid;
+  const strip = (column: LogColumn): LogColumn => ({ ...column, cells: column.cells.map((cell) => ({ ...cell, term: '' })) });
+  return (grid) => ({ ...grid, termLabel: '', columns: grid.columns.map(strip) });
 }
 
 function compareAuthority(a: LogHolder, b: LogHolder): number {
@@ -142,7 +176,7 @@ export function describeMarks({ termLabel, uncommittedLabel, reference }: LogGri
   const cells = columns.flatMap((column) => column.cells);
   const has = (wanted: LogCell['kind']): boolean => cells.some(({ kind }) => kind === wanted);
   return [
-    `entries: ${termLabel} and change`,
+    termLabel !== '' && `entries: ${termLabel} and change`,
     cells.some(({ isDivergent }) => isDivergent) && `≠ conflicts with ${reference}`,
     has('uncommitted') && `( ) ${uncommittedLabel}`,
     has('missing') && '– missing',
@@ -152,5 +186,6 @@ export function describeMarks({ termLabel, uncommittedLabel, reference }: LogGri
 
 /** A cell without its mark of divergence, such as `(2 x=1)`. */
 export function formatLogCell({ kind, term, text }: LogCell): string {
-  return { committed: `${term} ${text}`, uncommitted: `(${term} ${text})`, missing: '–', compacted: '░', blank: '' }[kind];
+  const entry = term === '' ? text : `${term} ${text}`;
+  return { committed: entry, uncommitted: `(${entry})`, lost: `${entry} (lost)`, missing: '–', compacted: '░', blank: '' }[kind];
 }

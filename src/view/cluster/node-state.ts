@@ -28,3 +28,38 @@ export const formatStoredValue = ({ value, siblings }: NodeOverview['values'][nu
         .map((item) => (typeof item === 'string' ? displayValue(item, columns) : item.join(', ') || 'empty'))
         .join(siblings === true ? ' | ' : ', ')
     : displayValue(value, columns);
+
+/** The nodes that a picture leaves out: those that are unused, and that no fault singles out. */
+export function findIdleNodes({ nodes, sides, slowLinks, cutLinks = [] }: ClusterOverview): readonly string[] {
+  const unused = nodes.filter(({ isUnused, condition, clock }) => isUnused && condition === 'up' && clock === undefined);
+  const isAffected = (name: string): boolean =>
+    cutLinks.some(({ from, to }) => from === name || to === name) ||
+    slowLinks.some(({ between }) => between.includes(name)) ||
+    !sides.some((side) => side.includes(name) && nodes.some((node) => !node.auxiliary && side.includes(node.name)));
+  return unused.map(({ name }) => name).filter((name) => !isAffected(name));
+}
+
+/** The desired and running replica counts of a workload, across the whole cluster. */
+export interface ReplicaCount {
+  readonly key: string;
+  readonly wanted: number;
+  readonly running: number;
+}
+
+/**
+ * Counts replicas per workload. The desired count comes from the partition side with the most live
+ * control-plane nodes; the running count is summed over all live workers.
+ */
+export function replicaCountsOf({ nodes, sides }: ClusterOverview): readonly ReplicaCount[] {
+  const up = nodes.filter(({ condition }) => condition === 'up');
+  const controlPlane = up.filter(({ part }) => part === 'desired');
+  const controlPlaneCount = (side: readonly string[]): number => controlPlane.filter(({ name }) => side.includes(name)).length;
+  const side = sides.toSorted((a, b) => controlPlaneCount(b) - controlPlaneCount(a))[0] ?? [];
+  const desired = controlPlane.find(({ name }) => side.includes(name))?.values ?? [];
+  const runningCount = (node: NodeOverview, key: string): number => Number(node.values.find((entry) => entry.key === key)?.value ?? 0);
+  return desired.map(({ key, value }) => ({
+    key,
+    wanted: Number.parseInt(String(value), 10),
+    running: up.filter(({ part }) => part === 'running').reduce((sum, node) => sum + runningCount(node, key), 0),
+  }));
+}

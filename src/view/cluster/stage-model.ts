@@ -2,7 +2,7 @@ import { formatDuration } from '../../core/units.ts';
 import { displayValue } from '../operation-result.ts';
 import { type ClusterOverview, type CutLink, type Election, isDown, type NodeOverview, type Pod } from '../view-model.ts';
 import { buildLogGrid, hasLog, type LogGrid, type LogSelection } from './log-grid.ts';
-import { formatStoredValue, hasMajority, isDeposedLeader, isMinorityLeader } from './node-state.ts';
+import { findIdleNodes, formatStoredValue, hasMajority, isDeposedLeader, isMinorityLeader } from './node-state.ts';
 
 // What every picture of the cluster shows, as plain data without any layout.
 
@@ -29,9 +29,10 @@ export interface StageValue {
   readonly text: string;
   /**
    * A `pending` value is not yet readable. A `hint` is held on behalf of another replica. A
-   * `masked` value has the text `?`, whether or not the node stores the key.
+   * `masked` value has the text `?`, whether or not the node stores the key. Only a replay has
+   * `lost` values, which a node shows even while it is down.
    */
-  readonly kind: 'stored' | 'pending' | 'hint' | 'desired' | 'pods' | 'masked';
+  readonly kind: 'stored' | 'pending' | 'hint' | 'desired' | 'pods' | 'masked' | 'lost';
   /** True if an acknowledged write has replaced the value. */
   readonly stale: boolean;
 }
@@ -84,19 +85,21 @@ export interface StageModel extends Pick<ClusterOverview, 'sides' | 'slowLinks' 
   /** The keys of all visible values, most relevant first. */
   readonly keys: readonly string[];
   readonly cutLinks: readonly CutLink[];
-  /** Descriptions of the faults other than partitions and cuts. */
+  /** Descriptions of the faults other than partitions, cuts and wrong clocks. */
   readonly faults: readonly string[];
   /** Undefined unless several nodes have replicas of a log, and while a question is open. */
   readonly logs: LogGrid | undefined;
 }
 
 export function buildStageModel(overview: ClusterOverview, content: StageContent = {}): StageModel {
-  const { sides, slowLinks, roundTripUs, cutLinks = [], staleValues = [] } = overview;
+  const { slowLinks, roundTripUs, cutLinks = [], staleValues = [] } = overview;
+  const idle = content.complete ? [] : findIdleNodes(overview).filter((name) => !content.hidden?.has(name));
+  const sides = overview.sides.map((side) => side.filter((name) => !idle.includes(name)));
   const { lastKey, keys: preferred = [], hiddenKey } = content;
   // A stale mark on one replica would say something about the masked ones.
   const marked = staleValues.filter(({ key }) => !isQuestionOpen(content) || (hiddenKey !== undefined && key !== hiddenKey));
   const stale = new Set(marked.map(({ node, key }) => `${node} ${key}`));
-  const nodes = overview.nodes.map((node) => buildNode(node, overview, content, stale));
+  const nodes = overview.nodes.filter(({ name }) => !idle.includes(name)).map((node) => buildNode(node, overview, content, stale));
   const stored = new Set(nodes.flatMap(({ values }) => values.map(({ key }) => key)));
   const keys = [...new Set([hiddenKey ?? [], lastKey ?? [], preferred, [...stored]].flat())].filter((key) => stored.has(key));
   const rank = new Map(keys.map((key, i) => [key, i]));
@@ -109,7 +112,7 @@ export function buildStageModel(overview: ClusterOverview, content: StageContent
     cutLinks,
     slowLinks,
     roundTripUs,
-    faults: overview.faults.filter(({ blocksLinks }) => blocksLinks !== true).map(({ text }) => text),
+    faults: overview.faults.filter(({ blocksLinks, isClock }) => !blocksLinks && !isClock).map(({ text }) => text),
     logs: showsLogs(overview, content) ? buildLogGrid(overview.nodes, content) : undefined,
   };
 }
@@ -167,7 +170,9 @@ function buildNode(node: NodeOverview, overview: ClusterOverview, content: Stage
     leadership: showsRole && node.leads ? (isMinorityLeader(node, overview) ? 'minority' : 'leader') : 'none',
     side: overview.sides.findIndex((side) => side.includes(name)),
     hidden: isMasked && holdsData && hiddenKey === undefined,
-    values: isDown(node) && !complete ? [] : [...mask, ...valuesOf(node, stale, complete).filter(isVisible)],
+    values: [...mask, ...valuesOf(node, stale, complete).filter(isVisible)].filter(
+      ({ kind }) => !isDown(node) || complete || kind === 'lost',
+    ),
     hasUnlistedKeys: overview.listedKeys !== undefined && node.values.length > 0 && node.part === undefined,
     pods: (node.pods ?? []).filter(isVisible),
     skew: formatSkew(node),
@@ -185,7 +190,7 @@ const MAX_VALUE_WIDTH = 40;
 const MAX_COMPLETE_VALUE_WIDTH = 1000;
 
 function valuesOf(
-  { name, values, unread = [], hints = [], part }: NodeOverview,
+  { name, values, unread = [], hints = [], lostValues = [], part }: NodeOverview,
   stale: ReadonlySet<string>,
   complete: boolean,
 ): readonly StageValue[] {
@@ -201,6 +206,7 @@ function valuesOf(
     ...convert(values, part === 'running' ? 'pods' : part === 'desired' ? 'desired' : 'stored'),
     ...convert(latestUnread, 'pending'),
     ...convert(hints, 'hint'),
+    ...convert(lostValues, 'lost'),
   ];
 }
 

@@ -46,6 +46,7 @@ function drawPods(pods: readonly Pod[]): Line {
 function drawValue({ text, kind, stale }: StageValue, limit: number = Infinity): Line {
   const clipped = clipToWidth(text, limit);
   if (kind === 'masked') return [MASK];
+  if (kind === 'lost') return [styled(clipped, 'struck'), styled(' (lost)', 'lost')];
   if (stale) return [styled(`${clipped} (stale)`, 'stale')];
   return kind === 'pending' || kind === 'hint' ? [clipped, styled(` (${kind})`, 'dim')] : [styled(clipped, 'value')];
 }

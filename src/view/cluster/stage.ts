@@ -60,7 +60,9 @@ export function drawStage(model: StageModel, width: number, height: number): rea
 function drawNodesAndFaults(model: StageModel, width: number, height: number): readonly Line[] {
   if (width < 1 || height < 1) return [];
   const { lines, notes } = drawCluster(model, { width, height: Math.max(1, height - 1), boxHeight: STAGE_BOX_HEIGHT, keyCount: 2 });
-  const all = [...describeNetwork(model), ...model.faults.map((text) => styled(text, 'cut')), ...notes];
+  const drawn = lines.map(toPlainText).join('\n');
+  const clocks = model.nodes.flatMap(({ name, skew }) => (drawn.includes(skew) ? [] : [`clock of ${name} ${skew}`]));
+  const all = [...describeNetwork(model), ...[...model.faults, ...clocks].map((text) => styled(text, 'cut')), ...notes];
   const items = [...new Map(all.map((item) => [item.text, item])).values()];
   if (lines.length === height) return [withNotes(lines[0] ?? [], items, width)];
   const caption = layOutCaption(items, width, lines.length === 0 ? height : Math.min(2, height - lines.length));

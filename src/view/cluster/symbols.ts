@@ -23,6 +23,7 @@ export const PICTURE_SYMBOLS: readonly PictureSymbol[] = [
   { symbol: '(stale)', meaning: 'a newer write has been acknowledged' },
   { symbol: '(pending)', meaning: 'stored on the node, but not yet visible to reads' },
   { symbol: '(hint)', meaning: 'held for a replica that cannot be reached' },
+  { symbol: '(lost)', meaning: 'in a replay, a value or log entry that the node has discarded or lost' },
   { symbol: '1 | 2', meaning: 'siblings: concurrent versions of one value' },
   { symbol: '2 x=1', meaning: 'a log entry: the term or epoch in which it was written, and its change' },
   { symbol: '(2 x=1)', meaning: 'a log entry that the node does not know to be committed' },

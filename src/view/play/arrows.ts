@@ -18,7 +18,7 @@ interface Hop {
   readonly isLost: boolean;
 }
 
-/** Makes one arrow of each message or, with `merge`, of each broadcast and each set of replies. */
+/** Makes one arrow of each message or, with `merge`, of each broadcast and each set of replies. Lost messages never share one with delivered ones. */
 export function toArrows(
   messages: readonly PlayMessage[],
   lanes: readonly Lane[],
@@ -32,7 +32,7 @@ export function toArrows(
     const end = lostAt === 'link' ? lossColumn(sender.column, receiver, dividers) : receiver.column;
     const hop = { from: sender.column, to: end, receiver: receiver.column, isLost: lostAt !== undefined };
     const shares = (hops: readonly Hop[]): boolean =>
-      hops.every((other) => other.from === hop.from) || hops.every((other) => other.to === hop.to && other.isLost === hop.isLost);
+      hops[0]?.isLost === hop.isLost && (hops.every((other) => other.from === hop.from) || hops.every((other) => other.to === hop.to));
     const joins = merge || sender.kind === 'others' || receiver.kind === 'others';
     const earlier = joins ? arrows.findLast((arrow) => arrow.label === label && shares(arrow.hops)) : undefined;
     if (earlier === undefined) arrows.push({ label, hops: [hop] });
@@ -77,7 +77,7 @@ export function drawArrow(canvas: Canvas, top: number, arrow: Arrow, isCurrent: 
   const styleOf = (isLost: boolean): TextStyle => (!isCurrent ? 'dim' : isLost ? 'lost' : 'accent');
   // A dotted line shows where a dropped message was going.
   for (const { to, receiver } of arrow.hops) canvas.fill(row, Math.min(to, receiver) + 1, Math.max(to, receiver), '┈', 'dim');
-  const hops = arrow.hops.toSorted((a, b) => Number(b.isLost) - Number(a.isLost));
+  const { hops } = arrow;
   for (const { from, to, isLost } of hops)
     canvas.fill(row, Math.min(from, to) + 1, Math.max(from, to), isCurrent ? '━' : '─', styleOf(isLost));
   for (const { from, to, isLost } of hops) {

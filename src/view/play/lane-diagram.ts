@@ -93,7 +93,7 @@ export class LaneDiagram {
       for (const [row, line] of drawFrame(node, width, Array(textHeight).fill([])).entries()) canvas.put(row, left, line);
       canvas.put(bottom, column, '┬', 'dim');
       for (const [i, { line, isChanged }] of this.contents.rows(step + 1, name, this.textWidth, this.topicHeights, textHeight).entries()) {
-        canvas.put(i + 1, left + 1 + this.padding, clipLine(isChanged ? [styled(toPlainText(line), 'accent')] : line, this.textWidth));
+        canvas.put(i + 1, left + 1 + this.padding, clipLine(isChanged ? highlight(line) : line, this.textWidth));
         if (isChanged) canvas.put(i + 1, left, '▶', 'accent');
       }
     }
@@ -133,6 +133,10 @@ export class LaneDiagram {
     return toArrows(this.play.steps[step]?.messages ?? [], this.lanes, dividerColumns(this.lanes, this.modelAt(step)), merge);
   }
 }
+
+/** A lost value stays struck through. */
+const highlight = (line: Line): Line =>
+  line.some((span) => typeof span !== 'string' && span.style === 'struck') ? line : [styled(toPlainText(line), 'accent')];
 
 const MAX_PRINTED_LOG_HEIGHT = 11;
 

@@ -52,17 +52,18 @@ export function layOutLanes(
   return place(headsFor(count), width);
 }
 
-/** Keeps each side of a partition together, with the clients of its nodes. */
-function orderBySide(heads: readonly Head[], { before }: Play, models: readonly StageModel[]): readonly Head[] {
+/** Keeps each side of a partition together, and puts each client directly before its node. */
+function orderBySide(heads: readonly Head[], { before, steps }: Play, models: readonly StageModel[]): readonly Head[] {
   const { sides } = models.reduce((most, model) => (model.sides.length > most.sides.length ? model : most));
-  const sideOf = ({ name, kind }: Head): number => {
-    const node = kind === 'node' ? name : before.clients.find((client) => client.name === name)?.home;
-    return Math.max(
-      0,
-      sides.findIndex((side) => side.includes(node ?? '')),
-    );
+  // A client exists only from its first command on.
+  const clients = [...steps.map(({ cluster }) => cluster), before].flatMap((cluster) => cluster.clients);
+  const homeOf = (name: string): string => clients.find((client) => client.name === name)?.home ?? name;
+  const sideOf = ({ name }: Head): number => {
+    const member = sides.some((side) => side.includes(name)) ? name : homeOf(name);
+    return sides.findIndex((side) => side.includes(member));
   };
-  return heads.toSorted((a, b) => sideOf(a) - sideOf(b));
+  const placeOf = ({ name }: Head): number => heads.findIndex((head) => head.name === homeOf(name));
+  return heads.toSorted((a, b) => sideOf(a) - sideOf(b) || placeOf(a) - placeOf(b));
 }
 
 /** The first lane leaves room for the step numbers on its left. */
@@ -91,8 +92,8 @@ export const laneOf = (lanes: readonly Lane[], name: string): Lane | undefined =
   lanes.find((lane) => lane.name === name || lane.kind === 'others');
 
 /** The columns at which a partition separates neighbouring lanes. */
-export function dividerColumns(lanes: readonly Lane[], { nodes }: StageModel): readonly number[] {
-  const sides = lanes.map(({ name }) => nodes.find((node) => node.name === name)?.side);
+export function dividerColumns(lanes: readonly Lane[], model: StageModel): readonly number[] {
+  const sides = lanes.map(({ name }) => model.sides.find((side) => side.includes(name)));
   return lanes.flatMap(({ left, width }, i) => {
     const nextSide = sides.slice(i + 1).find((side) => side !== undefined);
     const isLastOfSide = sides[i] !== undefined && nextSide !== undefined && nextSide !== sides[i];

@@ -22,19 +22,22 @@ const UNLIMITED = 200;
 function topicsOf(node: StageNode | undefined, keys: readonly string[]): Topics {
   if (node === undefined) return new Map();
   const pods = node.condition === 'up' ? node.pods.filter(({ key }) => keys.includes(key)) : [];
+  const only = (isLost: boolean): StageNode => ({ ...node, values: node.values.filter(({ kind }) => (kind === 'lost') === isLost) });
+  const [held, lost] = [only(false), only(true)];
   const values =
-    pods.length > 0 && pods.length <= MAX_POD_ROWS ? pods.map(podLabel) : keys.map((key) => keyValueLine(node, key, UNLIMITED));
+    pods.length > 0 && pods.length <= MAX_POD_ROWS ? pods.map(podLabel) : keys.map((key) => keyValueLine(held, key, UNLIMITED));
   return new Map<string, Line>([
     ['role', [roleSpan(node)]],
     ...node.protocolLines.map((text, i): [string, Line] => [`protocol ${i}`, [text]]),
     ['votes', [formatVotes(node.election)]],
     ['timer', [formatTimer(node.election)]],
     ...values.map((line, i): [string, Line] => [`key ${i}`, line]),
+    ...keys.map((key, i): [string, Line] => [`lost ${i}`, keyValueLine(lost, key, UNLIMITED)]),
     ['skew', node.skew === '' ? [] : [styled(`clock ${node.skew}`, 'stale')]],
   ]);
 }
 
-const TOPIC_ORDER = ['role', 'protocol', 'votes', 'timer', 'key', 'skew'];
+const TOPIC_ORDER = ['role', 'protocol', 'votes', 'timer', 'key', 'lost', 'skew'];
 
 /** The contents of all boxes in all steps. `models` starts with the cluster before the first step. */
 export class NodeContents {
@@ -64,8 +67,9 @@ export class NodeContents {
     return new Map([...heights].sort(([a], [b]) => rank(a) - rank(b)));
   }
 
-  /** If the rows exceed `height`, the role, the timer and the topics that changed are kept first. */
+  /** If the rows exceed `height`, the role and the values of a node with a loss are kept first, then the timer and what changed. */
   rows(index: number, name: string, width: number, heights: ReadonlyMap<string, number>, height: number): readonly NodeRow[] {
+    const hasLoss = [...(this.topics[index]?.get(name) ?? [])].some(([topic, line]) => topic.startsWith('lost') && line.length > 0);
     const all = [...heights].flatMap(([topic, count]) => {
       const [now = [], before = []] = [index, Math.max(0, index - 1)].map((i) =>
         wrapTopic(this.topics[i]?.get(name)?.get(topic) ?? [], width),
@@ -74,7 +78,8 @@ export class NodeContents {
         const line = now[i] ?? [];
         return { line, isChanged: topic !== 'timer' && line.length > 0 && toPlainText(line) !== toPlainText(before[i] ?? []) };
       });
-      const rank = topic === 'role' && height > 1 ? 0 : topic === 'timer' || rows.some(({ isChanged }) => isChanged) ? 1 : 2;
+      const isEssential = (topic === 'role' && height > 1) || (hasLoss && /^(key|lost)/.test(topic));
+      const rank = isEssential ? 0 : topic === 'timer' || rows.some(({ isChanged }) => isChanged) ? 1 : 2;
       return rows.map((row) => ({ ...row, rank: row.line.length === 0 ? 3 : rank }));
     });
     const kept = new Set(all.toSorted((a, b) => a.rank - b.rank).slice(0, height));

@@ -1,6 +1,6 @@
 import type { NodeOverview, Play } from '../view-model.ts';
 
-/** The keys that a player shows first: the stored ones that the command names, then those that change. */
+/** The keys that a player shows first: the stored ones that the command names, then those that are lost or change. */
 export function findRelevantKeys({ command, before, steps }: Play): readonly string[] {
   const stored = new Set<string>();
   const changed = new Set<string>();
@@ -13,8 +13,9 @@ export function findRelevantKeys({ command, before, steps }: Play): readonly str
         if (i > 0 && latest.get(id) !== text) changed.add(key);
         latest.set(id, text);
       }
+  const lost = steps.flatMap(({ cluster }) => cluster.nodes.flatMap(({ lostValues = [] }) => lostValues.map(({ key }) => key)));
   const words = command.split(/[\s@=]+/);
-  return [...new Set([...[...stored].filter((key) => words.includes(key)), ...changed])];
+  return [...new Set([...[...stored].filter((key) => words.includes(key)), ...lost, ...changed])];
 }
 
 function describeEntries({ name, values, unread = [], hints = [] }: NodeOverview): readonly Record<'id' | 'key' | 'text', string>[] {

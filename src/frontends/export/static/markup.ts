@@ -45,6 +45,7 @@ const STYLE_CLASSES: Readonly<Partial<Record<TextStyle, string>>> = {
   ok: 's-ok',
   fail: 's-fail',
   lost: 's-fail',
+  struck: 's-fail',
   error: 's-fail',
   stale: 's-warn',
   unknown: 's-warn',

@@ -6,6 +6,7 @@ import {
   followsGap,
   formatLogCell,
   groupRows,
+  hideConstantTerm,
   inLogOrder,
   isChangedCell,
   type LogCell,
@@ -38,7 +39,9 @@ interface LogGridFigureProps {
 }
 
 /** The most relevant part of the logs, in at most a third of the height of the enclosing figure. */
-export function LogGridFigure({ grid, before, steps }: LogGridFigureProps): ReactElement | null {
+export function LogGridFigure(props: LogGridFigureProps): ReactElement | null {
+  const simplify = hideConstantTerm(props.steps);
+  const [grid, before, steps] = [simplify(props.grid), props.before && simplify(props.before), props.steps.map(simplify)];
   const [figureRef, figure] = useSize();
   const [ref, width] = useWidth();
   const maxHeight = (figure?.height ?? 400) * MAX_HEIGHT_SHARE;
@@ -140,16 +143,23 @@ function LogTable({ grid, columns, groups, before }: LogTableProps): ReactElemen
 
 /** Neighbouring terms get different colours. A zxid or GTID has the colour of its epoch or server. */
 const colourOf = (term: string): number =>
-  (/^\d+$/.test(term) ? Number(term) : (term.codePointAt(term.startsWith('0x') ? 2 : 0) ?? 0)) % TERM_COLOURS;
+  (/^\d*$/.test(term) ? Number(term || 1) : (term.codePointAt(term.startsWith('0x') ? 2 : 0) ?? 0)) % TERM_COLOURS;
 
 function drawCell(cell: LogCell): ReactElement {
   const { kind, term, text, isDivergent } = cell;
-  if (term === '') return <span data-kind={kind}>{formatLogCell(cell)}</span>;
+  if (kind === 'lost')
+    return (
+      <span data-kind={kind}>
+        <s>{formatLogCell({ ...cell, kind: 'committed' })}</s> lost
+      </span>
+    );
+  if (kind !== 'committed' && kind !== 'uncommitted') return <span data-kind={kind}>{formatLogCell(cell)}</span>;
   return (
     <span data-kind={kind} data-divergent={isDivergent} data-colour={colourOf(term)}>
       {isDivergent && <strong>≠</strong>}
       {kind === 'uncommitted' && '('}
-      <b>{term}</b> {text}
+      {term !== '' && <b>{term} </b>}
+      {text}
       {kind === 'uncommitted' && ')'}
     </span>
   );

@@ -1,10 +1,10 @@
 // biome-ignore-all lint/suspicious/noArrayIndexKey: the listed elements have no state
 
 import type { CSSProperties, ReactElement, ReactNode } from 'react';
-import { type CardLine, cardContent } from '../../../view/cluster/graph-cards.ts';
+import { type CardContent, type CardLine, cardContent } from '../../../view/cluster/graph-cards.ts';
 import type { StageModel, StageNode, StageValue } from '../../../view/cluster/stage-model.ts';
 import { countPods, formatTimer } from '../../../view/cluster/stage-node.ts';
-import type { Election, Pod } from '../../../view/view-model.ts';
+import { type Election, isDown, type Pod } from '../../../view/view-model.ts';
 
 interface NodeCardProps {
   readonly model: StageModel;
@@ -19,12 +19,16 @@ const MAX_DRAWN_PODS = 12;
 const MAX_SHORT_KEY = 4;
 const MAX_VOTE_DOTS = 5;
 
-const roleOf = ({ condition, role }: StageNode): string => (condition === 'paused' ? 'paused' : role);
+/** A node that is down lists the values that it has lost, and then has its condition in place of a role. */
+const roleOf = ({ condition, role, values }: StageNode): string =>
+  condition === 'paused' || (condition !== 'up' && values.length > 0) ? condition : role;
+const contentOf = (model: StageModel, node: StageNode): CardContent =>
+  cardContent(model, isDown(node) && node.values.length > 0 ? { ...node, condition: 'up', protocolLines: [] } : node);
 
 /** A node as it is drawn. For screen readers, the button that covers it has the same content. */
 export function NodeCard({ model, node, before }: NodeCardProps): ReactElement {
-  const { lines, omitted } = cardContent(model, node);
-  const old = cardContent(model, before ?? node).lines.map((line) => JSON.stringify(line));
+  const { lines, omitted } = contentOf(model, node);
+  const old = contentOf(model, before ?? node).lines.map((line) => JSON.stringify(line));
   const changes = lines.map((line) => !old.includes(JSON.stringify(line)));
   const hasNewRole = roleOf(before ?? node) !== roleOf(node);
   const footer = [node.skew && `clock ${node.skew}`, omitted > 0 && `+${omitted} more`].filter(Boolean).join(', ');
@@ -93,7 +97,7 @@ const drawKey = (key: string): ReactElement => (
 );
 
 function drawValue({ key, text, kind, stale }: StageValue): ReactNode {
-  const tag = stale ? 'stale' : kind === 'pending' || kind === 'hint' ? kind : undefined;
+  const tag = stale ? 'stale' : kind === 'pending' || kind === 'hint' || kind === 'lost' ? kind : undefined;
   return (
     <>
       {drawKey(key)}

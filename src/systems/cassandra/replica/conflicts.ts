@@ -1,5 +1,6 @@
 import { type LwwCell, type LwwRow, NO_TIMESTAMP } from '../../../protocols/last-write-wins.ts';
 import { type LostConflict, recordLostConflicts } from '../../../protocols/lost-conflicts.ts';
+import { formatTimestamp } from '../../helpers.ts';
 import { COUNTER_SHARD_PREFIX } from '../row-values.ts';
 import { rules } from '../rules.ts';
 import type { CassandraEffects, CassandraEnv } from '../state.ts';
@@ -64,6 +65,8 @@ export function explainLostWrites(
         key,
         ts: loser.ts,
         held: winner.ts,
+        time: formatTimestamp(loser.ts),
+        heldTime: formatTimestamp(winner.ts),
         why: describeRule(loser, winner),
         ...(isConflict(loser, winner) ? { winningTimestamp: winner.ts } : {}),
       },
