@@ -1,3 +1,4 @@
+import type { MachineId } from '../../core/ids.ts';
 import type { Json } from '../../core/json-value-type.ts';
 import { nodeReference } from '../../core/references.ts';
 import { ReplicatedLog } from '../../core/replicated-log.ts';
@@ -40,14 +41,16 @@ interface ReplicationStatRow {
   readonly sync_state: string;
 }
 
-function replicationStats(state: PgState, { standbys, names }: PgConfig): readonly ReplicationStatRow[] {
-  const replicas = [...state.replicas.values()].sort((a, b) => a.at - b.at);
+/** The rows of all standbys, or `only` that of one. */
+function replicationStats(state: PgState, { standbys, names }: PgConfig, only?: MachineId): readonly ReplicationStatRow[] {
+  const replicas = [...state.replicas.values()];
   const synchronous = standbys.members.filter((at) => replicas.some((replica) => replica.at === at)).slice(0, standbys.required);
   const syncStateOf = ({ at }: ConnectedReplica): string => {
     if (standbys.required === 0 || !standbys.members.includes(at)) return 'async';
     return standbys.any ? 'quorum' : synchronous.includes(at) ? 'sync' : 'potential';
   };
-  return replicas.map((replica) => ({
+  const listed = replicas.filter(({ at }) => only === undefined || at === only).sort((a, b) => a.at - b.at);
+  return listed.map((replica) => ({
     application_name: names[replica.at] ?? '?',
     state: 'streaming',
     sent_lsn: formatLsn(replica.sent),
@@ -142,10 +145,7 @@ function primaryDetails(state: PgState, config: PgConfig): RoleDetails {
 function standbyDetails(state: PgState, { self }: Machine, config: PgConfig, all: readonly Machine[]): RoleDetails {
   const source = all[state.source];
   const upstream = source === undefined ? undefined : serverStateOf(source);
-  const row =
-    upstream?.up === true
-      ? replicationStats(upstream.state, config).find((standby) => standby.application_name === config.names[self])
-      : undefined;
+  const [row] = upstream?.up === true ? replicationStats(upstream.state, config, self) : [];
   const progress = { receive_lsn: formatLsn(state.flushed), replay_lsn: formatLsn(state.applied), paused: state.paused };
   return {
     details: [

@@ -127,8 +127,8 @@ function showsLogs({ nodes }: ClusterOverview, content: StageContent): boolean {
 /** A timer decides nothing while a leader's heartbeats reset it, or on a side that cannot elect anyone. */
 function electionOf({ name, condition, election }: NodeOverview, { nodes, sides, cutLinks = [] }: ClusterOverview): Election {
   if (condition !== 'up' || election === undefined) return {};
-  const side = sides.find((names) => names.includes(name)) ?? [];
-  const running = nodes.filter((node) => node.condition === 'up' && (sides.length === 1 || side.includes(node.name)));
+  const side = new Set(sides.find((names) => names.includes(name)));
+  const running = nodes.filter((node) => node.condition === 'up' && (sides.length === 1 || side.has(node.name)));
   const isCutFrom = (leader: string): boolean =>
     cutLinks.some(({ from, to, oneWay }) => (from === leader && to === name) || (!oneWay && from === name && to === leader));
   const isLed = running.some((node) => node.leads && !isCutFrom(node.name));
