@@ -1,6 +1,6 @@
 import type { Locator } from 'playwright-core';
 import { expect, it } from 'vitest';
-import { exportPage, openPage } from './harness.ts';
+import { exportPage, nodeButton, openPage } from './harness.ts';
 
 it('runs fault commands from the cluster diagram by mouse and keyboard', async () => {
   const page = await openPage(`${await exportPage()}#run=use+etcd;partition+c`);
@@ -8,11 +8,11 @@ it('runs fault commands from the cluster diagram by mouse and keyboard', async (
   await control('heal a c').click();
   await control('cut a c (link is up)').waitFor();
   expect(await control('heal b c (link is cut)').count()).toBe(1);
-  await control('crash a').press('ArrowRight');
-  await page.keyboard.press('Enter');
-  await control('restart b (crashed)').waitFor();
-  await page.keyboard.press('Space');
-  await control('crash b').waitFor();
+  await nodeButton(page, 'a').press('ArrowRight');
+  for (const key of ['Enter', 'Escape', 'Enter', 'End', 'Enter']) await page.keyboard.press(key);
+  await control('b (crashed)').waitFor();
+  for (const key of ['Space', 'ArrowUp', 'Space']) await page.keyboard.press(key);
+  await page.locator('.log-command', { hasText: 'restart b' }).waitFor();
   expect(await page.getByRole('log').innerText()).toMatch(/heal a c.*crash b.*restart b/s);
 });
 

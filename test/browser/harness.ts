@@ -95,3 +95,11 @@ export async function openPage(url: string, { initScript, expectedErrors, embeds
   if (options.javaScriptEnabled !== false) await waitUntilReady(page);
   return page;
 }
+
+export const nodeButton = (page: Page, name: string) =>
+  page.getByRole('toolbar', { name: 'Nodes and links' }).getByRole('button', { name: new RegExp(`^${name} \\(`) });
+
+export async function pickFromNodeMenu(page: Page, name: string, item: string): Promise<void> {
+  await nodeButton(page, name).click();
+  await page.getByRole('menuitem', { name: item }).click();
+}

@@ -1,10 +1,9 @@
 import type { Page } from 'playwright-core';
 import { expect, it } from 'vitest';
 import { seriousFindings } from './accessibility.ts';
-import { exportPage, LAPTOP, openPage, PHONE, waitUntilReady } from './harness.ts';
+import { exportPage, LAPTOP, nodeButton, openPage, PHONE, pickFromNodeMenu, waitUntilReady } from './harness.ts';
 
 const title = (page: Page, name: string) => page.getByRole('heading', { level: 1, name });
-const node = (page: Page, name: string) => page.getByRole('toolbar', { name: 'Nodes and links' }).getByRole('button', { name });
 const metadata = (page: Page, name: string) => page.locator(`meta[name="${name}"], meta[property="${name}"]`).getAttribute('content');
 
 it.each([
@@ -12,14 +11,14 @@ it.each([
   { viewport: PHONE, colorScheme: 'dark' },
 ] as const)('shows a live cluster and the way into the book on the first screen at $viewport.width px', async (device) => {
   const page = await openPage(await exportPage(), device);
-  for (const control of [node(page, 'crash a'), page.getByRole('link', { name: 'Start reading' })]) {
+  for (const control of [nodeButton(page, 'a'), page.getByRole('link', { name: 'Start reading' })]) {
     const { y, height } = await control.boundingBox();
     expect(y + height).toBeLessThan(device.viewport.height);
   }
   await page.evaluate('document.getElementById("static").remove()');
   expect(await seriousFindings(page)).toEqual([]);
   expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(device.viewport.width);
-  await node(page, 'crash a').click();
+  await pickFromNodeMenu(page, 'a', 'Crash');
   await page.getByRole('button', { name: 'Open the playground' }).click();
   await page.getByRole('log').getByText('crash a').first().waitFor();
 });
@@ -31,7 +30,7 @@ it('opens a scenario in the playground, and returns with the Back button', async
   await page.goBack();
   await title(page, 'Break a distributed database').waitFor();
   expect(await page.getByRole('group', { name: 'Player' }).count()).toBe(0);
-  await node(page, 'crash a').waitFor();
+  await nodeButton(page, 'a').waitFor();
   await page.getByRole('link', { name: 'Start reading' }).click();
   await title(page, 'Network partitions and the CAP theorem').waitFor();
   expect(await page.locator('.cluster-placeholder').isVisible()).toBe(true);
@@ -65,7 +64,9 @@ it('lets a visitor choose a system, write and read by clicking', async () => {
   const page = await openPage(`${await exportPage()}#view=playground`, { viewport: LAPTOP });
   await page.getByRole('combobox', { name: 'System' }).selectOption('mongodb');
   for (const name of ['set x 1', 'read x']) await page.getByRole('button', { name, exact: true }).click();
-  await page.getByRole('log').getByText('from a').waitFor();
+  await page.locator('.cluster-title', { hasText: 'read x' }).waitFor();
+  await page.getByRole('slider').press('End');
+  await page.getByRole('log').getByText('from a').filter({ visible: true }).waitFor();
   await page.getByRole('button', { name: 'set x 2', exact: true }).waitFor();
   await page.evaluate('document.getElementById("static").remove()');
   expect(await seriousFindings(page)).toEqual([]);
@@ -84,7 +85,8 @@ it('lets a returning reader continue with their answer and their commands', asyn
     await page.goto('about:blank');
     await page.goto(url);
     await waitUntilReady(page);
-    await node(page, 'crash b').waitFor();
+    await nodeButton(page, 'b').waitFor();
+    expect(await nodeButton(page, 'b').getAttribute('aria-label')).not.toContain('crashed');
   }
   await page.getByRole('link', { name: 'Continue at 1.1 A healthy cluster' }).click();
   await page.locator('.feedback', { hasText: 'Correct' }).waitFor();
@@ -93,7 +95,7 @@ it('lets a returning reader continue with their answer and their commands', asyn
 
 it('describes the book for link previews, and a talk only in its own words', async () => {
   const book = await openPage(await exportPage());
-  expect(await metadata(book, 'og:description')).toBe(await book.locator('.landing-pitch p').innerText());
+  expect(await metadata(book, 'og:description')).toBe(await book.locator('.landing-pitch h1 + p').innerText());
   expect(await book.locator('link[rel=icon]').getAttribute('href')).toMatch(/^data:image\/svg\+xml,/);
   const talk = await openPage(await exportPage('cap-60'));
   await title(talk, 'CAP in an hour').waitFor();
@@ -101,4 +103,17 @@ it('describes the book for link previews, and a talk only in its own words', asy
   expect(await metadata(talk, 'description')).toBe(await talk.locator('.scene-summary').innerText());
   expect(await talk.getByRole('banner').getByRole('link').count()).toBe(0);
   expect(await talk.getByRole('button', { name: 'Sources' }).count()).toBe(0);
+});
+
+it.each([LAPTOP, PHONE])('repeats the stale read of its story from the menu of a node at $width px', async (viewport) => {
+  const page = await openPage(await exportPage(), { viewport });
+  await page.getByRole('button', { name: 'Open the playground' }).click();
+  await nodeButton(page, 'c').click();
+  const { x, y, width, height } = await page.getByRole('menu').boundingBox();
+  expect([x >= 0, y >= 0, x + width <= viewport.width, y + height <= viewport.height]).toEqual([true, true, true, true]);
+  await page.evaluate('document.getElementById("static").remove()');
+  expect(await seriousFindings(page)).toEqual([]);
+  await page.getByRole('menuitem', { name: 'Read here' }).click();
+  await page.getByRole('slider').press('End');
+  await expect.poll(() => page.getByRole('log').innerText()).toMatch(/read price @c; play.*stale/is);
 });

@@ -2,7 +2,7 @@ import type { Locator, Page } from 'playwright-core';
 import { describe, expect, it } from 'vitest';
 import { TRAVEL_MS } from '../../src/reader/playback/player.ts';
 import { seriousFindings } from './accessibility.ts';
-import { exportChapter, openPage, type PageOptions, PHONE } from './harness.ts';
+import { exportChapter, openPage, type PageOptions, PHONE, pickFromNodeMenu } from './harness.ts';
 
 const LESSON = `# Lesson
 
@@ -101,7 +101,7 @@ describe('the cluster diagram', () => {
 
   it('plays the election after a click on the leader', async () => {
     const page = await openScript('use etcd;set x 1');
-    await button(page, /^crash a /).click();
+    await pickFromNodeMenu(page, 'a', 'Crash');
     await slider(page).press('End');
     expect(await page.getByRole('log').innerText()).toContain('crash a; settle; play');
     await expect.poll(() => page.locator('[data-leadership="leader"] .node-name').allTextContents()).toEqual(['c']);
@@ -115,7 +115,7 @@ describe('the cluster diagram', () => {
   ])('lets no time pass after a click $place', async ({ scene, ready }) => {
     const page = await openLesson(scene);
     await page.locator(ready).first().waitFor();
-    await button(page, /^crash b /).click();
+    await pickFromNodeMenu(page, 'b', 'Crash');
     expect(await page.locator('.log-command').innerText()).toMatch(/crash b$/);
   });
 });
@@ -187,6 +187,16 @@ describe('the player', () => {
     expect(await seriousFindings(page)).toEqual([]);
   });
 
+  it('keeps the outcome and the prompt out of a lesson until its replay ends', async () => {
+    const page = await openPage(await exportChapter('# Vote\n\n```cap play\nuse etcd\ncrash a; wait 3s\n```\n'));
+    await button(page, 'Watch it step by step').click();
+    await slider(page).waitFor();
+    expect(await page.getByRole('main').innerText()).not.toContain('elected');
+    expect(await page.locator('.sandbox').isVisible()).toBe(false);
+    await slider(page).press('End');
+    await expect.poll(() => page.locator('.example').innerText()).toContain('elected');
+  });
+
   it('keeps markup in a value as text', async () => {
     const page = await openScript('use etcd;set x "<b>*hi*</b>";play');
     expect(await caption(page)).toContain('<b>*hi*</b>');
@@ -200,7 +210,7 @@ describe('the player', () => {
     expect(await button(page, /step by step/).count()).toBe(0);
     await page.locator('.choice').first().click();
     await button(page, 'Watch it step by step').click();
-    expect(await example.locator('.cluster-title code').innerText()).toBe('wait 3s');
+    expect(await example.locator('.cluster-title > :first-child').innerText()).toBe('Election');
     expect(await seriousFindings(page)).toEqual([]);
     await button(example, 'Close the player').click();
     await page.getByRole('main').getByText('The survivors elected a leader.').waitFor();

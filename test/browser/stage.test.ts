@@ -71,12 +71,28 @@ describe('the embedded player', () => {
     const frame = await (await page.waitForSelector('iframe')).contentFrame();
     await frame.getByRole('button', { name: 'Pause' }).click();
     await expect(frame.evaluate('localStorage.length')).rejects.toThrow(/sandboxed/);
-    expect(await frame.locator('.cluster-title code').innerText()).toBe('wait 3s');
+    expect(await frame.locator('.cluster-title > :first-child').innerText()).toBe('Election');
     expect(await frame.locator('#app :is(header, textarea, [role=log], [role=alert])').count()).toBe(0);
     await frame.getByRole('slider').focus();
     for (const key of ['End', 'Enter', 'Escape']) await page.keyboard.press(key);
     await frame.getByRole('button', { name: 'Play again' }).waitFor();
     expect(await findLayoutFaults(frame)).toEqual([]);
+  });
+
+  it.each([
+    'use etcd nodes=5;set x 1;settle;partition a b;set x 2;set x@c 3;heal;wait 3s',
+    'use kafka acks=1;append log m1;settle;partition a;append log@a m2;wait 15s;append log@b m3;heal;wait 15s',
+  ])('draws its text at full size, without idle links: %s', async (script) => {
+    const page = await openPage(`${await exportPage('cap-60')}#view=player&run=${encodeURIComponent(script)}`, { viewport: FRAME });
+    await page.getByRole('slider').fill('2');
+    await expect.poll(() => findLayoutFaults(page)).toEqual([]);
+    expect((await page.locator('.node-line').first().boundingBox()).height).toBeGreaterThan(15);
+    const legend = await page.getByRole('button', { name: 'Legend' }).boundingBox();
+    expect(legend.y + legend.height).toBeLessThanOrEqual(FRAME.height);
+    const opacities = await page
+      .locator('.cluster-stage .cluster-link')
+      .evaluateAll((links) => links.map((link) => getComputedStyle(link).opacity));
+    expect(new Set(opacities)).toEqual(new Set(['0']));
   });
 
   it('explains a bad link, saves nothing, and follows a corrected one', async () => {

@@ -9,7 +9,7 @@ import { takeSnapshot } from '../../src/reader/playback/record-run.ts';
 import { playStory } from '../../src/reader/playback/story.ts';
 import { commandButtonsFor } from '../../src/reader/wording/command-buttons.ts';
 import { systems } from '../../src/systems/index.ts';
-import { findPlay, formatTitle } from '../../src/view/play/captions.ts';
+import { findPlay, titleAt } from '../../src/view/play/captions.ts';
 import { executeLine } from '../harness/session-scripts.ts';
 
 const { description, story, scenarios } = builtInLanding();
@@ -35,7 +35,7 @@ it('tells a story that the simulator bears out', () => {
 it('keeps the outcome of a scenario out of its title until the last step', () => {
   const play = findPlay(follow(scenarios[0].commands).at(-1).blocks);
   expect(play.steps.filter(({ caption }) => caption.includes('pre-vote'))).toHaveLength(1);
-  expect(play.steps.map((_, step) => formatTitle(play, step)).slice(-2)).toEqual([': election', ': c was elected leader for term 3']);
+  expect(play.steps.map((_, step) => titleAt(play, step)).slice(-2)).toEqual(['Election', 'c was elected leader for term 3']);
 });
 
 it('reports nothing of a scenario until its replay is ready', () => {

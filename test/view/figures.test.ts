@@ -5,7 +5,7 @@ import { buildBookClusterModel } from '../../src/reader/format/cluster-model.ts'
 import { buildHistoryTimeline } from '../../src/reader/format/history-diagram.ts';
 import { takeSnapshot } from '../../src/reader/playback/record-run.ts';
 import type { Session } from '../../src/session/session.ts';
-import { describeNode, linkCommand, nodeCommand } from '../../src/view/cluster/stage-actions.ts';
+import { describeNode, linkCommand, nodeActions } from '../../src/view/cluster/stage-actions.ts';
 import { buildStageModel, linkBetween } from '../../src/view/cluster/stage-model.ts';
 import { isFigureBlock } from '../../src/view/diagram/figure.ts';
 import { describeChart, type LaneChart, sequenceChart, spaceTimeChart } from '../../src/view/diagram/lane-chart.ts';
@@ -52,10 +52,8 @@ describe('commands of the cluster diagram', () => {
     const session = openSeededSession(system, 1);
     for (const [i, { name }] of session.overview().nodes.entries()) {
       const click = (): string | undefined => {
-        executeVerbatim(
-          session,
-          nodeCommand(assertDefined(buildStageModel(session.overview(), { complete: true }).nodes[i], 'the node exists')) ?? '',
-        );
+        const model = buildStageModel(session.overview(), { complete: true });
+        executeVerbatim(session, nodeActions(model, assertDefined(model.nodes[i], 'the node exists'), undefined).at(-1).command);
         return session.overview().nodes[i]?.condition;
       };
       expect([click(), click()]).toEqual(['crashed', 'up']);

@@ -52,15 +52,6 @@ export function promptTarget(state: BookState): CommandTarget {
 }
 
 /**
- * Extends the command of a click on the diagram, so that its consequences are played. Extra time
- * could change the result of an exercise, or show the answer to an open question.
- */
-export function withAftermath(state: BookState, command: string): string {
-  const isPlain = state.link === undefined && (disclosureOf(state).holdsTime || promptTarget(state).kind === 'exercise');
-  return isPlain ? command : `${command}; settle; play`;
-}
-
-/**
  * Handles a submitted line as a book command, or else queues it for the sandbox or the current
  * exercise.
  */

@@ -2,7 +2,7 @@ import { findPlay } from '../../view/play/captions.ts';
 import type { Play } from '../../view/view-model.ts';
 import { forwardAction, isLastStep, openPlayer, type PlayerAction, reducePlayer } from '../playback/player.ts';
 import type { RunPart } from '../state/page-parts.ts';
-import { expandedParts, revealAfterPlay, runStateOf, withRunState } from '../state/reader-state.ts';
+import { expandedParts, playOf, type ReaderState, revealAfterPlay, runStateOf, withRunState } from '../state/reader-state.ts';
 import { type BookAction, type BookState, type ReducerResult, withoutEffects } from './book-state.ts';
 
 /** While the player is open, the actions that would move through the page move through its steps. */
@@ -67,4 +67,17 @@ export function openPlayerOnOutput(state: BookState, { entry, isReplayed }: Extr
 export function firstUnplayedCommand({ player, link, panel }: BookState): number {
   const isFromLog = player !== undefined && findPlay((link ?? panel).log.at(-1)?.blocks ?? []) === player.play;
   return isFromLog && !isLastStep(player) ? player.play.n : Number.POSITIVE_INFINITY;
+}
+
+/** The example of the lesson that the player is showing. */
+export const playedExample = ({ player, reading }: BookState): RunPart | undefined =>
+  player && expandedParts(reading).find((part): part is RunPart => part.kind === 'run' && playOf(reading, part) === player.play);
+
+/** The page as it is drawn beside the player: the played command has no result until the last step. */
+export function withoutUnplayedResults(state: BookState): ReaderState {
+  const { player, reading } = state;
+  const run = playedExample(state);
+  if (player === undefined || run === undefined || isLastStep(player)) return reading;
+  const steps = runStateOf(reading, run).recording?.steps ?? [];
+  return withRunState(reading, run, { shownSteps: steps.findLastIndex(({ n }) => n < player.play.n) + 1 });
 }

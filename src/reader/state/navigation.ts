@@ -5,6 +5,7 @@ import {
   currentExercise,
   currentInteractivePart,
   exerciseStateOf,
+  finishPlayback,
   goToScene,
   isPartFinished,
   playingRun,
@@ -37,7 +38,9 @@ export function nextEnterAction(reading: ReaderState): EnterAction {
   const part = currentInteractivePart(reading);
   if (part !== undefined && !isPartFinished(reading, part)) {
     if (part.kind === 'exercise') return { action: 'exercise', part };
-    return { action: runStateOf(reading, part).state === 'asked' ? 'prediction' : 'run' };
+    if (runStateOf(reading, part).state === 'asked') return { action: 'prediction' };
+    // Running the block first would announce how its replay ends.
+    return { action: part.prediction === undefined && playOf(reading, part) !== undefined ? 'play' : 'run' };
   }
   const atPlay = runAtPlay(reading);
   if (atPlay !== undefined && runStateOf(reading, atPlay).isPlayed !== true) return { action: 'play' };
@@ -70,9 +73,10 @@ export function applyEnter(reading: ReaderState): {
       return { reading: reading.selectedRun === undefined ? reading : startPlayback(reading, reading.selectedRun) };
     }
     case 'play': {
-      const run = runAtPlay(reading);
+      const run = part?.kind === 'run' ? part : runAtPlay(reading);
       const play = playOf(reading, run);
-      return run === undefined || play === undefined ? { reading } : { reading: withRunState(reading, run, { isPlayed: true }), play };
+      if (run === undefined || play === undefined) return { reading };
+      return { reading: withRunState(finishPlayback(reading, run), run, { isPlayed: true }), play };
     }
     case 'run':
       return { reading: part?.kind === 'run' ? startPlayback(reading, part) : reading };

@@ -258,7 +258,7 @@ export function skipAnimation(reading: ReaderState): ReaderState {
   return run === undefined || runStateOf(reading, run).recording === undefined ? reading : finishPlayback(reading, run);
 }
 
-function finishPlayback(reading: ReaderState, run: RunPart): ReaderState {
+export function finishPlayback(reading: ReaderState, run: RunPart): ReaderState {
   const shownSteps = runStateOf(reading, run).recording?.steps.length ?? 0;
   const done = withRunState(reading, run, { state: 'done', shownSteps, elapsedMs: 0 });
   // The text after a `cap play` block explains its steps, so it waits for them.

@@ -5,7 +5,7 @@ import { deepEqual } from '../../core/copy.ts';
 import type { Block, Line } from '../../view/block.ts';
 import { errorLines, isReadOrFailure, milestoneBlocks, summarizedSteps, summarizeResult } from '../../view/operation-result.ts';
 import { formatRoundedTime } from '../../view/rounded-time.ts';
-import type { ClusterOverview } from '../../view/view-model.ts';
+import type { ClusterOverview, Play } from '../../view/view-model.ts';
 import { renderCounterexample, summarizeCheck } from '../format/check-result.ts';
 import { formatCommandLine } from '../format/command-line.ts';
 import { renderSystemComparison } from '../format/system-comparison.ts';
@@ -99,11 +99,13 @@ export const commandRows = (reading: ReaderState, run: RunPart): readonly Comman
  * shows the system's error text.
  */
 export function commandRowAt(reading: ReaderState, run: RunPart, line: number, allErrors: boolean = false): CommandRow | undefined {
-  return commandRowOf(runStateOf(reading, run), run, line, allErrors);
+  const runState = runStateOf(reading, run);
+  const awaitsReplay = run.play !== undefined && runState.isPlayed !== true && revealedParts(reading).at(-1) === run;
+  return commandRowOf(runState, run, line, allErrors, awaitsReplay ? runState.recording?.play : undefined);
 }
 
-/** Like `commandRowAt`, for a run outside any reader state. */
-export function commandRowOf(runState: RunState, run: RunPart, line: number, allErrors: boolean): CommandRow | undefined {
+/** Like `commandRowAt`, for a run outside any reader state. The events of `nextPlay` are left for it to show. */
+export function commandRowOf(runState: RunState, run: RunPart, line: number, allErrors: boolean, nextPlay?: Play): CommandRow | undefined {
   const { recording, shownSteps, state, elapsedMs } = runState;
   const statements = run.lines[line]?.statements ?? [];
   const commands = statements.filter(({ verb }) => verb !== 'expect');
@@ -124,7 +126,7 @@ export function commandRowOf(runState: RunState, run: RunPart, line: number, all
     output: steps.flatMap((step) => [
       ...(allErrors && seen ? omittedResult(step, steps, latest) : []),
       ...outputOf(step, allErrors),
-      ...(isQuestionOpen ? [] : milestoneBlocks(step.row)),
+      ...(isQuestionOpen || step.n === nextPlay?.n ? [] : milestoneBlocks(step.row)),
     ]),
     ...(failedExpectation === undefined ? {} : { failedExpectation }),
   };

@@ -1,5 +1,7 @@
+import { parseGeneratedCommand } from '../../book/parse/fields.ts';
 import { formatValue } from '../../lang/format.ts';
 import { findSystem } from '../../systems/index.ts';
+import type { Requests } from '../../view/cluster/stage-actions.ts';
 import { isDown } from '../../view/view-model.ts';
 import { activeCommandExercise } from '../controller/book-commands.ts';
 import type { BookState } from '../controller/book-state.ts';
@@ -18,7 +20,7 @@ export function commandButtonsFor(state: BookState): readonly string[] {
   const { link, reading, panel } = state;
   const { snapshot } = headerSnapshot(state);
   if (link !== undefined)
-    return snapshot === undefined ? WITHOUT_CLUSTER : [...requestsFor(snapshot), ...viewsOf(snapshot), 'undo', ...faultsFor(snapshot)];
+    return snapshot === undefined ? WITHOUT_CLUSTER : [...requestButtons(snapshot), ...viewsOf(snapshot), 'undo', ...faultsFor(snapshot)];
   const { hidesCluster, refusesSandbox } = disclosureOf(state);
   if (hidesCluster) return commandsToTry(reading);
   const isExercise = activeCommandExercise(state) !== undefined;
@@ -29,20 +31,41 @@ export function commandButtonsFor(state: BookState): readonly string[] {
   const others = isExercise
     ? commandsToTry(reading).filter((command) => !['why', 'undo', 'reset'].includes(command))
     : [...(hasOwnCluster ? [] : exampleCommands(reading)), ...faultsFor(snapshot)];
-  const requests = hasOwnCluster && !isExercise ? requestsFor(snapshot) : [];
+  const requests = hasOwnCluster && !isExercise ? requestButtons(snapshot) : [];
   return [...new Set([...requests, ...viewsOf(snapshot), ...corrections, ...others])];
 }
 
+/**
+ * Extends a clicked command so that it is played: an operation at once, and a fault after its
+ * consequences. That could change the result of an exercise, or answer an open question.
+ */
+export function withReplay(state: BookState, snapshot: ClusterSnapshot | undefined, command: string): string {
+  if (state.link === undefined && (disclosureOf(state).holdsTime || activeCommandExercise(state) !== undefined)) return command;
+  return isOperation(snapshot, command) ? `${command}; play` : `${command}; settle; play`;
+}
+
+/** True if a suggested command is a client's operation that runs to its end. */
+export function isOperation(snapshot: ClusterSnapshot | undefined, command: string): boolean {
+  const specs = (snapshot && findSystem(snapshot.overview.system)?.operations) ?? [];
+  return parseGeneratedCommand(command).statements.some(({ verb, background }) => !background && specs.some((spec) => spec.verb === verb));
+}
+
+function requestButtons(snapshot: ClusterSnapshot): readonly string[] {
+  const requests = requestsFor(snapshot);
+  return requests === undefined ? [] : [requests.write, requests.read];
+}
+
 /** A write of a new value, and a read. */
-function requestsFor({ overview: { system }, operations }: ClusterSnapshot): readonly string[] {
+export function requestsFor({ overview: { system }, operations }: ClusterSnapshot): Requests | undefined {
   const specs = findSystem(system)?.operations ?? [];
-  // A system without plain keys, such as Kubernetes, has its own commands.
-  if (!specs.some(({ verb }) => verb === 'set')) return specs.slice(0, 2).map(({ example }) => example);
+  // A system without plain keys, such as Kubernetes, lists its own write and read first.
+  const [write, read] = specs;
+  if (!specs.some(({ verb }) => verb === 'set')) return write && read && { write: write.example, read: read.example };
   const key = operations.at(-1)?.key ?? 'x';
   const used = new Set(operations.map(({ value }) => String(value)));
   let value = 1;
   while (used.has(String(value))) value++;
-  return [`set ${formatValue(key)} ${value}`, `read ${formatValue(key)}`];
+  return { write: `set ${formatValue(key)} ${value}`, read: `read ${formatValue(key)}` };
 }
 
 /** Most views need something to have happened since `use`. */

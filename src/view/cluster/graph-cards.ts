@@ -50,7 +50,7 @@ export function cardHeightsFor(models: readonly StageModel[]): ReadonlyMap<strin
   const heights = new Map<string, number>();
   for (const model of models)
     for (const node of model.nodes) {
-      const height = TITLE_HEIGHT + LINE_HEIGHT * Math.max(1, cardContent(model, node).lines.length);
+      const height = TITLE_HEIGHT + LINE_HEIGHT * Math.max(node.group === 'auxiliary' ? 0 : 1, cardContent(model, node).lines.length);
       heights.set(node.name, Math.max(height, heights.get(node.name) ?? 0));
     }
   return heights;
@@ -70,7 +70,7 @@ export function cardWidthFor(models: readonly StageModel[], measure: MeasureText
     if (line.kind === 'election') return measure(line.text, 10.5) + TAG_WIDTH;
     if (line.kind !== 'value') return line.kind === 'protocol' ? measure(line.text, 10.5) : measure(line.text, 12, 600);
     const { key, text, kind, stale } = line.value;
-    const tag = stale || kind === 'pending' || kind === 'hint' ? TAG_WIDTH : 0;
+    const tag = stale || kind === 'pending' || kind === 'hint' || kind === 'lost' ? TAG_WIDTH : 0;
     return measure(`${key} ${kind === 'desired' ? kind : '='} `, 12) + measure(kind === 'pods' ? countPods(text) : text, 12, 600) + tag;
   };
   const widths = models.flatMap((model) =>

@@ -14,6 +14,8 @@ export interface GraphContent {
   readonly clientWidth?: number;
   /** True to put a side's two nodes above each other, which uses height and leaves longer arrows. */
   readonly isTall?: boolean;
+  /** True to flatten a ring into two rows, for a frame that is wide and low. */
+  readonly isFlat?: boolean;
 }
 
 export interface GraphLayout {
@@ -51,6 +53,8 @@ const READABLE_SCALE = 0.75;
 const MIN_SCALE = 0.4;
 /** A picture is magnified only as far as it keeps this width. */
 const ROOMY_WIDTH = 540;
+/** The same for three cards in a row, between which the labels of messages must fit. */
+const ROOMY_WIDTH_OF_THREE = 740;
 
 type Rows = readonly (readonly string[])[];
 
@@ -69,22 +73,28 @@ interface ArrangedSide {
 
 /** The height that a picture asks for at a width, and the least at which it is still readable. */
 export function graphHeights(content: GraphContent, width: number): { readonly preferred: number; readonly least: number } {
-  const heightAt = (scale: number, extraGap: number): number => Math.ceil(layOutGraph(content, width / scale, extraGap).height * scale);
+  const heightAt = (shape: GraphContent, scale: number, extraGap: number): number =>
+    Math.ceil(layOutGraph(shape, width / scale, extraGap).height * scale);
   const natural = Math.min(Math.max(1, width / 720), 1.3);
   // Slightly smaller cards are better than another row.
   const scale = cheapest([natural, 0.92 * natural, 0.85 * natural], (option) => layOutGraph(content, width / option).rowCount);
-  return { preferred: heightAt(scale, BREATHING_ROOM / layOutGraph(content, width / scale).rowCount), least: heightAt(READABLE_SCALE, 0) };
+  return {
+    preferred: heightAt(content, scale, BREATHING_ROOM / layOutGraph(content, width / scale).rowCount),
+    least: heightAt({ ...content, isFlat: true }, READABLE_SCALE, 0),
+  };
 }
 
 /** The largest picture that fits a frame, with its rows spread over the remaining height. */
 export function fitGraph(content: GraphContent, width: number, height: number): GraphLayout & { readonly scale: number } {
+  const roomyWidth = content.nodes.length > 4 ? ROOMY_WIDTH_OF_THREE : ROOMY_WIDTH;
   const fits = (shape: GraphContent, scale: number): boolean =>
-    (scale <= 1 || width / scale >= ROOMY_WIDTH) && layOutGraph(shape, width / scale).height * scale <= height + 1;
+    (scale <= 1 || width / scale >= roomyWidth) && layOutGraph(shape, width / scale).height * scale <= height + 1;
   const scaleOf = (shape: GraphContent): number => SCALES.find((option) => fits(shape, option)) ?? MIN_SCALE;
   const tall = { ...content, isTall: true };
-  const [lowScale, tallScale] = [scaleOf(content), scaleOf(tall)];
+  const low = scaleOf(content) < 1 ? { ...content, isFlat: true } : content;
+  const [lowScale, tallScale] = [scaleOf(low), scaleOf(tall)];
   // Longer arrows are worth somewhat smaller cards.
-  const [shape, scale] = tallScale >= Math.max(Math.min(lowScale, 0.9), 0.7 * lowScale) ? [tall, tallScale] : [content, lowScale];
+  const [shape, scale] = tallScale >= Math.max(Math.min(lowScale, 0.9), 0.7 * lowScale) ? [tall, tallScale] : [low, lowScale];
   const tight = layOutGraph(shape, width / scale);
   const spare = Math.max(0, height / scale - tight.height) / Math.max(1, tight.rowCount - 1);
   return { ...layOutGraph(shape, width / scale, Math.min(spare, ROW_GAP.max - ROW_GAP.min)), scale };
@@ -155,7 +165,7 @@ function placeBand(content: GraphContent, band: readonly Side[], { top, width, e
   const padding = isSplit ? REGION.padding : 4;
   const rowGap = (isGrid ? GRID_GAP : ROW_GAP.min) + extraGap;
   const room = width - (band.length - 1) * REGION.gap - band.length * 2 * padding;
-  const sides = shareColumns(band, room, least, isGrid, band.length > 1 && content.isTall === true);
+  const sides = shareColumns(band, room, least, isGrid, { ...content, isTall: band.length > 1 && content.isTall === true });
   const columns = sum(sides.map((side) => side.columns));
   const columnWidth = (room - sum(sides.map((side) => gapsOf(side, isGrid)))) / columns;
   // Cards take only part of any surplus, because messages need room between them.
@@ -211,10 +221,16 @@ function gapsOf({ columns, tiers }: ArrangedSide, isGrid: boolean): number {
 }
 
 /** Gives each side one column, and further ones to the tallest side for as long as they fit. */
-function shareColumns(band: readonly Side[], room: number, cardWidth: number, isGrid: boolean, isTall: boolean): readonly ArrangedSide[] {
+function shareColumns(
+  band: readonly Side[],
+  room: number,
+  cardWidth: number,
+  isGrid: boolean,
+  { isTall, isFlat = false }: GraphContent,
+): readonly ArrangedSide[] {
   const arrange = ({ side, tiers }: Side, limit: number): ArrangedSide => {
     const isRing = !isGrid && tiers.length === 1;
-    const rows = tiers.map((names) => (isRing ? ringRows(names, isTall && names.length === 2 ? 1 : limit) : chunk(names, limit)));
+    const rows = tiers.map((names) => (isRing ? ringRows(names, isTall && names.length === 2 ? 1 : limit, isFlat) : chunk(names, limit)));
     return { side, tiers: rows, columns: Math.max(...rows.flat().map((row) => row.length)) };
   };
   const fits = (sides: readonly ArrangedSide[]): boolean =>
@@ -236,10 +252,11 @@ function shareColumns(band: readonly Side[], room: number, cardWidth: number, is
 }
 
 /** A clockwise ring: a top row, rows with one node on either side, and a bottom row. */
-function ringRows(names: readonly string[], columns: number): Rows {
+function ringRows(names: readonly string[], columns: number, isFlat: boolean): Rows {
   const count = names.length;
   if (columns === 1 || count <= 2) return chunk(names, columns);
-  if (count <= 4) return [names.slice(0, 2), names.slice(2).reverse()];
+  const half = Math.ceil(count / 2);
+  if (count <= 4 || (isFlat && half <= columns)) return [names.slice(0, half), names.slice(half).reverse()];
   const bottom = Math.min(columns, Math.ceil((count - 2) / 2));
   const middle = Math.ceil((count - 2 * bottom) / 2);
   const top = count - 2 * middle - bottom;

@@ -5,10 +5,30 @@ import { formatElection, valueText } from './stage-node.ts';
 
 // The commands and accessible descriptions of an interactive cluster diagram.
 
-/** The command that stops a running node or brings a stopped one back. */
-export function nodeCommand({ name, condition }: StageNode): string | undefined {
-  if (condition === 'removed') return undefined;
-  return `${condition === 'up' ? 'crash' : condition === 'paused' ? 'resume' : 'restart'} ${name}`;
+export interface NodeAction {
+  readonly label: string;
+  readonly command: string;
+}
+
+/** Commands that name no node. */
+export interface Requests {
+  readonly read: string;
+  readonly write: string;
+}
+
+/** The items of a node's menu. The last one stops a running node or brings a stopped one back. */
+export function nodeActions({ nodes, sides }: StageModel, node: StageNode, requests: Requests | undefined): readonly NodeAction[] {
+  const { name, condition, group, side } = node;
+  if (condition === 'removed') return [];
+  const actions: NodeAction[] = [];
+  if (requests !== undefined && group === 'member') {
+    actions.push({ label: 'Read here', command: `${requests.read} @${name}` });
+    actions.push({ label: 'Write here', command: `${requests.write} @${name}` });
+  }
+  if (nodes.some((other) => other !== node && other.side === side)) actions.push({ label: 'Isolate', command: `partition ${name}` });
+  else if (sides.length > 1) actions.push({ label: 'Reconnect', command: `heal ${name}` });
+  const label = condition === 'up' ? 'Crash' : condition === 'paused' ? 'Resume' : 'Restart';
+  return [...actions, { label, command: `${label.toLowerCase()} ${name}` }];
 }
 
 /** The command that cuts a working link, or heals one that is blocked in either direction. */

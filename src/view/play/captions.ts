@@ -1,3 +1,4 @@
+import { capitalize } from '../../core/text.ts';
 import { formatDuration } from '../../core/units.ts';
 import { type Block, type Line, styled } from '../block.ts';
 import { figureBlock, isFigureBlock } from '../diagram/figure.ts';
@@ -15,18 +16,20 @@ export const findPlay = (blocks: readonly Block[]): Play | undefined =>
 export const formatStepTime = ({ before }: Play, { atUs, isConclusion }: PlayStep): string =>
   isConclusion ? '' : `+${formatDuration(Math.max(0, atUs - before.nowUs))}`;
 
-/** The text that follows a play's command in a heading. The outcome waits for the last step. */
-export function formatTitle({ title, topic, steps }: Play, step: number = steps.length - 1): string {
-  const text = step === steps.length - 1 ? title : topic;
-  return text === undefined ? '' : `: ${text}`;
-}
+/** The player's heading, if the play has a better one than its command. The outcome waits for the last step. */
+export const titleAt = ({ title, topic, steps }: Play, step: number): string | undefined =>
+  (step === steps.length - 1 ? title : undefined) ?? (topic && capitalize(topic));
 
 export function drawCaptions(play: Play, width: number): readonly Line[] {
   const { steps } = play;
   const times = steps.map((step) => formatStepTime(play, step));
   const [numberWidth, timeWidth] = [String(steps.length).length, Math.max(...times.map(({ length }) => length))];
   return [
-    ...wrapLine([styled(play.command, 'command'), styled(` (command ${play.n})`, 'dim'), formatTitle(play)], width, 0),
+    ...wrapLine(
+      [styled(play.command, 'command'), styled(` (command ${play.n})`, 'dim'), play.title === undefined ? '' : `: ${play.title}`],
+      width,
+      0,
+    ),
     ...steps.flatMap(({ caption }, i) => {
       const time = times[i] === times[i - 1] ? '' : (times[i] ?? '');
       const label = `${String(i + 1).padStart(numberWidth)}. ${time.padStart(timeWidth)}  `;

@@ -2,7 +2,7 @@ import { type Line, styled } from '../block.ts';
 import { describeNetwork, layOutCaption } from '../cluster/stage-caption.ts';
 import { clipLine, fitLine, lineWidth, wrapLine } from '../line-layout.ts';
 import type { Play } from '../view-model.ts';
-import { formatStepTime, formatTitle } from './captions.ts';
+import { formatStepTime, titleAt } from './captions.ts';
 import { LaneDiagram } from './lane-diagram.ts';
 
 const MAX_CAPTION_WIDTH = 100;
@@ -94,7 +94,7 @@ class PlayerLayout {
     const position: Line = [styled(` step ${step + 1} of ${play.steps.length}`, 'strong'), styled(time, 'dim'), ' '];
     return [
       ...fitLine(
-        [styled(' play · ', 'dim'), styled(play.command, 'command'), formatTitle(play, step)],
+        [styled(' play · ', 'dim'), titleAt(play, step) ?? styled(play.command, 'command')],
         Math.max(0, this.width - lineWidth(position)),
       ),
       ...position,

@@ -1,11 +1,11 @@
 // biome-ignore-all lint/suspicious/noArrayIndexKey: the listed elements have no state
 import type { ReactElement } from 'react';
-import { withAftermath } from '../../../reader/controller/book-commands.ts';
 import type { BookState } from '../../../reader/controller/book-state.ts';
 import { buildBookClusterModel } from '../../../reader/format/cluster-model.ts';
 import { renderPodCounts } from '../../../reader/format/write-status.ts';
 import { playerStep, travelProgress } from '../../../reader/playback/player.ts';
 import type { ClusterSnapshot } from '../../../reader/playback/record-run.ts';
+import { requestsFor, withReplay } from '../../../reader/wording/command-buttons.ts';
 import {
   clusterLabel,
   diagramOptions,
@@ -52,7 +52,7 @@ interface ClusterViewProps {
   readonly state: BookState;
   /** The cluster on which clicks act. It is drawn unless the player is open. */
   readonly snapshot: ClusterSnapshot | undefined;
-  /** True to leave out logs, terms, elections and other internals. */
+  /** True to leave out the clock, logs, terms, elections and other internals. */
   readonly isPlain?: boolean;
   readonly onCommand: (line: string) => void;
 }
@@ -69,7 +69,7 @@ export function ClusterView({ state, snapshot, isPlain = false, onCommand }: Clu
   if (picture === undefined) return null;
   const cuts = describeNetwork({ ...picture.model, sides: [] }).map(({ text }) => text);
   const faults = [...cuts, ...picture.model.faults];
-  const run = (command: string): void => onCommand(withAftermath(state, command));
+  const run = (command: string): void => onCommand(withReplay(state, snapshot, command));
   return (
     <>
       <div className="cluster-title">
@@ -81,12 +81,14 @@ export function ClusterView({ state, snapshot, isPlain = false, onCommand }: Clu
             Heal network
           </button>
         )}
-        <span className="cluster-clock" role="timer" aria-label="Virtual time" title="Virtual time, which passes only during a command">
-          <Icon name="clock" />
-          {formatClock(picture.nowUs)}
-        </span>
+        {!isPlain && (
+          <span className="cluster-clock" role="timer" aria-label="Virtual time" title="Virtual time, which passes only during a command">
+            <Icon name="clock" />
+            {formatClock(picture.nowUs)}
+          </span>
+        )}
       </div>
-      <ClusterGraph picture={picture} target={target} onCommand={run} />
+      <ClusterGraph picture={picture} target={target} requests={snapshot && requestsFor(snapshot)} onCommand={run} />
       {picture.model.logs && <LogGridFigure grid={picture.model.logs} before={picture.before?.logs} steps={picture.logSteps} />}
       {faults.length > 0 && <p className="cluster-faults">{faults.join(' · ')}</p>}
       {statusLines(state, snapshot).map((line, i) => (

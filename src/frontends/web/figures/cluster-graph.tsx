@@ -1,10 +1,10 @@
-import { type ReactElement, useMemo } from 'react';
+import { type AriaAttributes, type ReactElement, useMemo, useState } from 'react';
 import { assertDefined } from '../../../core/unreachable.ts';
 import type { Box } from '../../../view/cluster/graph-geometry.ts';
 import { fitGraph, type GraphContent, type GraphLayout, graphHeights, MAX_LINKED_NODES } from '../../../view/cluster/graph-layout.ts';
 import { type GraphLink, layOutLinks, MAX_SPARSE_LINKS } from '../../../view/cluster/graph-links.ts';
 import { planFlights } from '../../../view/cluster/graph-messages.ts';
-import { describeLink, describeNode, linkCommand, nodeCommand, slowLinkLabel } from '../../../view/cluster/stage-actions.ts';
+import { describeLink, describeNode, linkCommand, nodeActions, type Requests, slowLinkLabel } from '../../../view/cluster/stage-actions.ts';
 import { type LinkEnd, linkBetween, type StageModel } from '../../../view/cluster/stage-model.ts';
 import { ClusterLegend } from './cluster-legend.tsx';
 import type { ClusterPicture } from './cluster-picture.ts';
@@ -13,6 +13,7 @@ import { boxStyle, pathData } from './graph-drawing.ts';
 import { LinkHandle, LinkLatency, latencyBox } from './link-handle.tsx';
 import { MessageLayer } from './message-layer.tsx';
 import { NodeCard } from './node-card.tsx';
+import { NodeMenu } from './node-menu.tsx';
 import { labelWidth } from './text-fit.ts';
 import { useGraphControls } from './use-graph-controls.ts';
 import { useSize } from './use-size.ts';
@@ -21,14 +22,17 @@ interface ClusterGraphProps {
   readonly picture: ClusterPicture;
   /** The cluster on which commands would run. The player may be showing an earlier state of it. */
   readonly target: StageModel | undefined;
+  readonly requests: Requests | undefined;
   readonly onCommand: (line: string) => void;
 }
 
+/** With more nodes, a link that works is drawn only when it is pointed at. */
+const MAX_NODES_WITH_IDLE_LINKS = 4;
 const MAX_LABEL_WIDTH = 300;
 const messageWidth = (label: string): number => Math.min(MAX_LABEL_WIDTH, labelWidth(label) + 14);
 
 /** Nodes, links and messages, laid out for the room that the diagram has. */
-export function ClusterGraph({ picture, target, onCommand }: ClusterGraphProps): ReactElement {
+export function ClusterGraph({ picture, target, requests, onCommand }: ClusterGraphProps): ReactElement {
   const { model, before, clients, messages, progress } = picture;
   const [frame, size] = useSize();
   // The geometry is costly and rarely changes, so it is keyed by value.
@@ -45,26 +49,34 @@ export function ClusterGraph({ picture, target, onCommand }: ClusterGraphProps):
     [layout, links, linkLabels, messages],
   );
 
+  const [menu, setMenu] = useState<{ readonly name: string; readonly anchor: Element }>();
   const nodeControls = model.nodes.map((node) => {
     const current = target?.nodes.find(({ name }) => name === node.name);
-    return { node, id: node.name, command: current && nodeCommand(current), description: describeNode(model, node) };
+    const actions = target && current ? nodeActions(target, current, requests) : [];
+    const activate = actions.length === 0 ? undefined : (anchor: Element): void => setMenu({ name: node.name, anchor });
+    return { node, actions, id: node.name, label: node.name, description: describeNode(model, node), activate };
   });
   const linkControls = links.map((link) => {
     const [a, b] = endsIn(model, link);
     const isKnown = link.ends.every((name) => target?.sides.flat().includes(name) || clients.some((client) => client.name === name));
+    const id = link.ends.join(' ');
+    const command = target !== undefined && isKnown ? linkCommand(target, ...endsIn(target, link)) : undefined;
     return {
       link,
       state: linkBetween(model, a, b),
       crosses: a.side !== b.side,
-      id: link.ends.join(' '),
-      command: target !== undefined && isKnown ? linkCommand(target, ...endsIn(target, link)) : undefined,
+      id,
+      label: command ?? id,
+      activate: command === undefined ? undefined : (): void => onCommand(command),
       description: describeLink(model, a, b),
     };
   });
-  const { active, pointerProps, buttonProps } = useGraphControls([...nodeControls, ...linkControls], onCommand);
+  const { active, pointerProps, buttonProps } = useGraphControls([...nodeControls, ...linkControls]);
+  const menuProps = (name: string): AriaAttributes => ({ 'aria-haspopup': 'menu', 'aria-expanded': menu?.name === name });
   const dense = links.length > MAX_SPARSE_LINKS;
   const linkData = ({ id, link, state, crosses }: (typeof linkControls)[number]): object => ({
     'data-state': state.forward && state.backward ? 'up' : crosses && !state.forward && !state.backward ? 'partitioned' : 'cut',
+    'data-idle': model.nodes.length > MAX_NODES_WITH_IDLE_LINKS && state.forward && state.backward && slowLinkLabel(state) === '',
     'data-active': id === active?.id,
     'data-near': link.ends.some((name) => name === active?.id),
   });
@@ -89,7 +101,7 @@ export function ClusterGraph({ picture, target, onCommand }: ClusterGraphProps):
             {nodeControls.map((control, i) => (
               <div key={control.id} className="cluster-node" data-active={control === active} style={boxStyle(boxOf(layout, control.id))}>
                 <NodeCard model={model} node={control.node} before={before?.nodes[i]} />
-                <div className="node-button" title={control.description} {...buttonProps(control)} />
+                <div className="node-button" title={control.description} {...buttonProps(control)} {...menuProps(control.id)} />
               </div>
             ))}
             <svg role="presentation">
@@ -115,12 +127,21 @@ export function ClusterGraph({ picture, target, onCommand }: ClusterGraphProps):
           </div>
         )}
       </div>
+      {menu !== undefined && (
+        <NodeMenu
+          key={menu.name}
+          {...menu}
+          actions={nodeControls.find(({ id }) => id === menu.name)?.actions ?? []}
+          onCommand={onCommand}
+          onClose={() => setMenu(undefined)}
+        />
+      )}
       <ClusterLegend>
         {active === undefined ? (
-          target && `Select a node to crash it${links.length > 0 ? ', or a link to cut it' : ''}.`
+          target && before === undefined && `Select a node for its menu${links.length > 0 ? ', or a link to cut it' : ''}.`
         ) : (
           <>
-            <code>{active.command ?? active.id}</code> {active.description}
+            <code>{active.label}</code> {active.description}
           </>
         )}
       </ClusterLegend>

@@ -111,12 +111,20 @@ function prepare(play: Play, explainedTerms: ReadonlySet<string> | undefined): P
   if (cached !== undefined && cached.termCount === explainedTerms?.size) return cached;
   const clusters = [play.before, ...play.steps.map(({ cluster }) => cluster)];
   const content = { keys: findRelevantKeys(play), explainedTerms, logEnd: logEndOf(clusters.flatMap(({ nodes }) => nodes)) };
-  const models = new Map(clusters.map((cluster) => [cluster, buildStageModel(cluster, content)]));
+  const exchanges = play.steps.flatMap(({ messages }) => messages.map(({ from, to }) => [from, to]));
+  // A supporting node that talks only to its own kind, such as a standby controller, shows no protocol state.
+  const supporting = new Set(play.before.nodes.flatMap(({ name, auxiliary }) => (auxiliary ? [name] : [])));
+  const involved = new Set(exchanges.filter((ends) => !ends.every((name) => supporting.has(name))).flat());
+  const buildModel = (cluster: ClusterOverview): StageModel => {
+    const nodes = cluster.nodes.map((node) => (node.auxiliary && !involved.has(node.name) ? { ...node, protocolLines: [] } : node));
+    return buildStageModel({ ...cluster, nodes }, content);
+  };
+  const models = new Map(clusters.map((cluster) => [cluster, buildModel(cluster)]));
   const requests = play.steps.flatMap(({ messages, cluster }) =>
     messages.filter(({ from }) => cluster.nodes.every(({ name }) => name !== from)),
   );
   const prepared: PreparedPlay = {
-    modelOf: (cluster) => models.get(cluster) ?? buildStageModel(cluster, content),
+    modelOf: (cluster) => models.get(cluster) ?? buildModel(cluster),
     cardHeights: cardHeightsFor([...models.values()]),
     textWidths: {
       cardWidth: cardWidthFor([...models.values()], measureText),
@@ -125,7 +133,7 @@ function prepare(play: Play, explainedTerms: ReadonlySet<string> | undefined): P
     logSteps: [...models.values()].flatMap(({ logs }) => logs ?? []),
     logEnd: content.logEnd,
     termCount: explainedTerms?.size,
-    participants: new Set(play.steps.flatMap(({ messages }) => messages.flatMap(({ from, to }) => [from, to]))),
+    participants: new Set(exchanges.flat()),
   };
   preparedPlays.set(play, prepared);
   return prepared;

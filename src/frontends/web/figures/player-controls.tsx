@@ -64,18 +64,20 @@ export function PlayerControls({ player }: { readonly player: PlayerState }): Re
           onChange={(event) => dispatch({ type: 'seek-player', step: event.currentTarget.valueAsNumber - 1 })}
         />
         <span className="player-position">{position}</span>
-        <select
-          aria-label="Speed"
-          title="Speed"
-          value={state.speed ?? 1}
-          onChange={({ target }) => dispatch({ type: 'set-speed', speed: Number(target.value) })}
-        >
-          {SPEEDS.map((speed) => (
-            <option key={speed} value={speed}>
-              {speed}×
-            </option>
-          ))}
-        </select>
+        {state.view !== 'landing' && (
+          <select
+            aria-label="Speed"
+            title="Speed"
+            value={state.speed ?? 1}
+            onChange={({ target }) => dispatch({ type: 'set-speed', speed: Number(target.value) })}
+          >
+            {SPEEDS.map((speed) => (
+              <option key={speed} value={speed}>
+                {speed}×
+              </option>
+            ))}
+          </select>
+        )}
         {state.view !== 'player' && button('close', 'Close the player', 'Esc', { type: 'close-player' })}
       </div>
     </div>

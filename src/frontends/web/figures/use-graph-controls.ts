@@ -1,10 +1,13 @@
 import { type DOMAttributes, type HTMLAttributes, type KeyboardEvent, useState } from 'react';
 
-/** A node or link that runs a command. */
+/** A node or link that can be clicked. */
 export interface GraphControl {
   readonly id: string;
-  readonly command: string | undefined;
+  /** A node's name, or the command of a link. */
+  readonly label: string;
   readonly description: string;
+  /** Undefined if the control is disabled. */
+  readonly activate: ((button: Element) => void) | undefined;
 }
 
 interface GraphControls {
@@ -17,15 +20,12 @@ interface GraphControls {
 const ARROW_STEPS: Readonly<Record<string, number>> = { ArrowRight: 1, ArrowDown: 1, ArrowLeft: -1, ArrowUp: -1 };
 
 /** Makes nodes and links a toolbar: it is one tab stop, and the arrow keys move within it. */
-export function useGraphControls(controls: readonly GraphControl[], onCommand: (line: string) => void): GraphControls {
+export function useGraphControls(controls: readonly GraphControl[]): GraphControls {
   const [activeId, setActiveId] = useState<string>();
   const [focusedId, setFocusedId] = useState<string>();
   const tabStop = controls.find(({ id }) => id === focusedId) ?? controls[0];
-  const run = ({ command }: GraphControl): void => {
-    if (command !== undefined) onCommand(command);
-  };
   const pointerProps = (control: GraphControl): DOMAttributes<Element> => ({
-    onClick: () => run(control),
+    onClick: ({ currentTarget }) => control.activate?.(currentTarget),
     // A click takes no focus, so that Space and the arrow keys go to the player that it opens.
     onMouseDown: (event) => event.preventDefault(),
     onPointerEnter: () => setActiveId(control.id),
@@ -34,15 +34,15 @@ export function useGraphControls(controls: readonly GraphControl[], onCommand: (
   const buttonProps = (control: GraphControl): HTMLAttributes<Element> => ({
     ...pointerProps(control),
     role: 'button',
-    'aria-label': `${control.command ?? control.id} (${control.description})`,
-    'aria-disabled': control.command === undefined,
+    'aria-label': `${control.label} (${control.description})`,
+    'aria-disabled': control.activate === undefined,
     tabIndex: control === tabStop ? 0 : -1,
     onFocus: () => {
       setFocusedId(control.id);
       setActiveId(control.id);
     },
     onBlur: () => setActiveId(undefined),
-    onKeyDown: (event) => handleKey(event, () => run(control)),
+    onKeyDown: (event) => handleKey(event, () => control.activate?.(event.currentTarget)),
   });
   return { active: controls.find(({ id }) => id === activeId), pointerProps, buttonProps };
 }

@@ -1,7 +1,7 @@
 // biome-ignore-all lint/suspicious/noArrayIndexKey: output is immutable and never reordered
 import type { ReactElement, ReactNode } from 'react';
 import { formatCount } from '../../../core/text.ts';
-import { formatStepTime, formatTitle } from '../../../view/play/captions.ts';
+import { formatStepTime, titleAt } from '../../../view/play/captions.ts';
 import type { Play } from '../../../view/view-model.ts';
 import { ActionButton } from '../parts/action-button.tsx';
 
@@ -9,12 +9,10 @@ import { ActionButton } from '../parts/action-button.tsx';
 export const Caption = ({ text }: { readonly text: string }): ReactNode =>
   text.split(/`([^`]+)`/).map((piece, i) => (i % 2 === 0 ? piece : <code key={i}>{piece}</code>));
 
-export const PlayTitle = ({ play, step = 0 }: { readonly play: Play; readonly step?: number }): ReactElement => (
-  <>
-    <code>{play.command}</code>
-    <Caption text={formatTitle(play, step)} />
-  </>
-);
+export function PlayTitle({ play, step }: { readonly play: Play; readonly step: number }): ReactElement {
+  const title = titleAt(play, step);
+  return title === undefined ? <code>{play.command}</code> : <Caption text={title} />;
+}
 
 /** The output of `play`. The captions are folded away, because the player shows them one by one. */
 export function PlayOutput({ play }: { readonly play: Play }): ReactElement {
@@ -22,7 +20,7 @@ export function PlayOutput({ play }: { readonly play: Play }): ReactElement {
     <div className="play-output">
       <details>
         <summary>
-          {formatCount(play.steps.length, 'step')} of <PlayTitle play={play} />
+          {formatCount(play.steps.length, 'step')} of <code>{play.command}</code>
         </summary>
         <ol>
           {play.steps.map((step, i) => (

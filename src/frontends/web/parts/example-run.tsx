@@ -1,5 +1,6 @@
 // biome-ignore-all lint/suspicious/noArrayIndexKey: these lists are never reordered
 import type { ReactNode } from 'react';
+import { withoutUnplayedResults } from '../../../reader/controller/player.ts';
 import type { RunPart } from '../../../reader/state/page-parts.ts';
 import { revealedParts, runStateOf } from '../../../reader/state/reader-state.ts';
 import { commandRows, questionViewOf } from '../../../reader/state/selectors.ts';
@@ -29,7 +30,7 @@ export function ExampleRun({ run, isOpen }: { readonly run: RunPart; readonly is
       {run.title !== undefined && <h2 className="part-title">{run.title}</h2>}
       <div className="example" data-state={state} data-active={isOpen || isSelected}>
         <ol aria-label="Commands and results">
-          {commandRows(reading, run).map((row, i) => (
+          {commandRows(withoutUnplayedResults(book), run).map((row, i) => (
             <ExampleCommand key={i} row={row} />
           ))}
         </ol>

@@ -13,7 +13,7 @@ import '../styles/parts.css';
 
 /** The revealed parts of the current scene, and the button that moves on. */
 export function ScenePage(): ReactNode {
-  const { reading, chapter } = useBook().state;
+  const { reading, chapter, player } = useBook().state;
   const page = useRef<HTMLDivElement>(null);
   const result = latestResult(reading);
   useFollowReading(page, result);
@@ -34,7 +34,7 @@ export function ScenePage(): ReactNode {
       ))}
       <NextStep />
       <div className="visually-hidden" aria-live="polite" aria-atomic="true">
-        {result?.text}
+        {player === undefined && result?.text}
       </div>
     </div>
   );

@@ -8,7 +8,7 @@ export function scrollPageBy(top: number): void {
   window.scrollBy({ top, behavior: matchMedia('(prefers-reduced-motion: reduce)').matches ? 'instant' : 'smooth' });
 }
 
-export const isPageCovered = (): boolean => document.querySelector('dialog[open], .playground') !== null;
+export const isPageCovered = (): boolean => document.querySelector('dialog[open], [role=menu], .playground') !== null;
 
 /** True if keys belong to a text field, a dialog or the playground instead of the page. */
 export const isKeyboardTaken = (): boolean =>

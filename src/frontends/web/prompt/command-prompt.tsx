@@ -1,5 +1,6 @@
 import { type ReactElement, useId } from 'react';
-import { commandButtonsFor } from '../../../reader/wording/command-buttons.ts';
+import { commandButtonsFor, isOperation, withReplay } from '../../../reader/wording/command-buttons.ts';
+import { headerSnapshot } from '../../../reader/wording/header.ts';
 import { useBook } from '../book-context.ts';
 import { CommandButtons } from './command-buttons.tsx';
 import { useCommandEditor } from './use-command-editor.ts';
@@ -12,6 +13,10 @@ export function CommandPrompt(): ReactElement {
   const { state, dispatch } = useBook();
   const helpId = useId();
   const editor = useCommandEditor((line) => dispatch({ type: 'run-command', line }));
+  const runSuggestion = (command: string): void => {
+    const { snapshot } = headerSnapshot(state);
+    editor.run(isOperation(snapshot, command) ? withReplay(state, snapshot, command) : command);
+  };
   return (
     <>
       <div className="command-prompt">
@@ -41,7 +46,7 @@ export function CommandPrompt(): ReactElement {
         Tab completes a word. The up and down arrows recall earlier commands.
       </span>
       {editor.text === '' ? (
-        <CommandButtons label="Commands to try" commands={commandButtonsFor(state)} onPick={editor.run} />
+        <CommandButtons label="Commands to try" commands={commandButtonsFor(state)} onPick={runSuggestion} />
       ) : (
         <CommandButtons label="Completions" commands={editor.candidates.slice(0, MAX_CANDIDATES)} onPick={editor.complete} />
       )}

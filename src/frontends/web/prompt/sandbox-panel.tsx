@@ -2,7 +2,7 @@ import { type ReactElement, useRef } from 'react';
 import { activeCommandExercise } from '../../../reader/controller/book-commands.ts';
 import type { UserAction } from '../../../reader/controller/book-state.ts';
 import { disclosureOf } from '../../../reader/controller/disclosure.ts';
-import { firstUnplayedCommand } from '../../../reader/controller/player.ts';
+import { firstUnplayedCommand, playedExample } from '../../../reader/controller/player.ts';
 import { useBook } from '../book-context.ts';
 import { Icon } from '../layout/icon.tsx';
 import { CommandLog } from './command-log.tsx';
@@ -29,7 +29,7 @@ export function SandboxPanel(): ReactElement {
   }
 
   return (
-    <section ref={section} className="sandbox" aria-label="Sandbox">
+    <section ref={section} className="sandbox" aria-label="Sandbox" hidden={!isPlayground && playedExample(state) !== undefined}>
       <div className="sandbox-toolbar">
         <h2 className={hasMenu ? 'visually-hidden' : undefined}>{title}</h2>
         {hasMenu && <SystemMenu />}

@@ -75,7 +75,7 @@ const KEYS: Readonly<Record<string, BookAction>> = {
 /** As in the terminal, an empty prompt leaves the keys to the player. */
 function isUsedByFocus(key: string): boolean {
   const focused = document.activeElement;
-  if (document.querySelector('dialog[open]') !== null || focused?.matches('input:not([type=range])')) return true;
+  if (document.querySelector('dialog[open], [role=menu]') !== null || focused?.matches('input:not([type=range])')) return true;
   // The landing page's story starts by itself, so the keys still scroll that page.
   if (document.querySelector('.landing-cluster:not(:focus-within)') !== null) return true;
   // A clicker still works after the speed has been chosen.
