@@ -59,7 +59,9 @@ it.each([
   ['siblings', 'set stock 5; settle'],
   ['failover', 'promote b; set order paid'],
   ['election', 'set x pear; powerloss a'],
+  ['split-brain', 'promote b; set seat ana; set seat ben @b'],
   ['lease', 'ana: unlock job'],
+  ['fencing', 'set job ben; set paid ben @bank fence=6'],
   ['fencing', 'lock job; set paid ben @bank fence=99'],
   ['kubernetes', 'crash cp1 cp2 n1 n2'],
 ])('does not solve the level %s with %s', (slug, line) => {
