@@ -40,11 +40,14 @@ export function listNodes(state: SessionState, keys?: ReadonlySet<string>): Node
 
 /** About how many values a brief overview lists on all nodes together, besides the wanted keys. */
 const BRIEF_VALUES = 300;
+/** The picture of a large cluster has room for this many keys. */
+const MIN_WANTED_KEYS = 2;
 
-/** Lists the wanted keys and the first few others. A key is listed on all of its nodes or on none. */
+/** Lists the first few wanted keys and a few others. A key is listed on all of its nodes or on none. */
 export function buildBriefOverview(state: SessionState, texts: ReadonlyMap<number, string>, wanted: readonly string[]): ClusterOverview {
-  const keys = new Set(wanted);
-  const limit = keys.size + Math.ceil(BRIEF_VALUES / state.nodes.length);
+  const share = Math.ceil(BRIEF_VALUES / state.nodes.length);
+  const keys = new Set(wanted.slice(0, Math.max(MIN_WANTED_KEYS, share)));
+  const limit = keys.size + share;
   let omitsKeys = false;
   const filter: KeyFilter = (data) => {
     for (const key of data.keys()) {
@@ -217,17 +220,20 @@ export function partitionSidesOf(state: SessionState): readonly (readonly string
   );
   const members = [...state.nodes.map((_, i) => i), ...named.map((client) => client.machineId)];
   const side = new Map<MachineId, MachineId[]>();
+  const unplaced = new Set(members);
   for (const first of members) {
     if (side.has(first) || isClient(first)) continue;
     const component: MachineId[] = [];
     const todo = [first];
     side.set(first, component);
+    unplaced.delete(first);
     for (let at = todo.pop(); at !== undefined; at = todo.pop()) {
       component.push(at);
       // Clients do not relay messages, so paths pass only through servers.
-      for (const next of members) {
-        if (side.has(next) || isClient(at) || !network.areConnected(at, next)) continue;
+      for (const next of unplaced) {
+        if (isClient(at) || !network.areConnected(at, next)) continue;
         side.set(next, component);
+        unplaced.delete(next);
         todo.push(next);
       }
     }

@@ -187,7 +187,7 @@ export function inspectQuorumNode<K>(machine: Machine, process: string, filter: 
     state === undefined ? recoverFromDisk(log) : { valuesByKey: state.data.map, hints: [...state.hints.map.values()] };
   const keys = sortedByKey(filter(valuesByKey)).map(([key, copy]) => ({ key, ...view(copy) }));
   const hintViews = hints.map(({ home, key, copy }) => ({ home, key, ...view(copy) }));
-  const down = state === undefined ? [] : [...state.detector.downSinceUs.keys()].filter((peer) => !state.detector.isUp(peer));
+  const down = state?.detector.listDown() ?? [];
   const role = state === undefined ? 'down' : 'replica';
   return {
     role,
@@ -250,12 +250,11 @@ export function snapshotRaftLog(
 export function inspectRaftElection(raft: RaftState, self: MachineId, { tickUs }: RaftConfig): ElectionState | undefined {
   const { role, votes, voters, timeoutTicks, elapsed } = raft;
   if (role === 'leader' || !voters.includes(self)) return undefined;
+  const timer = { leftUs: Math.max(0, timeoutTicks - elapsed) * tickUs, timeoutUs: timeoutTicks * tickUs };
+  if (role === 'follower') return { timer, votes: undefined };
   // A candidate has voted for itself, even if Raft counts that vote only once it is on disk.
   const granted = Math.max(1, votes.filter((vote) => vote === 1).length);
-  return {
-    timer: { leftUs: Math.max(0, timeoutTicks - elapsed) * tickUs, timeoutUs: timeoutTicks * tickUs },
-    votes: role === 'follower' ? undefined : { granted, needed: (voters.length >> 1) + 1, isTrial: role === 'pre-candidate' },
-  };
+  return { timer, votes: { granted, needed: (voters.length >> 1) + 1, isTrial: role === 'pre-candidate' } };
 }
 
 const SHOWN_VERSIONS = 2;

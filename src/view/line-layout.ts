@@ -92,7 +92,12 @@ export function clipToWidth(text: string, width: number): string {
 
 /** Joins the lines that are not empty. */
 export function joinLines(lines: readonly Line[], separator: string): Line {
-  return lines.filter((line) => line.length > 0).flatMap((line, i) => (i === 0 ? line : [separator, ...line]));
+  const joined: Line[number][] = [];
+  for (const line of lines) {
+    if (line.length > 0 && joined.length > 0) joined.push(separator);
+    for (const span of line) joined.push(span);
+  }
+  return joined;
 }
 
 /** Truncates or pads a line to exactly `width` columns. */

@@ -31,8 +31,7 @@ function withDataCentre(state: NodeState, dc: string): NodeState {
 function inspectUp(state: CassandraState, disk: Disk<CommitLogRecord>, self: MachineId, filter: KeyFilter): NodeState {
   const table = filter(state.table.map);
   const hints = [...state.hints.map.values()];
-  const down: MachineId[] = [];
-  for (let peer = 0; peer < state.peers.downSinceUs.length; peer++) if (peer !== self && !state.peers.isUp(peer)) down.push(peer);
+  const down = state.peers.listDown().filter((peer) => peer !== self);
   const stats: NodeState['stats'][number][] = [];
   if (hints.length > 0) stats.push(['hints', String(hints.length)]);
   if (down.length > 0) stats.push(['down', formatNodeList(down), 'marked down:']);

@@ -26,15 +26,15 @@ export function inspect(machine: Machine, config: object, _all: readonly Machine
   // The process state is the value that `boot` returned, or undefined while the member is down.
   if (memory === undefined) return inspectDisk(disk as Disk<RaftRecord>);
   const election = inspectRaftElection((memory as EtcdState).raft, machine.self, config as EtcdConfig);
-  return { ...inspectMemory(memory as EtcdState, disk, filter), election };
+  return { election, ...inspectMemory(memory as EtcdState, disk, filter) };
 }
 
 function inspectMemory(memory: EtcdState, disk: Disk<unknown>, filter: KeyFilter): NodeState {
   const { raft, store } = memory;
   const keys = sortedByKey(filter(store.keys.map));
-  const granted = raft.votes.filter((vote) => vote === 1).length;
   const voteKind = raft.role === 'pre-candidate' ? 'pre-votes' : 'votes';
   const campaigning = raft.role === 'pre-candidate' || raft.role === 'candidate';
+  const granted = campaigning ? raft.votes.filter((vote) => vote === 1).length : 0;
   const quorum = majoritySize(raft.voters.length);
   const state: NodeState = {
     role: raft.lead < 0 && raft.role !== 'candidate' ? 'no leader' : raft.role,

@@ -76,7 +76,6 @@ export function inspect(machine: Machine, config: object, all: readonly Machine[
   const role = !up ? 'down' : primary ? 'primary' : 'standby';
   const lsn = formatLsn(state.log.length);
   const timeline = currentTimeline(state);
-  const shared = { role, timeline, lsn };
   const waiting = state.waiting.map(({ level }) => level);
   const roleDetails = up
     ? primary
@@ -95,7 +94,7 @@ export function inspect(machine: Machine, config: object, all: readonly Machine[
     ...(up && !primary && state.stream < 0 ? { note: 'not streaming' } : {}),
     ...(waiting.length > 0 ? { note: `${formatCount(waiting.length, 'commit')} waiting` } : {}),
     details: [['role', role], ['timeline', String(timeline)], ['lsn', lsn], ...(roleDetails?.details ?? [])],
-    json: { ...shared, ...roleDetails?.json },
+    json: { role, timeline, lsn, ...roleDetails?.json },
     logTopic: 'write-ahead log',
     log: (isDetailed) => snapshotLog(state, up, machine, isDetailed),
   };

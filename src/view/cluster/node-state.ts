@@ -7,7 +7,8 @@ export const SLOW_LINK_US = 10_000;
 /** True if more than half of the voters are in `side`. */
 export function hasMajority(side: readonly string[], nodes: readonly NodeOverview[]): boolean {
   const voters = nodes.filter(({ votes }) => votes === true);
-  return voters.filter(({ name }) => side.includes(name)).length * 2 > voters.length;
+  const members = new Set(side);
+  return voters.filter(({ name }) => members.has(name)).length * 2 > voters.length;
 }
 
 /** True if the system needs a majority, and the node's side of the partition has none. */
