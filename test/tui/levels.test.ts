@@ -124,6 +124,12 @@ describe('an exercise', () => {
     expect(reader.screen).toMatch(/ben: set cart ben +(outcome unknown|no answer)/);
   });
 
+  it('shows what the bank stores beside the keys of the cluster', async () => {
+    const reader = await readerAt('levels/10');
+    await reader.type('pause ana 1m');
+    expect(reader.screen).toMatch(/job = ben[\s\S]*┌ bank ─.*\n.*paid = ana/);
+  });
+
   it('shows the read that misses the item', async () => {
     const reader = await readerAt('levels/5');
     await typeAll(reader, ['partition c', 'append cart milk @a', 'append cart eggs @c']);

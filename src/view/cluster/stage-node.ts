@@ -123,6 +123,13 @@ const MAX_LINES_PER_VALUE = 3;
 const isRoleInTitle = ({ condition, hidden }: StageNode, keys: readonly string[], height: number): boolean =>
   height === 1 && condition === 'up' && (hidden || keys.length > 0);
 
+/** A supporting node, such as the bank, has other keys than the cluster that it serves. */
+export function keysInBox({ nodes, keys }: StageModel, { group }: StageNode): readonly string[] {
+  const peers = nodes.filter((node) => (node.group === 'auxiliary') === (group === 'auxiliary'));
+  const stored = new Set(peers.flatMap(({ values }) => values.map(({ key }) => key)));
+  return peers.length === nodes.length || stored.size === 0 ? keys : keys.filter((key) => stored.has(key));
+}
+
 /** The most detailed form of a node's role and values that fits in `height` lines of `width` columns. */
 export function boxBody(node: StageNode, keys: readonly string[], width: number, height: number): readonly Line[] {
   const role: readonly Line[] = roleSpan(node).text === '' || isRoleInTitle(node, keys, height) ? [] : [[roleSpan(node)]];
@@ -169,7 +176,10 @@ function packLines(items: readonly Line[], width: number): readonly Line[] | und
 
 /** Draws a node as a box of `height` lines, with its cut links and clock skew in the lower border. */
 export function drawBox(node: StageNode, model: StageModel, width: number, height: number): readonly Line[] {
-  const body = [...boxBody(node, model.keys, width - 4, height - 2), ...node.protocolLines.map((text) => [styled(text, 'dim')])];
+  const body = [
+    ...boxBody(node, keysInBox(model, node), width - 4, height - 2),
+    ...node.protocolLines.map((text) => [styled(text, 'dim')]),
+  ];
   const peers = model.cutLinks.flatMap(({ from, to, oneWay }) => (from === node.name ? [to] : to === node.name && !oneWay ? [from] : []));
   const footer = (cut: string, clock: string): Line =>
     joinLines(
@@ -180,7 +190,7 @@ export function drawBox(node: StageNode, model: StageModel, width: number, heigh
     node,
     width,
     Array.from({ length: height - 2 }, (_, i) => body[i] ?? []),
-    isRoleInTitle(node, model.keys, height - 2) ? [roleSpan(node)] : [],
+    isRoleInTitle(node, model.keys, height - 2) && node.role !== node.name ? [roleSpan(node)] : [],
     firstThatFits([footer('╳ link to ', 'clock '), footer('╳ to ', 'clock ')], width - 4) ?? footer('╳ ', ''),
   );
 }

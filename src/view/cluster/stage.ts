@@ -13,7 +13,7 @@ import {
 } from './stage-caption.ts';
 import { type Arrangement, arrange, type Cell, drawLink, fitColumns, type Tier, tiersOf, widthOf } from './stage-layout.ts';
 import type { StageModel, StageNode } from './stage-model.ts';
-import { boxBody, drawBox, formatElection, labelledValue, nodeMark, roleSpan, valueLine } from './stage-node.ts';
+import { boxBody, drawBox, formatElection, keysInBox, labelledValue, nodeMark, roleSpan, valueLine } from './stage-node.ts';
 
 export interface PictureOptions {
   readonly width: number;
@@ -127,7 +127,7 @@ function drawBoxRows(
   const boxWidth = Math.min(MAX_BOX_WIDTH, minWidth + spare);
   const hasHeading = model.majoritySide !== undefined && height > rows * Math.min(4, Math.floor(height / rows));
   const limit = Math.min(MAX_BOX_HEIGHT, Math.floor((height - (hasHeading ? 1 : 0)) / rows));
-  const linesOf = (node: StageNode): number => 2 + boxBody(node, model.keys, boxWidth - 4, limit - 2).length;
+  const linesOf = (node: StageNode): number => 2 + boxBody(node, keysInBox(model, node), boxWidth - 4, limit - 2).length;
   const tiers = groups.map((group): Tier => {
     const split = (text: string): readonly string[] => (lineWidth([text]) <= boxWidth - 4 ? [text] : text.split(', '));
     const wrapped = group.map((node) => ({
