@@ -239,3 +239,5 @@ export function exercisePart(exercise: Exercise): InteractivePart {
     ...(lesson === undefined ? {} : { lesson }),
   };
 }
+
+export const isOnlyHeading = (part: PagePart): boolean => part.kind === 'text' && part.nodes.every(({ kind }) => kind === 'heading');

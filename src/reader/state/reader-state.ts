@@ -13,6 +13,7 @@ import {
   type InteractivePart,
   isFullExercise,
   isInteractivePart,
+  isOnlyHeading,
   type PagePart,
   type RunPart,
   type Scene,
@@ -164,7 +165,7 @@ export function revealNextParts(reading: ReaderState): ReaderState {
   const from = revealedCounts[scene] ?? 0;
   const interactiveIndex = parts.findIndex((part, i) => i >= from && isInteractivePart(part));
   // An exercise after text waits for another key, because its panel would cover the unread text.
-  const deferExercise = interactiveIndex > from && isFullExercise(parts[interactiveIndex]);
+  const deferExercise = isFullExercise(parts[interactiveIndex]) && !parts.slice(from, interactiveIndex).every(isOnlyHeading);
   const to = interactiveIndex < 0 ? parts.length : deferExercise ? interactiveIndex : interactiveIndex + 1;
   const next = {
     ...reading,

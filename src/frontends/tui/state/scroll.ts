@@ -2,7 +2,7 @@ import { stripVTControlCharacters } from 'node:util';
 import { splitWords } from '../../../glossary/stemming.ts';
 import { currentSearchHit } from '../../../reader/controller/navigation.ts';
 import { isPresenting } from '../../../reader/presentation/state.ts';
-import { isFullExercise, isInteractivePart, type PagePart, takesCommands } from '../../../reader/state/page-parts.ts';
+import { isFullExercise, isInteractivePart, isOnlyHeading, type PagePart, takesCommands } from '../../../reader/state/page-parts.ts';
 import { exerciseViewOf, isPartFinished, playingRun, revealedParts } from '../../../reader/state/reader-state.ts';
 import { computeLayout } from '../views/layout.ts';
 import { type RenderedPage, renderPage, rowsReservedForAnswer } from '../views/page.ts';
@@ -46,12 +46,18 @@ export function scrollOffsetForNewParts(state: TuiState): number {
   return skipLoneHeading(state, scrollOffsetForRow(state, renderPage(state).partStarts[firstNewParts[scene] ?? 0] ?? 0));
 }
 
-/** A review opens at a question that needs the whole screen, if only a heading precedes it. */
+/** A question that needs the whole screen gets it at once, if only a heading precedes it. */
 function skipLoneHeading(state: TuiState, top: number): number {
-  const [intro, question] = revealedParts(state.reading);
-  const isHeading = intro?.kind === 'text' && isInteractivePart(question) && question.repeats !== undefined && intro.nodes.length === 1;
-  return isHeading && isBelowScreen({ ...state, top }, question) ? (renderPage(state).partStarts[1] ?? top) : top;
+  const first = state.reading.firstNewParts[state.reading.scene] ?? 0;
+  const [intro, question] = revealedParts(state.reading).slice(first);
+  if (intro?.kind !== 'text' || !isInteractivePart(question)) return top;
+  const isHeading = isOnlyHeading(intro) || (question.repeats !== undefined && intro.nodes.length === 1);
+  return isHeading && isBelowScreen({ ...state, top }, question) ? (renderPage(state).partStarts[first + 1] ?? top) : top;
 }
+
+/** The first row that the last press of Enter brought onto the screen. */
+export const firstUnreadRow = (state: TuiState): number =>
+  Math.max(state.firstNewRow, renderPage(state).partStarts[state.reading.firstNewParts[state.reading.scene] ?? 0] ?? 0);
 
 /**
  * The top of a screen that starts at a paragraph of a part, or at the part if the paragraph is not
@@ -119,8 +125,7 @@ function followGrowth(state: TuiState, before: TuiState, isLoading: boolean): nu
       : exerciseViewOf(state.reading, part, 'keyboard').parts.some((shown) => shown.kind === 'feedback' && shown.correct !== undefined);
   // A part also grows when it has loaded, just after it opens. The reader has not read the text
   // above it yet.
-  const unread = Math.max(state.firstNewRow, page.partStarts[state.reading.firstNewParts[state.reading.scene] ?? 0] ?? 0);
-  const limit = breakAtOrBefore(page, isAnswer ? end - 1 : isLoading ? unread : (page.partStarts[current] ?? 0));
+  const limit = breakAtOrBefore(page, isAnswer ? end - 1 : isLoading ? firstUnreadRow(state) : (page.partStarts[current] ?? 0));
   return Math.max(top, Math.min(limit, breakAtOrAfter(page, end - computeLayout(state).bodyHeight)));
 }
 

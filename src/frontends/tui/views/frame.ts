@@ -16,7 +16,7 @@ import { drawPlayer } from '../../../view/play/player-screen.ts';
 import { renderLine } from '../../../view/render.ts';
 import { promptLabelOf, visibleInputOf } from '../../terminal/visible-input.ts';
 import { fitToWidth, styledWidth } from '../markdown/ansi-width.ts';
-import { firstVisibleRow, hasMoreBelow, pageHeight, visibleRowsEnd } from '../state/scroll.ts';
+import { firstUnreadRow, firstVisibleRow, hasMoreBelow, pageHeight, visibleRowsEnd } from '../state/scroll.ts';
 import type { TuiState } from '../state/tui-state.ts';
 import { renderCompactCluster, renderLargeCluster, renderSidebarCluster, renderTitleRow } from './header.ts';
 import { renderKeyHint, renderNotice } from './key-hint.ts';
@@ -131,6 +131,7 @@ function renderHeader(state: TuiState, layout: ScreenLayout): readonly string[] 
 const acknowledgedWritesLine = (state: TuiState): Line =>
   headerWriteStatusLines(state).flatMap((line, i): Line => (i === 0 ? line : [SENTENCE_GAP, ...line]));
 
+const READ_ON: Line = [{ text: 'read on', style: 'accent' }];
 const MORE: Line = [{ text: '▼ more', style: 'strong' }];
 
 /** Renders a horizontal rule with a label near each end. The right label is clipped first. */
@@ -155,7 +156,11 @@ function visiblePageRows(state: TuiState, width: number, height: number): readon
   const top = firstVisibleRow(state);
   const { dim } = createRowRenderer(width, state.look);
   const shown = renderPage(state).rows.slice(top, visibleRowsEnd(state));
-  return shown.map((row, i) => (top + i < state.firstNewRow ? dim(row) : row));
+  const rows = shown.map((row, i) => (top + i < state.firstNewRow ? dim(row) : row));
+  // Not every terminal dims text, so a rule also marks where to resume. It takes a blank row's place.
+  const gap = firstUnreadRow(state) - 1 - top;
+  const hasRule = gap > 0 && gap < shown.length - 1 && shown[gap] === '' && state.reading.selectedRun === undefined;
+  return hasRule ? rows.with(gap, renderDivider(state, READ_ON, [], width)) : rows;
 }
 
 function renderPanel(state: TuiState, width: number): readonly string[] {
