@@ -36,8 +36,9 @@
     read-after-write, read-after-write consistency]
   definition: >-
     A client's reads reflect its own earlier writes, or newer ones. It can be provided by reading
-    from the leader, by overlapping quorums, by staying on one replica, or by making the replica
-    wait for the client's last write. The example violates it.
+    from the leader, by overlapping quorums (given accurate clocks, if timestamps order writes), by
+    staying on one replica, or by making the replica wait for the client's last write. The example
+    violates it.
   section: '5.1'
   example:
     - use cassandra

@@ -172,8 +172,8 @@
 - term: append-only file
   aliases: [AOF]
   definition: >-
-    Redis's optional log of writes, replayed at startup. The appendfsync setting syncs it before
-    each reply, every second, or when the operating system chooses.
+    Redis's optional log of writes, replayed at startup. It needs appendonly yes. The appendfsync
+    setting then syncs it before each reply, every second, or when the operating system chooses.
   section: '10.5'
   background: true
   see: [RDB, fsync]
@@ -429,7 +429,7 @@
   definition: >-
     The Redis setting for when the append-only file is synced to disk: before each reply (always),
     every second (everysec), or when the operating system chooses (no), which on Linux is usually
-    within 30 s.
+    within 30 s. It has no effect without appendonly yes.
   section: '10.5'
   see: [AOF]
 

@@ -190,7 +190,7 @@ function raftLogRepair(text: string): string[] {
 /** A winner's log replaces the others, so any winner without the entry can overwrite it. */
 function raftOldTerm(text: string): string[] {
   const nodes = readLogs(text);
-  const index = numberAfter(text, /entry at index (\d+)/);
+  const index = numberAfter(text, /has at index (\d+)/);
   const own = nodes.find(({ role }) => role === 'down').log;
   const holders = nodes.filter(({ log }) => log[index - 1] === own[index - 1]);
   expect(own[index - 1], 'the entry is from an earlier term').toBeLessThan(numberAfter(text, /led term (\d+)/));

@@ -83,7 +83,8 @@ export const raftOldTerm: Drill<OldEntry> = {
         : `No entry of term ${cluster.term} is on a majority, so the leader could not commit entry ${index}.`;
     return {
       prompt:
-        `${LOG_LEGEND} Node ${nodeName(cluster.leader)} led term ${cluster.term} and has crashed. A majority stores its entry at index ${index}. ` +
+        `${LOG_LEGEND} Node ${nodeName(cluster.leader)} led term ${cluster.term} and has crashed. ` +
+        `A majority stores the entry that ${nodeName(cluster.leader)} has at index ${index}. ` +
         'Which nodes could win the next election and overwrite that entry?',
       figure: drawLogs(cluster, range(NODES), cluster.leader, 'down'),
       form: setForm(nodeNames(NODES), 'their names, or "none"'),
