@@ -62,6 +62,7 @@ export function finishedOperationRecord(
   if (value !== undefined && (!returnsValue || outcome.status === 'ok')) record.value = value;
   if (returnsValue && record.value !== undefined) record.answered = true;
   if (outcome.fencingToken !== undefined) record.fencingToken = outcome.fencingToken;
+  if (outcome.acks !== undefined) record.acks = outcome.acks;
   if (outcome.table !== undefined) record.table = outcome.table;
   if (outcome.error !== undefined) record.error = outcome.error;
   if (outcome.serverResponded === true) record.served = true;

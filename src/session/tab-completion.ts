@@ -61,6 +61,7 @@ function argumentCandidates(session: SessionInternals, verb: string, typed: stri
         'converged',
         'siblings',
         'took',
+        'acks',
         'check',
         'not',
         ...knownKeys(session),

@@ -58,6 +58,8 @@ export interface ResultRecord extends Omit<ResultRow, ConvertedField> {
   readonly comparison?: readonly CommandComparison[];
   /** The fencing token that the operation obtained. */
   readonly fencingToken?: number;
+  /** How many replicas acknowledged the write, if the reply says so. */
+  readonly acks?: number;
   /** The client library's annotation of the outcome, such as `offset 3` or `fence 1`. */
   readonly note?: string;
   /** The client's own node, if it was down and the client used another. */

@@ -9,6 +9,7 @@ import { buildSystemConfig } from '../../session/state.ts';
 import { setConfig } from '../../sim/faults.ts';
 import type { Options, System } from '../../systems/index.ts';
 import { textBlock } from '../../view/block.ts';
+import { withOptionNotes } from './start-cluster.ts';
 
 interface ClientArgs {
   readonly name: WordToken;
@@ -134,13 +135,9 @@ function applySettings(context: CommandContext, changes: Options): CommandResult
     setConfig(state.world, next, context.n);
   }
   const shown = visibleOptionsOf(state.system, 'config').map((spec) => `${spec.name}=${options[spec.name] ?? spec.default ?? ''}`);
-  return {
-    blocks: [
-      textBlock([
-        shown.length === 0 ? `${state.system.title} has no options that can be changed at runtime in this simulator` : shown.join('  '),
-      ]),
-    ],
-  };
+  const text =
+    shown.length === 0 ? `${state.system.title} has no options that can be changed at runtime in this simulator` : shown.join('  ');
+  return withOptionNotes([textBlock([text])], state, changes);
 }
 
 export const configCommand: Command<ConfigArgs> = {

@@ -7,11 +7,11 @@ import type { Statement, StatementOption, WordToken } from '../../lang/statement
 import { withAsciiDashes } from '../../lang/unicode-characters.ts';
 import { validateName } from '../../lang/validate-name.ts';
 import { inspectNode } from '../../session/cluster-overview.ts';
-import { type Command, type CommandContext, synchronousCommand } from '../../session/command.ts';
+import { type Command, type CommandContext, type CommandResult, synchronousCommand } from '../../session/command.ts';
 import { parseSystemOptions } from '../../session/options.ts';
 import { buildSystemConfig, type ClusterSetup, machineNamesOf, SessionState } from '../../session/state.ts';
 import type { LongDistanceLink } from '../../sim/network/network.ts';
-import { findSystem, LIST_SYSTEMS_HINT, type System, unknownSystemProblem } from '../../systems/index.ts';
+import { findSystem, LIST_SYSTEMS_HINT, type Options, type System, unknownSystemProblem } from '../../systems/index.ts';
 import { type Block, styled, textBlock } from '../../view/block.ts';
 
 /** Limits the cluster size, because per-link tables grow quadratically. */
@@ -217,6 +217,12 @@ function renderClusterSummary(state: SessionState): readonly Block[] {
   ];
 }
 
+/** Adds the notes of the options just `given`. A one-line summary would hide them. */
+export function withOptionNotes(blocks: readonly Block[], { system, options }: SessionState, given: Options): CommandResult {
+  const notes = system.options.flatMap(({ name, note }) => (name in given ? (note?.(options) ?? []) : []));
+  return notes.length === 0 ? { blocks } : { blocks: [...blocks, textBlock(...notes.map((note) => [note]))], showInFull: true };
+}
+
 export const useCommand: Command<UseArgs> = {
   verb: 'use',
   wording: {
@@ -236,7 +242,7 @@ export const useCommand: Command<UseArgs> = {
     const state = SessionState.start({ ...args.setup, seed: args.seed ?? context.session.defaultSeed }, undefined);
     if (isProblem(state)) return state;
     context.state = state;
-    return { blocks: renderClusterSummary(state) };
+    return withOptionNotes(renderClusterSummary(state), state, args.setup.options);
   }),
 };
 

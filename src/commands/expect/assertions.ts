@@ -43,6 +43,7 @@ export type Assertion =
   | { readonly kind: 'stale' | 'fresh'; readonly op: OpId | undefined }
   | { readonly kind: 'error'; readonly part: string; readonly op: OpId | undefined }
   | { readonly kind: 'took'; readonly comparison: Comparison; readonly us: number; readonly op: OpId | undefined }
+  | { readonly kind: 'acks'; readonly operator: Comparison['operator']; readonly count: number; readonly op: OpId | undefined }
   | { readonly kind: 'leader'; readonly among: readonly WordToken[] }
   | { readonly kind: 'no leader' }
   | { readonly kind: 'holds'; readonly key: string; readonly node: WordToken; readonly value: string | null }
@@ -99,7 +100,7 @@ export function parseOptionAsAssertion(statement: Statement): Assertion | Proble
   if (option === undefined || second !== undefined) return undefined;
   const key = option.written ?? option.name.text;
   if (statement.at !== undefined) return { kind: 'holds', key, node: statement.at, value: parseExpectedValue(option.value) };
-  return missingReplica(key, option.value, option.name);
+  return option.name.text === 'acks' ? acksAssertion('=', option.value, undefined) : missingReplica(key, option.value, option.name);
 }
 
 function missingReplica(key: string, value: WordToken, at: WordToken): Problem {
@@ -147,6 +148,9 @@ function parseResultAssertion(reader: ArgumentReader, op: OpId | undefined): Ass
     const us = parseDuration(took.operand.text);
     return isProblem(us) ? us.withSpan(sourceSpanOf(took.operand)) : { kind: 'took', comparison: took, us, op };
   }
+  // A single word, such as `acks` or `acks>0`, is an expected value.
+  const acks = reader.remaining > 1 ? parseAcksAssertion(reader, op) : undefined;
+  if (acks !== undefined) return acks;
   const outcome = reader.keyword('ok', 'fail', 'unknown');
   if (outcome !== undefined) return { kind: 'outcome', outcome, op };
   const freshness = reader.keyword('stale', 'fresh');
@@ -167,6 +171,20 @@ function parseResultAssertion(reader: ArgumentReader, op: OpId | undefined): Ass
   }
   const value = reader.word('the expected result');
   return isProblem(value) ? value : { kind: 'value', value: parseExpectedValue(value), op };
+}
+
+/** Parses `acks 1` or `acks >= 1`. */
+function parseAcksAssertion(reader: ArgumentReader, op: OpId | undefined): Assertion | Problem | undefined {
+  const comparison = /^[<>=!]/.test(reader.peek(1)?.text ?? '') ? reader.comparison('acks') : undefined;
+  if (isProblem(comparison)) return comparison;
+  const count = comparison?.operand ?? (reader.keyword('acks') && reader.skip());
+  return count && acksAssertion(comparison?.operator ?? '=', count, op);
+}
+
+function acksAssertion(operator: Comparison['operator'], count: WordToken, op: OpId | undefined): Assertion | Problem {
+  return /^\d+$/.test(count.text)
+    ? { kind: 'acks', operator, count: Number(count.text), op }
+    : new Problem(`"${clipInput(count.text)}" is not a number of replicas`, 'for example: expect acks >= 1', sourceSpanOf(count));
 }
 
 function parseValues(reader: ArgumentReader): readonly string[] | Problem {
@@ -267,6 +285,10 @@ function evaluateRecord(row: ResultRecord, assertion: ResultAssertion): Assertio
     case 'took':
       // Print all digits: if rounded, 7.0001 s would look equal to the limit that it exceeded.
       return { holds: compare(row.tookUs, assertion.comparison.operator, assertion.us), actual: `it took ${toMs(row.tookUs)} ms` };
+    case 'acks':
+      return row.acks === undefined
+        ? { holds: false, inapplicable: true, actual: `there was no reply from Redis's WAIT (wait=N): ${describeOutcome(row)}` }
+        : { holds: compare(row.acks, assertion.operator, assertion.count), actual: `WAIT returned ${row.acks}` };
     case 'value':
     case 'siblings':
       return evaluateValue(row, assertion);

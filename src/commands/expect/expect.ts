@@ -10,6 +10,7 @@ import { type Expectation, evaluateAssertion, type ModelAssertionParser, parseAs
 /** A valid example for each kind of assertion, shown with syntax errors. */
 const EXAMPLES: Readonly<Record<string, string>> = {
   took: 'expect took < 50ms',
+  acks: 'expect acks >= 1',
   error: 'expect error "timed out"',
   leader: 'expect leader a',
   no: 'expect no leader',
@@ -62,6 +63,7 @@ export const createExpectCommand = (analysis: AnalysisSource): Command<Expectati
     'expect siblings apple banana',
     'expect row shop-1 Running | rows 2',
     'expect took < 50ms',
+    'expect acks 0 | acks >= 1',
     'expect leader a | leader in b c | no leader',
     'expect x@c = apple',
     'expect converged',

@@ -2,7 +2,7 @@ import { type MachineId, NO_MACHINE } from '../../core/ids.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
 import { clipInput } from '../../core/text.ts';
 import type { Outcome } from '../../sim/process.ts';
-import { alternativesOnOtherNodes, followResultWording, hasNoTimeout, parseTimeoutOption, standardOperations } from '../helpers.ts';
+import { alternativesOnOtherNodes, hasNoTimeout, parseTimeoutOption, standardOperations } from '../helpers.ts';
 import type { AlternativeCommand, OperationCall, OperationSpec } from '../system.ts';
 import type { RedisCommand, RedisConfig } from './types.ts';
 
@@ -38,12 +38,14 @@ function requestFor(buildCommand: (call: OperationCall, config: RedisConfig) => 
   };
 }
 
+const NO_MASTER = /^(no[ -]one|none)$/i;
+
 function buildReplicaOf({ nodes = [], rest = [] }: OperationCall, { names }: RedisConfig): RedisCommand | Problem {
   const node = nodes[0] as MachineId;
   const master = rest.join(' ');
   const source = names.indexOf(master);
   if (source >= 0) return { kind: 'replicaof', source: source === node ? NO_MACHINE : source, wasDown: false };
-  if (/^(no[ -]one|none)$/i.test(master)) return { kind: 'replicaof', source: node, wasDown: false };
+  if (NO_MASTER.test(master)) return { kind: 'replicaof', source: node, wasDown: false };
   const message = master === '' ? 'replicaof needs the name of a master' : `there is no node "${clipInput(master)}" here`;
   return new Problem(message, 'for example, replicaof b a or replicaof b no one');
 }
@@ -95,7 +97,11 @@ export const operations: readonly OperationSpec[] = [
   },
   {
     verb: 'replicaof',
-    wording: followResultWording,
+    wording: {
+      text: ({ args: [node, ...master] }) =>
+        NO_MASTER.test(master.join(' ')) ? `${node} is now a master` : `${node} follows ${master[0]}`,
+      style: 'dim',
+    },
     kind: 'admin',
     params: ['node', 'rest'],
     help: 'make the first node a replica of the second (REPLICAOF); "no one" makes it a master',

@@ -41,6 +41,8 @@ export const options: readonly OptionSpec[] = [
     on: ['use', 'config'],
     values: ['everysec', 'always', 'no'],
     impliedDefault: () => 'everysec',
+    note: (settings) =>
+      settings['appendonly'] === undefined ? 'Real Redis also needs `appendonly yes`; here appendfsync implies it.' : undefined,
     help: 'when to fsync the append-only file: every second (everysec), before each reply (always) or when the operating system decides (no)',
   },
   {

@@ -61,7 +61,7 @@ export const logShipping = new LogShipping<ReplicatedWrite, RedisState, RedisCon
   onReplicated(env, state, effects, { op, at, level }) {
     effects.cancel(redisTimers.waitTimeout, op);
     const have = [...state.replicas.values()].filter(({ received }) => received >= at).length;
-    const result: RedisMessage = { kind: 'result', status: 'ok', ...(level === '' ? {} : { note: formatWaitReply(have) }) };
+    const result: RedisMessage = { kind: 'result', status: 'ok', ...(level === '' ? {} : waitReply(have)) };
     effects.reply(op, result);
     if (level === '') effects.because?.(rules.wrote, { node: env.self });
   },
@@ -93,8 +93,8 @@ export function connectedReplicas(
   return [...replicas.values(), ...initial.map((at) => ({ at, received: 0, lastReportUs: 0 }))];
 }
 
-export function formatWaitReply(have: number): string {
-  return `WAIT: (integer) ${have}`;
+export function waitReply(acks: number): { readonly acks: number; readonly note: string } {
+  return { acks, note: `WAIT: (integer) ${acks}` };
 }
 
 export function replicationInfo(self: MachineId, { source, log, runId, needsFullResync }: RedisState): RedisMessage {

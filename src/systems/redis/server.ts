@@ -15,7 +15,7 @@ import {
   takeOverShard,
 } from './cluster.ts';
 import { shardOfNode } from './hash-slots.ts';
-import { formatWaitReply, logShipping, redisTimers, replicationInfo } from './replication.ts';
+import { logShipping, redisTimers, replicationInfo, waitReply } from './replication.ts';
 import { finishFailover, onFailover, onTakeover, setReplicationSource } from './role-changes.ts';
 import { rules } from './rules.ts';
 import {
@@ -297,5 +297,5 @@ function finishWait(env: RedisEnv, state: RedisState, effects: RedisEffects, op:
   const have = [...state.replicas.values()].filter(({ received }) => received >= wait.at).length;
   effects.serving(op);
   effects.because?.(rules.waitEnded, { node: env.self, have });
-  effects.reply(op, { kind: 'result', status: 'ok', note: formatWaitReply(have) });
+  effects.reply(op, { kind: 'result', status: 'ok', ...waitReply(have) });
 }
