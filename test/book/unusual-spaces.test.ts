@@ -44,7 +44,7 @@ describe('unusual spaces in YAML', () => {
     const text = GUESS.replace('return?', '~note:~10~ms\n  -~or~?').replace('value: ', 'value:~').replace('An error', '"An,~error"');
     expect(guess(text)).toMatchObject({
       ask: 'What does c\n\u00a0note:\u00a010\u00a0ms\n-\u00a0or\u00a0?',
-      choices: [{ text: 'apple' }, { text: 'An,\u00a0error' }, { text: 'unknown' }],
+      choices: [{ text: 'apple' }, { text: 'An,\u00a0error' }, { text: "the request's outcome is unknown" }],
     });
   });
 

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { parseLesson } from '../../src/book/parse/lesson.ts';
 import { findExerciseShortcuts, validateChapter } from '../../src/book/validate/chapter.ts';
 import { lintChapter } from '../../src/book/validate/lint.ts';
 import {
@@ -71,7 +72,7 @@ describe('predict exercise validation', () => {
     ['a setup that is rejected', 'settle', 'partition z', /its setup or command was rejected/],
     ['a command that is rejected', 'command: read x@c', 'command: read x@z', /its setup or command was rejected/],
     ['an expectation that the system does not support', 'expect: expect not ok', 'expect: expect leader a', /expect leader a was rejected/],
-    ['no right choice', 'value: init', 'value: pear\n    feedback: no', /none is right/],
+    ['no right choice', 'value: init', 'value: pear\n    feedback: no', /all are wrong/],
     ['two right choices', 'expect: expect not ok', 'expect: expect ok', /2 are right/],
     ['a wrong choice without feedback', /\n {4}feedback: It cannot have heard of it\./, '', /the wrong choice "apple" has no feedback/],
   ])('reports %s', (_, from, to, expected) => {
@@ -137,14 +138,24 @@ describe('guess block validation', () => {
   const guess = codeFence('guess', 'ask: What comes?\nchoices:\n  - value: apple\n  - value: pear\n    feedback: Nobody wrote it.');
   const run = codeFence('cap name=comes', 'set x apple\nread x');
 
+  it('takes value: none as a text', () => {
+    expect(validate((guess + run).replaceAll('apple', 'none'))).toEqual([]);
+  });
+
   it('accepts a valid prediction about a named block', () => {
     expect(validate(guess + run)).toEqual([]);
   });
 
   it.each([
-    ['no right choice', guess.replace('value: apple', 'value: plum\n    feedback: no'), run, /none is right/],
+    ['no right choice', guess.replace('value: apple', 'value: plum\n    feedback: no'), run, /all are wrong/],
     ['a wrong choice without feedback', guess.replace(/\n {4}feedback: .*/, ''), run, /the wrong choice "pear" has no feedback/],
     ['a choice that is rejected', guess.replace('value: pear', 'expect: expect x@z = 1\n    text: z'), run, /was rejected/],
+    [
+      'value: none for an absent key',
+      guess.replace('value: apple', 'value: none\n    feedback: no'),
+      run.replace('read x', 'read y'),
+      /the text "none".*expect: expect none/,
+    ],
     ['a block without a name', guess, run.replace(' name=comes', ''), /its block has no name/],
   ])('reports %s', (_, question, block, expected) => {
     expect(validate(question + block)).toEqual([expect.stringMatching(expected)]);
@@ -154,6 +165,12 @@ describe('guess block validation', () => {
 describe('chapter lint', () => {
   const lint = (body: string): string[] => lintChapter(buildChapter(body), FRONT_MATTER + body).map(formatProblem);
   const words = 'word '.repeat(220).replace(/(?:word ){15}/g, '$&\n');
+
+  it("leaves a talk's minutes to its speaker", () => {
+    expect(lint('Two words.\n\n<!-- note: Tell the story. -->')).toEqual([]);
+    const talk = '---\nminutes: 10\n---\n\nTwo words.';
+    expect(lintChapter(parseLesson(talk, 'talk.md').chapter, talk)).toEqual([]);
+  });
 
   it('accepts a well-formed page', () => {
     expect(lint(`${words}\n\n| ${'wide '.repeat(30)} |\n| --- |\n\n${codeFence('cap', 'set x apple # ★ ▲ ╱')}`)).toEqual([]);

@@ -142,6 +142,27 @@ describe('a presentation', () => {
     expect(new HeadlessPresentation(talk('## Sources\nA paper.\n')).screen).toContain('A paper.');
   });
 
+  it('stops offering choices once a design is solved', () => {
+    const design = `~~~exercise
+kind: design
+slug: wait
+title: Wait
+question: How many?
+choose: { wait: [0, 2] }
+incidents: [{ text: both have it, run: use redis; set x 1 wait=$wait, goal: expect acks 2 }]
+~~~`;
+    const show = new HeadlessPresentation(parseLesson(design, 'talk.md').chapter);
+    enter(show, '1');
+    expect(show.screen).toMatch(/2\) 2.*1-9 choose/s);
+    enter(show, '2');
+    expect(show.screen).not.toMatch(/1-9 choose|reveals/);
+  });
+
+  it('summarises `replicaof b no one` as a promotion', () => {
+    const show = new HeadlessPresentation(parseLesson('use redis\nreplicaof b no one\nreplicaof c b', 'talk.cap').chapter);
+    expect(forwardUntil(show, 'The end').at(-1)).toMatch(/b is now a master.*c follows b/s);
+  });
+
   it('hides the answer to a guess on going back, and remembers the guess', () => {
     const show = new HeadlessPresentation(shipped('workshops/cap-60.md'));
     const question = forwardUntil(show, ' reveals').at(-1);

@@ -12,7 +12,13 @@ const CHOICE: MappingShape = {
   keys: ['text', 'value', 'outcome', 'error', 'expect', 'feedback'],
   remedy: 'for example - value: apple',
 };
-const OUTCOMES = ['ok', 'fail', 'unknown'];
+/** What a choice says if it has an outcome but no text. */
+const OUTCOME_TEXTS: ReadonlyMap<string, string> = new Map([
+  ['ok', 'the request succeeds'],
+  ['fail', 'the request fails'],
+  ['unknown', "the request's outcome is unknown"],
+]);
+const OUTCOMES = [...OUTCOME_TEXTS.keys()];
 
 /** Parses the body of a `guess` fence that opens on `line`. */
 export function parsePrediction(body: readonly string[], line: number): Prediction | readonly Problem[] {
@@ -48,12 +54,20 @@ function parseChoice(fields: YamlFieldReader): AnswerChoice | undefined {
     const what = 'a choice needs a condition that makes it correct';
     fields.problems.push(new Problem(what, 'add value:, outcome:, error: or expect:', fields.at));
   }
-  const text = fields.optional('text') ?? fields.optional('value') ?? fields.optional('outcome') ?? fields.optional('error');
+  const written = fields.optional('text') ?? fields.optional('value');
+  const outcome = written === undefined ? fields.optional('outcome') : undefined;
+  const text = written ?? OUTCOME_TEXTS.get(outcome ?? '') ?? outcome ?? fields.optional('error');
   if (text === undefined) fields.text('text', 'the old value');
   const feedback = fields.optional('feedback');
   const rule = fields.optional('rule');
   if (text === undefined) return undefined;
-  return { text, expects, ...(feedback === undefined ? {} : { feedback }), ...(rule === undefined ? {} : { rule }) };
+  return {
+    text,
+    expects,
+    ...(outcome === undefined ? {} : { outcome }),
+    ...(feedback === undefined ? {} : { feedback }),
+    ...(rule === undefined ? {} : { rule }),
+  };
 }
 
 /**

@@ -1,4 +1,5 @@
 import type { Problem } from '../../core/problem.ts';
+import { statementsOf } from '../command-lines.ts';
 import { correctChoicesOf, describeRejection } from '../run/statements.ts';
 import type { AnswerChoice, ExpectationResult } from '../types.ts';
 
@@ -15,6 +16,15 @@ export function validateChoices(
   const withoutFeedback = choices.filter((choice, i) => needsFeedback && !correct.includes(i) && choice.feedback === undefined);
   const errors = withoutFeedback.map(({ text }) => `the wrong choice "${text}" has no feedback`);
   if (correct.length === 1) return errors;
-  const actual = correct.length === 0 ? `none is right (${results[0]?.[0]?.actual ?? 'no result'})` : `${correct.length} are right`;
-  return [`exactly one choice must be right, but ${actual}`, ...errors];
+  const actual = correct.length === 0 ? `all are wrong (${results[0]?.[0]?.actual ?? 'no result'})` : `${correct.length} are right`;
+  const advice = correct.length === 0 ? adviseOnNone(choices) : undefined;
+  return [`exactly one choice must be right, but ${actual}${advice === undefined ? '' : `; ${advice}`}`, ...errors];
+}
+
+/** Explains `value: none`, if a choice has it, to an author who may have meant an absent key. */
+export function adviseOnNone(choices: readonly AnswerChoice[]): string | undefined {
+  const values = statementsOf(choices.flatMap(({ expects }) => expects)).flatMap(({ words }) => words[0] ?? []);
+  return values.some(({ text, quoted }) => quoted && text.toLowerCase() === 'none')
+    ? '`value: none` means the text "none", so for an absent key write `{ text: no value, expect: expect none }`'
+    : undefined;
 }

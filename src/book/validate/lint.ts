@@ -94,10 +94,11 @@ function maxWidthFor(segment: { readonly kind: string; readonly info?: string },
   return line.startsWith('|') ? Number.POSITIVE_INFINITY : MAX_PROSE_WIDTH;
 }
 
-/** Checks that `minutes:` is close to the estimated reading time. */
+/** Checks that `minutes:` is close to the estimated reading time. A speaker sets a talk's pace. */
 function lintReadingTime(chapter: Chapter): readonly Problem[] {
   const minutes = estimateReadingMinutes(chapter);
-  if (chapter.hasEstimatedMinutes === true) return [];
+  const mayBeTalk = chapter.notes.length > 0 || chapter.technical === true;
+  if (chapter.hasEstimatedMinutes === true || mayBeTalk) return [];
   if (minutes >= chapter.minutes * 0.6 && minutes <= chapter.minutes * 1.6) return [];
   const at = { from: 0, to: 1, line: 1, file: chapter.file };
   return [

@@ -2,7 +2,7 @@ import { type Line, styled } from '../../view/block.ts';
 import { disclosureOf } from '../controller/disclosure.ts';
 import { stageSnapshot } from '../presentation/selectors.ts';
 import { adjacentPosition, currentScene, type Presenting, pendingPart } from '../presentation/state.ts';
-import { runAtPlay, runAwaitingAnswer } from '../state/reader-state.ts';
+import { isPartFinished, runAtPlay, runAwaitingAnswer } from '../state/reader-state.ts';
 import { clusterLabel } from './header.ts';
 
 /** The system and the step, for the title row. */
@@ -31,7 +31,7 @@ function forwardHint({ presentation, reading }: Presenting): Line {
   if (next === undefined) return ['The end.   ', ...hint('quit', 'exits')];
   const pending = pendingPart(presentation);
   if (pending?.kind === 'run') return hint('→', 'runs it');
-  if (pending?.kind === 'exercise')
+  if (pending?.kind === 'exercise' && !isPartFinished(reading, pending))
     return pending.interaction.instructions(pending.exercise).presenterKeys.flatMap(([key, action]) => hint(key, action));
   return hint('→', next.scene === presentation.scene ? 'continues' : 'next scene');
 }

@@ -1,4 +1,3 @@
-import { NUMBER_WORDS } from '../../../core/text.ts';
 import type { Line } from '../../../view/block.ts';
 import type { PuzzleResult } from '../puzzle/rules.ts';
 import { matchesNearMiss, optionLabel } from '../puzzle/rules.ts';
@@ -15,11 +14,9 @@ export function viewDesign({ kind, incidents }: DesignExercise, state: PuzzleSta
   const isQuestion = kind === 'design-question';
   // After a wrong answer to an exercise, the next pick starts a new attempt.
   const activeStep = isQuestion && state.dismissed !== undefined ? -1 : result?.correct === false ? 0 : picks.length;
-  // A digit beside the digit that selects it would be hard to read.
-  const labelOf = (text: string): string => (isQuestion && /^\d$/.test(text) ? (NUMBER_WORDS[Number(text)] ?? text) : optionLabel(text));
   const groups = (choices?.steps ?? []).map(({ name, options }, i) => ({
     label: name,
-    options: options.map(({ id, text }) => ({ text: labelOf(text), enabled: i === activeStep, picked: picks[i] === id })),
+    options: options.map(({ id, text }) => ({ text: optionLabel(text), enabled: i === activeStep, picked: picks[i] === id })),
   }));
   const lines = incidents.map(({ text }, i): Line => [statusMark(result?.results[i]?.held, isAnswerComplete(state)), text]);
   if (isQuestion) return [{ kind: 'checklist', lines }, { kind: 'choice-groups', groups }, ...verdict];

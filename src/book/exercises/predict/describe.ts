@@ -23,7 +23,7 @@ const visibleCommands = (lines: readonly CommandLine[]): readonly string[] => vi
 /** `answer` is the index of the correct choice. */
 export function* describeVariant(exercise: PredictExercise, answer: number, open: SessionFactory): Task<QuestionText> {
   const { setup, command, question, choices, lesson = '' } = exercise;
-  const { text = '', rule = '', expects = [] } = choices[answer] ?? {};
+  const { text = '', outcome, rule = '', expects = [] } = choices[answer] ?? {};
   return {
     question: [
       ...(yield* describeSetup(setup, open)),
@@ -31,8 +31,8 @@ export function* describeVariant(exercise: PredictExercise, answer: number, open
       '',
       withoutMarkup(question),
     ].join('\n'),
-    choices: choices.map((choice) => choice.text),
-    answer: text,
+    choices: choices.map((choice) => choice.outcome ?? choice.text),
+    answer: outcome ?? text,
     explanation: withoutMarkup(`${rule}\n\n${lesson}`),
     script: [...setup, ...command, ...expects].map(({ source }) => `${source}\n`).join(''),
   };

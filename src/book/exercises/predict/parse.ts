@@ -145,11 +145,10 @@ export function fillTemplate(template: Template, combination: Combination): Vari
     setup: fields.commands('setup'),
     only: parseExpectations(fields, 'only'),
     command: parseRequiredCommands(fields, 'command', 'read x@c'),
-    choices: parseChoices(fields, true).map(({ text, expects }, i) => {
+    choices: parseChoices(fields, true).map((choice, i) => {
       const { feedback, rule } = template.choices[i] ?? {};
       return {
-        text,
-        expects,
+        ...choice,
         ...(feedback === undefined ? {} : { feedback: fill(feedback) }),
         ...(rule === undefined ? {} : { rule: fill(rule) }),
       };

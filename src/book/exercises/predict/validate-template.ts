@@ -51,7 +51,8 @@ function* compareSeeds(combination: Combination, runners: readonly TemplateRunne
 
 function editorialProblems({ slug, choices, vary, at }: Template, examples: ReadonlyMap<number, UsableVariant>): readonly Problem[] {
   const list = vary.source.entries.find(({ key }) => key.text === 'choices')?.value;
-  const ofChoices = choices.flatMap(({ text, rule }, i) => {
+  const ofChoices = choices.flatMap(({ text: shown, outcome, rule }, i) => {
+    const text = outcome ?? shown;
     const place = (list?.kind === 'list' ? list.items[i]?.at : undefined) ?? at;
     if (!examples.has(i))
       return [new Problem(`exercise ${slug}: the choice "${text}" is never right`, 'add values that make it right, or remove it', place)];

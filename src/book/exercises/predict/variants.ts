@@ -3,6 +3,7 @@ import { EVENTS_PER_SLICE } from '../../../session/time-slice.ts';
 import type { SessionApi } from '../../../session/types.ts';
 import { allExpectationsHold, checkExpectations, describeRejection, runLines, statementProblems } from '../../run/statements.ts';
 import type { CommandLine, ExpectationResult, SessionFactory, Task } from '../../types.ts';
+import { adviseOnNone } from '../../validate/choices.ts';
 import { type Combination, MAX_BROKEN_VARIANTS, shuffleBySlug, variantProblem } from '../parameters.ts';
 import { fillTemplate, type Template, type Variant } from './parse.ts';
 
@@ -110,7 +111,10 @@ function* findAnswer({ choices }: Variant, session: SessionApi): Task<number | P
   }
   const [answer, second] = correct;
   if (answer === undefined)
-    return new Problem(`no choice is right (${actual ?? 'no result'})`, 'add a choice, or exclude the variant with only: or except:');
+    return new Problem(
+      `no choice is right (${actual ?? 'no result'})`,
+      adviseOnNone(choices) ?? 'add a choice, or exclude the variant with only: or except:',
+    );
   if (second === undefined) return answer;
   return new Problem(
     `several choices are right: ${correct.map((i) => `"${choices[i]?.text}"`).join(' and ')}`,

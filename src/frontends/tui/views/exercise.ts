@@ -49,7 +49,7 @@ function renderViewPart(part: ViewPart, draw: RowRenderer): Rows {
     case 'figure':
       return renderSection(draw, ({ look, width }) => render([part.block], { ...look, width }));
     case 'choices':
-      return renderSection(draw, (inner) => part.options.flatMap((option, i) => inner.wrap(renderOption(option, i), 2)));
+      return renderSection(draw, (inner) => part.options.flatMap((option, i) => inner.wrap(renderOption(option, i, part.options), 2)));
     case 'choice-groups':
       return renderSection(draw, (inner) => renderChoiceGroups(part.groups, inner));
     case 'checklist':
@@ -78,9 +78,11 @@ function renderViewPart(part: ViewPart, draw: RowRenderer): Rows {
   }
 }
 
-function renderOption({ text, enabled, picked }: ViewOption, index: number): Line {
-  if (picked === true) return [styled(`${index + 1}▸${text}`, 'strong')];
-  return enabled ? [styled(`${index + 1} `, 'accent'), text] : [styled(`${index + 1} `, 'dim'), styled(text, 'dim')];
+function renderOption({ text, enabled, picked }: ViewOption, index: number, options: readonly ViewOption[]): Line {
+  // A bracket keeps the key apart from an option that is a number too.
+  const key = `${index + 1}${options.some((option) => /^-?\d/.test(option.text)) ? ')' : ''}`;
+  if (picked === true) return [styled(`${key}▸${text}`, 'strong')];
+  return enabled ? [styled(`${key} `, 'accent'), text] : [styled(`${key} `, 'dim'), styled(text, 'dim')];
 }
 
 const renderTick = ({ text, picked }: ViewOption, index: number): Line => [
