@@ -25,7 +25,7 @@ test('a round starts from the header, leads to the teaching section and back, an
   await page.reload();
   await waitUntilReady(page);
   await page.getByRole('button', { name: 'Progress', exact: true }).click();
-  expect(await page.getByRole('dialog', { name: 'Progress' }).innerText()).toContain('0 strong, 0 due, 1 weak');
+  expect(await page.getByRole('dialog', { name: 'Progress' }).innerText()).toContain('Skills: 1 weak.');
   const chapters = page.getByRole('dialog', { name: 'Progress' }).locator('.dialog-body');
   expect(await chapters.evaluate((table) => table.scrollWidth - table.clientWidth)).toBe(0);
 });

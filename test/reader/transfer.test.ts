@@ -17,7 +17,7 @@ import {
 import { isProblem } from '../../src/core/problem.ts';
 import { recordAnswer } from '../../src/reader/practice/schedule.ts';
 import { migrateProgress } from '../../src/reader/progress/migrate.ts';
-import { markFinished } from '../../src/reader/progress/score.ts';
+import { describeMissingTasks, markFinished } from '../../src/reader/progress/score.ts';
 import { summarizeChapter } from '../../src/reader/progress/summary.ts';
 import { formatExport, importProgress, prepareTransfer } from '../../src/reader/progress/transfer.ts';
 import { book as chapters } from '../tui/headless-reader.ts';
@@ -315,6 +315,22 @@ describe('a finished chapter', () => {
       const summary = summarizeChapter(chapter, storedByRelease(chapter.slug, names));
       expect(summary, chapter.slug).toMatchObject({ finished: true, new: tasksOf(chapter).length - names.length });
       expect(summarizeChapter(chapter, storedByRelease(chapter.slug, names.slice(1))).finished).toBe(false);
+    }
+  });
+
+  // Its flag is missing if an earlier release finished the chapter, and it was not opened again.
+  it.each([true, undefined])('of release 0.4.0 with the flag %s survives new and unscored questions', (finished) => {
+    const texts = JSON.parse(gunzipSync(readFileSync(new URL('../compat/424b6a70/chapters.json.gz', import.meta.url))).toString());
+    const question =
+      '\n## Added\n\n~~~guess\nask: Well?\nchoices: [{ value: a }, { value: b }]\n~~~\n\n~~~cap name=just-added\nread x\n~~~\n';
+    for (const [i, { file }] of listChapters(Object.keys(texts)).entries()) {
+      const old = parseChapter(texts[file], file).chapter;
+      const edited = parseChapter(texts[file].replace('```guess\n', '$&scored: false\n') + question, file).chapter;
+      const exercises = Object.fromEntries(tasksOf(old).map((name) => [name, solved]));
+      const progress = migrateProgress(parse({ chapters: { [old.slug]: { exercises, finished } } }), chapters);
+      expect(summarizeChapter(edited, progress), file).toMatchObject({ finished: true, new: 1 });
+      expect(summarizeChapter(chapters[i], progress), file).toMatchObject({ finished: true, done: tasksOf(old).length });
+      expect(describeMissingTasks(edited, progress)).toBeUndefined();
     }
   });
 

@@ -109,7 +109,7 @@ describe('a question whose cluster was used', () => {
     await reader.type('reset');
     const resumed = await reopen(reader);
     await answer(resumed);
-    expect(formatChapterScore(book[0], resumed.state.progress, '')).toMatch(/Questions: 0 of .*Not scored: 1 question/s);
+    expect(formatChapterScore(book[0], resumed.state.progress, '')).toMatch(/Questions: no score yet.*Not scored: 1 question/s);
   });
 
   it('stays in the review', async () => {

@@ -5,7 +5,7 @@ import { isProblem } from '../../src/core/problem.ts';
 import { SeededRandom } from '../../src/core/random.ts';
 import { choose } from '../../src/reader/controller/answers.ts';
 import { startPractice } from '../../src/reader/controller/practice.ts';
-import { planRound } from '../../src/reader/practice/plan.ts';
+import { describeUnread, planRound } from '../../src/reader/practice/plan.ts';
 import { recordAnswer, recordOf } from '../../src/reader/practice/schedule.ts';
 import { findSkills, listSkills, teachingSection } from '../../src/reader/practice/skills.ts';
 import { runStateOf } from '../../src/reader/state/reader-state.ts';
@@ -153,7 +153,7 @@ describe('a round of practice', () => {
     expect(reopenOn(now.day).screen).not.toContain('due');
     expect(reopenOn(now.day + 1).screen).toContain('1 skill is due. Type practice for a round.');
     await reader.type('progress');
-    expect(reader.screen).toMatch(/1\.2 +levels +strong +tomorrow/);
+    expect(reader.screen).toMatch(/1\.2 +Read levels +learning +tomorrow/);
   });
 });
 
@@ -164,6 +164,22 @@ describe('the plan of a round', () => {
 
   it('is a placement test across ten chapters for someone who has read nothing', () => {
     expect(new Set(plan(EMPTY_PROGRESS).map(({ chapter }) => chapter)).size).toBe(10);
+  });
+
+  it('keeps a topic to the chapters that were read, unless none was', () => {
+    const progress = { ...EMPTY_PROGRESS, at: { chapter: book[2].slug, section: book[2].sections.at(-2).slug } };
+    const chaptersOf = (topic: string) => new Set(plan(progress, findSkills(book, topic)).map(({ chapter }) => chapter + 1));
+    expect([chaptersOf('design'), chaptersOf('8')]).toEqual([new Set([3]), new Set([8])]);
+  });
+
+  it('says which questions are on unread text', async () => {
+    const [skill] = findSkills(book, 'design-cassandra-levels');
+    const noteAt = (section: string) =>
+      describeUnread({ chapters: book, now, progress: { ...EMPTY_PROGRESS, at: { chapter: 'quiet-day', section } } }, skill);
+    expect([noteAt(book[2].sections[0].slug), noteAt('sharding')]).toEqual(['unread section 3.3', undefined]);
+    const reader = await readerAt('1');
+    await reader.type('practice design-redis-writes');
+    expect(reader.screen).toMatch(/unread chapter 10 · 1 of 10.*1\) 0 +2\) 1/s);
   });
 
   it('takes due skills, then weak ones, then new ones that were read, then strong ones', () => {
@@ -222,7 +238,7 @@ describe('the skills of the book', () => {
 
   it.each([
     ['qourum-raed', /did you mean quorum-read/],
-    ['zzz', /`progress` lists the skills/],
+    ['zzz', /a glossary term, as in `practice [a-z-]+`/],
     ['13', /nothing to practise for "13"/],
   ])('are suggested for the unknown topic "%s"', (topic, expected) => {
     const problem = findSkills(book, topic);
@@ -235,7 +251,7 @@ describe('the skills of the book', () => {
       progress: { ...EMPTY_PROGRESS, at: { chapter: 'on-call', section: book[11].sections.at(-2).slug, open: 99 } },
     });
     await reader.waitUntilIdle();
-    expect(reader.screen).toMatch(/practice 12.*The whole book:.*Skills: 0 strong.*Next step: Read chapter 1\./s);
+    expect(reader.screen).toMatch(/practice 12.*The whole book:.*Skills: none practised yet.*Next step: Read chapter 1\./s);
   });
 });
 

@@ -200,7 +200,7 @@ describe('a written answer', () => {
     const reader = await readerAt('why', { progress }, lesson);
     expect(listReviewItems(lesson, progress)).toEqual([]);
     await reader.type('progress');
-    expect(reader.screen).toContain('Written answers: 1 of 1 given.');
+    expect(reader.screen).toContain('Written answers: 1 given.');
   });
 
   it('keeps the answers and ticks of two open readers, and a later untick', async () => {

@@ -25,8 +25,8 @@ export const skillsWithStatus = ({ progress, now }: Learner, skills: readonly Sk
  * Chooses the skills of a round: those due first, then the weakest, then new ones from sections
  * already read, then those that are due soonest. If that gives too few, they repeat.
  *
- * New skills need not have been read if they belong to a chosen `topic`, or if the learner has read
- * none, so that a first round works as a placement test.
+ * A chosen `topic` adds its unread skills from chapters that the learner has begun. If no skill has
+ * been read, all are taken, so that a first round works as a placement test.
  */
 export function planRound(learner: Learner, topic: readonly Skill[] | undefined, count: number, random: SeededRandom): readonly Skill[] {
   const { chapters, progress, now } = learner;
@@ -35,23 +35,39 @@ export function planRound(learner: Learner, topic: readonly Skill[] | undefined,
     const measureSkill = (skill: Skill): number => measure(assertDefined(recordOf(progress, skill), 'a started skill has a record'));
     return skillsWithStatus(learner, skills, status).toSorted((a, b) => measureSkill(a) - measureSkill(b));
   };
-  const read = topic === undefined ? skills.filter((skill) => hasRead(learner, skill)) : [];
+  const read = skills.filter((skill) => hasRead(learner, skill));
+  const ahead =
+    topic === undefined ? [] : skills.filter((skill) => !read.includes(skill) && hasBegun(progress, chapterOf(chapters, skill)));
   const ranked = [
     ...sortedBy('due', (record) => daysUntilDue(record, now.day)),
     ...sortedBy('weak', ({ right, wrong }) => right / Math.max(1, right + wrong)),
-    ...skillsWithStatus(learner, read.length === 0 ? skills : read, 'not started'),
+    ...skillsWithStatus(learner, read.length === 0 ? skills : [...read, ...ahead], 'not started'),
     ...sortedBy('strong', (record) => daysUntilDue(record, now.day)),
   ];
   return Array.from({ length: count }, (_, i) => assertDefined(ranked[i % ranked.length], 'a round has a skill'));
 }
 
+/** Names the unread chapter or section that teaches a skill. A single lesson may have been a talk. */
+export function describeUnread(learner: Learner, skill: Skill): string | undefined {
+  const { chapters, progress } = learner;
+  if (chapters.length === 1 || hasRead(learner, skill)) return undefined;
+  const chapter = chapterOf(chapters, skill);
+  return hasBegun(progress, chapter) ? `unread section ${teachingSection(chapters, skill).number}` : `unread chapter ${chapter.number}`;
+}
+
+const chapterOf = (chapters: readonly Chapter[], skill: Skill): Chapter =>
+  assertDefined(chapters[skill.chapter], 'a skill belongs to a chapter');
+
+const hasBegun = (progress: ReaderProgress, { slug }: Chapter): boolean =>
+  progress.at?.chapter === slug || chapterProgress(progress, slug).exercises.size > 0;
+
 /** Reading is not recorded, so this looks for a later bookmark, or for an answer there or later. */
 function hasRead({ chapters, progress }: Learner, skill: Skill): boolean {
-  const chapter = assertDefined(chapters[skill.chapter], 'a skill belongs to a chapter');
+  const chapter = chapterOf(chapters, skill);
   const { exercises } = chapterProgress(progress, chapter.slug);
   const bookmarked = progress.at?.chapter === chapter.slug ? progress.at.section : undefined;
   // Return early if possible, because accessing the sections parses the chapter.
-  if (exercises.size === 0 && bookmarked === undefined) return false;
+  if (!hasBegun(progress, chapter)) return false;
   const sections = contentSectionsOf(chapter).slice(teachingSection(chapters, skill).scene);
   return sections.some(
     (section, i) => (i > 0 && section.slug === bookmarked) || progressKeysOf(section).some((name) => exercises.has(name)),

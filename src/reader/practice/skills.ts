@@ -150,7 +150,7 @@ export function findSkills(chapters: readonly Chapter[], topic: string): readonl
   ]);
   const remedy =
     near.size === 0
-      ? `give ${[...kinds, 'a skill'].join(', ')}, a chapter or a glossary term; \`progress\` lists the skills`
+      ? `give ${[...kinds, 'a skill'].join(', ')}, a chapter or a glossary term, as in \`practice ${skills[0]?.id}\``
       : `did you mean ${[...near].slice(0, MAX_SUGGESTIONS).join(', ')}?`;
   return new Problem(`there is nothing to practise for "${clipInput(topic)}"`, remedy);
 }

@@ -2,15 +2,24 @@ import type { Block, Line, TableColumn, TextStyle } from '../../view/block.ts';
 import { styled, textBlock } from '../../view/block.ts';
 import type { Learner } from '../practice/plan.ts';
 import { describeDays, type SkillStatus } from '../practice/schedule.ts';
+import { writtenAnswers } from '../review/items.ts';
 import { labTable } from './labs.ts';
 import { formatSolvedLevels } from './levels.ts';
-import { describeWrittenAnswers } from './score.ts';
+import { countAnswered, describeMissingTasks, describeQuestions, describeWrittenAnswers } from './score.ts';
 import { type ChapterSummary, type ProgressSummary, type SkillSummary, summarizeProgress } from './summary.ts';
 
 export { describeDueSkills } from './summary.ts';
 
-const STATUS_STYLES: Readonly<Record<SkillStatus, TextStyle>> = { due: 'accent', weak: 'fail', strong: 'ok', 'not started': 'dim' };
-const STATUSES: readonly SkillStatus[] = ['strong', 'due', 'weak', 'not started'];
+type SkillLabel = SkillStatus | 'learning';
+
+const LABEL_STYLES: Readonly<Record<SkillLabel, TextStyle>> = {
+  strong: 'ok',
+  learning: 'dim',
+  due: 'accent',
+  weak: 'fail',
+  'not started': 'dim',
+};
+const PRACTISED_LABELS: readonly SkillLabel[] = ['strong', 'learning', 'due', 'weak'];
 const GAP = textBlock([]);
 
 const ratio = (count: number, total: number): string => (total === 0 ? '' : `${count} of ${total}`);
@@ -27,66 +36,85 @@ function describeCommand(command: string, prompt: Prompt): Line {
 /** The page of the `progress` command: the overall result, a next step, chapters, skills and labs. */
 export function describeProgress(learner: Learner, prompt: Prompt = 'book'): readonly Block[] {
   const summary = summarizeProgress(learner);
+  const practised = summary.skills.filter(isPractised);
   const labs = [GAP, labTable(learner.progress), textBlock(['Labs run in the shell: ', styled('cap-tutor lab', 'command'), '.'])];
   return [
-    ...describeChapters(summary, prompt),
-    ...(summary.skills.length === 0 ? [] : [GAP, skillTable(summary.skills)]),
+    ...describeChapters(learner, summary, prompt),
+    ...(practised.length === 0 ? [] : [GAP, skillTable(practised)]),
     ...(summary.labs.length === 0 ? [] : labs),
   ];
 }
 
 /** The overall result, a next step, and a row per chapter. */
-export const describeBookResult = (learner: Learner): readonly Block[] => describeChapters(summarizeProgress(learner), 'book');
+export const describeBookResult = (learner: Learner): readonly Block[] => describeChapters(learner, summarizeProgress(learner), 'book');
 
-export const countWithStatus = (skills: readonly SkillSummary[], status: SkillStatus): number =>
-  skills.filter((skill) => skill.status === status).length;
+/** One right answer may be a guess, so a skill is shown as strong only after another on a later day. */
+export const labelOf = ({ status, level }: SkillSummary): SkillLabel => (status === 'strong' && level < 2 ? 'learning' : status);
 
-export const describeStatuses = (skills: readonly SkillSummary[]): string =>
-  STATUSES.map((status) => `${countWithStatus(skills, status)} ${status}`).join(', ');
+export const isPractised = ({ status }: SkillSummary): boolean => status !== 'not started';
+
+export function describeSkills(skills: readonly SkillSummary[]): string {
+  const counts = PRACTISED_LABELS.flatMap((label) => {
+    const { length } = skills.filter((skill) => labelOf(skill) === label);
+    return length === 0 ? [] : [`${length} ${label}`];
+  });
+  return `Skills: ${counts.join(', ') || 'none practised yet'}.`;
+}
+
+/** A sentence for each chapter that is started but not finished. */
+export const describeUnfinished = ({ chapters, progress }: Learner, rows: readonly ChapterSummary[]): readonly string[] =>
+  chapters.flatMap((chapter, i) => {
+    const missing = rows[i]?.done === 0 ? undefined : describeMissingTasks(chapter, progress);
+    return missing === undefined ? [] : [`To finish chapter ${chapter.number}: ${missing}.`];
+  });
 
 export const describeFinished = (chapter: ChapterSummary): string => (chapter.new === 0 ? '✓ done' : `✓ done, ${chapter.new} new`);
 
 function describeChapters(
+  learner: Learner,
   { totals, written, chapters, levels, skills, weakTopics, next }: ProgressSummary,
   prompt: Prompt,
 ): readonly Block[] {
   const finished = chapters.flatMap(({ number, finished, new: added }) =>
     finished ? [added === 0 ? number : `${number} (${added} new)`] : [],
   );
+  const passed = learner.chapters
+    .flatMap((chapter) => writtenAnswers(chapter, learner.progress))
+    .filter(({ isWritten, record }) => !isWritten && record.state !== 'open');
   const lines: readonly (Line | false)[] = [
     finished.length > 0 && [`Finished chapters: ${finished.join(', ')}.`],
-    totals.questions > 0 && [`Questions: ${ratio(totals.right, totals.questions)} right at first try, ${totals.unanswered} not answered.`],
-    totals.exercises > 0 && [`Exercises: ${ratio(totals.solved, totals.exercises)} solved.`],
+    totals.questions > 0 && [`${describeQuestions(totals)}.`],
+    totals.solved > 0 && [`Exercises: ${totals.solved} solved.`],
     levels.length > 0 && [`Levels: ${formatSolvedLevels(levels)}.`],
-    written.total > 0 && [describeWrittenAnswers(written)],
-    written.skipped.length > 0 && [`Not written: ${written.skipped.join(', ')}.`],
-    skills.length > 0 && [`Skills: ${describeStatuses(skills)}.`],
+    written.given > 0 && [describeWrittenAnswers(written)],
+    passed.length > 0 && [`Not written: ${[...new Set(passed.map(({ section }) => section.number))].join(', ')}.`],
+    skills.length > 0 && [describeSkills(skills)],
     weakTopics.length > 0 && [`Weakest topics: ${weakTopics.join('; ')}.`],
+    ...describeUnfinished(learner, chapters).map((sentence) => [sentence]),
     [styled('Next step: ', 'strong'), next.reason, ...(next.command === undefined ? [] : describeCommand(next.command, prompt))],
   ];
   const rows = chapters.map((chapter): readonly Line[] => {
-    const own = skills.filter((skill) => skill.chapter === chapter.number);
-    const ratios = [
-      ratio(chapter.right, chapter.questions),
-      ratio(chapter.solved, chapter.exercises),
-      ratio(countWithStatus(own, 'strong'), own.length),
-    ];
-    return [[String(chapter.number)], [chapter.title], ...ratios.map((text) => [text])];
+    const done = chapter.finished ? describeFinished(chapter) : ratio(chapter.done, chapter.total);
+    const results = [done, ratio(chapter.right, countAnswered(chapter)), ratio(chapter.solved, chapter.exercises)];
+    return [[String(chapter.number)], [chapter.title], ...results.map((text) => [chapter.done === 0 ? '' : text])];
   });
   const columns: readonly TableColumn[] = [
     { title: '', align: 'right' },
     { title: 'chapter', align: 'left', shrink: true },
-    ...['questions', 'exercises', 'strong skills'].map((title) => ({ title, align: 'right' }) as const),
+    ...['done', 'right', 'exercises'].map((title) => ({ title, align: 'right' }) as const),
   ];
   return [textBlock(...lines.filter((line) => line !== false)), GAP, { kind: 'table', columns, rows }];
 }
 
 function skillTable(skills: readonly SkillSummary[]): Block {
-  const rows = skills.map(({ section, skill, status, dueInDays }): readonly Line[] => [
-    [section],
-    [styled(skill, 'command')],
-    [styled(status, STATUS_STYLES[status])],
-    [dueInDays ? describeDays(dueInDays) : ''],
+  const rows = skills.map((skill): readonly Line[] => [
+    [skill.section],
+    [skill.title],
+    [styled(labelOf(skill), LABEL_STYLES[labelOf(skill)])],
+    [skill.dueInDays ? describeDays(skill.dueInDays) : ''],
   ]);
-  return { kind: 'table', columns: ['section', 'skill', 'status', 'due again'].map((title) => ({ title, align: 'left' })), rows };
+  const columns = ['section', 'skill', 'status', 'due again'].map(
+    (title): TableColumn => ({ title, align: 'left', ...(title === 'skill' && { shrink: true }) }),
+  );
+  return { kind: 'table', columns, rows };
 }

@@ -47,6 +47,13 @@ export function scoreChapter(chapter: Chapter, progress: ReaderProgress): Chapte
   };
 }
 
+type QuestionCounts = Pick<ChapterScore, 'questions' | 'right' | 'unanswered'>;
+
+export const countAnswered = ({ questions, unanswered }: QuestionCounts): number => questions - unanswered;
+
+export const describeQuestions = (counts: QuestionCounts): string =>
+  countAnswered(counts) === 0 ? 'Questions: no score yet' : `Questions: ${counts.right} of ${countAnswered(counts)} right at first try`;
+
 export interface WrittenScore {
   readonly total: number;
   readonly given: number;
@@ -61,8 +68,9 @@ export function scoreWrittenAnswers(answers: readonly WrittenAnswer[]): WrittenS
   return { total: answers.length, given: answers.filter(({ isWritten }) => isWritten).length, points, covered };
 }
 
-export function describeWrittenAnswers({ total, given, points, covered }: WrittenScore): string {
-  return `Written answers: ${given} of ${total} given${points === 0 ? '' : `, with ${covered} of ${formatCount(points, 'key point')} covered`}.`;
+export function describeWrittenAnswers({ given, points, covered }: WrittenScore, total?: number): string {
+  const count = total === undefined ? given : `${given} of ${total}`;
+  return `Written answers: ${count} given${points === 0 ? '' : `, with ${covered} of ${formatCount(points, 'key point')} covered`}.`;
 }
 
 /** The reader's results in a chapter, as Markdown. `retryLeadIn` says how to start a review. */
@@ -71,13 +79,15 @@ export function formatChapterScore(chapter: Chapter, progress: ReaderProgress, r
   const written = writtenAnswers(chapter, progress);
   const skipped = written.filter(({ isWritten }) => !isWritten).map(({ section, title }) => `${title} (${section.number})`);
   const open = describeOutstanding([chapter], progress);
+  const missing = describeMissingTasks(chapter, progress);
   const note = (count: number, what: string): string => (count === 0 ? '' : ` (${count} ${what})`);
   const lines = [
-    questions > 0 && `Questions: ${right} of ${questions} right at first try${note(unanswered, 'not answered')}.`,
+    questions > 0 && `${describeQuestions({ questions, right, unanswered })}${note(unanswered, 'not answered')}.`,
     unscored > 0 && `Not scored: ${formatCount(unscored, 'question')} that you answered after running commands.`,
     exercises > 0 && `Exercises: ${solved} of ${exercises} solved${note(helped, 'after seeing the solution')}.`,
-    written.length > 0 && describeWrittenAnswers(scoreWrittenAnswers(written)),
+    written.length > 0 && describeWrittenAnswers(scoreWrittenAnswers(written), written.length),
     skipped.length > 0 && `Not written: ${escapeMarkdown(joinWithAnd(skipped))}.`,
+    missing !== undefined && `To finish the chapter: ${escapeMarkdown(missing)}.`,
     open !== undefined && `${retryLeadIn} retry the ${open.replace(/^1 /, '')} that you missed.`,
   ].flatMap((line) => (line === false ? [] : [`- ${line}`]));
   return lines.length === 0 ? '' : `**Your results in chapter ${chapter.number}:**\n\n${lines.join('\n')}`;
@@ -89,6 +99,28 @@ const isDone = ({ exercises }: ChapterProgress, name: string): boolean => (exerc
 export function countTasks(sections: readonly Section[], progress: ChapterProgress): { readonly done: number; readonly total: number } {
   const names = sections.flatMap(progressKeysOf);
   return { done: names.filter((name) => isDone(progress, name)).length, total: names.length };
+}
+
+const MAX_NAMED_TASKS = 3;
+
+/** Names the first tasks that keep a chapter from being finished. Undefined if there are none. */
+export function describeMissingTasks(chapter: Chapter, progress: ReaderProgress): string | undefined {
+  const record = chapterProgress(progress, chapter.slug);
+  if (isFinished(chapter, record)) return undefined;
+  const missing = chapter.sections.flatMap(({ blocks, number, title }) => {
+    const open = blocks.filter((block) => progressKeysOf({ blocks: [block] }).some((name) => !isDone(record, name)));
+    const titles = open.flatMap((block) => ('exercise' in block && block.exercise.title !== '' ? [block.exercise.title] : []));
+    const untitled = open.length - titles.length;
+    return [
+      ...(untitled === 0
+        ? []
+        : [{ count: untitled, text: `${untitled === 1 ? 'a question' : `${untitled} questions`} in ${number || title}` }]),
+      ...titles.map((exercise) => ({ count: 1, text: `"${exercise}" in ${number || title}` })),
+    ];
+  });
+  const more = missing.slice(MAX_NAMED_TASKS).reduce((sum, { count }) => sum + count, 0);
+  const named = missing.slice(0, MAX_NAMED_TASKS).map(({ text }) => text);
+  return named.length === 0 ? undefined : joinWithAnd(more === 0 ? named : [...named, `${more} more`]);
 }
 
 /**

@@ -38,6 +38,8 @@ export interface SkillSummary {
   readonly chapter: number;
   readonly section: string;
   readonly status: SkillStatus;
+  /** The level of its `SkillRecord`, or 0. */
+  readonly level: number;
   /** Null if the skill is not started. */
   readonly dueInDays: number | null;
   readonly right: number;
@@ -65,6 +67,7 @@ export function summarizeProgress(learner: Learner): ProgressSummary {
       chapter: chapters[skill.chapter]?.number ?? 0,
       section: teachingSection(chapters, skill).number,
       status: statusOf(record, now.day),
+      level: record?.level ?? 0,
       dueInDays: record === undefined ? null : Math.max(0, daysUntilDue(record, now.day)),
       right: record?.right ?? 0,
       wrong: record?.wrong ?? 0,

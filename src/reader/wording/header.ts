@@ -9,6 +9,7 @@ import type { DiagramOptions } from '../format/cluster-model.ts';
 import { AVAILABILITY_TERMS, checkedModelOf, renderVerdictLine, type VerdictTopic } from '../format/consistency-verdict.ts';
 import { renderWriteStatus } from '../format/write-status.ts';
 import type { ClusterSnapshot } from '../playback/record-run.ts';
+import { describeUnread } from '../practice/plan.ts';
 import { formatSolvedLevels, listLevelResults } from '../progress/levels.ts';
 import { countTasks } from '../progress/score.ts';
 import { choiceExpectationsOf, type PagePart } from '../state/page-parts.ts';
@@ -135,9 +136,10 @@ export function formatChapterProgress(state: BookState): string {
   if (state.activity.kind === 'practice') {
     const { current, plan } = state.activity.round;
     if (current === undefined) return '';
-    const { isContrast, isLoose } = current.request;
-    const contrast = isLoose === true ? 'similar case · ' : 'one change · ';
-    return `${isContrast ? contrast : ''}${current.number} of ${plan.length}`;
+    const { isContrast, isLoose, skill } = current.request;
+    const contrast = isLoose === true ? 'similar case' : 'one change';
+    const note = isContrast ? contrast : describeUnread(state, skill);
+    return `${note === undefined ? '' : `${note} · `}${current.number} of ${plan.length}`;
   }
   if (isInLevels(state)) return formatSolvedLevels(listLevelResults(state.progress));
   const { sections, slug, number } = currentChapter(state);

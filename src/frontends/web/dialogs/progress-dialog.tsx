@@ -7,8 +7,8 @@ import type { BookState } from '../../../reader/controller/book-state.ts';
 import { type BookLocation, bookmarkedLocation } from '../../../reader/controller/locations.ts';
 import { describeDays } from '../../../reader/practice/schedule.ts';
 import { countSolvedLevels } from '../../../reader/progress/levels.ts';
-import { countWithStatus, describeFinished, describeStatuses } from '../../../reader/progress/overview.ts';
-import { countTasks } from '../../../reader/progress/score.ts';
+import { describeFinished, describeSkills, describeUnfinished, isPractised, labelOf } from '../../../reader/progress/overview.ts';
+import { countAnswered, countTasks, describeQuestions } from '../../../reader/progress/score.ts';
 import { type ChapterSummary, type SkillSummary, summarizeProgress } from '../../../reader/progress/summary.ts';
 import { contentSectionsOf } from '../../../reader/reference/back-matter.ts';
 import { useBook } from '../book-context.ts';
@@ -40,15 +40,18 @@ export function ProgressDialog(): ReactElement {
           {action !== undefined && <ActionButton action={{ type: 'run-command', line: next.command ?? '' }}>{action}</ActionButton>}
         </div>
         <div className="progress-totals">
-          <Total label="Right at first try" count={totals.right} total={totals.questions} />
-          <Total label="Exercises solved" count={totals.solved} total={totals.exercises} />
+          <Total label="Right at first try" count={totals.right} total={countAnswered(totals)} />
+          {totals.exercises > 0 && <Total label="Exercises solved" count={totals.solved} />}
           <Total label="Levels solved" count={countSolvedLevels(levels)} total={levels.length} />
-          <Total label="Answers written" count={written.given} total={written.total} />
-          <Total label="Strong skills" count={countWithStatus(skills, 'strong')} total={skills.length} />
+          {written.total > 0 && <Total label="Answers written" count={written.given} />}
+          {skills.length > 0 && <Total label="Skills practised" count={skills.filter(isPractised).length} />}
         </div>
         <Transfer />
-        {skills.length > 0 && <p>Skills: {describeStatuses(skills)}.</p>}
+        {skills.length > 0 && <p>{describeSkills(skills)}</p>}
         {weakTopics.length > 0 && <p>Weakest topics: {weakTopics.join('; ')}.</p>}
+        {describeUnfinished(state, chapters).map((sentence) => (
+          <p key={sentence}>{sentence}</p>
+        ))}
         {chapters.map((row) => (
           <ChapterRow key={row.slug} row={row} skills={skills.filter((skill) => skill.chapter === row.number)} />
         ))}
@@ -70,11 +73,11 @@ function placeToContinue({ chapters, progress }: BookState, rows: readonly Chapt
   return { chapter: index, scene: rows[index]?.done === 0 ? 0 : Math.max(0, firstOpen) };
 }
 
-function Total({ label, count, total }: { readonly label: string; readonly count: number; readonly total: number }): ReactElement | null {
+function Total({ label, count, total }: { readonly label: string; readonly count: number; readonly total?: number }): ReactElement | null {
   return total === 0 ? null : (
     <p>
-      {label} <br /> <strong>{count}</strong> of {total}
-      <progress value={count} max={total} aria-hidden="true" />
+      {label} <br /> <strong>{count}</strong> {total !== undefined && `of ${total}`}
+      {total !== undefined && <progress value={count} max={total} aria-hidden="true" />}
     </p>
   );
 }
@@ -91,12 +94,12 @@ function ChapterRow({ row, skills }: { readonly row: ChapterSummary; readonly sk
         </span>
         <progress value={row.done} max={row.total} aria-hidden="true" />
       </summary>
-      <p>{`Right at first try: ${row.right} of ${row.questions}. Exercises solved: ${row.solved} of ${row.exercises}.`}</p>
-      {skills.map(({ skill, title, status, dueInDays }) => (
-        <button key={skill} type="button" className="contents-row" onClick={practise(skill)}>
-          <span className="contents-title">{title}</span>
-          <span className="progress-tag" data-status={status}>
-            {dueInDays ? `${status}, due ${describeDays(dueInDays)}` : status}
+      {row.done > 0 && <p>{`${describeQuestions(row)}. Exercises: ${row.solved} of ${row.exercises} solved.`}</p>}
+      {skills.map((skill) => (
+        <button key={skill.skill} type="button" className="contents-row" onClick={practise(skill.skill)}>
+          <span className="contents-title">{skill.title}</span>
+          <span className="progress-tag" data-status={labelOf(skill)}>
+            {skill.dueInDays ? `${labelOf(skill)}, due ${describeDays(skill.dueInDays)}` : labelOf(skill)}
           </span>
         </button>
       ))}
