@@ -18,7 +18,7 @@
 #   run     a command to run, which must change nothing
 #   try     a command to suggest
 #   say     a sentence to show first
-#   book    in `forms`, what the book does at once instead: one of its commands, "lesson help", "go back",
+#   book    in `forms`, what the book does at once instead: one of its commands, "lesson help", "actions", "go back",
 #           or "next" or "previous" with "section" or "chapter". It has no cluster, so `match` may use only
 #           {number}, {duration}, {word} and {text}.
 # An entry does not apply if the glossary lacks its term or the current system rejects its command.
@@ -42,6 +42,7 @@ phrases:
   network: network|networks|partitions?|network partition|connections?|links?|connectivity|split|cluster|everything|all|it|things
   it: it|that|this|(?:my|that|this|last) (?:last )?(?:read|write|set|request|command|operation|result|transaction|commit)
   failed: fail(?:ed|ing)?|time(?:d)? ?out|timing out|work(?:ed|ing)?|hang(?:ing)?|stuck|block(?:ed)?|rejected|refused|stale|slow|unknown|happen(?:ed)?|succeed(?:ed)?|lost
+  supervisor: (?:sudo )?(?:docker(?:[ -]compose| container)?|podman|systemctl)
   class: cp|ap|ca|pacelc|cap|pa/el|pc/ec
   page: it|this|that|(?:this |that )?(?:page|question|section|lesson|exercise|part|example)
   versus: and|vs\.?|versus|or|from|to|with|than|compared (?:to|with)
@@ -68,7 +69,8 @@ forms:
       - eli5|rephrase|simpler|too hard|explain (again|differently|simply)|help( me| please| pls)( understand| out)?( with)?( <page>)?|what am i (supposed to do|missing)|what is (this )?question asking
     book: lesson help
     run: help
-  - match: ['hi|hello|hey|yo|start|h|-h|--help|man|usage|menu|info|tutorial|getting started|get started', 'what (can|do|should) (i|you|we) (do|type|try)( here| now| next| first)?', '(what )?(now|next)|what is (this|next)|who are you', 'i am new.*|i do not know .*', '(where|how) (do|should) i (start|begin)|how does (this|it) work|use (this|it)']
+  - match: ['hi|hello|hey|yo|start|h|-h|--help|man|usage|menu|info|tutorial|getting started|get started', 'what (can|do|should) (i|you|we) (do|type|try)( here| now| next| first)?', 'what (now|next)|what is (this|next)|who are you', 'i am new.*|i do not know (what|how|where) to \w+', '(where|how) (do|should) i (start|begin)|how does (this|it) work|use (this|it)']
+    book: actions
     run: help
   - match: ['(<show> )?(all |available )*commands', '(what|which) (are )?commands.*|cheat ?sheet|manual|docs|help commands']
     run: help all
@@ -77,7 +79,11 @@ forms:
   - match: ['(npx )?(cap-tutor )?labs?( .*)?']
     say: Labs run in a terminal's shell, with `cap-tutor lab`, and not at this prompt.
     try: quit
-  - match: ['thanks?( you)?( .*)?|thx|ok|okay|cool|nice|great|got it|i see']
+  - match: ['(npx )?(cap-tutor )?repl']
+    say: This prompt already runs the simulator's commands. For one without the book, run `cap-tutor repl` in a shell.
+    try: help
+  - match: ['thanks?( you)?( a lot| very much)?|thx|ok|okay|cool|nice|great|got it|i see']
+    book: actions
     say: Type a command or a question.
     try: help
   - match: ['(quiz|test|examine|ask|drill) me (on|about) {text}']
@@ -130,6 +136,7 @@ forms:
     book: hint
     try: hint
   - match: ['(<show> |what is )?(answer|solution)|(i )?give up|solve( it| this)?']
+    say: A question whose answer is shown does not count as right.
     try: solution
   - match: ['continue|go on|proceed|move on|keep going|next (page|one|question)']
     book: next
@@ -160,7 +167,7 @@ forms:
     run: state
   - match: ['<show> {stored}', '(where is|who has|which (<nodes>) (has|have|holds?|stores?)) {stored}']
     run: show
-  - match: ['(what is|<show>) (current )?(value of |key )?{stored}( on| at| from| in) {node}', '(read|get|fetch) {word} (from|on|at|in) {node}']
+  - match: ['(what is|<show>) (current )?(value of |key )?{stored}( on| at| from| in) {node}', '(read|get|fetch) {word} (from|on|at|in) {node}', '(read|get) (?!from ){word} {node}']
     try: read {stored|word}@{node}
   - match: ['(what is )?(current )?value of {word}', '(fetch|query|retrieve|select) {word}', '(read|get) (key|value of) {word}']
     try: read {word}
@@ -177,6 +184,24 @@ forms:
   - match: ['(is|was) (<it>|history|this history|this run|run|my history|my cluster|cluster|data) (still )?(linearizable|consistent|correct|serializable|safe|valid)', '(check|verify|test) (for )?(consistency|linearizability|history|anomalies|correctness)|verify|(were|are) there (any )?(anomalies|violations|stale reads)|did (i|we) (lose|break|violate) .*']
     run: check
   - match: ['what time is it|time|(<show>|what is) (current )?time|date']
+    run: show
+
+  # Real tools
+  - match: ['<supervisor> (stop|kill) {node}']
+    try: crash {node}
+  - match: ['<supervisor> start {node}']
+    try: restart {node}
+  - match: ['<supervisor> restart {node}']
+    try: crash {node}; restart {node}
+  - match: ['<supervisor> pause {node}', 'kill -(sig)?stop {node}']
+    try: pause {node}
+  - match: ['<supervisor> unpause {node}', 'kill -(sig)?cont {node}']
+    try: resume {node}
+  - match: ['<supervisor> network disconnect( {word})? {node}', '(sudo )?iptables -[AI] .*-[sd] {node} .*(drop|reject)']
+    try: partition {node}
+  - match: ['<supervisor> network connect .*', '(sudo )?iptables (-F|--flush)']
+    try: heal
+  - match: ['<supervisor> (ps|status)( .*)?']
     run: show
 
   # Faults and time
@@ -288,8 +313,8 @@ forms:
   - match: ['(start|begin|open) <a>transaction']
     try: begin
   - match: ['(start|begin|open|run|use|do) <a>transactions?']
-    say: This system has no transactions. PostgreSQL has.
-    try: use postgresql; begin
+    say: This system has no transactions.
+    try: help begin
   - match: ['(switch|change|add|use|create|be)( to)? <a>(different |new |second |other )?(client|user)s?']
     try: as alice
 
@@ -416,35 +441,6 @@ questions:
     run: state {named}
   - match: ['^(<question>) (.* )?{named}', '^who .*\b(in charge|leading|leads|leader now)', '(why is there|is there) (still )?no (<leader>)', '^(do|does|are|is|have|has) (all|every|each|both) (<nodes>) .*\b(same|agree|sync|up|data)']
     run: show
-
-# How lesson help nudges a reader at an open question. The first entry applies whose `after` names the
-# exercise's kind, a verb of the question's commands, or the first word of an expectation in every choice.
-nudges:
-  - after: [took]
-    say: List the messages that must arrive before the client gets its reply. Which travel at the same time, and which is the slowest one that is needed?
-  - after: [check]
-    say: Try to put the operations in one order in which every read returns the last write before it. Which orders does the model allow?
-  - after: [skew, drift]
-    say: Note what each node's clock shows at each command. Which decisions use a clock, and whose clock is it?
-  - after: [powerloss, wipe]
-    say: For each write, note which nodes had it in memory and which had it on disk. What is left after the fault?
-  - after: [pause]
-    say: A paused process does not notice that time passes. What do the others decide meanwhile, and what does it still believe when it resumes?
-  - after: [partition, cut, crash]
-    say: Work out which nodes can still reach each other, and which of them the client asks. What has that node received, and whose replies does it need?
-  - after: [delay, slow]
-    say: Draw a line for each node, and mark when each message arrives. What has the node that the client asks received by then?
-  - after: [diagnose]
-    say: Find two possible faults that would give different replies to some request. Send that request, and compare.
-  - after: [design]
-    say: Take one requirement at a time, and cross out the options that it rules out. Then check what the rest cost.
-  - after: [do]
-    say: Write down the last result that you need, and work backwards. What must each node hold or believe just before it?
-  - after: [explain]
-    say: Say what the client saw, which node held what, and which rule decided. One sentence for each is enough.
-  - after: [drill, order, timeline]
-    say: Apply the rule to one item at a time, and write down the state after each step.
-  - say: Follow the last request. Which node receives it, what does that node hold by then, and does it ask any other node before it replies?
 
 search:
   # Words that say nothing about the subject of a question.

@@ -14,6 +14,15 @@ export interface KnownCommand {
   readonly example: string;
 }
 
+const GENERAL_REMEDY = 'help lists the commands';
+
+/** A command that only other systems, or only the book, have. */
+export class UnavailableCommand extends Problem {
+  override withSpan(at: SourceSpan): Problem {
+    return new UnavailableCommand(this.what, this.remedy, this.at ?? at);
+  }
+}
+
 /** A line that starts with no command of this system. At a prompt, it may be a question. */
 export class UnknownCommand extends Problem {
   readonly #suggestion: KnownCommand | undefined;
@@ -21,6 +30,10 @@ export class UnknownCommand extends Problem {
   constructor(what: string, remedy: string | KnownCommand, at: SourceSpan) {
     super(what, typeof remedy === 'string' ? remedy : describeSuggestion(remedy), at);
     this.#suggestion = typeof remedy === 'string' ? undefined : remedy;
+  }
+
+  get hasSpecificRemedy(): boolean {
+    return this.remedy !== GENERAL_REMEDY;
   }
 
   get suggestion(): KnownCommand | undefined {
@@ -73,7 +86,9 @@ export function stripToolPrefix(statement: Statement, { commandPrefixes }: Syste
 /** The error for a command that only other systems have. Undefined if none has it. */
 export function otherSystemsCommand({ verb, verbAt }: Pick<Statement, 'verb' | 'verbAt'>, { title }: System): Problem | undefined {
   const owner = systems.find(({ verbs, commandPrefixes = [] }) => [...verbs, ...commandPrefixes].includes(verb));
-  return owner && new Problem(`${title} has no command "${verb}"`, `it is available on ${owner.title}: use ${owner.name}`, verbAt);
+  return (
+    owner && new UnavailableCommand(`${title} has no command "${verb}"`, `it is available on ${owner.title}: use ${owner.name}`, verbAt)
+  );
 }
 
 /** A short name such as `x` or `n1`, or a number or duration such as `2s`. */
@@ -95,7 +110,11 @@ function hasCommandArguments({ words, options, at }: Statement, keys: ReadonlySe
 export function unknownCommand(statement: Statement, system: System, known: readonly KnownCommand[], keys: ReadonlySet<string>): Problem {
   const { verb, verbAt } = statement;
   if (bookCommandNamed(verb) !== undefined)
-    return new Problem(`"${verb}" is a book command`, 'open the book with cap-tutor learn, and type it there on a line of its own', verbAt);
+    return new UnavailableCommand(
+      `"${verb}" is a book command`,
+      'open the book with cap-tutor learn, and type it there on a line of its own',
+      verbAt,
+    );
   const elsewhere = otherSystemsCommand({ verb, verbAt }, system);
   if (elsewhere !== undefined) return elsewhere;
   const synonym = known.find(({ name }) => Object.hasOwn(VERB_SYNONYMS, name) && VERB_SYNONYMS[name]?.includes(verb));
@@ -106,7 +125,7 @@ export function unknownCommand(statement: Statement, system: System, known: read
           verb,
           known.map(({ name }) => name),
         );
-  const remedy = SHELL_VERB_REMEDIES.get(verb) ?? synonym ?? known.find(({ name }) => name === spelling) ?? 'help lists the commands';
+  const remedy = SHELL_VERB_REMEDIES.get(verb) ?? synonym ?? known.find(({ name }) => name === spelling) ?? GENERAL_REMEDY;
   return new UnknownCommand(`there is no command "${clipInput(verb)}"`, remedy, verbAt);
 }
 

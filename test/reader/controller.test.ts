@@ -245,10 +245,9 @@ describe('a question at the prompt', () => {
     expect(JSON.stringify(defined.overlay)).toContain('"quorum"');
     expect(defined.panel).toMatchObject({ open: false, log: [] });
     expect(openReader('1').send(submit('learn about quorums')).overlay).toEqual(defined.overlay);
-    for (const line of ['find how many replicas do I need', 'how many replicas do I need?']) {
-      const { overlay } = openReader('1').send(submit(line));
-      expect(overlay?.kind === 'search' && overlay.hits[0]?.number).toBe('3.3');
-    }
+    expect(logOf(openReader('1').send(submit('how many replicas do I need?')))).toContain('find how many replicas do I need?');
+    const { overlay } = openReader('1').send(submit('find how many replicas do I need?'));
+    expect(overlay?.kind === 'search' && overlay.hits[0]?.number).toBe('3.3');
   });
 
   it('runs a command that only looks, and suggests one that changes the cluster', () => {
@@ -261,7 +260,7 @@ describe('a question at the prompt', () => {
   it('only names what could answer an open question', () => {
     const { send } = readUntil('1.2', ({ reading }) => runAwaitingAnswer(reading) !== undefined);
     expect(logOf(send(submit('what does c have?')))).toMatch(/^A question is open.*\nTry: state c$/);
-    expect(logOf(send(submit('can a minority serve reads?')))).toContain('Try: find can a minority');
+    expect(logOf(send(submit('can a minority serve reads?')))).toContain('glossary minority');
     expect(send().overlay).toBeUndefined();
     const resumed = openReader(undefined, send(submit('what does c have?')).progress);
     expect(logOf(resumed.store.state)).toMatch(/Try: state c$/);
@@ -269,8 +268,9 @@ describe('a question at the prompt', () => {
 
   it('reveals nothing of a hidden cluster', () => {
     const { send } = readUntil('12.1', ({ reading }) => isClusterHidden(reading));
-    for (const line of ['who is the leader?', 'why did that fail?', 'show a', 'revive a', 'why is the price stale?'])
+    for (const line of ['who is the leader?', 'why did that fail?', 'show a', 'revive a'])
       expect(logOf(send(submit(line))), line).toMatch(/^The cluster is hidden.*\nTry: hint$/);
+    expect(logOf(send(submit('why is the price stale?')))).toMatch(/glossary stale read\nProbe the cluster.*\nhint gives/);
     expect(send(submit('what is hinted handoff?')).overlay?.kind).toBe('page');
   });
 

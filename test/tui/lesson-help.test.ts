@@ -1,10 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { plainText } from '../../src/book/markdown/model.ts';
+import { parseLesson } from '../../src/book/parse/lesson.ts';
 import { intentTable } from '../../src/commands/prompt/intent-table.ts';
 import { bookRequestOf } from '../../src/commands/prompt/interpret.ts';
 import { parseBookCommand } from '../../src/lang/book-commands.ts';
 import { takesText } from '../../src/reader/state/reader-state.ts';
-import { readerAt } from './headless-reader.ts';
+import { render } from '../../src/view/render.ts';
+import { HeadlessReader, readerAt, reopen } from './headless-reader.ts';
 
 async function typeAt(place, ...lines) {
   const reader = await readerAt(place);
@@ -16,10 +17,27 @@ async function typeAt(place, ...lines) {
   return reader;
 }
 
-const helpOf = ({ state: { overlay } }) =>
-  overlay?.content?.title === 'Help with this page' ? plainText(overlay.content.nodes) : undefined;
+const helpOf = ({ state: { panel } }) =>
+  [...render(panel.log.at(-1).blocks, { width: 500, colour: false, ascii: false }), panel.log.at(-1).remark].join('\n');
 const placeOf = ({ state: { reading } }) => reading.scenes[reading.scene].number;
 const textOf = ({ screen }) => screen.replace(/\s+/g, ' ');
+
+const CHOICES = `choices:
+  - { text: An answer, expect: expect ok, feedback: No. }
+  - { text: A timeout, expect: expect unknown }
+  - { text: heal, expect: expect fail, feedback: No. }`;
+const guess = (hint = 'hint: Count the nodes.') =>
+  `# Reads\n\nc is a **replica**, like any other.\n\n~~~guess\nask: What does c say?\n${hint}\n${CHOICES}\n~~~\n~~~cap name=isolated\nuse etcd; partition c\nread x@c\n~~~\n\nThe zebra lacks a **quorum**.\n`;
+
+async function typeIn(lesson, ...lines) {
+  const reader = new HeadlessReader([parseLesson(lesson, 'lesson.md').chapter]);
+  await reader.waitUntilIdle();
+  for (const line of lines) {
+    await reader.type(line);
+    await reader.finishPlayback();
+  }
+  return reader;
+}
 
 describe('lesson help', () => {
   it.each([
@@ -35,38 +53,115 @@ describe('lesson help', () => {
     "I don't know",
     'hint',
     'huh?',
-    'zxcv qwer?',
+    'why',
   ])('answers "%s" at a prediction', async (line) => {
-    expect(helpOf(await typeAt('1.3', line))).toMatch(
-      /Try this. Work out which nodes.*A related rule is in .*learn 1\.2.*replica: A node/s,
-    );
+    const reader = await typeIn(guess(), line);
+    expect(textOf(reader)).toMatch(/What does c say.*A timeout.*Count the nodes/);
+    expect([...reader.state.reading.runs.values()][0].isSpoiled).toBeUndefined();
   });
 
-  it('names no term that is only an ordinary word on the page, or that the section has yet to define', async () => {
-    expect(helpOf(await typeAt('1.3', 'idk'))).not.toMatch(/replay:|stale/);
-    expect(helpOf(await typeAt('7.2', 'idk'))).not.toContain('ANY');
+  it('leaves the question above a long list of commands', async () => {
+    expect(textOf(await typeIn(guess(), 'help all'))).toContain('What does c say?');
   });
 
-  it('quotes no rule on a page that only tells the story', async () => {
-    const reader = await readerAt('12.2');
-    await reader.type("I don't understand");
-    expect(helpOf(reader)).not.toContain('rule is in');
+  it('gives the hint in a review', async () => {
+    expect(helpOf(await typeIn(guess(), 'an answer', 'review', 'hint'))).toContain('Count the nodes.');
   });
 
-  it('repeats the rule once the page has stated it', async () => {
-    expect(helpOf(await typeAt('1.2', '1', "I don't understand"))).toMatch(/why explains the last result.*The rule\./s);
+  it('gives the hints of a predict exercise in turn', async () => {
+    const lesson = `# Reads\n\n~~~exercise\nkind: predict\nslug: read\ntitle: Read\nsetup: partition c\ncommand: read x@c\nquestion: Well?\nhints: [First., Second.]\n${CHOICES}\n~~~`;
+    expect(textOf(await typeIn(lesson, 'hint'))).not.toContain('Second.');
+    expect(helpOf(await typeIn(lesson, 'hint', 'hint'))).toContain('Second.');
+  });
+
+  it('names only the terms that the page has shown, if there is no hint', async () => {
+    const help = helpOf(await typeIn(guess(''), 'hint'));
+    expect(help).toContain('replica: A node');
+    expect(help).not.toMatch(/ANY|quorum:|rule|gives a hint/);
   });
 
   it('leads from practice to the teaching section', async () => {
-    expect(helpOf(await typeAt('1.3', 'practice partition-majority', 'idk'))).toMatch(/learn 1\.6.*majority: More than half/s);
+    expect(textOf(await typeAt('1.3', 'practice partition-majority', 'idk'))).toContain('learn opens 1.6');
   });
 
   it('is not stored as a written answer', async () => {
     const reader = await typeAt('3.15');
     expect(takesText(reader.state.reading)).toBe(true);
     await reader.type("I don't understand.");
-    expect(helpOf(reader)).toContain('Say what the client saw');
+    expect(helpOf(reader)).toContain('in your own words');
     expect(reader.state.progress.at?.typed ?? []).toEqual([]);
+  });
+});
+
+describe('a line that is not understood', () => {
+  it.each([
+    'zxcv qwer?',
+    "UPDATE seats SET owner='bob';",
+    'kubectl get pods',
+    'next level please',
+    'is this like sharding?',
+    'plug the cable back in',
+  ])('keeps the question in view and says how to answer: %s', async (line) => {
+    const text = textOf(await typeIn(guess(), line));
+    expect(text).toMatch(/What does c say.*number from 1 to 3.*quit/);
+    expect(text).not.toMatch(/use (?!etcd)|find |cap-tutor learn/);
+  });
+
+  it('names an unmet goal and the syntax in an exercise', async () => {
+    expect(helpOf(await typeAt('fast-and-fresh', 'give Carl a faster read'))).toMatch(/Still to do: .*5 ms.*NAME: consistency LEVEL/s);
+  });
+
+  it('chooses by text, unless the text is a command', async () => {
+    expect(textOf(await typeIn(guess(), 'a Timeout.'))).toContain('The zebra');
+    expect(textOf(await typeIn(guess(), 'heal'))).not.toContain('The zebra');
+  });
+
+  it('loses neither the place nor the commands typed so far', async () => {
+    const strange = [
+      'x'.repeat(50_000),
+      'why is '.repeat(5000),
+      '"',
+      '`*[',
+      '__proto__',
+      '\u202e💥\ud800',
+      ';;&',
+      '@:',
+      `set ${'k '.repeat(20_000)}`,
+    ];
+    const reader = await reopen(await typeAt('fast-and-fresh', 'carl: consistency one', ...strange));
+    await reader.type('mara: consistency all');
+    expect(reader.state.reading.solvedExercises.size).toBe(1);
+  });
+
+  it('does not replace a written answer if it is a question', async () => {
+    const reader = await typeAt('3.15', 'The quorums overlap.', 'how do I go on from here?');
+    expect(reader.state.progress.at.typed).toEqual(['The quorums overlap.']);
+  });
+});
+
+describe('a fair exercise', () => {
+  it('accepts the names of its task', async () => {
+    const reader = await typeAt('fast-and-fresh', 'Carl: consistency one', 'as MARA; consistency all');
+    expect(reader.state.reading.solvedExercises.size).toBe(1);
+  });
+
+  it('says that set changes no setting', async () => {
+    expect(helpOf(await typeAt('fast-and-fresh', 'set W=2'))).toContain('changed no setting');
+    expect(helpOf(await typeAt('fast-and-fresh', 'set price=2'))).not.toContain('setting');
+  });
+
+  it('asks for reset before the solution once the cluster has changed', async () => {
+    expect(helpOf(await typeAt('fast-and-fresh', 'crash a', 'solution'))).toContain('Type reset first');
+    expect(helpOf(await typeAt('fast-and-fresh', 'show', 'solution'))).not.toContain('reset');
+  });
+
+  it.each(['ping c', 'raed x', 'help', 'why'])('warns that the advice for "%s" costs the score', async (line) => {
+    expect((await typeIn(guess(), line)).state.notice).toMatch(/is (then )?not scored/);
+  });
+
+  it('is not answered by find', async () => {
+    expect(textOf(await typeIn(guess(), 'find zebra'))).not.toContain('lacks');
+    expect(textOf(await typeIn(guess(), 'a timeout', 'find zebra'))).toContain('lacks');
   });
 });
 
@@ -99,7 +194,7 @@ describe('a request to move', () => {
   it('names something that the book can do', () => {
     const requests = intentTable().forms.flatMap(({ book }) => book ?? []);
     const others = requests.filter((request) => !/^(next|previous) /.test(request) && parseBookCommand(request) === undefined);
-    expect(others).toEqual(['lesson help', 'go back']);
+    expect(others).toEqual(['lesson help', 'actions', 'actions', 'go back']);
   });
 });
 

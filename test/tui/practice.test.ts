@@ -3,7 +3,7 @@ import { parseLesson } from '../../src/book/parse/lesson.ts';
 import { EMPTY_PROGRESS, recordExerciseProgress } from '../../src/book/progress.ts';
 import { isProblem } from '../../src/core/problem.ts';
 import { SeededRandom } from '../../src/core/random.ts';
-import { choose } from '../../src/reader/controller/answers.ts';
+import { choose } from '../../src/reader/controller/choices.ts';
 import { startPractice } from '../../src/reader/controller/practice.ts';
 import { describeUnread, planRound } from '../../src/reader/practice/plan.ts';
 import { recordAnswer, recordOf } from '../../src/reader/practice/schedule.ts';
@@ -127,7 +127,8 @@ describe('a round of practice', () => {
     const reader = await practising();
     await reader.type('show');
     expect(reader.screen).toContain('Answer first.');
-    expect(reader.state.panel.log).toEqual([]);
+    expect(reader.state.panel.log).toMatchObject([{ isHelp: true }]);
+    expect(reader.state.panel.sandbox).toBeUndefined();
     await answer(reader, true);
     await reader.type('read x@a level=one');
     expect(reader.state.panel.snapshot.rows.at(-1).value).toBe('new');

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { takeSnapshot } from '../../src/reader/playback/record-run.ts';
-import { requestsFor } from '../../src/reader/wording/command-buttons.ts';
+import { requestsFor } from '../../src/reader/wording/suggestions.ts';
 import { nodeActions } from '../../src/view/cluster/stage-actions.ts';
 import { buildStageModel } from '../../src/view/cluster/stage-model.ts';
 import { executeLine, openSeededSession } from '../harness/session-scripts.ts';

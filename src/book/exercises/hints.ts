@@ -3,6 +3,7 @@ import type { Statement } from '../../lang/statement.ts';
 import type { SessionApi } from '../../session/types.ts';
 import { parseFragment } from '../markdown/fragment.ts';
 import { descendantsOf } from '../markdown/model.ts';
+import type { Prediction } from '../types.ts';
 
 export const codeSpansOf = (markdown: string): readonly string[] =>
   descendantsOf(parseFragment(markdown)).flatMap((element) => (element.kind === 'code' ? [element.text] : []));
@@ -32,3 +33,6 @@ export function hasRunAll(session: SessionApi, sources: readonly string[], typed
   const suggested = parseCommands(session, sources);
   return suggested.length > 0 && suggested.every((command) => typed.some((other) => isSameCommand(command, other)));
 }
+
+export const hintsOf = (prediction: Prediction | undefined): readonly string[] =>
+  prediction?.hint === undefined ? [] : [prediction.hint, ...(prediction.laterHints ?? [])];

@@ -1,4 +1,4 @@
-import type { CommandAdvice, Definitions } from '../../commands/prompt/interpret.ts';
+import type { Interpretation } from '../../commands/prompt/interpret.ts';
 import type { Glossary } from '../../glossary/glossary.ts';
 import type { ExerciseVerb } from '../../lang/book-commands.ts';
 import type { SessionApi, TabCompletion } from '../../session/types.ts';
@@ -104,7 +104,7 @@ export interface ClientAccess {
   /** Runs a typed line. No part of a refused line runs. */
   run(line: string): Task<{ readonly blocks: readonly Block[]; readonly isRefused: boolean }>;
   /** Interprets a line that is no command, in a way that cannot depend on the fault. */
-  interpret(line: string, glossary: Glossary): Definitions | CommandAdvice | undefined;
+  interpret(line: string, glossary: Glossary): Interpretation | undefined;
   complete(line: string, cursor: number): TabCompletion;
 }
 
@@ -115,6 +115,8 @@ export interface ExerciseCluster<S> {
   readonly client?: ClientAccess;
   /** If set, it replaces the remedies of `why`, which may solve the exercise. */
   readonly insteadOfRemedies?: Line | undefined;
+  /** Returns the line to run for one that the reader typed. */
+  respell?(line: string): string;
   start(): Task<ClusterReport<S>>;
   /** If a bookmark's lines must not be replayed, returns the log entry that shows them instead. */
   rejectSavedLines?(lines: readonly string[]): Task<ExerciseUpdate<S>['output']>;

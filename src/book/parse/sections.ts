@@ -22,6 +22,7 @@ const MARKDOWN_FIELDS: ReadonlySet<string> = new Set([
   'ask',
   'feedback',
   'question',
+  'hint',
   'hints',
   'lesson',
   ...EXERCISE_KINDS.flatMap(({ markdownFields }) => markdownFields),

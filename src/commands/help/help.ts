@@ -34,6 +34,7 @@ const STARTER_COMMANDS: readonly (readonly [example: string, description: string
   ['show', 'show the role and data of each node'],
   ['state c', 'show the details of one node, such as its versions or term'],
   ['why', 'explain the last result and what would change it'],
+  ['compare redis', 'replay your commands on another system, side by side'],
   ['undo', 'undo the last command'],
 ];
 

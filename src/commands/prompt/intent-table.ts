@@ -15,7 +15,6 @@ export interface IntentTable {
   readonly generic: readonly string[];
   readonly forms: readonly Intent[];
   readonly questions: readonly Intent[];
-  readonly nudges: readonly { readonly after?: readonly string[]; readonly say: string }[];
   readonly search: {
     readonly ignored: string;
     readonly topics: readonly { readonly match: string; readonly terms: readonly string[] }[];
@@ -31,3 +30,7 @@ export const expandPhrases = (pattern: string): string =>
 
 /** Words that say nothing about the subject of a sentence. */
 export const ignoredWords = (): readonly string[] => intentTable().search.ignored.split(' ');
+
+/** The terms that the book uses for the everyday wording among `words`. */
+export const impliedTerms = (words: readonly string[]): readonly string[] =>
+  intentTable().search.topics.flatMap(({ match, terms }) => (new RegExp(`\\b(?:${match})\\b`, 'i').test(words.join(' ')) ? terms : []));

@@ -1,28 +1,34 @@
 import { isProblem, type Problem } from '../../core/problem.ts';
+import { NUMBER_WORDS } from '../../core/text.ts';
 import type { GlossaryEntry } from '../../glossary/entry.ts';
 import { type Glossary, standardGlossary } from '../../glossary/glossary.ts';
 import { parseBookCommand } from '../../lang/book-commands.ts';
-import { UnknownCommand } from '../../session/command-suggestions.ts';
+import { UnavailableCommand, UnknownCommand } from '../../session/command-suggestions.ts';
 import type { SessionApi } from '../../session/types.ts';
 import { systems } from '../../systems/index.ts';
 import { type Block, styled, textBlock } from '../../view/block.ts';
 import { renderGlossaryEntry } from '../help/glossary.ts';
 import { commandNamed } from '../index.ts';
-import { expandPhrases, type Intent, ignoredWords, intentTable } from './intent-table.ts';
+import { expandPhrases, type Intent, ignoredWords, impliedTerms, intentTable } from './intent-table.ts';
 import { fillSlots, SlotMatcher, type SlotValues } from './slots.ts';
 
 /**
  * What a rejected line asks for. A command to `run` changes nothing. One that would change
  * something is only a suggestion, because the line may have been misunderstood.
  */
-export type Interpretation = Definitions | Search | CommandAdvice;
+export type Interpretation = Definitions | UnclearLine | CommandAdvice;
 
-/** What the book answers with a page of its own. */
-export type ReferenceRequest = Definitions | Search | { readonly kind: 'lesson-help' };
+/** What the book answers from its own state. */
+export type ReferenceRequest = Definitions | UnclearLine | { readonly kind: 'lesson-help' | 'actions' };
 
-interface Search {
-  readonly kind: 'search';
-  readonly query: string;
+/** A line that was not understood, or that cannot be followed here. */
+export interface UnclearLine {
+  readonly kind: 'unclear';
+  readonly reason?: string;
+  /** A glossary term that the line names. */
+  readonly term?: string | undefined;
+  /** True if the line asks about a subject of the book, so that `find` may answer it. */
+  readonly isSearchable?: boolean;
 }
 
 export interface Definitions {
@@ -41,7 +47,6 @@ type TermLookup = (name: string) => GlossaryEntry | undefined;
 
 /** Longer lines are pasted text. The limit also bounds the cost of matching. */
 const MAX_LENGTH = 200;
-const NOT_UNDERSTOOD = 'That is not a command, and it names no term of the glossary.';
 /** Characters that occur in commands and queries, but not in sentences. */
 const COMMAND_SYNTAX = /[=@;&|{}()*\\]| -/;
 
@@ -99,27 +104,49 @@ export function interpretLine(
   const exactly: TermLookup = (name) => glossary.lookUp(name);
   const form = firstMatch(forms, 'line', exactly);
   if (form !== undefined) return form;
+  if (
+    /^[a-z][\w.-]*=/.test(text.toLowerCase()) &&
+    text.split(' ').every((word) => word.includes('=')) &&
+    !isAccepted(`config ${text}`, session)
+  )
+    return { kind: 'unclear', reason: 'That is no valid setting. `options` lists them, and `help set` shows a write.' };
   const words = text.split(' ');
   if (text !== typed && !words.slice(1).some(isFunctionWord) && isAccepted(text, session)) return { kind: 'suggest', command: text };
   const isProse =
     isQuestion ||
     (!COMMAND_SYNTAX.test(typed) && words.length > 1 && words.some((word, i) => isFunctionWord(word) && (i > 0 || isUnknown)));
+  // Many verbs of other systems, such as `create`, also start sentences.
+  if (problem instanceof UnavailableCommand && /^\w+ (an?|the|my|some) \w+ \w/i.test(typed)) return { kind: 'unclear' };
   const isPhrase = isUnknown && problem.suggestion === undefined && !COMMAND_SYNTAX.test(typed);
   if (!isProse && !isPhrase) return undefined;
   const question = firstMatch(questions, 'word', exactly);
   if (question !== undefined) return question;
-  // Any other sentence that starts with a command is a mistake in its arguments.
-  if (!isQuestion && !isUnknown && !/^(show|help) /i.test(text)) return undefined;
+  // Any other sentence that starts with a command is a mistake in its arguments, unless it goes on like "wait what".
+  if (!isQuestion && !isUnknown && !/^(show|help) /i.test(text))
+    return words.slice(1).every(isFunctionWord) ? { kind: 'unclear' } : undefined;
   const termForms = forms.filter(({ define }) => define !== undefined);
   const term = firstMatch(termForms, 'line', (name) => exactly(name) ?? glossary.lookUpMisspelt(name)) ?? defineSubject(words, glossary);
   if (term !== undefined) return term;
-  if (isQuestion || glossary.mentionedIn(text).length > 0) return { kind: 'search', query: typed };
-  return isProse && isUnknown ? { kind: 'run', command: 'help', note: NOT_UNDERSTOOD } : undefined;
+  const named = termNamedIn(text, glossary);
+  const isImplied = impliedTerms(words).length > 0;
+  if (!isProse && named === undefined) return undefined;
+  return {
+    kind: 'unclear',
+    term: named,
+    isSearchable: named === undefined ? isQuestion && isImplied : isQuestion || isImplied || words.length <= 2,
+  };
+}
+
+/** The longest term in a line. The words "any" and "one" do not name consistency levels. */
+export function termNamedIn(line: string, glossary: Glossary): string | undefined {
+  const ordinary = [...ignoredWords(), ...NUMBER_WORDS].map((word) => glossary.lookUp(word));
+  const entries = glossary.mentionedIn(line.slice(0, MAX_LENGTH)).filter((entry) => !ordinary.includes(entry));
+  return entries.map(({ term }) => term).sort((a, b) => b.length - a.length)[0];
 }
 
 /** A sentence whose only subject is a term gets its definition, unless it asks for more. */
 function defineSubject(words: readonly string[], glossary: Glossary): Definitions | undefined {
-  if (/^(why|when|where|how|which|who|is|are)$/i.test(words[0] ?? '')) return undefined;
+  if (/^(why|when|where|how|which|who|is|are|does)$/i.test(words[0] ?? '')) return undefined;
   const entry = glossary.lookUp(words.filter((word) => word !== 'a' && !isFunctionWord(word)).join(' '));
   return entry && { kind: 'define', entries: [entry] };
 }
@@ -145,19 +172,6 @@ export function bookRequestOf(line: string): string | undefined {
     if (book !== undefined && values !== undefined) return fillSlots(book, values);
   }
   return undefined;
-}
-
-/**
- * While a question is open, a command or a search could answer it, so it is only named. A reader
- * who asks why, or about nothing in particular, needs help with the lesson.
- */
-export function withoutSpoilers(meaning: Interpretation, glossary: Glossary): ReferenceRequest | CommandAdvice {
-  if (meaning.kind === 'define' || meaning.kind === 'suggest') return meaning;
-  if (meaning.kind === 'search' ? glossary.mentionedIn(meaning.query).length === 0 : meaning.command === 'why')
-    return { kind: 'lesson-help' };
-  if (meaning.kind === 'run' && commandNamed(meaning.command.split(' ')[0] ?? '')?.isReference === true) return meaning;
-  const command = meaning.kind === 'search' ? `find ${meaning.query}` : meaning.command;
-  return { kind: 'suggest', command, note: 'A question is open, and this command could give away its answer.' };
 }
 
 /** The word "a" does not count, because it is also the name of a node. */
@@ -203,3 +217,13 @@ export function renderDefinitions({ entries, note }: Definitions, learn?: string
     ...noteBlocks(note),
   ];
 }
+
+/** What a reader can do at a prompt that belongs to no lesson. */
+export const FREE_PROMPT_GUIDANCE: readonly string[] = ['`help` lists commands to try · `show` draws the cluster · `undo` goes back'];
+
+/** Renders rows in which commands are in backticks. */
+export const renderGuidance = (rows: readonly string[]): readonly Block[] =>
+  rows.map((row) => textBlock(row.split('`').map((text, i) => (i % 2 === 0 ? text : styled(text, 'command')))));
+
+export const describeUnclear = ({ reason = 'That was not understood.', term }: UnclearLine): string =>
+  term === undefined ? reason : `${reason} For a definition: \`glossary ${term}\``;

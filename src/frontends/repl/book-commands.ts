@@ -12,10 +12,17 @@ const SUBCOMMANDS: Partial<Record<BookVerb, string>> = {
   progress: 'progress',
 };
 
+interface Search {
+  readonly kind: 'search';
+  readonly query: string;
+}
+
 /** Like `interpretLine`, but a command of the book becomes the shell command that does the same. */
-export function interpretOutsideBook(line: string, problem: Problem, session: SessionApi): Interpretation | undefined {
+export function interpretOutsideBook(line: string, problem: Problem, session: SessionApi): Interpretation | Search | undefined {
   const meaning = interpretLine(line, problem, session);
   const command = parseBookCommand(meaning !== undefined && 'command' in meaning ? meaning.command : line);
+  // Here the results cover nothing, and no question is open.
+  if (command === undefined && meaning?.kind === 'unclear' && meaning.isSearchable === true) return { kind: 'search', query: line.trim() };
   if (command === undefined || session.hasCommand(command.verb)) return meaning;
   const { verb, argument } = command;
   if (verb === 'find' && argument !== '') return { kind: 'search', query: argument };

@@ -1,5 +1,5 @@
 import { openSession } from '../../commands/index.ts';
-import { renderAdvice, renderDefinitions } from '../../commands/prompt/interpret.ts';
+import { describeUnclear, FREE_PROMPT_GUIDANCE, renderAdvice, renderDefinitions, renderGuidance } from '../../commands/prompt/interpret.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
 import { formatDuration } from '../../core/units.ts';
 import type { SessionApi, SessionOptions } from '../../session/types.ts';
@@ -168,6 +168,8 @@ export class ReplDriver {
     const meaning = isTyped ? interpretOutsideBook(source, problem, this.session) : undefined;
     if (meaning === undefined) this.print(problemBlocks(problem, source));
     else if (meaning.kind === 'define') this.print(renderDefinitions(meaning));
+    else if (meaning.kind === 'unclear')
+      this.print(renderGuidance([describeUnclear(meaning), ...FREE_PROMPT_GUIDANCE, '`find WORDS` searches the book · `quit` leaves']));
     else if (meaning.kind === 'search') this.print((await import('./book-search.ts')).renderBookSearch(meaning.query));
     else if (meaning.kind === 'suggest') this.print(renderAdvice(meaning));
     else {

@@ -1,28 +1,14 @@
 import { bookRequestOf } from '../../commands/prompt/interpret.ts';
 import { parseBookCommand } from '../../lang/book-commands.ts';
-import { answerPrediction, exerciseStateOf, revealedParts, runAwaitingAnswer, takesText } from '../state/reader-state.ts';
+import { exerciseStateOf, revealedParts, takesText } from '../state/reader-state.ts';
 import { routeLine } from './book-commands.ts';
 import type { BookState, ReducerResult } from './book-state.ts';
-import { resetSandboxPanel, withoutEffects } from './book-state.ts';
-import { applyExerciseUpdate, sendToExercise } from './exercises.ts';
-import { awaitsFirstQuestion } from './practice.ts';
-
-/** Answers the open prediction, or chooses an option of the current exercise. */
-export function choose(state: BookState, index: number): ReducerResult {
-  if (awaitsFirstQuestion(state)) return withoutEffects(state);
-  const { reading, panel } = state;
-  const run = runAwaitingAnswer(reading);
-  if (run === undefined)
-    return sendToExercise(state, { type: 'choose', index }) ?? withoutEffects({ ...state, notice: 'No question is open.' });
-  const choices = run.prediction?.choices ?? [];
-  return withoutEffects(
-    choices[index] === undefined
-      ? { ...state, notice: `Press a number from 1 to ${choices.length}.` }
-      : { ...state, reading: answerPrediction(reading, run, index), panel: resetSandboxPanel(panel) },
-  );
-}
+import { withoutEffects } from './book-state.ts';
+import { applyExerciseUpdate } from './exercises.ts';
 
 const MAX_COMMAND_WORDS = 5;
+/** A short question must not replace a written answer. */
+const QUESTION = /^(what|why|how|where|who|which|(can|do|did|should|am) i)\b[^.]{0,60}\?$/i;
 
 /**
  * A written answer may also start with "Find" or "Help", so only a short line that is not a
@@ -32,7 +18,10 @@ function looksLikeCommand(line: string): boolean {
   const request = bookRequestOf(line);
   const isShort = line.split(/\s+/).length <= MAX_COMMAND_WORDS && !/[.!]$/.test(line);
   return (
-    request === 'lesson help' || (isShort && (request !== undefined || parseBookCommand(line) !== undefined || /^help( |$)/i.test(line)))
+    request === 'lesson help' ||
+    request === 'actions' ||
+    QUESTION.test(line) ||
+    (isShort && (request !== undefined || parseBookCommand(line) !== undefined || /^help( |$)/i.test(line)))
   );
 }
 

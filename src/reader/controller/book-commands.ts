@@ -1,5 +1,5 @@
 import { startsCluster, visibleCommandsOf } from '../../book/command-lines.ts';
-import { bookRequestOf, definitionsAskedFor } from '../../commands/prompt/interpret.ts';
+import { bookRequestOf, definitionsAskedFor, termNamedIn } from '../../commands/prompt/interpret.ts';
 import { isProblem } from '../../core/problem.ts';
 import { assertDefined } from '../../core/unreachable.ts';
 import { type ExerciseVerb, parseBookCommand } from '../../lang/book-commands.ts';
@@ -22,6 +22,7 @@ import { advancePage } from './advance.ts';
 import { openBackground } from './background.ts';
 import type { BookState, CommandTarget, ReducerResult, SandboxOrigin } from './book-state.ts';
 import { isInLevels, practiceRoundOf, resetSandboxPanel, withoutEffects } from './book-state.ts';
+import { choiceNamedBy, choose } from './choices.ts';
 import { currentContentsIndex } from './contents.ts';
 import { disclosureOf, isClusterHidden } from './disclosure.ts';
 import { sendToExercise } from './exercises.ts';
@@ -30,6 +31,7 @@ import { closeLink } from './link-sandbox.ts';
 import { findLocation } from './locations.ts';
 import { goBack, goToLocation, moveByChapter, moveBySection } from './navigation.ts';
 import { openTeachingSection } from './practice.ts';
+import { scoreWarningOf } from './predictions.ts';
 import { showGlossary, showReference, showSearch, showSources, showTakeaways } from './reference-pages.ts';
 import { startReview } from './review.ts';
 
@@ -61,17 +63,21 @@ export function routeLine(state: BookState, source: string): ReducerResult {
   const mayName = state.link === undefined && parseBookCommand(line) === undefined;
   const picked = mayName ? sendToExercise(state, { type: 'name', text: line }) : undefined;
   if (picked !== undefined) return picked;
+  const choice = choiceNamedBy(state, line);
+  if (choice !== undefined) return choose(state, choice);
   const request = state.presentation === undefined && state.link === undefined ? bookRequestOf(line) : undefined;
   // The takeaways would answer an open question, so they are then only suggested.
   if (request === undefined || (request === 'keep' && disclosureOf(state).withholdsSpoilers)) return runCommand(state, line);
-  return followRequest(state, request);
+  return followRequest(state, request, line);
 }
 
 /** `request` is a `book` entry of chapters/prompt.yaml. */
-function followRequest(state: BookState, request: string): ReducerResult {
+function followRequest(state: BookState, request: string, line: string): ReducerResult {
   switch (request) {
     case 'lesson help':
-      return withoutEffects(showReference(state, { kind: 'lesson-help' }));
+      return withoutEffects(showReference(state, { kind: 'lesson-help' }, line));
+    case 'actions':
+      return withoutEffects(showReference(state, { kind: 'actions' }, line));
     case 'go back':
       return withoutEffects(state.backStack.length > 0 ? goBack(state) : moveBySection(state, -1));
     case 'previous section':
@@ -136,7 +142,7 @@ function openPlace(state: BookState, name: string): BookState {
   const place = findLocation(state.chapters, name);
   // As in `learn about quorums`.
   const definitions = isProblem(place) ? definitionsAskedFor(name, bookGlossary(state.chapters)) : undefined;
-  if (definitions !== undefined) return showReference(state, definitions);
+  if (definitions !== undefined) return showReference(state, definitions, name);
   return isProblem(place) ? { ...state, notice: place.toString() } : goToLocation(state, place);
 }
 
@@ -163,7 +169,7 @@ function handleExerciseCommand(state: BookState, verb: ExerciseVerb): ReducerRes
  * Handles `hint`, `skip` and `solution` where the page has no hints or solution of its own.
  */
 function handleQuestionCommand(state: BookState, verb: string): BookState {
-  if (verb === 'hint') return showReference(state, { kind: 'lesson-help' });
+  if (verb === 'hint') return showReference(state, { kind: 'lesson-help' }, verb);
   const { reading } = state;
   const part = currentInteractivePart(reading);
   if (part === undefined || isPartFinished(reading, part))
@@ -181,9 +187,16 @@ function queueCommand(state: BookState, exercisePart: ExercisePart | undefined, 
     };
   const { refusesSandbox, withholdsSpoilers } = disclosureOf(state);
   if (refusesSandbox) {
-    const definitions = definitionsAskedFor(line, bookGlossary(state.chapters));
-    if (definitions !== undefined) return withoutEffects(showReference(state, definitions));
-    return withoutEffects({ ...state, notice: "Answer first. Then commands run on this question's cluster." });
+    const glossary = bookGlossary(state.chapters);
+    const reason = "Answer first. Then commands run on this question's cluster.";
+    return withoutEffects(
+      showReference(state, definitionsAskedFor(line, glossary) ?? { kind: 'unclear', reason, term: termNamedIn(line, glossary) }, line),
+    );
+  }
+  // At a question, a first `why` is more likely a plea for help than a wish to give up its score.
+  if (/^why$/i.test(line) && panel.log.at(-1)?.command !== line && scoreWarningOf(state) !== undefined) {
+    const notice = 'Type why again to run it. This question is then not scored.';
+    return withoutEffects({ ...showReference(state, { kind: 'lesson-help' }, line), notice });
   }
   // In a presentation, a typed command never advances the script.
   const nextAction = state.presentation === undefined ? nextEnterAction(reading).action : undefined;

@@ -166,6 +166,8 @@ export interface CommandLogEntry {
   readonly isFeedback?: true;
   /** True if a hidden cluster refused the command. It must not run when a bookmark is replayed. */
   readonly isRefused?: boolean;
+  /** Set on help with the page. It is not saved, and must leave the question in view. */
+  readonly isHelp?: true;
 }
 
 /** The cluster that a typed command runs on: a sandbox or an exercise. */
@@ -305,8 +307,8 @@ export type BookAction =
   | { readonly type: 'progress'; readonly progress: JobProgress }
   | { readonly type: 'command-finished' }
   | { readonly type: 'notice'; readonly text: string }
-  /** A typed line was no command, but asked for a definition, a search or help with the lesson. */
-  | { readonly type: 'line-interpreted'; readonly request: ReferenceRequest }
+  /** A typed line was no command, but asked for a definition or needs help. */
+  | { readonly type: 'line-interpreted'; readonly request: ReferenceRequest; readonly line: string }
   | { readonly type: 'quit'; readonly code: number };
 
 export interface ReducerResult<State = BookState, Effect = BookEffect> {

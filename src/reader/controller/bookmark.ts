@@ -44,8 +44,8 @@ function currentCommands({ reading, panel: { log, sandbox } }: BookState): Pick<
   const part = parts.at(-1);
   // The bookmark's `typed` field then holds the answer.
   if (takesText(reading)) return {};
-  const typed = log.flatMap(({ command, isRefused }) =>
-    command === undefined || isRefused === true || containsBookCommand(command) ? [] : [command],
+  const typed = log.flatMap(({ command, isRefused, isHelp }) =>
+    command === undefined || isRefused === true || isHelp === true || containsBookCommand(command) ? [] : [command],
   );
   if (sandbox === undefined) return takesCommands(part) ? { typed } : {};
   if (takesCommands(part) || sandbox.scene !== reading.scenes[reading.scene]) return {};

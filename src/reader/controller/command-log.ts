@@ -3,7 +3,9 @@ import type { BookAction, BookState, CommandLogEntry } from './book-state.ts';
 const LOG_LIMIT = 400;
 
 export function appendToLog(state: BookState, entry: CommandLogEntry, snapshot = state.panel.snapshot): BookState {
-  const log = [...state.panel.log, entry].slice(-LOG_LIMIT);
+  // Guidance describes one moment, so the next entry replaces it. Hints stay.
+  const kept = state.panel.log.filter(({ isHelp, remark }) => isHelp !== true || (remark !== undefined && remark !== entry.remark));
+  const log = [...kept, entry].slice(-LOG_LIMIT);
   return { ...state, panel: { ...state.panel, open: true, log, scrollOffset: 0, ...(snapshot === undefined ? {} : { snapshot }) } };
 }
 

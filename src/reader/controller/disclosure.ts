@@ -1,7 +1,8 @@
 import type { StageContent } from '../../view/cluster/stage-model.ts';
 import { isTimeLapse } from '../playback/animation.ts';
 import { animationOf } from '../playback/record-run.ts';
-import { choiceExpectationsOf, type RunPart, takesCommands } from '../state/page-parts.ts';
+import type { SearchHit } from '../reference/search.ts';
+import { choiceExpectationsOf, type InteractivePart, isInteractivePart, type RunPart, takesCommands } from '../state/page-parts.ts';
 import {
   currentExercise,
   currentInteractivePart,
@@ -56,6 +57,23 @@ export function disclosureOf(state: BookState): Disclosure {
     withholdsSpoilers: isUnfinished && (runAwaitingAnswer(reading) ?? currentExercise(reading)) !== undefined,
     refusesSandbox: practised !== undefined && practised.isCorrect === undefined,
   };
+}
+
+/** The question or exercise that waits for the reader's answer. */
+export const openQuestionOf = (state: BookState): InteractivePart | undefined =>
+  disclosureOf(state).withholdsSpoilers ? currentInteractivePart(state.reading) : undefined;
+
+/** A hit in the text after the page's unanswered question quotes nothing, and leads to the question. */
+export function withoutHiddenText({ reading }: Pick<BookState, 'reading'>, hits: readonly SearchHit[]): readonly SearchHit[] {
+  const { parts = [], number } = reading.scenes[reading.scene] ?? {};
+  const question = parts
+    .filter(isInteractivePart)
+    .find((part) => (part.kind === 'exercise' || part.prediction !== undefined) && !isPartFinished(reading, part));
+  if (question === undefined) return hits;
+  const section = question.repeats?.section.number ?? number;
+  const part = question.repeats?.index ?? parts.indexOf(question);
+  const excerpt = 'The match follows a question that you have yet to answer.';
+  return hits.map((hit) => (hit.number === section && hit.part > part ? { ...hit, part, paragraph: excerpt, excerpt } : hit));
 }
 
 /** `hidesCluster` for any exercise, by default the current one. */

@@ -20,13 +20,15 @@ export function sendToExercise(state: BookState, input: ExerciseInput): ReducerR
 export function applyExerciseUpdate(before: BookState, part: ExercisePart, update: ExerciseUpdate<unknown>): ReducerResult {
   const { record, notice, output, simulation } = update;
   const reading = update.state === undefined ? before.reading : withExerciseState(before.reading, part, update.state);
+  const endsHelp = update.state !== undefined && before.panel.log.at(-1)?.isHelp === true;
+  const isUncovered = isClusterHidden(before.reading, part) && !isClusterHidden(reading, part);
   const state: BookState = {
     ...before,
     reading: record?.state === 'solved' ? { ...reading, solvedExercises: new Set(reading.solvedExercises).add(part) } : reading,
     progress: record === undefined ? before.progress : recordResult(before, part, record),
     notice: notice ?? before.notice,
-    // The feedback on an answer needs the rows that the probes have taken.
-    panel: isClusterHidden(before.reading, part) && !isClusterHidden(reading, part) ? { ...before.panel, open: false } : before.panel,
+    // The feedback on an answer needs the rows that probes or help have taken.
+    panel: endsHelp || isUncovered ? { ...before.panel, open: false } : before.panel,
   };
   return {
     state: output === undefined ? state : appendToLog(state, output),

@@ -3,7 +3,9 @@ import type { ClientAccess, ClusterReport, ExerciseCluster } from '../../book/ex
 import { playBlockCommand } from '../../book/run/play.ts';
 import { chapterSessionFactory } from '../../book/run/section-setup.ts';
 import type { Chapter, CommandLine, SessionFactory, Task } from '../../book/types.ts';
-import { interpretLine, renderAdvice, withoutSpoilers } from '../../commands/prompt/interpret.ts';
+import type { CommandAdvice, ReferenceRequest } from '../../commands/prompt/interpret.ts';
+import { interpretLine, renderAdvice } from '../../commands/prompt/interpret.ts';
+import { adaptToLesson, withoutDeadEnd } from '../../commands/prompt/lesson-rules.ts';
 import { isProblem, type Problem } from '../../core/problem.ts';
 import { runToCompletion } from '../../core/run-to-completion.ts';
 import { assertDefined, unreachable } from '../../core/unreachable.ts';
@@ -14,7 +16,7 @@ import { compareScenarios } from '../playback/compare-scenarios.ts';
 import { showExerciseTest } from '../playback/exercise-test.ts';
 import { explainMistake } from '../playback/mistake.ts';
 import { type ClusterSnapshot, takeSnapshot } from '../playback/record-run.ts';
-import { type LineResult, replaceRemedies, runReaderLine } from '../playback/sandbox-command.ts';
+import { findObstacle, type LineResult, replaceRemedies, runReaderLine } from '../playback/sandbox-command.ts';
 import { SceneRunner } from '../playback/scene-runner.ts';
 import type { QuestionRequest } from '../practice/round.ts';
 import { bookGlossary } from '../reference/glossary.ts';
@@ -279,7 +281,8 @@ export class JobRunner {
   private *runClientLine(part: ExercisePart, source: string, replayed: boolean): Task<void> {
     const client = this.clientOf(part);
     const meaning = replayed ? undefined : client.interpret(source, bookGlossary(this.chapters));
-    if (meaning?.kind === 'define') return this.dispatch({ type: 'line-interpreted', request: meaning });
+    if (meaning !== undefined && !('command' in meaning))
+      return this.dispatch({ type: 'line-interpreted', request: meaning, line: source });
     const result = meaning === undefined ? yield* client.run(source) : { blocks: renderAdvice(meaning), isRefused: true };
     this.dispatch({ type: 'output', target: part, entry: { command: source, ...result } });
     yield* this.reportCluster(part, this.clusterOf(part).grade(false));
@@ -288,11 +291,10 @@ export class JobRunner {
   private *runLine(target: CommandTarget, source: string, replayed: boolean, isQuestionOpen = false): Task<void> {
     const session = yield* this.sessionFor(target);
     const run = (line: string): Task<LineResult> => this.runOnCluster(target, session, line, replayed);
-    let result = yield* run(source);
-    const found = result.problem && interpretLine(source, result.problem, session, bookGlossary(this.chapters));
-    const meaning = found && isQuestionOpen ? withoutSpoilers(found, bookGlossary(this.chapters)) : found;
+    let result = yield* run((target.kind === 'exercise' ? this.clusterOf(target).respell?.(source) : undefined) ?? source);
+    const meaning = result.problem && (yield* this.interpret(target, source, result.problem, isQuestionOpen));
     if (meaning !== undefined && !('command' in meaning)) {
-      if (!replayed) this.dispatch({ type: 'line-interpreted', request: meaning });
+      if (!replayed) this.dispatch({ type: 'line-interpreted', request: meaning, line: source });
       return;
     }
     if (meaning !== undefined) {
@@ -312,6 +314,21 @@ export class JobRunner {
     });
     if (quit) this.dispatch({ type: 'quit', code: 0 });
     if (target.kind === 'exercise') yield* this.reportCluster(target, this.clusterOf(target).grade(replayed));
+  }
+
+  private *interpret(
+    target: CommandTarget,
+    line: string,
+    problem: Problem,
+    isQuestionOpen: boolean,
+  ): Task<ReferenceRequest | CommandAdvice | undefined> {
+    const session = yield* this.sessionFor(target);
+    const found = interpretLine(line, problem, session, bookGlossary(this.chapters));
+    if (target.kind === 'link') return found;
+    if (found === undefined) return withoutDeadEnd(problem, line);
+    const obstacle = found.kind === 'suggest' ? yield* findObstacle(session, found.command) : undefined;
+    if (obstacle !== undefined) return { kind: 'unclear', reason: `✗ ${obstacle.what}.` };
+    return adaptToLesson(found, { isExercise: target.kind === 'exercise', isQuestionOpen });
   }
 
   /** Until the reader changes the cluster, `why` is about their wrong answer, if they gave one. */

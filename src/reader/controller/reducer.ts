@@ -13,11 +13,12 @@ import {
   withRunRecording,
 } from '../state/reader-state.ts';
 import { advancePage, passQuestion } from './advance.ts';
-import { choose, submitAnswer, submitLine } from './answers.ts';
+import { submitAnswer, submitLine } from './answers.ts';
 import { routeLine } from './book-commands.ts';
 import type { BookAction, BookState, ReducerResult, UserAction } from './book-state.ts';
 import { isInLevels, resetSandboxPanel, withoutEffects } from './book-state.ts';
 import { createBookmark, restoreBookmark } from './bookmark.ts';
+import { choose } from './choices.ts';
 import { appendToLinkLog, appendToLog } from './command-log.ts';
 import { applyClusterUpdate, applyExerciseUpdate, sendToExercise } from './exercises.ts';
 import { closeLink, closeLinkOnReturn, openLink } from './link-sandbox.ts';
@@ -26,7 +27,7 @@ import { dismiss, followLink, tryExample } from './navigation.ts';
 import { moveOverlaySelection, openOverlayItem } from './overlays.ts';
 import { applyPlayerAction, closePlayerFor, openPlayerOnOutput, playExample, redirectToPlayer, showExamplePlay } from './player.ts';
 import { announceDueSkills, gradePractice, isLookingUp, showQuestion, startPractice } from './practice.ts';
-import { markSpoiledPrediction, recordPredictions } from './predictions.ts';
+import { markSpoiledPrediction, recordPredictions, warnAboutScore } from './predictions.ts';
 import { showProgress, showReference, showSearch } from './reference-pages.ts';
 import { followReviewChapter, showReview } from './review.ts';
 
@@ -80,7 +81,9 @@ function applyAction(state: BookState, action: BookAction): ReducerResult {
     case 'output':
       return withoutEffects(
         openPlayerOnOutput(
-          action.target?.kind === 'link' ? appendToLinkLog(state, action) : appendToLog(state, action.entry, action.snapshot),
+          action.target?.kind === 'link'
+            ? appendToLinkLog(state, action)
+            : appendToLog(warnAboutScore(state), action.entry, action.snapshot),
           action,
         ),
       );
@@ -95,7 +98,7 @@ function applyAction(state: BookState, action: BookAction): ReducerResult {
     case 'command-finished':
       return withoutEffects({ ...state, running: undefined, loading: undefined });
     case 'line-interpreted':
-      return withoutEffects(showReference(state, action.request));
+      return withoutEffects(showReference(state, action.request, action.line));
     case 'notice':
       return withoutEffects({ ...state, notice: action.text });
     case 'step-back':

@@ -1,6 +1,14 @@
 import { paragraphOf, textOf } from '../../book/markdown/model.ts';
 import { chapterProgress } from '../../book/progress.ts';
-import { type Definitions, definitionsAskedFor, type ReferenceRequest, renderDefinitions } from '../../commands/prompt/interpret.ts';
+import {
+  type Definitions,
+  definitionsAskedFor,
+  describeUnclear,
+  type ReferenceRequest,
+  renderDefinitions,
+  renderGuidance,
+  type UnclearLine,
+} from '../../commands/prompt/interpret.ts';
 import { isProblem } from '../../core/problem.ts';
 import { clipInput } from '../../core/text.ts';
 import type { GlossaryEntry } from '../../glossary/entry.ts';
@@ -9,11 +17,14 @@ import { describeProgress } from '../progress/overview.ts';
 import { buildCheatSheet, listSources } from '../reference/back-matter.ts';
 import { bookGlossary, isTaughtIn } from '../reference/glossary.ts';
 import { searchBook } from '../reference/search.ts';
+import { describeActions } from '../wording/guidance.ts';
 import { describeLessonHelp } from '../wording/lesson-help.ts';
-import type { BookState, ProsePage } from './book-state.ts';
+import type { BookState, CommandLogEntry, ProsePage } from './book-state.ts';
 import { currentChapter } from './book-state.ts';
+import { appendToLinkLog, appendToLog } from './command-log.ts';
+import { openQuestionOf, withoutHiddenText } from './disclosure.ts';
 
-// Opens the reference pages: glossary, search results, lesson help, takeaways, sources and progress.
+// Opens the reference pages: glossary, search results, takeaways, sources and progress.
 
 const showPage = (state: BookState, content: ProsePage | readonly Block[]): BookState => ({
   ...state,
@@ -28,12 +39,30 @@ function showDefinitions(state: BookState, definitions: Definitions): BookState 
 export const showGlossaryEntry = (state: BookState, entry: GlossaryEntry): BookState =>
   showDefinitions(state, { kind: 'define', entries: [entry] });
 
-/** Answers a line that was no command. A sandbox that was opened only for that line is closed. */
-export function showReference(before: BookState, request: ReferenceRequest): BookState {
-  const { sandbox, ...panel } = before.panel;
-  const state = sandbox !== undefined && panel.log.length === 0 ? { ...before, panel: { ...panel, open: false } } : before;
-  if (request.kind === 'lesson-help') return showPage(state, { title: 'Help with this page', nodes: describeLessonHelp(state) });
-  return request.kind === 'define' ? showDefinitions(state, request) : showSearch(state, request.query);
+/** Answers a line that was no command. Only a definition covers the page. */
+export function showReference(state: BookState, request: ReferenceRequest, line: string): BookState {
+  if (request.kind === 'define') {
+    // A sandbox that was opened only for this line is closed.
+    const { sandbox, ...panel } = state.panel;
+    return showDefinitions(
+      sandbox !== undefined && panel.log.length === 0 ? { ...state, panel: { ...panel, open: false } } : state,
+      request,
+    );
+  }
+  const lead = request.kind === 'unclear' ? introduceActions(state, request, line) : [];
+  const reply =
+    request.kind === 'lesson-help' && state.link === undefined
+      ? describeLessonHelp(state)
+      : { blocks: renderGuidance([...lead, ...describeActions(state)]) };
+  const entry: CommandLogEntry = { command: clipInput(line), ...reply, isHelp: true };
+  return state.link === undefined
+    ? appendToLog(state, entry)
+    : appendToLinkLog(state, { type: 'output', target: state.link.target, entry });
+}
+
+function introduceActions(state: BookState, unclear: UnclearLine, line: string): readonly string[] {
+  const offersSearch = unclear.isSearchable === true && openQuestionOf(state) === undefined;
+  return [describeUnclear(unclear), ...(offersSearch ? [`To search the book: \`find ${line}\``] : [])];
 }
 
 export function showGlossary(state: BookState, term: string): BookState {
@@ -47,7 +76,7 @@ export function showGlossary(state: BookState, term: string): BookState {
 
 export function showSearch(state: BookState, query: string): BookState {
   if (query === '') return { ...state, notice: 'Add the words to search for, for example: find quorum' };
-  const hits = searchBook(state.chapters, query);
+  const hits = withoutHiddenText(state, searchBook(state.chapters, query));
   if (hits.length > 0) return { ...state, overlay: { kind: 'search', query, hits, selected: 0 } };
   const [suggestion] = bookGlossary(state.chapters).suggest(query);
   return { ...state, notice: `No match for "${clipInput(query)}".${suggestion === undefined ? '' : ` Try: glossary ${suggestion}`}` };

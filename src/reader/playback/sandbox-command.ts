@@ -2,6 +2,7 @@ import { parseGeneratedCommand } from '../../book/parse/fields.ts';
 import { runLines, runStatement } from '../../book/run/statements.ts';
 import type { Chapter, Task } from '../../book/types.ts';
 import { commandNamed } from '../../commands/index.ts';
+import { renderGuidance } from '../../commands/prompt/interpret.ts';
 import { pushAll } from '../../core/arrays.ts';
 import { isProblem, type Problem } from '../../core/problem.ts';
 import type { CommandReply, FileAccess, SessionApi } from '../../session/types.ts';
@@ -48,15 +49,40 @@ export function* runReaderLine(
     const reply = yield* runStatement(session, statement, undefined, undefined, files === 'replayed' ? undefined : files);
     if (reply.quit === true) return { blocks, numbers, quit: true, ...effect };
     if (reply.problem === undefined) numbers.push(reply.n);
-    effect.usedCluster ||= reply.problem === undefined && reply.isReference !== true;
+    effect.usedCluster ||= reply.problem === undefined && reply.isReference !== true && statement.verb !== 'save';
     effect.changedCluster ||= reply.problem === undefined && commandNamed(statement.verb)?.changes !== 'view';
     if (files === 'replayed' && statement.verb === 'save') blocks.push(textBlock([{ text: 'not repeated when resuming', style: 'dim' }]));
     else if (reply.problem !== undefined && statements.length === 1)
       return { blocks: renderRejection(session, reply.problem, source), numbers, quit: false, ...effect, problem: reply.problem };
     else if (reply.problem !== undefined) pushAll(blocks, renderRejection(session, reply.problem, source));
-    else blocks.push(...renderReply(session, reply, statements.length > 1, technical), ...explainOverwrite(reply, writes));
+    else
+      blocks.push(
+        ...renderReply(session, reply, statements.length > 1, technical),
+        ...explainOverwrite(reply, writes),
+        ...explainNewKey(session, reply),
+      );
   }
   return { blocks, numbers, quit: false, ...effect };
+}
+
+/** Tries a suggested fault on a fork, because whether it applies depends on the cluster's state. */
+export function* findObstacle(session: SessionApi, command: string): Task<Problem | undefined> {
+  const statements = session.parse(command);
+  const [first] = isProblem(statements) ? [] : statements;
+  if (first === undefined || commandNamed(first.verb)?.group !== 'faults') return undefined;
+  return (yield* runStatement(session.fork(), first)).problem;
+}
+
+/** `set W=2` reads like a change of setting, but it is a write. */
+function explainNewKey(session: SessionApi, { rows, n, statement }: CommandReply): readonly Block[] {
+  const key = rows.find((row) => row.n === n && row.kind === 'set')?.key;
+  if (key === undefined || !(/^([nrw]|consistency|level|quorum)$/i.test(key) || /^set \S+ ?=/i.test(statement.text))) return [];
+  const earlier = session.operations().filter(({ id }) => id !== n);
+  if (earlier.length === 0 || earlier.some((operation) => operation.key === key)) return [];
+  return renderGuidance([
+    `That was a write to a new key named ${key}, and changed no setting.`,
+    '`undo` takes it back · `options` lists the settings',
+  ]);
 }
 
 /** Removes the remedies of `why` and of a failed `expect`, and puts `note` in place of the last. */

@@ -1,4 +1,4 @@
-import { ignoredWords, intentTable } from '../../commands/prompt/intent-table.ts';
+import { ignoredWords, impliedTerms } from '../../commands/prompt/intent-table.ts';
 import type { GlossaryEntry } from '../../glossary/entry.ts';
 import type { Glossary } from '../../glossary/glossary.ts';
 import { splitWords, stemWord } from '../../glossary/stemming.ts';
@@ -15,16 +15,14 @@ export interface Question {
 }
 
 export function parseQuestion(query: string, glossary: Glossary): Question {
-  const { topics } = intentTable().search;
   const ignored = ignoredWords();
   const words = splitWords(query);
   const kept = words.filter((word) => !ignored.includes(word));
-  const implied = topics.flatMap(({ match, terms }) => (new RegExp(`\\b(?:${match})\\b`).test(words.join(' ')) ? terms : []));
   return {
     isSentence: kept.length < words.length,
     stems: [...new Set(kept.map(stemWord))],
     named: glossary.mentionedIn(query),
-    implied: implied.flatMap((term) => glossary.lookUp(term) ?? []),
+    implied: impliedTerms(words).flatMap((term) => glossary.lookUp(term) ?? []),
   };
 }
 

@@ -130,7 +130,7 @@ export function searchBook(chapters: readonly Chapter[], query: string): readonl
 const MAX_QUESTION_HITS = 8;
 
 /** The sections that are most relevant to a question, which need not contain all of its words. */
-export function searchQuestion(chapters: readonly Chapter[], question: Question, limit: number = MAX_QUESTION_HITS): readonly SearchHit[] {
+function searchQuestion(chapters: readonly Chapter[], question: Question): readonly SearchHit[] {
   const sections = chapters.flatMap((chapter, c) =>
     contentSectionsOf(chapter).map(({ number, title }, scene) => {
       const passages = indexChapter(chapter)[scene] ?? [];
@@ -150,7 +150,7 @@ export function searchQuestion(chapters: readonly Chapter[], question: Question,
     .map((section, i) => ({ ...section, score: scores[i] ?? 0 }))
     .filter(({ score }) => score > 0)
     .sort((a, b) => b.score - a.score)
-    .slice(0, limit)
+    .slice(0, MAX_QUESTION_HITS)
     .flatMap(({ place, passages }) => {
       const best = passages.filter(({ text }) => text.endsWith('.')).sort((a, b) => matches(b) - matches(a))[0] ?? passages[0];
       return best === undefined ? [] : [{ ...place, part: best.part, paragraph: best.text, excerpt: excerptOf(best, needles) }];

@@ -1,14 +1,12 @@
 import { parseGeneratedCommand } from '../../book/parse/fields.ts';
-import { formatValue } from '../../lang/format.ts';
 import { findSystem } from '../../systems/index.ts';
-import type { Requests } from '../../view/cluster/stage-actions.ts';
 import { isDown } from '../../view/view-model.ts';
 import { activeCommandExercise } from '../controller/book-commands.ts';
 import type { BookState } from '../controller/book-state.ts';
 import { disclosureOf } from '../controller/disclosure.ts';
 import type { ClusterSnapshot } from '../playback/record-run.ts';
 import { headerSnapshot } from './header.ts';
-import { commandsToTry, exampleCommands } from './suggestions.ts';
+import { commandsToTry, exampleCommands, requestsFor } from './suggestions.ts';
 
 const WITHOUT_CLUSTER: readonly string[] = ['use etcd', 'use cassandra', 'use postgresql', 'help'];
 
@@ -53,19 +51,6 @@ export function isOperation(snapshot: ClusterSnapshot | undefined, command: stri
 function requestButtons(snapshot: ClusterSnapshot): readonly string[] {
   const requests = requestsFor(snapshot);
   return requests === undefined ? [] : [requests.write, requests.read];
-}
-
-/** A write of a new value, and a read. */
-export function requestsFor({ overview: { system }, operations }: ClusterSnapshot): Requests | undefined {
-  const specs = findSystem(system)?.operations ?? [];
-  // A system without plain keys, such as Kubernetes, lists its own write and read first.
-  const [write, read] = specs;
-  if (!specs.some(({ verb }) => verb === 'set')) return write && read && { write: write.example, read: read.example };
-  const key = operations.at(-1)?.key ?? 'x';
-  const used = new Set(operations.map(({ value }) => String(value)));
-  let value = 1;
-  while (used.has(String(value))) value++;
-  return { write: `set ${formatValue(key)} ${value}`, read: `read ${formatValue(key)}` };
 }
 
 /** Most views need something to have happened since `use`. */

@@ -1,34 +1,20 @@
-import { statementsOf } from '../../book/command-lines.ts';
-import {
-  boldText,
-  bulletListOf,
-  descendantsOf,
-  type Inline,
-  type ProseNode,
-  paragraphOf,
-  plainText,
-  textOf,
-} from '../../book/markdown/model.ts';
+import { hintsOf } from '../../book/exercises/hints.ts';
+import { descendantsOf, type ProseNode, plainText } from '../../book/markdown/model.ts';
 import type { Section } from '../../book/types.ts';
-import { intentTable } from '../../commands/prompt/intent-table.ts';
+import { renderGuidance } from '../../commands/prompt/interpret.ts';
 import { capitalize } from '../../core/text.ts';
 import type { GlossaryEntry } from '../../glossary/entry.ts';
 import { termAndAliases } from '../../glossary/glossary.ts';
-import { type BookState, currentChapter, practiceRoundOf } from '../controller/book-state.ts';
-import { disclosureOf } from '../controller/disclosure.ts';
+import { styled, textBlock } from '../../view/block.ts';
+import { type BookState, type CommandLogEntry, currentChapter, practiceRoundOf } from '../controller/book-state.ts';
+import { openQuestionOf } from '../controller/disclosure.ts';
 import { teachingSection } from '../practice/skills.ts';
-import { contentSectionsOf, extractKeySentences, proseOf } from '../reference/back-matter.ts';
+import { contentSectionsOf } from '../reference/back-matter.ts';
 import { bookGlossary, isTaughtIn } from '../reference/glossary.ts';
-import { parseQuestion } from '../reference/question-search.ts';
-import { searchQuestion } from '../reference/search.ts';
-import type { InteractivePart, RunPart } from '../state/page-parts.ts';
 import { currentInteractivePart, revealedParts } from '../state/reader-state.ts';
-import { visibleSnapshot } from '../state/selectors.ts';
+import { describeActions } from './guidance.ts';
 
-/** With the rest of the page, they fit on one screen. */
 const MAX_TERMS = 3;
-
-const code = (text: string): Inline => ({ kind: 'code', text });
 
 /** What the page shows so far. `text` includes its title and its question. */
 interface Page {
@@ -36,19 +22,23 @@ interface Page {
   readonly text: string;
 }
 
-/** Help for a reader who is stuck. It uses only what the page shows and what earlier sections taught. */
-export function describeLessonHelp(state: BookState): readonly ProseNode[] {
-  const question = disclosureOf(state).withholdsSpoilers ? currentInteractivePart(state.reading) : undefined;
+/** Help for a reader who is stuck: the prediction's next hint, or else what to do and the page's terms. */
+export function describeLessonHelp(state: BookState): Pick<CommandLogEntry, 'blocks' | 'remark'> {
+  const question = openQuestionOf(state);
+  const hints = question?.kind === 'run' ? hintsOf(question.prediction) : [];
+  const hint = hints.find((text) => !state.panel.log.some(({ remark }) => remark === text)) ?? hints.at(-1);
+  const actions = describeActions(state);
   const prose = revealedParts(state.reading).flatMap((part) => (part.kind === 'text' ? part.nodes : []));
   const asked = question?.kind === 'run' ? question.prediction?.ask : question?.exercise.question;
   const page = { prose, text: [state.reading.scenes[state.reading.scene]?.title, asked, plainText(prose)].join(' ') };
   const passed = sectionsUpToPage(state);
   const terms = findTerms(state, passed, page, question?.kind === 'run' && state.activity.kind !== 'practice');
-  return [
-    paragraphOf(...(question === undefined ? adviceForReading() : adviceFor(state, question))),
-    ...describeRule(state, passed, page, terms.length > 0),
-    ...(terms.length === 0 ? [] : [bulletListOf(terms.map(({ term, definition }) => [boldText(term), textOf(`: ${definition}`)]))]),
-  ];
+  const lesson =
+    state.activity.kind === 'practice' && question !== undefined ? [`\`learn\` opens ${passed[0]?.number}, which teaches this.`] : [];
+  if (hint !== undefined) return { blocks: renderGuidance([...actions.slice(0, 1), ...lesson]), remark: hint };
+  const definitions = terms.map(({ term, definition }) => textBlock([styled(term, 'strong'), `: ${definition}`]));
+  const lead = question?.kind === 'run' && lesson.length === 0 ? ['This question has no hint.'] : lesson;
+  return { blocks: [...renderGuidance([...lead, ...actions]), ...definitions] };
 }
 
 /** The sections up to the one that the page is in or practises, the latest first. */
@@ -83,51 +73,4 @@ function findTerms(state: BookState, passed: readonly Section[], { prose, text }
     .filter(isHelpful)
     .sort((a, b) => age(a) - age(b))
     .slice(0, MAX_TERMS);
-}
-
-/** Quotes the last rule that the page has stated, or else that of the earlier section most like it. */
-function describeRule(
-  state: BookState,
-  [own, ...earlier]: readonly Section[],
-  { prose, text }: Page,
-  hasTerms: boolean,
-): readonly ProseNode[] {
-  const stated = extractKeySentences(prose).at(-1);
-  if (stated !== undefined) return [paragraphOf(boldText('The rule. '), ...stated)];
-  const ruleOf = (section: Section): readonly Inline[] | undefined => extractKeySentences(proseOf([section])).at(0);
-  const hits = searchQuestion(state.chapters, parseQuestion(text, bookGlossary(state.chapters)), Number.POSITIVE_INFINITY);
-  const similar = hits.flatMap((hit) => earlier.find(({ number }) => number === hit.number) ?? []);
-  const isPractice = state.activity.kind === 'practice';
-  const section = isPractice ? own : similar.find(ruleOf);
-  // A page that only tells the story resembles other sections by chance.
-  if (section === undefined || !(isPractice || hasTerms)) return [];
-  const link = [textOf(' ('), code(`learn ${section.number}`), textOf('). ')];
-  return [paragraphOf(boldText(`${isPractice ? 'The' : 'A related'} rule is in "${section.title}"`), ...link, ...(ruleOf(section) ?? []))];
-}
-
-const adviceForReading = (): readonly Inline[] => [
-  code('why'),
-  textOf(' explains the last result, '),
-  code('play'),
-  textOf(' shows it step by step, and '),
-  code('help'),
-  textOf(' lists the commands.'),
-];
-
-/** The nudge depends on the question's commands and on what it asks, but never on a result. */
-function adviceFor({ reading }: BookState, part: InteractivePart): readonly Inline[] {
-  const isSplit = (visibleSnapshot(reading)?.overview.sides.length ?? 0) > 1;
-  const words = part.kind === 'run' ? [...wordsOfQuestion(part), ...(isSplit ? ['partition'] : [])] : [part.exercise.kind];
-  const nudge = intentTable().nudges.find(({ after }) => after === undefined || after.some((word) => words.includes(word)));
-  const hasHints = part.kind === 'exercise' && part.exercise.hints.length > 0;
-  const next = hasHints ? [code('hint'), textOf(' gives a hint.')] : [code('skip'), textOf(' goes on without an answer.')];
-  return [boldText('Try this. '), textOf(`${nudge?.say} `), ...next];
-}
-
-/** The verbs of the run, and what every choice asks about. */
-function wordsOfQuestion({ lines, prediction }: RunPart): readonly string[] {
-  const [first = [], ...others] = (prediction?.choices ?? []).map(({ expects }) =>
-    statementsOf(expects).flatMap(({ words }) => words[0]?.text ?? []),
-  );
-  return [...first.filter((word) => others.every((other) => other.includes(word))), ...statementsOf(lines).map(({ verb }) => verb)];
 }

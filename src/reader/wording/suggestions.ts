@@ -1,5 +1,9 @@
 import { statementsOf } from '../../book/command-lines.ts';
+import { formatValue } from '../../lang/format.ts';
+import { findSystem } from '../../systems/index.ts';
+import type { Requests } from '../../view/cluster/stage-actions.ts';
 import { isClusterHidden } from '../controller/disclosure.ts';
+import type { ClusterSnapshot } from '../playback/record-run.ts';
 import type { PagePart } from '../state/page-parts.ts';
 import type { ReaderState } from '../state/reader-state.ts';
 import { currentExercise, revealedParts } from '../state/reader-state.ts';
@@ -36,4 +40,17 @@ export function commandsToTry(reading: ReaderState): readonly string[] {
   const hasSeenExamples =
     revealedParts(reading).some(isRun) || reading.scenes.slice(0, reading.scene).some(({ parts }) => parts.some(isRun));
   return [...new Set([...(hasSeenExamples && commands.length > 0 ? commands : DIAGNOSTIC_COMMANDS), ...ALWAYS_SUGGESTED])];
+}
+
+/** A write of a new value, and a read. */
+export function requestsFor({ overview: { system }, operations }: ClusterSnapshot): Requests | undefined {
+  const specs = findSystem(system)?.operations ?? [];
+  // A system without plain keys, such as Kubernetes, lists its own write and read first.
+  const [write, read] = specs;
+  if (!specs.some(({ verb }) => verb === 'set')) return write && read && { write: write.example, read: read.example };
+  const key = operations.at(-1)?.key ?? 'x';
+  const used = new Set(operations.map(({ value }) => String(value)));
+  let value = 1;
+  while (used.has(String(value))) value++;
+  return { write: `set ${formatValue(key)} ${value}`, read: `read ${formatValue(key)}` };
 }

@@ -2,6 +2,7 @@ import { isProblem, Problem } from '../../core/problem.ts';
 import { clipInput } from '../../core/text.ts';
 import { formatValue } from '../../lang/format.ts';
 import type { Options, System, Tool, ToolForm, ToolTarget } from '../../systems/system.ts';
+import { UnavailableCommand } from '../command-suggestions.ts';
 import { findOptionSpec } from '../options.ts';
 import { parseAddress, readArguments, type ToolArguments } from './arguments.ts';
 import { type Bindings, fillToolForm, matchForm, splitToolWords, type Word } from './forms.ts';
@@ -85,7 +86,7 @@ function translateAsTyped(source: string, system: System, caller: Caller): Trans
   }
   const owner = systemOfProgram(source);
   if (owner === undefined) return undefined;
-  return new Problem(`${system.title} has no command "${name}"`, `it works after use ${owner}`);
+  return new UnavailableCommand(`${system.title} has no command "${name}"`, `it works after use ${owner}`);
 }
 
 function translateProgram(

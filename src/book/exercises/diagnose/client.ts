@@ -1,5 +1,6 @@
 import { commandNamed } from '../../../commands/index.ts';
-import { type CommandAdvice, type Definitions, interpretLine } from '../../../commands/prompt/interpret.ts';
+import { type Interpretation, interpretLine } from '../../../commands/prompt/interpret.ts';
+import { withoutDeadEnd } from '../../../commands/prompt/lesson-rules.ts';
 import { isProblem, Problem } from '../../../core/problem.ts';
 import type { Glossary } from '../../../glossary/glossary.ts';
 import { parseBookCommand } from '../../../lang/book-commands.ts';
@@ -68,12 +69,14 @@ export class Client implements ClientAccess {
     return hasRunAll(this.healthy, sources, this.typed);
   }
 
-  interpret(line: string, glossary: Glossary): Definitions | CommandAdvice | undefined {
+  interpret(line: string, glossary: Glossary): Interpretation | undefined {
     const problem = this.healthy.parse(line);
-    const meaning = isProblem(problem) ? interpretLine(line, problem, this.healthy, glossary) : undefined;
-    if (meaning === undefined || meaning.kind === 'define') return meaning;
-    if (meaning.kind !== 'search' && (parseBookCommand(meaning.command) !== undefined || this.check(meaning.command) === undefined))
-      return { kind: 'suggest', command: meaning.command };
+    const meaning = isProblem(problem)
+      ? (interpretLine(line, problem, this.healthy, glossary) ?? withoutDeadEnd(problem, line))
+      : undefined;
+    if (meaning === undefined || !('command' in meaning)) return meaning;
+    if (parseBookCommand(meaning.command) !== undefined || this.check(meaning.command) === undefined)
+      return { ...meaning, kind: 'suggest' };
     const note = `The cluster is hidden until the fault is named. Probe it with ${this.operations.join(', ')} or wait.`;
     return { kind: 'suggest', command: 'hint', note };
   }

@@ -1,11 +1,12 @@
 import type { ExerciseVerb } from '../../../lang/book-commands.ts';
 import type { Line } from '../../../view/block.ts';
-import { styled, toPlainText } from '../../../view/block.ts';
+import { styled, textBlock, toPlainText } from '../../../view/block.ts';
 import { statementsOf } from '../../command-lines.ts';
 import type { Task } from '../../types.ts';
 import type { ClusterReport, ExerciseCluster, Interaction } from '../interaction.ts';
 import type { ExerciseView } from '../view.ts';
 import { HELP_ACTIONS, statusMark, textParts } from '../view.ts';
+import { respellClients } from './client-names.ts';
 import type { ExerciseRunState } from './exercise-run.ts';
 import { ExerciseRun } from './exercise-run.ts';
 import { listGoalItems, listTicks } from './grade.ts';
@@ -21,6 +22,7 @@ export interface CommandExerciseState {
 const INITIAL_STATE: CommandExerciseState = { finished: false };
 
 const ALREADY_RUN = '✓ You have already run the commands in this hint. If their order or timing was wrong, type `reset`.';
+const RESET_FIRST: Line = ['Type ', styled('reset', 'command'), ' first, because this solution starts from the setup:'];
 const STARTS_OVER = 'This exercise has changed since you typed these commands, so it starts over.';
 
 export const commandInteraction: Interaction<CommandExercise, CommandExerciseState> = {
@@ -101,7 +103,8 @@ function clusterOf(run: ExerciseRun, wasSolved: boolean): ExerciseCluster<Comman
       }
       case 'solution': {
         const lines = run.solution();
-        return { ...report(), output: { command, blocks: [{ kind: 'verbatim', lines }] } };
+        const isChanged = run.state.commandCount > 0 || run.state.feedback !== undefined;
+        return { ...report(), output: { command, blocks: [...(isChanged ? [textBlock(RESET_FIRST)] : []), { kind: 'verbatim', lines }] } };
       }
     }
   }
@@ -116,6 +119,7 @@ function clusterOf(run: ExerciseRun, wasSolved: boolean): ExerciseCluster<Comman
       const help = run.exercise.hints.length > 0 ? 'hint' : 'solution';
       return [styled('Remedies are hidden during an exercise. For help, type ', 'dim'), styled(help, 'command'), styled('.', 'dim')];
     },
+    respell: (line) => respellClients(run.exercise, line),
     start,
     *rejectSavedLines(lines) {
       // Lines that left the exercise unsolved can solve it now only if it has been redesigned.
@@ -133,14 +137,15 @@ export const describeLimit = ({ most }: CommandExercise): string | undefined =>
 function viewCommandExercise(exercise: CommandExercise, { run }: CommandExerciseState): ExerciseView {
   const isSolved = run?.status === 'solved';
   const ticks = listTicks(exercise, run?.goal ?? []);
-  const lines = listGoalItems(exercise).map(({ label }, i): Line => [statusMark(isSolved || ticks[i] ? true : undefined), label]);
+  const goals = listGoalItems(exercise).map(({ label }) => label);
+  const lines = goals.map((label, i): Line => [statusMark(isSolved || ticks[i] ? true : undefined), label]);
   const result = isSolved ? ['Exercise solved.'] : lines.map(toPlainText);
   return {
     title: exercise.title,
     question: exercise.question,
     parts: [
       { kind: 'checklist', lines },
-      { kind: 'commands', limit: describeLimit(exercise), isSolved },
+      { kind: 'commands', limit: describeLimit(exercise), isSolved, unmetGoals: goals.filter((_, i) => !ticks[i]) },
       ...textParts(isSolved || run?.status === 'skipped' ? exercise.lesson : undefined),
     ],
     problem: run?.problem,

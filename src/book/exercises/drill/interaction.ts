@@ -84,7 +84,10 @@ function viewDrill(exercise: DrillExercise, state: DrillState): ExerciseView {
     const feedback = feedbackOn(question, form.read(state.answer ?? ''));
     return { ...view, parts: [...figures, feedback, ...textParts(exercise.lesson)], announcement: [feedback.markdown] };
   }
-  const reply = state.wasUnreadable === true ? `That was not counted. Answer with ${form.description}.` : undefined;
+  const reply =
+    state.wasUnreadable === true
+      ? `That was not counted. Answer with ${form.description}. You can also type \`hint\`, \`skip\` or \`quit\` at the prompt.`
+      : undefined;
   const input: ViewPart =
     form.choices === undefined
       ? { kind: 'short-answer', form: form.description, reply }

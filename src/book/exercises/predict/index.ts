@@ -19,9 +19,9 @@ export const predictKind: ExerciseKind<PredictExercise> = {
   scoring: 'question',
   minutes: 0.75,
   player: {
-    toRun: ({ setup, command, question, choices, showsHistory, template, at }) => ({
+    toRun: ({ setup, command, question, choices, showsHistory, template, at, hints: [hint, ...laterHints] }) => ({
       lines: [...setup, ...command],
-      prediction: { ask: question, choices, at },
+      prediction: { ask: question, choices, at, ...(hint === undefined ? {} : { hint, laterHints }) },
       ...(showsHistory === undefined ? {} : { showsHistory }),
       ...(template === undefined ? {} : { firstHiddenLine: setup.length }),
     }),

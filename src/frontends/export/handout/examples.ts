@@ -1,3 +1,4 @@
+import { hintsOf } from '../../../book/exercises/hints.ts';
 import { parseCommandLine } from '../../../book/parse/fields.ts';
 import { runLines } from '../../../book/run/statements.ts';
 import type { CommandLine, Prediction, RunBlock } from '../../../book/types.ts';
@@ -81,6 +82,7 @@ export class ExamplePrinter {
       ],
       answer: [
         prose(prediction.ask),
+        ...hintsOf(prediction).map((hint) => prose(`*Hint:* ${hint}`)),
         exerciseTranscript(this.session, hidden),
         printAnswer(correct?.text ?? 'none of the choices'),
         prose(correct?.feedback ?? ''),

@@ -1,6 +1,7 @@
 import { parseBookCommand } from '../../../lang/book-commands.ts';
 import { isTextAnswer } from '../../../reader/controller/answers.ts';
 import { withoutEffects } from '../../../reader/controller/book-state.ts';
+import { choiceNamedBy } from '../../../reader/controller/choices.ts';
 import type { PlayerState } from '../../../reader/playback/player.ts';
 import { isPresenting } from '../../../reader/presentation/state.ts';
 import { awaitsText } from '../../../reader/state/navigation.ts';
@@ -181,6 +182,8 @@ function handleDigit(state: TuiState, index: number): TuiResult {
 function handleSubmit(state: TuiState, lines: readonly string[]): TuiResult {
   const text = lines.join(' ').trim();
   if (isTextAnswer(state, text)) return applyBookAction(state, { type: 'submit-line', line: text });
+  const choice = choiceNamedBy(state, text);
+  if (choice !== undefined) return handleDigit(state, choice);
   let result: TuiResult = { state, effects: [{ type: 'save-history', lines }] };
   for (const line of lines)
     result = andThen(result, (next) =>

@@ -1,5 +1,7 @@
 import type { CommandLogEntry } from '../../../reader/controller/book-state.ts';
 import { isInLevels } from '../../../reader/controller/book-state.ts';
+import { openQuestionOf } from '../../../reader/controller/disclosure.ts';
+import { scoreWarningOf } from '../../../reader/controller/predictions.ts';
 import { takesCommands } from '../../../reader/state/page-parts.ts';
 import { revealedParts } from '../../../reader/state/reader-state.ts';
 import { LABELS } from '../../../reader/wording/labels.ts';
@@ -57,18 +59,25 @@ export function renderSandboxPanel(state: TuiState): RenderedPanel {
   return { rows, height, top };
 }
 
+const isHelpAtQuestion = (state: TuiState): boolean => state.panel.log.at(-1)?.usedCluster !== true && openQuestionOf(state) !== undefined;
+
 /** The output of a typed command may push the page away. Feedback and tests refer to it, and do not. */
 function roomForLongOutput(state: TuiState): number {
   const { wide, bodyHeight } = computeLayout(state);
-  if (state.presentation !== undefined || (state.panel.log.at(-1)?.numbers ?? []).length === 0) return 0;
+  if (
+    state.presentation !== undefined ||
+    (isHelpAtQuestion(state) && !takesCommands(openQuestionOf(state))) ||
+    (state.panel.log.at(-1)?.numbers ?? []).length === 0
+  )
+    return 0;
   return bodyHeight - 1 - (wide ? SIDEBAR_ROWS_ABOVE_LONG_OUTPUT : PAGE_ROWS_ABOVE_LONG_OUTPUT);
 }
 
-/** Keeps a whole exercise visible, provided that a command and its output still fit below it. */
+/** Keeps a whole exercise, or a question under help, visible, provided that a command and its output still fit below it. */
 function reservedPageRows(state: TuiState, body: number): number {
   if (state.presentation !== undefined) return Math.floor(body / (state.panel.sandbox === undefined ? 3 : 6));
   const minimum = Math.min(MIN_PAGE_ROWS, Math.floor(body / 2));
-  if (!takesCommands(revealedParts(state.reading).at(-1))) return minimum;
+  if (!isHelpAtQuestion(state) && !takesCommands(revealedParts(state.reading).at(-1))) return minimum;
   const { rows, partStarts } = renderPage(state);
   return Math.max(minimum, Math.min(rows.length - (partStarts.at(-1) ?? 0), body - MIN_PANEL_ROWS));
 }
@@ -110,7 +119,7 @@ function renderSuggestions(state: TuiState, draw: RowRenderer): readonly string[
   const commands = isInLevels(state) ? [...listEarlierCommands(reading), 'why', 'undo', 'levels'] : commandsToTry(reading);
   const words = commands.flatMap((text, i): Line => [i === 0 ? '' : '    ', { text: text.replaceAll(' ', '\u00a0'), style: 'command' }]);
   return [
-    draw.line([{ text: LABELS.suggestions, style: 'dim' }]),
+    draw.line([{ text: scoreWarningOf(state) ?? LABELS.suggestions, style: 'dim' }]),
     ...draw.indent(2, (inner) => inner.wrap(words).map((row) => row.replaceAll('\u00a0', ' '))),
   ];
 }

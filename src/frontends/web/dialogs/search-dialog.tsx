@@ -1,4 +1,5 @@
 import { type ReactElement, useMemo, useState } from 'react';
+import { withoutHiddenText } from '../../../reader/controller/disclosure.ts';
 import { bookGlossary } from '../../../reader/reference/glossary.ts';
 import { type SearchHit, searchBook } from '../../../reader/reference/search.ts';
 import { useBook } from '../book-context.ts';
@@ -7,12 +8,12 @@ import { QueryField } from './query-field.tsx';
 
 export function SearchDialog({ initialQuery }: { readonly initialQuery: string }): ReactElement {
   const {
-    state: { chapters },
+    state: { reading, chapters },
     dispatch,
   } = useBook();
   const [text, setText] = useState(initialQuery);
   const query = text.trim();
-  const hits = useMemo(() => searchBook(chapters, query), [chapters, query]);
+  const hits = useMemo(() => withoutHiddenText({ reading }, searchBook(chapters, query)), [chapters, reading, query]);
   const entry = bookGlossary(chapters).lookUp(query);
   const openHit = (index: number): void => {
     dispatch({ type: 'open-overlay', overlay: { kind: 'search', query, hits, selected: index } });

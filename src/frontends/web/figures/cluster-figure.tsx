@@ -5,7 +5,7 @@ import { buildBookClusterModel } from '../../../reader/format/cluster-model.ts';
 import { renderPodCounts } from '../../../reader/format/write-status.ts';
 import { playerStep, travelProgress } from '../../../reader/playback/player.ts';
 import type { ClusterSnapshot } from '../../../reader/playback/record-run.ts';
-import { requestsFor, withReplay } from '../../../reader/wording/command-buttons.ts';
+import { withReplay } from '../../../reader/wording/command-buttons.ts';
 import {
   clusterLabel,
   diagramOptions,
@@ -15,6 +15,7 @@ import {
   headerWriteStatusLines,
   hiddenClusterNote,
 } from '../../../reader/wording/header.ts';
+import { requestsFor } from '../../../reader/wording/suggestions.ts';
 import type { Line } from '../../../view/block.ts';
 import { formatClock } from '../../../view/cluster/stage-actions.ts';
 import { describeNetwork } from '../../../view/cluster/stage-caption.ts';

@@ -1,5 +1,6 @@
 // biome-ignore-all lint/suspicious/noArrayIndexKey: these lists are never reordered
 import type { ReactNode } from 'react';
+import { hintsOf } from '../../../book/exercises/hints.ts';
 import { withoutUnplayedResults } from '../../../reader/controller/player.ts';
 import type { RunPart } from '../../../reader/state/page-parts.ts';
 import { revealedParts, runStateOf } from '../../../reader/state/reader-state.ts';
@@ -55,7 +56,7 @@ export function ExampleRun({ run, isOpen }: { readonly run: RunPart; readonly is
           )}
         </div>
       </div>
-      {question !== undefined && <Prediction view={question} isOpen={isOpen} />}
+      {question !== undefined && <Prediction hints={hintsOf(run.prediction)} view={question} isOpen={isOpen} />}
       {state === 'done' && <Markdown source={run.lesson ?? ''} />}
     </div>
   );

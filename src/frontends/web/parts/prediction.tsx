@@ -7,7 +7,13 @@ import { StyledLine } from '../output/styled-line.tsx';
 import { ChoiceButton } from './choice-button.tsx';
 import { Feedback } from './feedback.tsx';
 
-export function Prediction({ view, isOpen }: { readonly view: QuestionView; readonly isOpen: boolean }): ReactNode {
+interface PredictionProps {
+  readonly view: QuestionView;
+  readonly hints: readonly string[];
+  readonly isOpen: boolean;
+}
+
+export function Prediction({ view, hints, isOpen }: PredictionProps): ReactNode {
   const id = useId();
   return (
     <>
@@ -30,6 +36,13 @@ export function Prediction({ view, isOpen }: { readonly view: QuestionView; read
           {view.kind === 'graded' && <Markdown source={view.feedback} />}
         </Feedback>
       )}
+      {view.kind === 'open' &&
+        hints.map((hint, i) => (
+          <details className="prediction-hint" key={hint}>
+            <summary>{i === 0 ? 'Hint' : `Hint ${i + 1}`}</summary>
+            <Markdown source={hint} />
+          </details>
+        ))}
     </>
   );
 }

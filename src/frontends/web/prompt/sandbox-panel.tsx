@@ -3,6 +3,7 @@ import { activeCommandExercise } from '../../../reader/controller/book-commands.
 import type { UserAction } from '../../../reader/controller/book-state.ts';
 import { disclosureOf } from '../../../reader/controller/disclosure.ts';
 import { firstUnplayedCommand, playedExample } from '../../../reader/controller/player.ts';
+import { scoreWarningOf } from '../../../reader/controller/predictions.ts';
 import { useBook } from '../book-context.ts';
 import { Icon } from '../layout/icon.tsx';
 import { CommandLog } from './command-log.tsx';
@@ -19,6 +20,7 @@ export function SandboxPanel(): ReactElement {
   const section = useRef<HTMLElement>(null);
   const isPlayground = state.view === 'playground';
   const isExercise = link === undefined && activeCommandExercise(state) !== undefined;
+  const warning = scoreWarningOf(state);
   const hasMenu = isPlayground && !isExercise;
   const title = isExercise ? 'Exercise commands' : isPlayground ? 'Playground' : 'Sandbox';
 
@@ -47,6 +49,7 @@ export function SandboxPanel(): ReactElement {
       </div>
       <CommandLog log={(link ?? panel).log} heldFrom={firstUnplayedCommand(state)} />
       {running !== undefined && <RunningCommand {...running} onCancel={() => dispatchAndFocusPrompt({ type: 'cancel-command' })} />}
+      {warning !== undefined && <p className="score-warning">{warning}</p>}
       <CommandPrompt />
     </section>
   );

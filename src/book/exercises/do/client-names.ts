@@ -1,0 +1,19 @@
+import { isProblem } from '../../../core/problem.ts';
+import { parseLine } from '../../../lang/parse.ts';
+import type { Statement, WordToken } from '../../../lang/statement.ts';
+import { statementsOf } from '../../command-lines.ts';
+import type { CommandExercise } from './types.ts';
+
+const clientsOf = (statements: readonly Statement[]): readonly WordToken[] =>
+  statements.flatMap(({ client, verb, words }) => (verb === 'as' ? words[0] : client?.name) ?? []);
+
+/** Client names are case-sensitive, but a task calls the client `carl` Carl. Gives a typed line the exercise's spelling. */
+export function respellClients({ setup, again, goal, solution }: CommandExercise, line: string): string {
+  const statements = parseLine(line);
+  if (isProblem(statements)) return line;
+  const names = clientsOf(statementsOf([...setup, ...again, ...goal, ...solution])).map(({ text }) => text);
+  return clientsOf(statements).reduceRight((result, { text, from, to }) => {
+    const name = names.includes(text) ? undefined : names.find((known) => known.toLowerCase() === text.toLowerCase());
+    return name === undefined ? result : result.slice(0, from) + name + result.slice(to);
+  }, line);
+}

@@ -1,0 +1,32 @@
+import type { Problem } from '../../core/problem.ts';
+import { bookCommandNamed } from '../../lang/book-commands.ts';
+import { UnavailableCommand, UnknownCommand } from '../../session/command-suggestions.ts';
+import { commandNamed } from '../index.ts';
+import type { CommandAdvice, Interpretation, ReferenceRequest } from './interpret.ts';
+
+// How a lesson restricts the replies that a free prompt would give.
+
+/** Replaces an error that has no remedy, or only that of starting another system or the book. */
+export function withoutDeadEnd(problem: Problem, line: string): Interpretation | undefined {
+  const book =
+    problem instanceof UnavailableCommand ? bookCommandNamed(line.slice(problem.at?.from, problem.at?.to).toLowerCase()) : undefined;
+  if (book !== undefined) return { kind: 'unclear', reason: `\`${book.verb}\` works only on a line of its own.` };
+  const isDeadEnd = problem instanceof UnavailableCommand || (problem instanceof UnknownCommand && !problem.hasSpecificRemedy);
+  return isDeadEnd ? { kind: 'unclear', reason: `✗ ${problem.what}.` } : undefined;
+}
+
+interface LessonPlace {
+  readonly isExercise: boolean;
+  readonly isQuestionOpen: boolean;
+}
+
+/** Drops advice that does not apply here. A command that could answer an open question is only named. */
+export function adaptToLesson(meaning: Interpretation, { isExercise, isQuestionOpen }: LessonPlace): ReferenceRequest | CommandAdvice {
+  if (!('command' in meaning)) return meaning;
+  const [verb = ''] = meaning.command.split(' ');
+  if (verb === 'use' && isExercise) return { kind: 'unclear', reason: 'This exercise needs its own cluster.' };
+  if (verb === 'solution' && !isExercise && !isQuestionOpen) return { kind: 'unclear', reason: 'No question is open.' };
+  if (!isQuestionOpen || meaning.kind === 'suggest' || commandNamed(verb)?.isReference === true) return meaning;
+  if (verb === 'why') return { kind: 'lesson-help' };
+  return { kind: 'suggest', command: meaning.command, note: 'A question is open, and this command could give away its answer.' };
+}

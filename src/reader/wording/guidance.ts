@@ -1,0 +1,53 @@
+import { codeSpansOf, hintsOf } from '../../book/exercises/hints.ts';
+import { commandNamed } from '../../commands/index.ts';
+import { FREE_PROMPT_GUIDANCE } from '../../commands/prompt/interpret.ts';
+import { type BookState, isInLevels } from '../controller/book-state.ts';
+import { isClusterHidden, openQuestionOf } from '../controller/disclosure.ts';
+import { nextEnterAction } from '../state/navigation.ts';
+import { type ExercisePart, type InteractivePart, takesCommands } from '../state/page-parts.ts';
+import { exerciseViewOf, takesText } from '../state/reader-state.ts';
+import { requestsFor } from './suggestions.ts';
+
+/** What the reader can do here and now, one sentence or two per row. Commands are in backticks. */
+export function describeActions(state: BookState): readonly string[] {
+  if (state.link !== undefined || state.presentation !== undefined) return FREE_PROMPT_GUIDANCE;
+  const question = openQuestionOf(state);
+  const overview = isInLevels(state) ? '`levels` shows the map' : '`contents` lists the sections';
+  const ways = `${state.backStack.length > 0 ? '`back` returns' : overview} · \`quit\` saves and leaves`;
+  if (question !== undefined) return [...describeAnswering(state, question), `\`skip\` moves on · ${ways}`];
+  const step =
+    nextEnterAction(state.reading).action === 'play'
+      ? 'Enter or `next` plays the example, and `legend` explains its symbols.'
+      : 'Enter or `next` continues. `help` lists commands that you can try.';
+  return [step, ways];
+}
+
+function describeAnswering(state: BookState, part: InteractivePart): readonly string[] {
+  const isHidden = isClusterHidden(state.reading);
+  const hint =
+    (part.kind === 'run' ? hintsOf(part.prediction) : part.exercise.hints).length > 0 || isHidden ? '`hint` gives a hint · ' : '';
+  const help = `${hint}\`solution\` gives up and shows the answer`;
+  if (part.kind === 'run') return [`Answer this page's question with a number from 1 to ${part.prediction?.choices.length}.`, help];
+  const { parts } = exerciseViewOf(state.reading, part, 'keyboard');
+  if (!takesCommands(part)) {
+    const form = parts.find((shown) => shown.kind === 'short-answer')?.form ?? 'your answer in your own words';
+    return [takesText(state.reading) ? `Type ${form}.` : 'Answer with the numbers beside the options.', help];
+  }
+  if (isHidden) return [`Probe the cluster${exampleFor(state, part)}, then answer with a number.`, help];
+  const goals = parts.flatMap((shown) => (shown.kind === 'commands' ? (shown.unmetGoals ?? []) : []));
+  return [
+    ...(goals.length === 0 ? [] : [`Still to do: ${goals[0]}${goals.length > 1 ? ` (and ${goals.length - 1} more)` : ''}.`]),
+    `Type commands${exampleFor(state, part)}. \`help\` lists more.`,
+    `${hint}\`solution\` shows one way · \`reset\` starts over`,
+  ];
+}
+
+/** A command that the task quotes, or else a read. Neither gives a solution away. */
+function exampleFor({ reading }: BookState, part: ExercisePart): string {
+  const verbs = part.interaction.cluster?.usefulVerbs(part.exercise) ?? [];
+  const isCommand = (span: string): boolean =>
+    span.includes(' ') && span.split(' ', 2).some((word) => verbs.includes(word) || commandNamed(word) !== undefined);
+  const snapshot = isClusterHidden(reading) ? undefined : reading.exerciseClusters.get(part);
+  const example = codeSpansOf(part.exercise.question).find(isCommand) ?? (snapshot && requestsFor(snapshot)?.read);
+  return example === undefined ? '' : `, as in \`${example}\``;
+}
