@@ -244,7 +244,7 @@ describe('a host of cap-60', () => {
 
   it('finds scenes under the numbers of the header', () => {
     for (const [show, query] of [
-      [at('start'), 'what if the leader is cut off?'],
+      [at('start'), 'find what if the leader is cut off?'],
       [new HeadlessPresentation(shipped('04-replication.md')), 'find standby'],
     ] as const) {
       enter(show, query);
