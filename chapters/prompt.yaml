@@ -296,7 +296,10 @@ forms:
     try: read {key}@{node|last}
   - match: ['(set|write|put) {word}( to)? {word2} (on|at|to|in) {node}']
     try: set {word}@{node} {word2}
-  - match: ['(set|change|update|make|save|store) {word} (to|equal to|as) {word2}', '(store|insert|update|assign) {word}( |=| = ){word2}', '(write|put|store|save) {word2} (to|in|into|under) {word}', '(let|var) {word} ?= ?{word2}']
+  # The book turns `NAME = VALUE` into `config`.
+  - match: ['change {stored} to {word}', '(config )?{stored} ?= ?"?{word}"?']
+    try: set {stored} {word}
+  - match: ['(set|update|make|save|store) {word} (to|equal to|as) {word2}', '(store|insert|update|assign) {word}( |=| = ){word2}', '(write|put|store|save) {word2} (to|in|into|under) {word}', '(let|var) {word} ?= ?{word2}']
     try: set {word} {word2}
   - match: ['(add|append|push|put) {word2} (to|in|into|onto) {word}']
     try: append {word} {word2}

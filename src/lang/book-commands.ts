@@ -38,7 +38,7 @@ export const BOOK_COMMANDS: readonly BookCommand[] = [
   { verb: 'open', argument: '[N]', help: 'read the optional background on this page' },
   { verb: 'contents', aliases: ['chapters', 'toc'], help: 'list the chapters and sections' },
   { verb: 'learn', aliases: ['goto'], argument: 'PLACE', help: 'open a chapter, section or exercise: learn 4.2' },
-  { verb: 'levels', aliases: ['level'], argument: '[N]', help: 'play the levels, or show their map' },
+  { verb: 'levels', argument: '[N]', help: 'play the levels, or show their map' },
   { verb: 'find', aliases: ['search'], argument: 'WORDS', help: 'search the book; /WORDS does the same' },
   { verb: 'back', help: 'return from find, learn, practice or review' },
   { verb: 'glossary', argument: '[TERM]', help: 'define a term, or browse all terms' },

@@ -107,7 +107,11 @@ describe('the reader without a terminal', () => {
     for (let step = 0; step < 500 && store.state.chapter === index; step++) {
       const { reading } = store.state;
       const part = currentInteractivePart(reading);
-      if (part === undefined || isPartFinished(reading, part) || ['run', 'skip-animation'].includes(nextEnterAction(reading).action))
+      if (
+        part === undefined ||
+        isPartFinished(reading, part) ||
+        ['run', 'play', 'skip-animation'].includes(nextEnterAction(reading).action)
+      )
         send({ type: 'advance' });
       else send(...answerTo(part));
     }

@@ -207,3 +207,15 @@ describe('why after a wrong answer', () => {
     expect(JSON.stringify(reader.state.panel.log.at(-1))).not.toContain('You chose');
   });
 });
+
+it.each([
+  ['1.1', 'b', 'with a number from 1 to 3'],
+  ['1.1', 'option 2', "Your answer: the seat is Ana's"],
+  ['levels/1', 'x = pear', 'Try: set x pear'],
+  ['levels/1', 'change apple to pear', 'Still to do'],
+  ['levels/4', 'level 3', 'Level 4 Enough replicas'],
+])('at %s, "%s" gets no misleading advice', async (place, line, reply) => {
+  const reader = await readerAt(place);
+  await reader.type(line);
+  expect(reader.screen).toContain(reply);
+});

@@ -25,16 +25,21 @@ it('opens a replay before the page tells its outcome', async () => {
   expect(reader.screen).toContain('was elected leader');
 });
 
-it.each(book.map(({ number }) => number))('chapter %i asks something at least every ten presses, apart from the steps of a replay', async (chapter) => {
-  const runs = await readStraightThrough(chapter);
-  expect(runs.filter((run) => run.filter(({ action }) => action !== 'step').length > 10)).toEqual([]);
-  const onlyWaits = ({ action, verbs }) => action === 'run' && verbs.every((verb) => ['wait', 'settle', 'expect'].includes(verb));
-  const onlyHeading = ({ action, rows }) => action !== 'step' && rows.length > 0 && rows.every((row) => row.startsWith('#'));
-  expect(runs.flat().filter((press) => onlyWaits(press) || onlyHeading(press))).toEqual([]);
-});
+it.each(book.map(({ number }) => number))(
+  'chapter %i asks something at least every ten presses, apart from the steps of a replay',
+  async (chapter) => {
+    const runs = await readStraightThrough(chapter);
+    expect(runs.filter((run) => run.filter(({ action }) => action !== 'step').length > 10)).toEqual([]);
+    const onlyWaits = ({ action, verbs }) => action === 'run' && verbs.every((verb) => ['wait', 'settle', 'expect'].includes(verb));
+    const onlyHeading = ({ action, rows }) => action !== 'step' && rows.length > 0 && rows.every((row) => row.startsWith('#'));
+    expect(runs.flat().filter((press) => onlyWaits(press) || onlyHeading(press))).toEqual([]);
+  },
+);
 
 it('has a written hint for every scored prediction of the book', () => {
-  const predictions = book.flatMap((chapter) => buildScenes(chapter)).flatMap(({ parts }) => parts.flatMap((part) => part.prediction ?? []));
+  const predictions = book
+    .flatMap((chapter) => buildScenes(chapter))
+    .flatMap(({ parts }) => parts.flatMap((part) => part.prediction ?? []));
   expect(predictions.length).toBeGreaterThan(100);
   expect(predictions.filter(({ hint, isUnscored }) => !hint && !isUnscored).map(({ ask }) => ask)).toEqual([]);
 });

@@ -21,12 +21,18 @@ interface LessonPlace {
 }
 
 /** Drops advice that does not apply here. A command that could answer an open question is only named. */
-export function adaptToLesson(meaning: Interpretation, { isExercise, isQuestionOpen }: LessonPlace): ReferenceRequest | CommandAdvice {
+export function adaptToLesson(
+  line: string,
+  meaning: Interpretation,
+  { isExercise, isQuestionOpen }: LessonPlace,
+): ReferenceRequest | CommandAdvice {
   if (!('command' in meaning)) return meaning;
   const [verb = ''] = meaning.command.split(' ');
-  if (verb === 'use' && isExercise) return { kind: 'unclear', reason: 'This exercise needs its own cluster.' };
+  if (verb === 'use' && isExercise) return { kind: 'unclear' };
   if (verb === 'solution' && !isExercise && !isQuestionOpen) return { kind: 'unclear', reason: 'No question is open.' };
   if (!isQuestionOpen || meaning.kind === 'suggest' || commandNamed(verb)?.isReference === true) return meaning;
   if (verb === 'why') return { kind: 'lesson-help' };
+  // A node's name alone may be meant as the answer.
+  if (verb === 'state' && !line.includes(' ')) return { kind: 'unclear' };
   return { kind: 'suggest', command: meaning.command, note: 'A question is open, and this command could give away its answer.' };
 }

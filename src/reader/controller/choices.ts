@@ -40,7 +40,7 @@ export function choiceNamedBy(state: BookState, line: string): number | undefine
     part.kind === 'run'
       ? part.prediction?.choices
       : exerciseViewOf(reading, part, 'keyboard').parts.find((shown) => shown.kind === 'choices')?.options;
-  const typed = comparable(line);
+  const typed = comparable(line).replace(/^(option|choice|answer|number) (?=\d$)/, '');
   const named = (choices ?? []).flatMap(({ text }, i) => ([comparable(parseTitle(text)), String(i + 1)].includes(typed) ? [i] : []));
   if (named.length !== 1 || parseBookCommand(line) !== undefined) return undefined;
   const system = visibleSnapshot(reading)?.overview.system;

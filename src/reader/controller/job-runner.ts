@@ -328,7 +328,7 @@ export class JobRunner {
     if (found === undefined) return withoutDeadEnd(problem, line);
     const obstacle = found.kind === 'suggest' ? yield* findObstacle(session, found.command) : undefined;
     if (obstacle !== undefined) return { kind: 'unclear', reason: `✗ ${obstacle.what}.` };
-    return adaptToLesson(found, { isExercise: target.kind === 'exercise', isQuestionOpen });
+    return adaptToLesson(line, found, { isExercise: target.kind === 'exercise', isQuestionOpen });
   }
 
   /** Until the reader changes the cluster, `why` is about their wrong answer, if they gave one. */
