@@ -46,6 +46,7 @@ const PROJECT_BY_PREFIX: readonly (readonly [string, ProjectName])[] = [
   ['why/explanation-properties.', 'random'],
   ['why/remedies.', 'random'],
   ['why/remedy-spelling.', 'random'],
+  ['why/rule-coverage.', 'random'],
   ['why/scenes/', 'random'],
   ['why/systems.', 'random'],
 ];

@@ -54,7 +54,7 @@ export interface TranscriptResult {
  * Replays a file as `cap-tutor verify` does. With UPDATE=1 it re-records the output, unless an
  * expectation failed: expectations must be changed by hand. Finding the `rules` takes a second replay.
  */
-export async function replayTranscriptFile(path: string, findsRules = true): Promise<TranscriptResult> {
+export async function replayTranscriptFile(path: string, findsRules = false): Promise<TranscriptResult> {
   const before = readProjectFile(path);
   const rules = new Set<string>();
   const result = (await replayTranscript(before, path, {
