@@ -1,5 +1,4 @@
-// Runs the tests with UPDATE=1, which re-records transcript output and regenerates the "Not
-// modelled" items of the systems reference. Expectations never change.
+// Runs the tests with UPDATE=1, which re-records transcript output. Expectations never change.
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 

@@ -51,7 +51,14 @@ describe.each(releases)('the tool commands of release %s', (release) => {
 });
 
 describe('corrected-tool-forms.txt', () => {
-  it.each(corrections)('names one row of corrections.md for $release: $reason', ({ release, reason, scripts }) => {
+  const isNewlyAccepted = ({ reason }) => reason === 'newly accepted';
+
+  it.each(corrections.filter(isNewlyAccepted))('calls only those forms newly accepted that $release refused', ({ release, scripts }) => {
+    const outcomes = readForms(release).flatMap(({ script, result }) => (scripts.includes(nameOf(script)) ? [result.outcome] : []));
+    expect(new Set(outcomes)).toEqual(new Set(['invalid']));
+  });
+
+  it.each(corrections.filter((correction) => !isNewlyAccepted(correction)))('names one row of corrections.md for $release: $reason', ({ release, reason, scripts }) => {
     expect(releases).toContain(release);
     expect(findCorrections(release, reason)).toHaveLength(1);
     expect(scripts).not.toEqual([]);

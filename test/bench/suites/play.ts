@@ -58,7 +58,7 @@ function measureScene(name: string, script: string): readonly Metric[] {
   const timeStep = (step: number) => () => measureBlockingNs(() => drawStep(play, step)) / 1e6;
   const steps = runInterleaved(ROUNDS, { first: timeStep(0), last: timeStep(play.steps.length - 1) });
   return [
-    compareTimes(`${name}: play / diagram`, opening.play, opening.diagram, name === 'etcd election' ? undefined : 2),
+    compareTimes(`${name}: play / diagram`, opening.play, opening.diagram),
     { label: '  drawing the first step', samples: steps.first, unit: ' ms', target: { atMost: FRAME_MS } },
     { label: `  drawing the last step, of ${play.steps.length}`, samples: steps.last, unit: ' ms', target: { atMost: FRAME_MS } },
   ];

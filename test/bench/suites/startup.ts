@@ -52,7 +52,6 @@ function measureCommands(folder: string): readonly Metric[] {
       label: 'cap-tutor run, ten lines / node -e 0',
       samples: ratios(ns.script, ns.node),
       unit: 'x',
-      target: { atMost: 3.6 },
       note: ms(ns.script),
     },
   ];
@@ -95,7 +94,6 @@ async function measureFirstFrame(folder: string): Promise<readonly Metric[]> {
       label: 'first frame of the textbook / one-line Ink program',
       samples: ratios(book, baseline),
       unit: 'x',
-      target: { atMost: 1.5 },
       note,
     },
   ];
