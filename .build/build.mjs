@@ -2,6 +2,7 @@
 import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { hashInputs, writeStamp } from './build-stamp.mjs';
 import { buildData, importData } from './data.mjs';
 import { buildDeclarations } from './declarations.mjs';
 import { writeToDist } from './dist.mjs';
@@ -14,6 +15,7 @@ import { buildWebAssets } from './web.mjs';
 
 process.chdir(fileURLToPath(new URL('..', import.meta.url)));
 
+const inputs = hashInputs();
 const data = await buildData();
 const result = await bundle({
   ...options,
@@ -44,6 +46,7 @@ for (const name of await readdir('dist')) {
 // The pack test uses this to check which packages each front end loads.
 await mkdir('node_modules/.cache', { recursive: true });
 await writeFile('node_modules/.cache/bundle.json', JSON.stringify(result.metafile));
+if (!process.argv.includes('--sourcemap')) writeStamp(inputs);
 
 const total = [...files.values()].reduce((sum, contents) => sum + contents.length, 0);
 console.log(`dist: ${files.size} files, ${(total / 1024).toFixed(0)} KiB, ${packages.length} packages bundled`);

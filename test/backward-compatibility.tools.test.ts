@@ -58,9 +58,12 @@ describe('corrected-tool-forms.txt', () => {
     expect(new Set(outcomes)).toEqual(new Set(['invalid']));
   });
 
-  it.each(corrections.filter((correction) => !isNewlyAccepted(correction)))('names one row of corrections.md for $release: $reason', ({ release, reason, scripts }) => {
-    expect(releases).toContain(release);
-    expect(findCorrections(release, reason)).toHaveLength(1);
-    expect(scripts).not.toEqual([]);
-  });
+  it.each(corrections.filter((correction) => !isNewlyAccepted(correction)))(
+    'names one row of corrections.md for $release: $reason',
+    ({ release, reason, scripts }) => {
+      expect(releases).toContain(release);
+      expect(findCorrections(release, reason)).toHaveLength(1);
+      expect(scripts).not.toEqual([]);
+    },
+  );
 });

@@ -1,22 +1,37 @@
 // Node's module hooks for src. Vitest's own loader turns every use of an import into a getter call,
 // which slows the simulator by about a quarter.
-import { readFile } from 'node:fs/promises';
+import { createHash, randomUUID } from 'node:crypto';
+import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { transform } from 'esbuild';
+import { transform, version } from 'esbuild';
 
 const root = new URL('../../', import.meta.url);
 const options = {
   target: 'node20',
   sourcemap: 'inline',
-  tsconfigRaw: await readFile(new URL('tsconfig.json', root), 'utf8'),
+  tsconfigRaw: readFileSync(new URL('tsconfig.json', root), 'utf8'),
   // The program finds its files relative to the bundle.
   define: { 'import.meta.url': JSON.stringify(new URL('dist/cli.js', root)) },
 };
+
+const cache = fileURLToPath(new URL('node_modules/.cache/typescript-hooks/', root));
+mkdirSync(cache, { recursive: true });
 
 export async function load(url, context, nextLoad) {
   const loader = /\.(tsx?)$/.exec(url)?.[1];
   if (loader === undefined) return nextLoad(url, context);
   const sourcefile = fileURLToPath(url);
-  const { code } = await transform(await readFile(sourcefile, 'utf8'), { ...options, loader, sourcefile });
-  return { format: 'module', source: code, shortCircuit: true };
+  const input = [readFileSync(sourcefile, 'utf8'), { ...options, loader, sourcefile }];
+  const cached =
+    cache +
+    createHash('sha256')
+      .update(JSON.stringify([version, input]))
+      .digest('hex');
+  if (!existsSync(cached)) {
+    // Other workers may be reading the file, so it must appear whole.
+    const temporary = `${cached}.${randomUUID()}`;
+    writeFileSync(temporary, (await transform(...input)).code);
+    renameSync(temporary, cached);
+  }
+  return { format: 'module', source: readFileSync(cached, 'utf8'), shortCircuit: true };
 }
