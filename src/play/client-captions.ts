@@ -17,22 +17,22 @@ export function clipWords(text: string, length: number = MAX_QUOTE_LENGTH): stri
 
 /** The messages that an operation's client sent. */
 export function requestsOf(index: TraceIndex, op: OpId): readonly number[] {
-  const { machine } = index.trace;
-  return index.rowsOfOperation(op).filter((row) => index.isMessage(row) && isClient(machine[row] as MachineId));
+  const { trace } = index;
+  return index.rowsOfOperation(op).filter((row) => index.isMessage(row) && isClient(trace.machine(row)));
 }
 
 /** A driver may begin with a lookup. That is told unless it arrived, and the request then went to the same node. */
 export function describeRequest(index: TraceIndex, op: OpId, command: string, isLookup: (message: number) => boolean): Clause {
-  const { machine, peer } = index.trace;
+  const { trace } = index;
   const invoked = index.lastRowOfKind(op, TRACE_INVOKED);
   const requests = requestsOf(index, op);
   const sent = requests.filter((row) => index.handlerOf(row) === invoked);
   const request = requests.find((row) => !isLookup(row));
   const leadsToRequest = (lookup: number): boolean =>
-    request !== undefined && peer[lookup] === peer[request] && index.deliveryOf(lookup) > 0;
+    request !== undefined && trace.peer(lookup) === trace.peer(request) && index.deliveryOf(lookup) > 0;
   const direct = sent.filter((row) => !isLookup(row) || leadsToRequest(row));
-  const receiversOf = (rows: readonly number[]): readonly MachineId[] => [...new Set(rows.map((row) => peer[row] as MachineId))];
-  const facts = { client: machine[invoked] as MachineId, command };
+  const receiversOf = (rows: readonly number[]): readonly MachineId[] => [...new Set(rows.map((row) => trace.peer(row)))];
+  const facts = { client: trace.machine(invoked), command };
   if (sent.length === 0) return clause('{client:node} started {command:code}', facts);
   if (direct.length > 0) return clause('{client:node} sent {command:code} to {to:nodes}', { ...facts, to: receiversOf(direct) });
   return clause('to find a server for {command:code}, {client:node} asked {to:nodes}', { ...facts, to: receiversOf(sent) });

@@ -75,8 +75,8 @@ const MAX_RULES = 2;
 const DESCRIBED_KINDS = new Set([TRACE_INVOKED, TRACE_FINISHED, TRACE_FAULT, TRACE_CAPTION, TRACE_REASON, TRACE_AWAITS, TRACE_LOST]);
 
 /** A quick test that `describeEvent` would find nothing, as it does for most events. */
-export function isRoutine({ kind, length }: Trace, first: number): boolean {
-  for (let row = first; row <= length; row++) if (DESCRIBED_KINDS.has(kind[row] as number)) return false;
+export function isRoutine(trace: Trace, first: number): boolean {
+  for (let row = first; row <= trace.length; row++) if (DESCRIBED_KINDS.has(trace.kind(row))) return false;
   return true;
 }
 
@@ -88,8 +88,8 @@ export function describeEvent(trace: Trace, first: number, context: EventContext
   let found: EventDescription | undefined;
   let progress: EventDescription | undefined;
   for (let row = first; row <= trace.length; row++) {
-    const op = trace.op[trace.kind[row] === TRACE_CAPTION ? first : row] as OpId;
-    switch (trace.kind[row]) {
+    const op = trace.op(trace.kind(row) === TRACE_CAPTION ? first : row);
+    switch (trace.kind(row)) {
       case TRACE_INVOKED:
         found = { rank: RANKS.essential, sentences: [], request: op };
         break;
@@ -149,14 +149,14 @@ function isWorthTelling(trace: Trace, row: number, op: OpId, { lowerLayer, isOve
   return isNew;
 }
 
-const waiterOf = (trace: Trace, row: number): string => `${trace.op[row]} ${trace.machine[row]}`;
+const waiterOf = (trace: Trace, row: number): string => `${trace.op(row)} ${trace.machine(row)}`;
 const waitKeyOf = (trace: Trace, row: number): string => `${waiterOf(trace, row)} ${trace.because(row).rule.id}`;
 
 /** The waits that have begun in a trace. One is open until its node decides something else for the operation. */
 export function findWaits(trace: Trace): { readonly begun: Set<string>; readonly open: Map<string, number> } {
   const [begun, open] = [new Set<string>(), new Map<string, number>()];
   for (let row = 1; row <= trace.length; row++) {
-    if (trace.kind[row] !== TRACE_REASON || trace.op[row] === NO_OP) continue;
+    if (trace.kind(row) !== TRACE_REASON || trace.op(row) === NO_OP) continue;
     const { effect, prominence } = trace.because(row).rule;
     if (effect === 'waited') begun.add(waitKeyOf(trace, row));
     if (effect === 'waited' && prominence === 'major') open.set(waiterOf(trace, row), row);
@@ -176,11 +176,11 @@ function recallWait(trace: Trace, row: number, { openWaits }: EventContext): rea
 
 /** The node whose trial, such as a pre-vote, the handler in `row` answers. */
 export function findTrialAnswered(trace: Trace, row: number): MachineId | undefined {
-  const message = trace.cause[row] as number;
-  if (trace.kind[message] !== TRACE_SENT) return undefined;
-  const sender = trace.cause[message] as number;
-  for (let at = sender + 1; at <= trace.length && (trace.cause[at] as number) >= sender && (trace.kind[at] as number) >= TRACE_SENT; at++)
-    if (trace.kind[at] === TRACE_REASON && trace.because(at).rule.isTrial) return trace.machine[at] as MachineId;
+  const message = trace.cause(row);
+  if (trace.kind(message) !== TRACE_SENT) return undefined;
+  const sender = trace.cause(message);
+  for (let at = sender + 1; at <= trace.length && trace.cause(at) >= sender && trace.kind(at) >= TRACE_SENT; at++)
+    if (trace.kind(at) === TRACE_REASON && trace.because(at).rule.isTrial) return trace.machine(at);
   return undefined;
 }
 
@@ -217,7 +217,7 @@ function selectDecisions(decisions: readonly Decision[]): readonly Decision[] {
 function describeQuorum(trace: Trace, row: number): EventDescription | undefined {
   const { need, have } = trace.need(row);
   if (need < 2 || have.length !== need) return undefined;
-  const self = trace.machine[row] as MachineId;
+  const self = trace.machine(row);
   const own = have.includes(self) ? ', counting its own' : '';
   const facts = { self, others: have.filter((node) => node !== self), need };
   const sentence = clause(`{self:node} received replies from {others:nodes}, which made the {need} that it needed${own}`, facts);

@@ -91,8 +91,8 @@ export function buildPlay(replay: Replay): Play | undefined {
     isAcknowledged: result?.outcome === 'ok',
     isSlowRead: result?.outcome === 'ok' && isRead(result) && result.stale !== true && result.tookUs >= SLOW_OPERATION_US,
     isConcluded: replay.conclusion.length > 0,
-    hasOneServer: new Set(requestsOf(index, entry.n).map((row) => context.trace.peer[row])).size === 1,
-    isCausedBy: ({ rows }, op) => index.causalChain(rows[0] ?? 0).some((row) => context.trace.op[row] === op),
+    hasOneServer: new Set(requestsOf(index, entry.n).map((row) => context.trace.peer(row))).size === 1,
+    isCausedBy: ({ rows }, op) => index.causalChain(rows[0] ?? 0).some((row) => context.trace.op(row) === op),
     wasRead: (op) => {
       const row = state.results.get(op);
       return row !== undefined && isRead(row);
@@ -131,8 +131,7 @@ function revealUsedNodes(before: ClusterOverview, steps: readonly DraftStep[]): 
 
 function describeMoments(replay: Replay, index: TraceIndex, moments: readonly Moment[], messages: StepMessages): readonly DraftStep[] {
   const { context, entry, state, operationText } = replay;
-  const isLookup = (row: number): boolean =>
-    state.system.program.compactLabels?.[(context.trace.data[row] as { readonly kind?: string } | undefined)?.kind ?? ''] === null;
+  const isLookup = (row: number): boolean => state.system.program.compactLabels?.[context.trace.messageKind(row) ?? ''] === null;
   // Beside an operation, a lost background message is news only in a step of that operation.
   const isOperation = moments.some(({ request }) => request === entry.n);
   const rows = messages.assign(moments);

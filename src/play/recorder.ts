@@ -87,7 +87,7 @@ export class Recorder {
     const spec = this.specs.get(process);
     const lowerLayer = spec?.isLowerLayer ? process : undefined;
     if (lowerLayer !== undefined) this.lowerLayerRows.add(row);
-    const machine = trace.machine[row] as MachineId;
+    const machine = trace.machine(row);
     const described = isRoutine(trace, row)
       ? undefined
       : describeEvent(trace, row, {
@@ -102,7 +102,7 @@ export class Recorder {
     const isUnique = event === undefined || event.rank === RANKS.essential;
     const key = isUnique
       ? undefined
-      : `${machine} ${event.ops?.[0] ?? trace.op[row]} ${findTrialAnswered(trace, row)} ${retryKeyOf(event.sentences)}`;
+      : `${machine} ${event.ops?.[0] ?? trace.op(row)} ${findTrialAnswered(trace, row)} ${retryKeyOf(event.sentences)}`;
     const isNews = event !== undefined && (key === undefined || !this.retried.has(key));
     const isChanged = !spec?.leavesPictureUnchanged && (isNews || this.isWorthInspecting(row, process)) && this.hasChanged(machine);
     if (event === undefined && !isChanged) return;
@@ -112,7 +112,7 @@ export class Recorder {
     }
     const original = key === undefined ? undefined : this.retried.get(key);
     if (original === undefined) this.add(row, machine, event, key);
-    else if ((trace.atUs[row] as number) - original.atUs >= SIMULTANEOUS_US) original.times++;
+    else if (trace.atUs(row) - original.atUs >= SIMULTANEOUS_US) original.times++;
   }
 
   /** A pause that ends by itself leaves no row in the trace. */
@@ -143,12 +143,12 @@ export class Recorder {
   /** Adds a sentence the first time that a node has to wait for its slow disk. */
   private withDiskWait(event: EventDescription | undefined, row: number, process: string | undefined): EventDescription | undefined {
     const { world } = this.state;
-    const node = world.machines[this.trace.machine[row] as number];
+    const node = world.machines[this.trace.machine(row)];
     if (node === undefined || node.slowDiskUs < SIMULTANEOUS_US) return event;
     const flushDoneUs = node.processes.find(({ kind }) => kind.spec.name === process)?.flushDoneUs ?? 0;
     const wait = `disk ${node.self} ${node.slowDiskBy}`;
     // An answer that is not sent at once is queued behind an earlier flush.
-    const isQueued = event?.effect === 'answered' && !this.trace.kind.subarray(row, this.lastRow + 1).includes(TRACE_REPLIED);
+    const isQueued = event?.effect === 'answered' && !this.trace.includes(TRACE_REPLIED, row, this.lastRow);
     if (flushDoneUs - world.nowUs < (isQueued ? SIMULTANEOUS_US : node.slowDiskUs) || this.describedWaits.has(wait)) return event;
     this.describedWaits.add(wait);
     const sentence = clause('{node:each} had to wait for {node?its disk|their disks} because of {fault:quote}', {
@@ -163,22 +163,22 @@ export class Recorder {
    * therefore inspected less and less often, which can only make a change appear late.
    */
   private isWorthInspecting(row: number, process: string | undefined): boolean {
-    const { kind, machine, cause, ref, data } = this.trace;
-    if (kind[row] === TRACE_LOST) return false;
-    const subtype = kind[row] === TRACE_TIMER ? ref[row] : (data[row] as { readonly kind?: unknown } | undefined)?.kind;
-    const key = `${machine[row]} ${process} ${kind[row]} ${subtype}`;
+    const { trace } = this;
+    if (trace.kind(row) === TRACE_LOST) return false;
+    const subtype = trace.kind(row) === TRACE_TIMER ? trace.ref(row) : trace.messageKind(row);
+    const key = `${trace.machine(row)} ${process} ${trace.kind(row)} ${subtype}`;
     const count = (this.routine.get(key) ?? 0) + 1;
     this.routine.set(key, count);
     return (
-      count <= (kind[cause[row] as number] === TRACE_HEARTBEAT ? HEARTBEAT_ROUTINE_AFTER : ROUTINE_AFTER) || (count & (count - 1)) === 0
+      count <= (trace.kind(trace.cause(row)) === TRACE_HEARTBEAT ? HEARTBEAT_ROUTINE_AFTER : ROUTINE_AFTER) || (count & (count - 1)) === 0
     );
   }
 
   private isOverdue(row: number): boolean {
-    const { atUs, cause, kind } = this.trace;
-    const sent = cause[row] as number;
-    if (![TRACE_MESSAGE, TRACE_REQUEST, TRACE_RESPONSE].includes(kind[row] as number)) return false;
-    return (atUs[row] as number) - (atUs[sent] as number) > (sent < this.firstRow ? OVERDUE_US / 100 : OVERDUE_US);
+    const { trace } = this;
+    const sent = trace.cause(row);
+    if (![TRACE_MESSAGE, TRACE_REQUEST, TRACE_RESPONSE].includes(trace.kind(row))) return false;
+    return trace.atUs(row) - trace.atUs(sent) > (sent < this.firstRow ? OVERDUE_US / 100 : OVERDUE_US);
   }
 
   private inspect(name: string, machine: MachineId): NodeOverview {
@@ -198,8 +198,8 @@ export class Recorder {
 
   private add(row: number, machine: MachineId, event: EventDescription | undefined, key: string | undefined): void {
     const previous = this.cluster;
-    const isFault = this.trace.kind[row] === TRACE_FAULT;
-    this.refresh(machine, isFault, this.trace.atUs[this.lastRow] as number);
+    const isFault = this.trace.kind(row) === TRACE_FAULT;
+    this.refresh(machine, isFault, this.trace.atUs(this.lastRow));
     const cause = isFault ? 'fault' : event?.sentences.some(({ rule }) => rule?.effect === 'dropped') ? 'rollback' : undefined;
     const { roles, data } = describeChanges(previous, this.cluster, cause);
     const stated = event?.sentences ?? [];
@@ -218,7 +218,7 @@ export class Recorder {
       atUs: this.cluster.nowUs,
       rank,
       sentences,
-      ops: [event?.result, ...(event?.ops ?? []), this.trace.op[row]].filter((op): op is OpId => op !== undefined && op !== NO_OP),
+      ops: [event?.result, ...(event?.ops ?? []), this.trace.op(row)].filter((op): op is OpId => op !== undefined && op !== NO_OP),
       isFault,
       isOverdue: this.isOverdue(row),
       answersTrialOf: rank < RANKS.essential ? findTrialAnswered(this.trace, row) : undefined,

@@ -107,7 +107,7 @@ function joinClosest(moments: readonly Moment[], withinUs: number, canJoin: (fir
 /** The given rows, and all that led to them from row `first` on. */
 function findCauses(trace: Trace, rows: readonly number[], first: number = 1): ReadonlySet<number> {
   const causes = new Set<number>();
-  for (const start of rows) for (let row = start; row >= first && !causes.has(row); row = trace.cause[row] as number) causes.add(row);
+  for (const start of rows) for (let row = start; row >= first && !causes.has(row); row = trace.cause(row)) causes.add(row);
   return causes;
 }
 

@@ -44,13 +44,11 @@ export class StepMessages {
   /** A message goes with the caption that tells of sending it, or else with the first that it led to. */
   assign(moments: readonly Moment[]): readonly (readonly number[])[] {
     const results = new Set(
-      moments.flatMap(({ result, rows }) => (result === undefined ? [] : rows.map((row) => this.context.trace.cause[row]))),
+      moments.flatMap(({ result, rows }) => (result === undefined ? [] : rows.map((row) => this.context.trace.cause(row)))),
     );
     const told = moments.map((moment) => [
       ...this.claim(this.leadingTo(moment)),
-      ...this.claim(
-        this.sentBy(moment).filter((row) => !results.has(row) && tellsOfSending(moment, this.context.trace.peer[row] as MachineId)),
-      ),
+      ...this.claim(this.sentBy(moment).filter((row) => !results.has(row) && tellsOfSending(moment, this.context.trace.peer(row)))),
     ]);
     // No later step shows a message that had no effect, so it stays with its sender.
     return moments.map((moment, i) =>
@@ -63,11 +61,11 @@ export class StepMessages {
   isLost = (message: number): boolean => this.index.deliveryOf(message) < 0;
 
   losesRequest = (moment: Moment): boolean =>
-    this.sentBy(moment).some((message) => this.context.trace.op[message] !== NO_OP && this.isLost(message));
+    this.sentBy(moment).some((message) => this.context.trace.op(message) !== NO_OP && this.isLost(message));
 
   describe(message: number): PlayMessage {
     const { trace, names } = this.context;
-    const [from, to] = [names(trace.machine[message] as MachineId), names(trace.peer[message] as MachineId)];
+    const [from, to] = [names(trace.machine(message)), names(trace.peer(message))];
     const shown = { from, to, label: this.labelOf(message) };
     if (!this.isLost(message)) return shown;
     const { why } = trace.loss(-this.index.deliveryOf(message));
@@ -75,7 +73,7 @@ export class StepMessages {
   }
 
   private labelOf(message: number): string {
-    return this.context.describe(this.context.trace.data[message]);
+    return this.context.describe(this.context.trace.data(message));
   }
 
   private claim(messages: readonly number[]): readonly number[] {
@@ -93,8 +91,8 @@ export class StepMessages {
   private sentBy({ rows }: Moment): readonly number[] {
     const { trace } = this.context;
     // A loss is an event of its own if it happened on arrival.
-    const sent = rows.flatMap((row) => (trace.kind[row] === TRACE_LOST ? [trace.cause[row] as number] : this.index.effectsOf(row)));
-    return sent.filter((row) => this.index.isBetweenMachines(row) && trace.kind[row] !== TRACE_HEARTBEAT);
+    const sent = rows.flatMap((row) => (trace.kind(row) === TRACE_LOST ? [trace.cause(row)] : this.index.effectsOf(row)));
+    return sent.filter((row) => this.index.isBetweenMachines(row) && trace.kind(row) !== TRACE_HEARTBEAT);
   }
 
   private leadingTo(moment: Moment): readonly number[] {
@@ -106,13 +104,13 @@ export class StepMessages {
 
   /** The messages that led to a row, latest first. A timer ends the path. */
   private causalPath(start: number): readonly number[] {
-    const { kind, cause } = this.context.trace;
+    const { trace } = this.context;
     const showsLowerLayer = this.lowerLayerRows.has(start);
     const path: number[] = [];
     for (
       let row = start;
-      row !== 0 && kind[row] !== TRACE_TIMER && !this.shown.has(row) && path.length < MAX_HOPS;
-      row = cause[row] as number
+      row !== 0 && trace.kind(row) !== TRACE_TIMER && !this.shown.has(row) && path.length < MAX_HOPS;
+      row = trace.cause(row)
     )
       if (this.index.isBetweenMachines(row) && (showsLowerLayer || !this.lowerLayerRows.has(this.index.handlerOf(row)))) path.push(row);
     return path;
@@ -120,14 +118,15 @@ export class StepMessages {
 
   /** Like `message`, these reached its receiver from other senders, but earlier. */
   private otherReplies(message: number): readonly number[] {
-    const { machine, peer, op, kind } = this.context.trace;
+    const { trace } = this.context;
     const arrival = this.index.deliveryOf(message);
     const bySender = new Map<number, number>();
     for (let row = Math.max(1, arrival - MAX_SCANNED_ROWS); row < arrival; row++) {
-      if (peer[row] !== peer[message] || machine[row] === machine[message] || !this.index.isBetweenMachines(row)) continue;
+      if (trace.peer(row) !== trace.peer(message) || trace.machine(row) === trace.machine(message) || !this.index.isBetweenMachines(row))
+        continue;
       const delivery = this.index.deliveryOf(row);
-      if (delivery <= 0 || delivery > arrival || kind[row] === TRACE_HEARTBEAT || op[row] !== op[message]) continue;
-      if (op[row] !== NO_OP || this.labelOf(row) === this.labelOf(message)) bySender.set(machine[row] as number, row);
+      if (delivery <= 0 || delivery > arrival || trace.kind(row) === TRACE_HEARTBEAT || trace.op(row) !== trace.op(message)) continue;
+      if (trace.op(row) !== NO_OP || this.labelOf(row) === this.labelOf(message)) bySender.set(trace.machine(row), row);
     }
     return [...bySender.values()];
   }
@@ -135,11 +134,15 @@ export class StepMessages {
   /** The messages that were sent along with one, and that were lost or had arrived by `atUs`. */
   private restOfBroadcast(message: number, atUs: number): readonly number[] {
     const { trace } = this.context;
-    const kindOf = (row: number): unknown => (trace.data[row] as { readonly kind?: unknown } | undefined)?.kind;
     return this.index.effectsOf(this.index.handlerOf(message)).filter((row) => {
       const delivery = this.index.deliveryOf(row);
-      const isOver = delivery < 0 || (delivery > 0 && (trace.atUs[delivery] as number) <= atUs + BROADCAST_SPREAD_US);
-      return this.index.isBetweenMachines(row) && isOver && kindOf(row) === kindOf(message) && trace.atUs[row] === trace.atUs[message];
+      const isOver = delivery < 0 || (delivery > 0 && trace.atUs(delivery) <= atUs + BROADCAST_SPREAD_US);
+      return (
+        this.index.isBetweenMachines(row) &&
+        isOver &&
+        trace.messageKind(row) === trace.messageKind(message) &&
+        trace.atUs(row) === trace.atUs(message)
+      );
     });
   }
 }

@@ -64,13 +64,11 @@ function findProgress(run: IndexedRun, first: number, last: number): readonly Cl
 function describeHeldUpWork(run: IndexedRun, first: number): readonly Clause[] {
   const { trace } = run.index;
   return findStandingDecisions(run, first)
-    .filter((row) => trace.because(row).rule.effect === 'waited' && trace.op[row] === NO_OP)
+    .filter((row) => trace.because(row).rule.effect === 'waited' && trace.op(row) === NO_OP)
     .flatMap((row) => {
       const nodes = unreachableIn(trace.because(row).facts);
       const obstacles = nodes.flatMap(
-        (node) =>
-          findObstacle(run, trace.machine[row] as MachineId, node, periodBetween(run, row, row), NO_OP, ['off', 'down', 'cut', 'paused']) ??
-          [],
+        (node) => findObstacle(run, trace.machine(row), node, periodBetween(run, row, row), NO_OP, ['off', 'down', 'cut', 'paused']) ?? [],
       );
       return obstacles.length === 0 ? [] : summarizeReasons(run, [row]).map((wait) => withObstacles(run, wait, [], obstacles));
     });

@@ -1,4 +1,4 @@
-import type { MachineId, OpId } from '../core/ids.ts';
+import type { OpId } from '../core/ids.ts';
 import { formatDuration } from '../core/units.ts';
 import { TRACE_FINISHED, TRACE_HEARTBEAT } from '../sim/trace.ts';
 import type { Line, TreeNode } from '../view/block.ts';
@@ -66,7 +66,7 @@ function describeDiskLoss({ index }: IndexedRun, { n }: CommandToExplain, faults
 function findWipesBehind(run: IndexedRun, { n }: CommandToExplain, faults: readonly number[]): readonly number[] {
   const { trace } = run.index;
   const refused = faults.filter((row) => trace.fault(row).what === 'refused start');
-  return [n, ...refused.flatMap((row) => run.faults.on(trace.machine[row] as MachineId, ['down'], row)?.command ?? [])];
+  return [n, ...refused.flatMap((row) => run.faults.on(trace.machine(row), ['down'], row)?.command ?? [])];
 }
 
 function headline(input: CommandToExplain, fault: boolean, lines: number): Line {
@@ -106,12 +106,12 @@ function explainLostMessages(run: IndexedRun, lost: readonly number[]): readonly
   const { index } = run;
   if (lost.length === 0) return [];
   const groups = run.groupLosses(lost);
-  const heartbeats = lost.filter((row) => index.trace.kind[index.trace.cause[row] as number] === TRACE_HEARTBEAT).length;
+  const heartbeats = lost.filter((row) => index.trace.kind(index.trace.cause(row)) === TRACE_HEARTBEAT).length;
   const periodic = heartbeats === 0 ? '' : `, ${heartbeats === lost.length ? 'all' : heartbeats} of them periodic`;
   const down = groups.every(({ loss }) => loss.why === 'down' || loss.why === 'off');
   const where = down ? `on the way to ${run.names([...new Set(groups.map(({ to }) => to))])}` : `on ${run.formatLinks(groups)}`;
   const head = line(`${count(lost.length, 'message')} `, styledSpan('lost', 'lost'), ` ${where}${periodic}`);
-  const ops = [...new Set(lost.map((row) => index.trace.op[row] as OpId).filter((op) => op !== 0))];
+  const ops = [...new Set(lost.map((row) => index.trace.op(row)).filter((op) => op !== 0))];
   const children = ops.slice(0, 3).map((op) => tree(line(`including messages for `, run.citeCommand(op))));
   return [tree(head, children)];
 }
@@ -126,9 +126,9 @@ function explainClusterEvents(run: IndexedRun, first: number, last: number, from
 
 /** Lists the other operations that finished during the command. */
 function listFinishedOperations(run: IndexedRun, input: CommandToExplain, first: number, last: number): readonly TreeNode[] {
-  const { kind, op } = run.index.trace;
+  const { trace } = run.index;
   const ended: OpId[] = [];
-  for (let row = first; row <= last; row++) if (kind[row] === TRACE_FINISHED && op[row] !== input.n) ended.push(op[row] as OpId);
+  for (let row = first; row <= last; row++) if (trace.kind(row) === TRACE_FINISHED && trace.op(row) !== input.n) ended.push(trace.op(row));
   if (ended.length === 0) return [];
   return [tree(line(`${ended.length === 1 ? 'command' : 'commands'} ${formatNameList(ended.map(String))} finished during this time`))];
 }

@@ -27,7 +27,7 @@ export function explainOperation(diagnosis: Diagnosis): Explanation {
   return {
     sentences: summarizeOperation(diagnosis, causes),
     blamed: causes.flatMap((command) => run.whole.faults.injectedBy(command) ?? []),
-    isPurged: purges.some((row) => run.index.trace.op[row] !== NO_OP),
+    isPurged: purges.some((row) => run.index.trace.op(row) !== NO_OP),
 
     hasNoEffect:
       input.gaps !== true && lifeOf(input.facts, input.op)?.attempts.length === 0 && run.whole.index.underwayTo(input.op).length === 0,

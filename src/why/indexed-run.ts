@@ -54,7 +54,7 @@ export class IndexedRun {
   }
 
   timeUs(row: number): number {
-    return this.index.trace.atUs[row] as number;
+    return this.index.trace.atUs(row);
   }
 
   /** The protocol decision that a node recorded in a trace row, in its full wording. */
@@ -83,8 +83,8 @@ export class IndexedRun {
   linkEndpoint(proc: MachineId, other: MachineId, op: OpId): MachineId {
     if (!this.isClient(proc)) return proc;
     const { trace } = this.index;
-    const called = this.index.rowsOfOperation(op).find((row) => trace.kind[row] === TRACE_INVOKED);
-    const localNode = called === undefined ? -1 : (trace.peer[called] as MachineId);
+    const called = this.index.rowsOfOperation(op).find((row) => trace.kind(row) === TRACE_INVOKED);
+    const localNode = called === undefined ? -1 : trace.peer(called);
     return localNode < 0 || localNode === other ? proc : localNode;
   }
 
@@ -94,9 +94,9 @@ export class IndexedRun {
     const result = new Map<string, { loss: MessageLoss; from: MachineId; to: MachineId; rows: number[] }>();
     for (const row of lost) {
       const loss = trace.loss(row);
-      const op = trace.op[row] as OpId;
-      const to = trace.machine[row] as MachineId;
-      const from = trace.peer[row] as MachineId;
+      const op = trace.op(row);
+      const to = trace.machine(row);
+      const from = trace.peer(row);
       const ends = [this.linkEndpoint(from, to, op), this.linkEndpoint(to, from, op)] as const;
       const key = `${loss.why} ${loss.command} ${ends[0]} ${ends[1]}`;
       const group = result.get(key);

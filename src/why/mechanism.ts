@@ -1,4 +1,4 @@
-import type { MachineId, OpId } from '../core/ids.ts';
+import type { OpId } from '../core/ids.ts';
 import { unreachable } from '../core/unreachable.ts';
 import { TRACE_FINISHED, TRACE_REASON } from '../sim/trace.ts';
 import { findDiscardReasons, wasWipedAfterReplication } from './conclusion/copies.ts';
@@ -59,7 +59,7 @@ const later = (effect: Clause): Clause => clause('later, {effect:clause}', { eff
 /** A read may go to several nodes at once. Only the answer of the one whose value it returned counts. */
 function findAnswers(run: IndexedRun, { op, reading, facts }: OperationToExplain): readonly number[] {
   const ignored = (facts.readings.get(op) ?? []).map(({ node }) => node).filter((node) => reading !== undefined && node !== reading.node);
-  return findOperationReasons(run, op, ['answered']).filter((row) => !ignored.includes(run.index.trace.machine[row] as MachineId));
+  return findOperationReasons(run, op, ['answered']).filter((row) => !ignored.includes(run.index.trace.machine(row)));
 }
 
 function describeAnswer(run: IndexedRun, input: OperationToExplain): readonly Clause[] {
@@ -69,7 +69,7 @@ function describeAnswer(run: IndexedRun, input: OperationToExplain): readonly Cl
 
 /** The rows in which the client library merged the versions that it had read. */
 function findClientMerges(run: IndexedRun, op: OpId): readonly number[] {
-  return findOperationReasons(run, op, ['answered']).filter((row) => run.isClient(run.index.trace.machine[row] as MachineId));
+  return findOperationReasons(run, op, ['answered']).filter((row) => run.isClient(run.index.trace.machine(row)));
 }
 
 /** What happened while the operation waited. How it was finally served is told only if that took the time. */
@@ -91,7 +91,7 @@ function describeStaleRead({ run, input }: Diagnosis, { kind, write, life, isFai
   if (kind === 'removed')
     return { leading: [...(wasWipedAfterReplication(run, life) ? [] : lastSummary(run, write, ['answered'])), ...elections], trailing: [] };
   const early = findOperationReasons(run, write, ['answered', 'stored']).filter(
-    (row) => run.isClient(trace.machine[row] as MachineId) || trace.because(row).rule.weakensAcknowledgement === true,
+    (row) => run.isClient(trace.machine(row)) || trace.because(row).rule.weakensAcknowledgement === true,
   );
   const leading = [...summarizeReasons(run, early).slice(-1), ...elections];
   // No way of serving the read would have found a write that has lost everywhere or, as a rule, one that a new leader lacks.
@@ -107,9 +107,9 @@ function describeStaleRead({ run, input }: Diagnosis, { kind, write, life, isFai
 function describeLaterOverwrite(run: IndexedRun, { op, facts }: OperationToExplain): readonly Clause[] {
   const { trace, reasons } = run.index;
   const life = lifeOf(facts, op);
-  const replacing = reasons.find((row) => trace.kind[row] === TRACE_REASON && [trace.because(row).facts['replaces']].flat().includes(op));
+  const replacing = reasons.find((row) => trace.kind(row) === TRACE_REASON && [trace.because(row).facts['replaces']].flat().includes(op));
   if (replacing !== undefined)
-    return [clause('this value was later replaced by {op:command}, whose client had seen it', { op: trace.op[replacing] as OpId })];
+    return [clause('this value was later replaced by {op:command}, whose client had seen it', { op: trace.op(replacing) })];
   if (life === undefined || life.dropsBy().length > 0) return [];
   return summarizeReasons(run, findDiscardReasons(run, op, life))
     .slice(-1)
@@ -143,20 +143,20 @@ export function describeTimeout(
   const { index } = run;
   const { trace } = index;
   const { timeoutRow } = result;
-  const machine = trace.machine[timeoutRow] as MachineId;
+  const machine = trace.machine(timeoutRow);
   const isStated = (row: number): boolean =>
     index.handlerOf(row) === timeoutRow && account.some(({ rule }) => rule === trace.because(row).rule);
-  if (trace.op[timeoutRow] !== op && findOperationReasons(run, op, ['refused']).some(isStated)) return [];
+  if (trace.op(timeoutRow) !== op && findOperationReasons(run, op, ['refused']).some(isStated)) return [];
   const isClientWait = account
     .slice(0, 1)
     .flatMap(claimsOf)
     .some((claim) => claim.kind === 'obstacle' && claim.waiter === machine);
   if (run.isClient(machine) && isClientWait) return [];
   const tookUs = returnUs - callUs;
-  const arrival = index.rowsOfOperation(op).find((row) => trace.machine[row] === machine) ?? timeoutRow;
+  const arrival = index.rowsOfOperation(op).find((row) => trace.machine(row) === machine) ?? timeoutRow;
   const lateUs = run.timeUs(arrival) - callUs;
   const first = findClientAttempts(run, op, returnUs)[0]?.server ?? machine;
-  const detour = first !== machine && run.isClient(trace.peer[arrival] as MachineId) ? 'the client tried {first:node} first, so ' : '';
+  const detour = first !== machine && run.isClient(trace.peer(arrival)) ? 'the client tried {first:node} first, so ' : '';
   const late = `${detour}{subject:clause} got the request after {lateUs:time}, and gave up {restUs:time} later`;
   const facts = { subject: nameWaiter(run, machine), first, tookUs, lateUs, restUs: run.timeUs(timeoutRow) - run.timeUs(arrival) };
   return [clause(lateUs < SLOW_OPERATION_US ? '{subject:clause} gave up after {tookUs:time}' : late, facts, { kind: 'time', op, tookUs })];

@@ -93,6 +93,6 @@ export function describeBareOutcome({ run, input: { op, outcome, purpose = '' } 
     return clause(purpose === '' ? '{op:quote} succeeded' : '{op:quote} succeeded. What it does: {purpose}', { op, purpose });
   if (outcome.status === 'fail' && index.lastRowOfKind(op, TRACE_SENT) === 0)
     return clause('the client rejected the request without sending it');
-  const wasAnswered = index.trace.kind[index.handlerOf(index.lastRowOfKind(op, TRACE_FINISHED))] === TRACE_RESPONSE;
+  const wasAnswered = index.trace.kind(index.handlerOf(index.lastRowOfKind(op, TRACE_FINISHED))) === TRACE_RESPONSE;
   return clause(wasAnswered ? 'the server replied "{error}"' : 'the client reported "{error}"', { error: outcome.error ?? outcome.status });
 }

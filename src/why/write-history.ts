@@ -74,7 +74,7 @@ function describeChanges(run: IndexedRun, life: WriteLife, changes: readonly Cop
       const us = atUs - (life.origin?.atUs ?? atUs);
       const isPrompt = us < SLOW_OPERATION_US && (after === 'visible' || before === undefined);
       const when = `${state} ${isPrompt ? 'at once' : `after ${formatDuration(us)}`}`;
-      if (trace.kind[row] === TRACE_FAULT) return `${when}, in command ${trace.fault(row).command}`;
+      if (trace.kind(row) === TRACE_FAULT) return `${when}, in command ${trace.fault(row).command}`;
       const route = after === 'visible' ? findRoute(run, change) : undefined;
       return route === undefined ? when : `${when}, by ${route.name}`;
     });

@@ -80,6 +80,6 @@ function firedRuleIds(session: Session): ReadonlySet<string> {
   const { trace } = runToCompletion(session.record({ traceInFull: [], maxEvents: unlimited }, { budget: unlimited }));
   const ruleIds = new Set<string>();
   for (let row = 1; row <= trace.length; row++)
-    if (trace.kind[row] === TRACE_REASON || trace.kind[row] === TRACE_CAPTION) ruleIds.add(trace.because(row).rule.id);
+    if (trace.kind(row) === TRACE_REASON || trace.kind(row) === TRACE_CAPTION) ruleIds.add(trace.because(row).rule.id);
   return ruleIds;
 }

@@ -14,12 +14,12 @@ function tracedMessages(session) {
   const unlimited = Number.POSITIVE_INFINITY;
   const { trace, state } = runToCompletion(session.record({ traceInFull: [], maxEvents: unlimited }, { budget: unlimited }));
   const keyOf = (row) =>
-    `${state.name(trace.machine[row])} ${state.name(trace.peer[row])} ${state.system.program.describe(trace.data[row])}`;
-  const isMessage = (row) => [TRACE_SENT, TRACE_HEARTBEAT, TRACE_REPLIED].includes(trace.kind[row]);
+    `${state.name(trace.machine(row))} ${state.name(trace.peer(row))} ${state.system.program.describe(trace.data(row))}`;
+  const isMessage = (row) => [TRACE_SENT, TRACE_HEARTBEAT, TRACE_REPLIED].includes(trace.kind(row));
   const [sent, lost] = [new Set(), new Set()];
   for (let row = 1; row <= trace.length; row++) {
     if (isMessage(row)) sent.add(keyOf(row));
-    if (trace.kind[row] === TRACE_LOST && isMessage(trace.cause[row])) lost.add(keyOf(trace.cause[row]));
+    if (trace.kind(row) === TRACE_LOST && isMessage(trace.cause(row))) lost.add(keyOf(trace.cause(row)));
   }
   return { sent, lost };
 }

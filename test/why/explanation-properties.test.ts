@@ -116,15 +116,17 @@ const scenarios = fc.tuple(
   fc.array(action, { minLength: 1, maxLength: 14 }),
 );
 
+const rowsOf = ({ length }: Trace): number[] => Array.from({ length }, (_, i) => i + 1);
+
 function causesPrecedeEffects(trace: Trace): boolean {
-  return trace.cause.every((cause, row) => (row === 0 ? cause === 0 : cause >= 0 && cause < row));
+  return trace.cause(0) === 0 && rowsOf(trace).every((row) => trace.cause(row) >= 0 && trace.cause(row) < row);
 }
 
 /** Counts the messages in `sent` that were handled at or after `fromUs`. */
 function countArrivals(trace: Trace, fromUs: number, sent: ReadonlySet<number>): number {
-  return trace.kind.filter(
-    (kind, row) =>
-      [TRACE_REQUEST, TRACE_MESSAGE, TRACE_RESPONSE].includes(kind) && (trace.atUs[row] ?? 0) >= fromUs && sent.has(trace.cause[row] ?? 0),
+  return rowsOf(trace).filter(
+    (row) =>
+      [TRACE_REQUEST, TRACE_MESSAGE, TRACE_RESPONSE].includes(trace.kind(row)) && trace.atUs(row) >= fromUs && sent.has(trace.cause(row)),
   ).length;
 }
 
@@ -133,13 +135,13 @@ function countArrivals(trace: Trace, fromUs: number, sent: ReadonlySet<number>):
  * `fromUs`.
  */
 function countMessages(trace: Trace, fromUs: number): number {
-  const isSending = (row: number): boolean => [TRACE_SENT, TRACE_HEARTBEAT, TRACE_REPLIED].includes(trace.kind[row] ?? 0);
+  const isSending = (row: number): boolean => [TRACE_SENT, TRACE_HEARTBEAT, TRACE_REPLIED].includes(trace.kind(row));
   const out = new Set<number>();
   for (let row = 1; row <= trace.length; row++) {
-    if ((trace.atUs[row] ?? 0) < fromUs) continue;
-    const ended = [TRACE_REQUEST, TRACE_MESSAGE, TRACE_RESPONSE, TRACE_LOST].includes(trace.kind[row] ?? 0);
-    const message = ended ? (trace.cause[row] ?? 0) : row;
-    if (message > 0 && isSending(message) && trace.machine[message] !== trace.peer[message]) out.add(message);
+    if (trace.atUs(row) < fromUs) continue;
+    const ended = [TRACE_REQUEST, TRACE_MESSAGE, TRACE_RESPONSE, TRACE_LOST].includes(trace.kind(row));
+    const message = ended ? trace.cause(row) : row;
+    if (message > 0 && isSending(message) && trace.machine(message) !== trace.peer(message)) out.add(message);
   }
   return out.size;
 }
@@ -178,7 +180,7 @@ describe('under random faults', () => {
         const { cluster } = play(program, seed, actions);
         const { trace, commands } = cluster;
         for (let row = 1; row <= trace.length; row++) {
-          const kind = trace.kind[row];
+          const kind = trace.kind(row);
           if (kind !== TRACE_LOST && kind !== TRACE_FAULT) continue;
           const { command } = kind === TRACE_LOST ? trace.loss(row) : trace.fault(row);
           expect(command).toBeGreaterThan(0);
@@ -238,9 +240,9 @@ describe('under random faults', () => {
         for (let row = 1; row < trace.length; row += 7) {
           const text = toPlainText(describeSimulationStep(context, row, Math.min(row + 5, trace.length)));
           expect(text).not.toMatch(/undefined|NaN|\[object/);
-          if (![TRACE_REQUEST, TRACE_MESSAGE, TRACE_RESPONSE].includes(trace.kind[row] as number)) continue;
-          const [to, from] = [trace.machine[row] as number, trace.peer[row] as number];
-          const label = context.describe(trace.data[row]);
+          if (![TRACE_REQUEST, TRACE_MESSAGE, TRACE_RESPONSE].includes(trace.kind(row))) continue;
+          const [to, from] = [trace.machine(row), trace.peer(row)];
+          const label = context.describe(trace.data(row));
           const action = to === from ? `handled a message to itself (${label})` : `received ${label} from ${names(from)}`;
           expect(text.split(': ')[0]).toBe(`${names(to)} ${action}`);
         }

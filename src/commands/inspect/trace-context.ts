@@ -48,7 +48,6 @@ export function buildTraceContext(session: SessionInternals, state: SessionState
 
 /** The outcome of an operation, if it finished within the trace. */
 export function findOutcomeInTrace(trace: Trace, op: OpId): Outcome | undefined {
-  for (let row = trace.length; row > 0; row--)
-    if (trace.kind[row] === TRACE_FINISHED && trace.op[row] === op) return trace.data[row] as Outcome;
+  for (let row = trace.length; row > 0; row--) if (trace.kind(row) === TRACE_FINISHED && trace.op(row) === op) return trace.outcome(row);
   return undefined;
 }

@@ -43,11 +43,11 @@ export function* findOperationBlocker(context: CommandContext, op: OpId): Genera
     if (clone.nowUs - startUs >= SKIP_AFTER_US) skipBlockedTime(clone, endUs);
   }
   for (let row = trace.length; row > 0; row--) {
-    if (trace.kind[row] !== TRACE_AWAITS || trace.op[row] !== op) continue;
+    if (trace.kind(row) !== TRACE_AWAITS || trace.op(row) !== op) continue;
     const { need, of, have, what, facts } = trace.need(row);
     const names = (machineId: MachineId): string => context.state.name(machineId);
     // A node that waits only on itself is blocked on a local resource, such as a lock.
-    if (of.length === 1 && of[0] === trace.machine[row]) return formatClauseAsText(clause(what, facts), { names });
+    if (of.length === 1 && of[0] === trace.machine(row)) return formatClauseAsText(clause(what, facts), { names });
     if (need > of.length) return `${need} servers, and there are only ${of.length}`;
     return of.flatMap((peer) => (have.includes(peer) ? [] : [names(peer)])).join(' ');
   }

@@ -50,11 +50,11 @@ export const stepCommand: Command<number> = {
       context.collectFinished();
       if (stop === 'idle' || stop === 'limit') break;
       const atUs = world.nowUs;
-      if (!isPeriodic || trace.length !== before + 1 || trace.kind[trace.length] !== TRACE_TIMER) {
+      if (!isPeriodic || trace.length !== before + 1 || trace.kind(trace.length) !== TRACE_TIMER) {
         steps.push({ atUs, text: describeSimulationStep(buildTraceContext(context.session, state, trace), before + 1, trace.length) });
         continue;
       }
-      const tick = { untilUs: atUs, machine: trace.machine[trace.length] as MachineId };
+      const tick = { untilUs: atUs, machine: trace.machine(trace.length) };
       const last = steps.at(-1);
       if (last !== undefined && 'ticks' in last) last.ticks.push(tick);
       else steps.push({ atUs, ticks: [tick] });

@@ -105,10 +105,10 @@ function observeReplay(
   const observe = (): void => {
     const command = trial.n;
     while (row < trace.length) {
-      const node = nodes[trace.machine[++row] as MachineId];
+      const node = nodes[trace.machine(++row)];
       if (node === undefined) continue;
-      if ((trace.kind[row] as number) < TRACE_CALL_CLOSED) node.handler = row;
-      if (trace.kind[row] === TRACE_REASON && trace.because(row).rule === rules.logged)
+      if (trace.kind(row) < TRACE_CALL_CLOSED) node.handler = row;
+      if (trace.kind(row) === TRACE_REASON && trace.because(row).rule === rules.logged)
         logs.push({ node: state.name(node.machine.self), command, text: String(trace.because(row).facts['text']) });
       const message = messageAt(trace, row);
       if (message?.kind !== 'peer' || message.message.kind === 'answer') continue;
@@ -139,24 +139,23 @@ function observeReplay(
 }
 
 function messageAt(trace: Trace, row: number): Exclude<Message, { status: string }> | undefined {
-  return trace.kind[row] === TRACE_MESSAGE ? (trace.data[row] as Exclude<Message, { status: string }>) : undefined;
+  return trace.kind(row) === TRACE_MESSAGE ? (trace.data(row) as Exclude<Message, { status: string }>) : undefined;
 }
 
 /** Code that has waited for a flush is still handling whatever started the flush. */
 function findOrigin(trace: Trace, handler: number): number {
   let row = handler;
-  while (row > 0 && ((trace.kind[row] as number) > TRACE_CALL_CLOSED || messageAt(trace, row)?.kind === 'flushed'))
-    row = trace.cause[row] as number;
+  while (row > 0 && (trace.kind(row) > TRACE_CALL_CLOSED || messageAt(trace, row)?.kind === 'flushed')) row = trace.cause(row);
   return row;
 }
 
 function describeOrigin(trace: Trace, row: number, state: SessionState): string {
-  if (row === 0 || trace.kind[row] === TRACE_BOOT) return 'at start';
-  if (trace.kind[row] === TRACE_TIMER) return 'timer';
+  if (row === 0 || trace.kind(row) === TRACE_BOOT) return 'at start';
+  if (trace.kind(row) === TRACE_TIMER) return 'timer';
   const message = messageAt(trace, row);
-  if (message?.kind !== 'peer') return `#${trace.op[row]}: ${describe(trace.data[row] as Message)}`;
+  if (message?.kind !== 'peer') return `#${trace.op(row)}: ${describe(trace.data(row) as Message)}`;
   const { kind, body } = message.message;
-  return `${kind === 'answer' ? 'answer of' : 'from'} ${state.name(trace.peer[row] as MachineId)}: ${labelOf(body, MAX_TEXT_LENGTH)}`;
+  return `${kind === 'answer' ? 'answer of' : 'from'} ${state.name(trace.peer(row))}: ${labelOf(body, MAX_TEXT_LENGTH)}`;
 }
 
 const isObject = (value: unknown): value is Readonly<Record<string, unknown>> => typeof value === 'object' && value !== null;

@@ -42,7 +42,7 @@ export function criticalPathOf(run: IndexedRun, finished: number, op: OpId): rea
   const result: number[] = [];
   for (const row of run.index.causalChain(finished)) {
     result.push(row);
-    if (trace.kind[row] === TRACE_INVOKED && trace.op[row] === op) break;
+    if (trace.kind(row) === TRACE_INVOKED && trace.op(row) === op) break;
   }
   return result;
 }
@@ -70,18 +70,18 @@ function segmentOf(run: IndexedRun, row: number, cause: number, callUs: number):
   const { trace } = run.index;
   const period = { first: cause, last: row, fromUs: Math.max(callUs, run.timeUs(cause)), toUs: run.timeUs(row) };
   const us = period.toUs - period.fromUs;
-  const [to, op] = [trace.machine[row] as MachineId, trace.op[row] as OpId];
+  const [to, op] = [trace.machine(row), trace.op(row)];
   const obstacleAt = (node: MachineId, waiter: MachineId, kinds: readonly ObstacleKind[]): Obstacle | undefined =>
     us < MIN_HELD_UP_US ? undefined : findObstacle(run, waiter, node, period, op, kinds);
-  const from = trace.peer[row] as MachineId;
-  switch (trace.kind[row]) {
+  const from = trace.peer(row);
+  switch (trace.kind(row)) {
     case TRACE_REQUEST:
     case TRACE_MESSAGE:
     case TRACE_RESPONSE: {
       const obstacle = obstacleAt(to, from, ['off', 'down', 'cut', 'paused', 'delay', 'slow', 'loss']);
       // On a faulty link, the end that asked is the one that waited, whichever way the message went.
       const rows = run.index.rowsOfOperation(op);
-      const isReply = trace.machine[rows.find((other) => trace.machine[other] === from || trace.machine[other] === to) ?? cause] === to;
+      const isReply = trace.machine(rows.find((other) => trace.machine(other) === from || trace.machine(other) === to) ?? cause) === to;
       const isReversed = isReply && obstacle?.fault.nodes.length === 2;
       return { kind: 'link', from, to, name: '', us, row, obstacle: isReversed ? { ...obstacle, waiter: to, node: from } : obstacle };
     }
@@ -92,7 +92,7 @@ function segmentOf(run: IndexedRun, row: number, cause: number, callUs: number):
     case TRACE_FLUSH_DONE:
       return { kind: 'flush', from: to, to, name: '', us, row, obstacle: obstacleAt(to, to, ['paused', 'slow disk']) };
     case TRACE_TIMER: {
-      const name = run.context.timers[trace.ref[row] as number]?.name ?? 'timer';
+      const name = run.context.timers[trace.ref(row)]?.name ?? 'timer';
       return { kind: 'timer', from: to, to, name, us, row, obstacle: obstacleAt(to, to, ['paused']) };
     }
     default:

@@ -93,7 +93,7 @@ export function explainClusterEvent(run: IndexedRun, rows: readonly number[], fr
 function describeVotes(run: IndexedRun, row: number): Line | undefined {
   const { index } = run;
   const handler = index.handlerOf(row);
-  const inHandler = handler === 0 ? [] : index.effectsOf(handler).filter((item) => index.trace.kind[item] === TRACE_AWAITS);
+  const inHandler = handler === 0 ? [] : index.effectsOf(handler).filter((item) => index.trace.kind(item) === TRACE_AWAITS);
   const met = collectQuorumWaits(run, inHandler).filter((item) => isQuorumMet(item) && item.need.have.length > 0);
   const last = met.at(-1);
   return last === undefined ? undefined : line(`${describeAwaitedResponses(run, last)}: ${formatResponseCount(run, last)}`);
@@ -108,8 +108,8 @@ function describeLostIncoming(run: IndexedRun, row: number): Line | undefined {
   if (lost.length === 0) return undefined;
   const { trace } = run.index;
   const groups = run.groupLosses(lost);
-  const peers = [...new Set(lost.map((lostRow) => trace.peer[lostRow] as MachineId))];
-  const self = trace.machine[row] as MachineId;
+  const peers = [...new Set(lost.map((lostRow) => trace.peer(lostRow)))];
+  const self = trace.machine(row);
   return line(
     `${count(lost.length, 'message')} from ${run.names(peers)} to ${run.name(self)} ${lost.length === 1 ? 'was' : 'were'} `,
     run.explainLosses(groups),
@@ -125,20 +125,20 @@ function describeLostOutgoing(run: IndexedRun, row: number): Line | undefined {
   const alreadyCited = new Set(findLostIncoming(run, row).map((lostRow) => trace.loss(lostRow).command));
   const lost = findLostOutgoing(run, row).filter((lostRow) => !alreadyCited.has(trace.loss(lostRow).command));
   if (lost.length === 0) return undefined;
-  const peers = [...new Set(lost.map((lostRow) => trace.machine[lostRow] as MachineId))];
+  const peers = [...new Set(lost.map((lostRow) => trace.machine(lostRow)))];
   return line(`its messages to ${run.names(peers)} were `, run.explainLosses(run.groupLosses(lost)));
 }
 
 /** The lost messages that a node sent on detecting a failure. */
 export function findLostOutgoing({ index }: IndexedRun, row: number): readonly number[] {
   if (index.trace.because(row).rule.effect !== 'detected') return [];
-  return index.effectsOf(index.handlerOf(row)).filter((effect) => index.trace.kind[effect] === TRACE_LOST);
+  return index.effectsOf(index.handlerOf(row)).filter((effect) => index.trace.kind(effect) === TRACE_LOST);
 }
 
 /** The lost messages whose absence led to a failure detection or leader change. */
 export function findLostIncoming(run: IndexedRun, row: number): readonly number[] {
   const { trace, losses } = run.index;
-  const self = trace.machine[row] as MachineId;
+  const self = trace.machine(row);
   const { rule } = trace.because(row);
   const named = rule.effect === 'detected' ? nodesIn(run.reasonAt(row)).filter((proc) => proc !== self) : [];
   const windowUs = maxOf(durationsIn(run.reasonAt(row)), 0);
@@ -148,19 +148,19 @@ export function findLostIncoming(run: IndexedRun, row: number): readonly number[
   const sinceUs = windowUs === 0 ? 0 : run.timeUs(row) - windowUs - IN_FLIGHT_MARGIN_US;
   const lastReceived = windowUs === 0 ? lastReceivedByPeer(run, self, row) : new Map<MachineId, number>();
   return losses.filter((lost) => {
-    const peer = trace.peer[lost] as MachineId;
-    if (lost > row || trace.machine[lost] !== self || peer >= run.context.machineCount || run.timeUs(lost) < sinceUs) return false;
+    const peer = trace.peer(lost);
+    if (lost > row || trace.machine(lost) !== self || peer >= run.context.machineCount || run.timeUs(lost) < sinceUs) return false;
     return lost > (lastReceived.get(peer) ?? 0) && (named.length === 0 || named.includes(peer));
   });
 }
 
 /** For each peer, the last row before `before` in which the node handled a message from it. */
 function lastReceivedByPeer(run: IndexedRun, self: MachineId, before: number): ReadonlyMap<MachineId, number> {
-  const { kind, machine, peer } = run.index.trace;
+  const { trace } = run.index;
   const result = new Map<MachineId, number>();
   for (let row = before - 1; row > 0; row--) {
-    if (kind[row] !== TRACE_MESSAGE || machine[row] !== self) continue;
-    const from = peer[row] as MachineId;
+    if (trace.kind(row) !== TRACE_MESSAGE || trace.machine(row) !== self) continue;
+    const from = trace.peer(row);
     if (!result.has(from)) result.set(from, row);
   }
   return result;
@@ -181,11 +181,7 @@ export function explainUnmetBackgroundQuorums(
   const { trace } = index;
   const rows = index.reasons.filter(
     (row) =>
-      row >= first &&
-      row <= last &&
-      trace.kind[row] === TRACE_AWAITS &&
-      trace.op[row] === NO_OP &&
-      machineIds.has(trace.machine[row] as MachineId),
+      row >= first && row <= last && trace.kind(row) === TRACE_AWAITS && trace.op(row) === NO_OP && machineIds.has(trace.machine(row)),
   );
   return collectQuorumWaits(run, rows)
     .filter((wait) => !isQuorumMet(wait) && !seen.has(lastRowOfWait(wait)))

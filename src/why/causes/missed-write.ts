@@ -43,7 +43,7 @@ function explainCopy(run: IndexedRun, absence: Absence, copy: QueriedCopy): Tree
   const { node } = copy;
   const { trace } = run.index;
   const notes = explainHints(run, write, node);
-  const ignored = findOperationReasons(run, write, ['dropped', 'refused']).findLast((row) => trace.machine[row] === node);
+  const ignored = findOperationReasons(run, write, ['dropped', 'refused']).findLast((row) => trace.machine(row) === node);
   if (ignored !== undefined) return tree(run.formatReason(ignored), notes);
   const unapplied = copy.state === 'stored' ? findUnappliedWriteEvents(run, write, [node]).at(-1) : undefined;
   if (unapplied === undefined) return tree(describeCopy(run, absence, copy), notes);
@@ -70,8 +70,8 @@ function describeCopy(run: IndexedRun, { write, life }: Absence, { node, row, st
   if (drop !== undefined) return run.format(drop);
 
   const rows = run.index.rowsOfOperation(write);
-  const sent = rows.filter((each) => trace.peer[each] === node && run.index.isBetweenMachines(each) && trace.kind[each] !== TRACE_REPLIED);
-  const outbound = classifyDeliveries(run, trace.machine[sent[0] ?? 0] as MachineId, node, sent);
+  const sent = rows.filter((each) => trace.peer(each) === node && run.index.isBetweenMachines(each) && trace.kind(each) !== TRACE_REPLIED);
+  const outbound = classifyDeliveries(run, trace.machine(sent[0] ?? 0), node, sent);
   const [arrival] = outbound.handled;
   if (arrival !== undefined && arrival > row)
     return line('the write reached ', name, ` ${formatDuration(run.timeUs(arrival) - run.timeUs(row))} after the read did`);
@@ -99,8 +99,8 @@ export function findHintedHandoffEvents(run: IndexedRun, write: OpId, node: Mach
   return findOperationReasons(run, write).filter((row) => {
     const { rule, facts } = trace.because(row);
     return (
-      trace.machine[row] !== node &&
-      !run.isClient(trace.machine[row] as MachineId) &&
+      trace.machine(row) !== node &&
+      !run.isClient(trace.machine(row)) &&
       facts['from'] !== node &&
       rule.effect !== 'answered' &&
       rule.effect !== 'waited' &&
@@ -112,7 +112,7 @@ export function findHintedHandoffEvents(run: IndexedRun, write: OpId, node: Mach
 /** Finds the reasons these nodes recorded for holding a write without making it visible. */
 export function findUnappliedWriteEvents(run: IndexedRun, write: OpId, nodes: readonly MachineId[]): readonly number[] {
   const { trace } = run.index;
-  return findOperationReasons(run, write, ['waited']).filter((row) => nodes.includes(trace.machine[row] as MachineId));
+  return findOperationReasons(run, write, ['waited']).filter((row) => nodes.includes(trace.machine(row)));
 }
 
 /**
@@ -121,13 +121,13 @@ export function findUnappliedWriteEvents(run: IndexedRun, write: OpId, nodes: re
  */
 export function findMessagesLostTo(run: IndexedRun, node: MachineId, since: number): readonly number[] {
   const { trace, losses, lastRow } = run.index;
-  const lost = losses.filter((row) => trace.machine[row] === node && (trace.peer[row] as MachineId) < run.context.machineCount);
+  const lost = losses.filter((row) => trace.machine(row) === node && trace.peer(row) < run.context.machineCount);
   const recent = lost.filter((row) => row >= since);
   if (recent.length > 0) return recent.slice(-8);
   let lastReceived = lastRow;
   while (
     lastReceived > 0 &&
-    !(trace.kind[lastReceived] === TRACE_MESSAGE && trace.machine[lastReceived] === node && trace.peer[lastReceived] !== node)
+    !(trace.kind(lastReceived) === TRACE_MESSAGE && trace.machine(lastReceived) === node && trace.peer(lastReceived) !== node)
   )
     lastReceived--;
   return lost.filter((row) => row > lastReceived).slice(-8);

@@ -109,8 +109,11 @@ function explainNoRequest(run: IndexedRun, wait: QuorumWait, peer: MachineId): P
   const { index } = run;
   const since = index.handlerOf(wait.rows[0] ?? 0);
   const lost = index.losses.filter((row) => {
-    const { machine, peer: from } = index.trace;
-    return row >= since && ((machine[row] === wait.proc && from[row] === peer) || (machine[row] === peer && from[row] === wait.proc));
+    const { trace } = index;
+    return (
+      row >= since &&
+      ((trace.machine(row) === wait.proc && trace.peer(row) === peer) || (trace.machine(row) === peer && trace.peer(row) === wait.proc))
+    );
   });
   const requester = run.name(wait.proc);
   const recent = lost.slice(-8);
@@ -179,7 +182,7 @@ const LATE_US = 20_000;
 /** The text of the last protocol decision recorded by any of these event handlers. */
 function lastReasonIn(run: IndexedRun, handlers: readonly number[]): Line | undefined {
   const { trace } = run.index;
-  const rows = handlers.flatMap((handler) => run.index.effectsOf(handler)).filter((row) => trace.kind[row] === TRACE_REASON);
+  const rows = handlers.flatMap((handler) => run.index.effectsOf(handler)).filter((row) => trace.kind(row) === TRACE_REASON);
   const last = rows.at(-1);
   return last === undefined ? undefined : run.formatReason(last);
 }

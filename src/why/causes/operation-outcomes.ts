@@ -76,7 +76,7 @@ export function explainFailure({ run, input, path }: Diagnosis, result: Unavaila
   const broken = explainBrokenConnection(run, result.broken);
   if (chosen === undefined)
     return [...(broken.length > 0 ? broken : explainUndeliveredClientMessages(run, input)), ...otherReasons(run, input).flat()];
-  const proc = trace.machine[chosen] as MachineId;
+  const proc = trace.machine(chosen);
   const named = nodesIn(run.reasonAt(chosen));
   const detected = findBackgroundReasons(run, new Set([proc]), 1, chosen, ['detected', 'stepped-down']);
   const latest = new Map<string, number>();
@@ -86,7 +86,7 @@ export function explainFailure({ run, input, path }: Diagnosis, result: Unavaila
   const children = [...latest.values()].slice(-4).map((row) => explainClusterEvent(run, [row], input.callUs));
   const before = groupRepeatedReasons(
     run,
-    findOperationReasons(run, input.op).filter((row) => row < chosen && trace.kind[row] === TRACE_REASON),
+    findOperationReasons(run, input.op).filter((row) => row < chosen && trace.kind(row) === TRACE_REASON),
   );
   const unmet = findUnmetWaits(run, input.op)
     .slice(0, 1)
@@ -174,7 +174,7 @@ function otherReasons(
   hasQuorumTree = false,
 ): readonly [early: readonly TreeNode[], late: readonly TreeNode[]] {
   const { trace } = run.index;
-  const waited = run.index.rowsOfOperation(input.op).find((row) => trace.kind[row] === TRACE_AWAITS) ?? 0;
+  const waited = run.index.rowsOfOperation(input.op).find((row) => trace.kind(row) === TRACE_AWAITS) ?? 0;
   const rows = findOperationReasons(run, input.op).filter((row) => {
     const { effect } = trace.because(row).rule;
     return effect !== 'stored' && !(hasQuorumTree && effect === 'waited');
@@ -193,8 +193,8 @@ function otherReasons(
 function explainTimeout(run: IndexedRun, input: OperationToExplain, timerRow: number | undefined): readonly TreeNode[] {
   const { index } = run;
   if (timerRow === undefined) return [];
-  if (index.effectsOf(timerRow).some((row) => index.trace.kind[row] === TRACE_REASON)) return [];
-  const name = run.name(index.trace.machine[timerRow] as MachineId);
+  if (index.effectsOf(timerRow).some((row) => index.trace.kind(row) === TRACE_REASON)) return [];
+  const name = run.name(index.trace.machine(timerRow));
   return [tree(line(`${name} gave up after ${formatDuration(run.timeUs(timerRow) - input.callUs)}`))];
 }
 
@@ -229,24 +229,24 @@ function explainUndeliveredClientMessages(run: IndexedRun, input: OperationToExp
   const { index } = run;
   const { trace } = index;
   const rows = index.rowsOfOperation(input.op);
-  const called = rows.find((row) => trace.kind[row] === TRACE_INVOKED);
+  const called = rows.find((row) => trace.kind(row) === TRACE_INVOKED);
   if (called === undefined) return [];
-  const client = trace.machine[called] as MachineId;
-  const requests = rows.filter((row) => trace.kind[row] === TRACE_SENT && trace.machine[row] === client);
-  const replies = rows.filter((row) => trace.kind[row] === TRACE_REPLIED);
+  const client = trace.machine(called);
+  const requests = rows.filter((row) => trace.kind(row) === TRACE_SENT && trace.machine(row) === client);
+  const replies = rows.filter((row) => trace.kind(row) === TRACE_REPLIED);
   const result: TreeNode[] = [];
-  for (const server of new Set(requests.map((row) => trace.peer[row] as MachineId))) {
+  for (const server of new Set(requests.map((row) => trace.peer(row)))) {
     const outbound = classifyDeliveries(
       run,
       client,
       server,
-      requests.filter((row) => trace.peer[row] === server),
+      requests.filter((row) => trace.peer(row) === server),
     );
     const inbound = classifyDeliveries(
       run,
       server,
       client,
-      replies.filter((row) => trace.machine[row] === server),
+      replies.filter((row) => trace.machine(row) === server),
     );
     const name = run.name(server);
     if (outbound.handled.length === 0 && outbound.lost.length > 0)

@@ -119,10 +119,10 @@ function findWaitReason(run: IndexedRun, wait: QuorumWait): Line | undefined {
   const handlers = new Set(wait.rows.map((row) => run.index.handlerOf(row)));
   const reasonRow = run.index.reasons.findLast(
     (row) =>
-      trace.kind[row] === TRACE_REASON &&
-      trace.machine[row] === wait.proc &&
+      trace.kind(row) === TRACE_REASON &&
+      trace.machine(row) === wait.proc &&
       trace.because(row).rule.effect === 'waited' &&
-      (wait.op === NO_OP ? handlers.has(run.index.handlerOf(row)) : trace.op[row] === wait.op),
+      (wait.op === NO_OP ? handlers.has(run.index.handlerOf(row)) : trace.op(row) === wait.op),
   );
   return reasonRow === undefined ? undefined : run.formatReason(reasonRow);
 }

@@ -98,7 +98,7 @@ export function leadersOf({ context: { facts } }: IndexedRun, key: string, row: 
 
 /** "b became primary through `promote b` (command 4)". */
 export function describeTakeover({ context, index }: IndexedRun, { node, takeoverRow }: LeaderPeriod, verb: string): Clause {
-  const command = index.trace.op[takeoverRow] as number;
+  const command = index.trace.op(takeoverRow);
   const facts = { node, verb, title: context.facts.leaderTitle, command };
   const isOrdered = context.facts.adminCommands.includes(command);
   return clause(isOrdered ? '{node:node} {verb} {title} through {command:command}' : '{node:node} {verb} {title}', facts);
@@ -138,7 +138,7 @@ export function describeVacancy(run: IndexedRun, causes: readonly number[]): rea
 export function describeDoomedCopy(run: IndexedRun, life: WriteLife): readonly Clause[] {
   const { now, adminCommands } = run.context.facts;
   const [old, current] = leadersOf(run, life.write.key, now.row).slice(-2);
-  if (old === undefined || current === undefined || adminCommands.includes(run.index.trace.op[current.takeoverRow] as number)) return [];
+  if (old === undefined || current === undefined || adminCommands.includes(run.index.trace.op(current.takeoverRow))) return [];
   const isDoomed = life.origin?.node === old.node && life.nodesWith(HELD).includes(old.node) && life.stateOn(current.node) === undefined;
   return isDoomed
     ? [clause('{old:node} will discard the write once it follows {current:node}', { old: old.node, current: current.node })]

@@ -104,7 +104,7 @@ function describeLosses(run: IndexedRun, lives: readonly WriteLife[]): readonly 
   const nodes = drops.map(({ node }) => node).sort(compareNumbers);
   const failover = describeFailover(run, last);
   const causes =
-    removed.length > 1 && failover.length > 0 && drops.every(({ row }) => run.index.trace.kind[row] !== TRACE_FAULT)
+    removed.length > 1 && failover.length > 0 && drops.every(({ row }) => run.index.trace.kind(row) !== TRACE_FAULT)
       ? [clause('{nodes:nodes} discarded them', { nodes })]
       : describeDrops(run, last, drops);
   return [...describeEnds(removed, 'lost', after.atUs), ...failover, ...causes];
@@ -221,7 +221,7 @@ function describeCatchUp(run: IndexedRun, life: WriteLife, nodes: readonly Machi
     ? '{nodes:nodes} caught up on {ops:command}'
     : '{ops:command}, whose {ops?outcome was|outcomes were} unknown, reached {nodes:nodes}';
   const which = (verb: string): string => (isAcknowledged ? `which {nodes?it|they} had ${verb}` : `which had ${verb} {ops?it|them}`);
-  const erasures = life.dropsBy(before.row).filter((drop) => nodes.includes(drop.node) && run.index.trace.kind[drop.row] === TRACE_FAULT);
+  const erasures = life.dropsBy(before.row).filter((drop) => nodes.includes(drop.node) && run.index.trace.kind(drop.row) === TRACE_FAULT);
   if (erasures.length === nodes.length) {
     const commands = [...new Set(erasures.map((drop) => run.index.trace.fault(drop.row).command))];
     return clause(`${caughtUp}, ${which('lost')} in {commands:command}`, { nodes, ops: [op], commands }, claim);
@@ -263,11 +263,9 @@ function describeDivergence(run: IndexedRun, lives: readonly WriteLife[], key: s
   const failures = describeFailedRepairs(run, life.write.op);
   if (option !== undefined) return [lack, describeDefault(option), ...failures];
   const { trace } = run.index;
-  const decisions = findStandingDecisions(
-    run,
-    after.row,
-    (row, { local }) => local === true && nodes.includes(trace.machine[row] as MachineId),
-  ).filter((row) => trace.because(row).rule.decides?.explains?.includes('stale'));
+  const decisions = findStandingDecisions(run, after.row, (row, { local }) => local === true && nodes.includes(trace.machine(row))).filter(
+    (row) => trace.because(row).rule.decides?.explains?.includes('stale'),
+  );
   const obstacles = findReplicationObstacles(run, { node: holder, row: after.row }, nodes, after.row, after.atUs);
   if (obstacles.length > 0) return [withObstacles(run, lack, nodes, obstacles), ...describeHints(hinted)];
   if (decisions.length > 0) return [lack, ...summarizeReasons(run, decisions, 'decisionSummary').slice(-1)];

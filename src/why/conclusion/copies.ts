@@ -37,7 +37,7 @@ export function describeAcknowledgement(run: IndexedRun, life: WriteLife | undef
   if (life === undefined || finished === 0 || life.changes.some(({ isExact, row }) => !isExact && row <= finished))
     return clause('was acknowledged');
   const row =
-    index.causalChain(finished).find((cause) => index.trace.kind[cause] === TRACE_REPLIED && index.trace.op[cause] === life.write.op) ??
+    index.causalChain(finished).find((cause) => index.trace.kind(cause) === TRACE_REPLIED && index.trace.op(cause) === life.write.op) ??
     finished;
   const nodes = life.nodesWith(HELD, row);
   // A node with a winning version need never have received this one.
@@ -52,7 +52,7 @@ export function describeAcknowledgement(run: IndexedRun, life: WriteLife | undef
 /** True if every replica had received a write that a wipe then erased. How early it was acknowledged is then beside the point. */
 export function wasWipedAfterReplication({ index: { trace }, context }: IndexedRun, life: WriteLife | undefined): boolean {
   if (life === undefined) return false;
-  const isWipe = ({ row }: CopyChange): boolean => trace.kind[row] === TRACE_FAULT && trace.fault(row).what === 'wipe';
+  const isWipe = ({ row }: CopyChange): boolean => trace.kind(row) === TRACE_FAULT && trace.fault(row).what === 'wipe';
   const hasReceived = (node: MachineId): boolean => life.changes.some((change) => change.node === node);
   return life.dropsBy().some(isWipe) && context.facts.replicasOf(life.write.key).every(hasReceived);
 }
@@ -89,8 +89,8 @@ export function findReplicationObstacles(
 function replicatesByItself({ index, context }: IndexedRun): boolean {
   const { trace } = index;
   for (let row = 1; row <= trace.length; row++) {
-    const isBetweenNodes = Math.max(trace.machine[row] as number, trace.peer[row] as number) < context.machineCount;
-    if (isBetweenNodes && index.isBetweenMachines(row) && !context.facts.adminCommands.includes(trace.op[row] as OpId)) return true;
+    const isBetweenNodes = Math.max(trace.machine(row), trace.peer(row)) < context.machineCount;
+    if (isBetweenNodes && index.isBetweenMachines(row) && !context.facts.adminCommands.includes(trace.op(row))) return true;
   }
   return false;
 }
@@ -114,10 +114,10 @@ export function findDiscardReasons(run: IndexedRun, op: OpId, life: WriteLife | 
     life?.changes.filter(
       ({ before, after }) => before !== undefined && (after === undefined || (after === 'superseded' && hasConflicts)),
     ) ?? [];
-  const discards = reasons.filter((row) => trace.kind[row] === TRACE_REASON && trace.because(row).rule.effect === 'dropped');
+  const discards = reasons.filter((row) => trace.kind(row) === TRACE_REASON && trace.because(row).rule.effect === 'dropped');
   const subjectOf = (row: number): OpId => {
     const named = trace.because(row).facts['op'];
-    return typeof named === 'number' ? trace.operationOf(named) : (trace.op[row] as OpId);
+    return typeof named === 'number' ? trace.operationOf(named) : trace.op(row);
   };
   const own = discards.filter((row) => subjectOf(row) === op);
   return own.length > 0 ? own : discards.filter((row) => ends.some((end) => end.row === run.index.handlerOf(row)));
@@ -134,13 +134,13 @@ export function findRoute(run: IndexedRun, { node, row: gain, isExact }: CopyCha
   const { index } = run;
   const { trace } = index;
   if (!isExact || gain > index.lastRow) return undefined;
-  const op = trace.op[gain];
+  const op = trace.op(gain);
   const chain = index.causalChain(gain).filter((row) => index.handlerOf(row) === row);
-  const handlers = op === NO_OP ? chain.slice(0, trace.kind[gain] === TRACE_TIMER ? 1 : 2) : chain.filter((row) => trace.op[row] === op);
+  const handlers = op === NO_OP ? chain.slice(0, trace.kind(gain) === TRACE_TIMER ? 1 : 2) : chain.filter((row) => trace.op(row) === op);
   const routes = handlers
     .flatMap((handler) => index.effectsOf(handler))
     .flatMap((row) => {
-      const name = trace.kind[row] === TRACE_REASON ? trace.because(row).rule.route : undefined;
+      const name = trace.kind(row) === TRACE_REASON ? trace.because(row).rule.route : undefined;
       return name === undefined ? [] : [{ name, row }];
     });
   // One handler may repair several nodes.
@@ -169,15 +169,13 @@ const LOSSES_BY_FAULT: Readonly<Partial<Record<TracedFault['what'], string>>> = 
 export function describeDrops(run: IndexedRun, life: WriteLife, drops: readonly CopyChange[]): readonly Clause[] {
   const { trace } = run.index;
   const faultAt = ({ row, isExact }: CopyChange): TracedFault | undefined =>
-    isExact && trace.kind[row] === TRACE_FAULT && trace.fault(row).what in LOSSES_BY_FAULT ? trace.fault(row) : undefined;
+    isExact && trace.kind(row) === TRACE_FAULT && trace.fault(row).what in LOSSES_BY_FAULT ? trace.fault(row) : undefined;
   return [...groupBy(drops, (drop) => faultAt(drop)?.command).values()].flatMap((same) => {
     const nodes = same.map(({ node }) => node).sort((a, b) => a - b);
     const claims = same.flatMap(({ node, atUs, isExact }) => (isExact ? [claimCopies(life, [node], 'missing', atUs)] : []));
     const fault = faultAt(same[0] as CopyChange);
     const isSameTime = (row: number): boolean => fault === undefined || same.some(({ atUs }) => atUs === run.timeUs(row));
-    const rows = findDiscardReasons(run, life.write.op, life).filter(
-      (row) => nodes.includes(trace.machine[row] as MachineId) && isSameTime(row),
-    );
+    const rows = findDiscardReasons(run, life.write.op, life).filter((row) => nodes.includes(trace.machine(row)) && isSameTime(row));
     const stated = summarizeReasons(run, rows).slice(-1);
     if (stated.length > 0) return stated;
     if (fault === undefined) return [clause('{nodes:nodes} discarded the write', { nodes }, ...claims)];

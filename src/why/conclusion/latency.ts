@@ -94,7 +94,7 @@ function findSlowingObstacles(
   const waits = collectQuorumWaits(run, run.index.rowsOfOperation(input.op));
   const invoked = run.index.lastRowOfKind(input.op, TRACE_INVOKED);
   if ((run.timeUs(invoked) - input.callUs) * 2 > tookUs) {
-    const client = run.index.trace.machine[invoked] as MachineId;
+    const client = run.index.trace.machine(invoked);
     const period = { first: 0, last: invoked, fromUs: input.callUs, toUs: run.timeUs(invoked) };
     return [findObstacle(run, client, client, period, NO_OP, ['paused']) ?? []].flat();
   }
@@ -108,7 +108,7 @@ function findSlowingObstacles(
       proc === obstacle.waiter &&
       (proc === obstacle.node || need.of.includes(obstacle.node)) &&
       run.timeUs(rows[0] ?? 0) < obstacle.period.toUs;
-    const wasWaiting = run.index.trace.op[obstacle.period.last] === input.op || waits.some(isAwaited);
+    const wasWaiting = run.index.trace.op(obstacle.period.last) === input.op || waits.some(isAwaited);
     const ofClient = findClientObstacles(run, input, [obstacle.fault.kind]).filter(({ node }) => node === obstacle.node);
     // One fault can keep a client from several servers in turn.
     const others = same

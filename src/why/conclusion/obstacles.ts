@@ -103,7 +103,7 @@ export function withObstacles(run: IndexedRun, statement: Clause, nodes: readonl
 export function describeRefusedStart(run: IndexedRun, causes: readonly number[]): readonly Clause[] {
   const { index, faults } = run;
   const row = index.faults.findLast((candidate) => {
-    const node = index.trace.machine[candidate] as MachineId;
+    const node = index.trace.machine(candidate);
     const outage = faults.on(node, ['down', 'off']);
     const isBlamed = faults.during(node, 0, candidate).some(({ command }) => causes.includes(command));
     return index.trace.fault(candidate).what === 'refused start' && outage !== undefined && outage.row < candidate && isBlamed;
@@ -112,7 +112,7 @@ export function describeRefusedStart(run: IndexedRun, causes: readonly number[])
     ? []
     : summarizeReasons(
         run,
-        index.effectsOf(row).filter((effect) => index.trace.kind[effect] === TRACE_REASON),
+        index.effectsOf(row).filter((effect) => index.trace.kind(effect) === TRACE_REASON),
       );
 }
 

@@ -20,7 +20,7 @@ export function describeBlockedHolder(run: IndexedRun, op: OpId): readonly Claus
   const [holder] = findLockHolders(run, op);
   if (holder === undefined) return [];
   const isPending = (other: OpId): boolean =>
-    index.trace.machine[index.lastRowOfKind(other, TRACE_INVOKED)] === holder && index.lastRowOfKind(other, TRACE_FINISHED) === 0;
+    index.trace.machine(index.lastRowOfKind(other, TRACE_INVOKED)) === holder && index.lastRowOfKind(other, TRACE_FINISHED) === 0;
   const other = run.context.facts.writes.map(({ write }) => write.op).findLast(isPending);
   const wait = other === undefined ? undefined : findUnmetWaits(run, other).at(-1);
   const peers = wait === undefined ? [] : missingPeersOf(wait).filter((peer) => peer !== wait.proc);

@@ -216,16 +216,16 @@ function describeDeposedLeader(run: IndexedRun, { write }: WriteLife, node: Mach
 function describeUnfollowedWrite(run: IndexedRun, op: OpId, queried: readonly MachineId[]): readonly Clause[] {
   const { index } = run;
   const row = index.lastRowOfKind(op, TRACE_REPLIED);
-  const origin = row === 0 ? undefined : { node: index.trace.machine[row] as MachineId, row };
+  const origin = row === 0 ? undefined : { node: index.trace.machine(row), row };
   return describeObstacles(run, findReplicationObstacles(run, origin, queried, index.lastRow));
 }
 
 /** Reports that the read ignored a tombstone or, if it did not, which command purged it. */
 function describePurge(run: IndexedRun, read: OpId, rows: readonly number[]): readonly Clause[] {
-  const { op } = run.index.trace;
-  const own = rows.filter((row) => op[row] === read);
+  const { trace } = run.index;
+  const own = rows.filter((row) => trace.op(row) === read);
   if (own.length > 0) return summarizeReasons(run, own).slice(0, 1);
-  const command = rows.map((row) => op[row] as OpId).findLast((each) => each !== NO_OP);
+  const command = rows.map((row) => trace.op(row)).findLast((each) => each !== NO_OP);
   const purges = summarizeReasons(run, rows).slice(-1);
   return command === undefined ? purges : purges.map((purge) => clause('{purge:clause} during {command:command}', { purge, command }));
 }

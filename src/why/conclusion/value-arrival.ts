@@ -1,4 +1,4 @@
-import type { MachineId, OpId } from '../../core/ids.ts';
+import type { MachineId } from '../../core/ids.ts';
 import { NO_OP } from '../../core/ids.ts';
 import { TRACE_FAULT } from '../../sim/trace.ts';
 import { findUnappliedWriteEvents } from '../causes/missed-write.ts';
@@ -35,7 +35,7 @@ export function describeRoutes(
 ): readonly Clause[] {
   if (reading === undefined) return [];
   const describeGain = (life: WriteLife, gain: CopyChange): readonly Clause[] => {
-    const op = run.index.trace.op[gain.row] as OpId;
+    const op = run.index.trace.op(gain.row);
     const route = findRoute(run, gain)?.name;
     const facts = { node: gain.node, write: nameWrite(life, isIntroduced), op, route: route ?? '' };
     const isOtherCommand = gain.isExact && op !== NO_OP && op !== life.write.op;
@@ -88,7 +88,7 @@ function describeDisturbedCopy(run: IndexedRun, life: WriteLife, node: MachineId
 
   const drop = life.dropsBy(row).find((each) => each.node === node);
   if (drop !== undefined)
-    return drop.isExact && index.trace.kind[drop.row] === TRACE_FAULT
+    return drop.isExact && index.trace.kind(drop.row) === TRACE_FAULT
       ? say('{node:each} had lost {write:clause} in {command:command}, and got it back later', index.trace.fault(drop.row).command)
       : [];
   const [obstacle] = gain.atUs - origin.atUs < SLOW_OPERATION_US ? [] : findReplicationObstacles(run, origin, [node], gain.row);

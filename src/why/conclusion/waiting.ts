@@ -1,4 +1,3 @@
-import type { MachineId } from '../../core/ids.ts';
 import { NO_OP } from '../../core/ids.ts';
 import { compareNumbers } from '../../core/order.ts';
 import type { CloseReason } from '../../sim/process.ts';
@@ -130,7 +129,7 @@ export function describeUnansweredWait({ run, input }: Diagnosis, result: Unavai
 export function describeEarlierOutage(run: IndexedRun, input: OperationToExplain, stated: readonly Clause[]): readonly Clause[] {
   if (input.outcome === undefined || findClientAttempts(run, input.op, endOf(input)).length > 0) return [];
   const { lastRow, trace } = run.index;
-  const client = trace.machine[run.index.lastRowOfKind(input.op, TRACE_FINISHED)] as MachineId;
+  const client = trace.machine(run.index.lastRowOfKind(input.op, TRACE_FINISHED));
   const period = periodBetween(run, lastRow, lastRow);
   const obstacles = stated.flatMap(nodesIn).flatMap((node) => findObstacle(run, client, node, period, input.op, ['off', 'down']) ?? []);
   return describeObstacles(run, obstacles);
@@ -165,7 +164,7 @@ export function describeRedirection(run: IndexedRun, input: OperationToExplain):
   const { trace } = run.index;
   const { client, server, period } = second;
   const handler = run.index.handlerOf(period.first);
-  const isReferred = trace.kind[handler] === TRACE_RESPONSE && trace.peer[handler] === first.server;
+  const isReferred = trace.kind(handler) === TRACE_RESPONSE && trace.peer(handler) === first.server;
   const hasLed = leadership.periods.some(({ node, row }) => node === server && row <= period.first);
   if (!isReferred || !hasLed || findObstacle(run, client, server, period, input.op) === undefined) return [];
   return [clause('{first:node} referred the client to {server:node} as the {title}', { first: first.server, server, title })];

@@ -85,18 +85,18 @@ function listQueriedCopies(run: IndexedRun, input: OperationToExplain, life: Wri
 /** The nodes whose responses the coordinator counted, or else the node that replied. */
 function listResponders({ index }: IndexedRun, { op, outcome }: OperationToExplain): readonly MachineId[] {
   const { trace } = index;
-  const awaits = index.rowsOfOperation(op).findLast((row) => trace.kind[row] === TRACE_AWAITS && trace.need(row).have.length > 0);
+  const awaits = index.rowsOfOperation(op).findLast((row) => trace.kind(row) === TRACE_AWAITS && trace.need(row).have.length > 0);
   if (awaits !== undefined) return trace.need(awaits).have.toSorted(compareNumbers);
   return outcome?.node === undefined ? [] : [outcome.node];
 }
 
 /** The row at which a replica read its data: its last handler for the read, or the read's end. */
 function findReadingRow({ index }: IndexedRun, op: OpId, node: MachineId): number {
-  const { kind, machine } = index.trace;
-  const rows = index.rowsOfOperation(op).filter((row) => machine[row] === node);
+  const { trace } = index;
+  const rows = index.rowsOfOperation(op).filter((row) => trace.machine(row) === node);
   return (
-    rows.find((row) => kind[row] === TRACE_REPLIED) ??
-    rows.find((row) => kind[row] === TRACE_MESSAGE || kind[row] === TRACE_REQUEST) ??
+    rows.find((row) => trace.kind(row) === TRACE_REPLIED) ??
+    rows.find((row) => trace.kind(row) === TRACE_MESSAGE || trace.kind(row) === TRACE_REQUEST) ??
     index.lastRow
   );
 }
@@ -106,7 +106,7 @@ function isRemoved(run: IndexedRun, { op, isLost = false }: MissedWrite, life: W
   if (life?.origin === undefined) return isLost || discards.length > 0;
   const { lastRow, trace } = run.index;
   // A write that the leader has discarded in recovery is lost even while a lagging replica shows it.
-  const isDiscarded = leadersOf(run, life.write.key, lastRow).some(({ node }) => discards.some((row) => trace.machine[row] === node));
+  const isDiscarded = leadersOf(run, life.write.key, lastRow).some(({ node }) => discards.some((row) => trace.machine(row) === node));
   return life.dropsBy(lastRow).length > 0 && (isLost || isDiscarded);
 }
 
@@ -114,7 +114,7 @@ function isRemoved(run: IndexedRun, { op, isLost = false }: MissedWrite, life: W
 function findPurges({ index }: IndexedRun, { key }: OperationToExplain, write: OpId): readonly number[] {
   const since = index.rowsOfOperation(write)[0] ?? 1;
   return index.reasons.filter((row) => {
-    if (row < since || index.trace.kind[row] !== TRACE_REASON) return false;
+    if (row < since || index.trace.kind(row) !== TRACE_REASON) return false;
     const { rule, facts } = index.trace.because(row);
     return rule.purgesTombstone === true && facts['key'] === key;
   });

@@ -120,16 +120,16 @@ function classify(run: IndexedRun, input: OperationToExplain, path: readonly num
 
 function findBrokenConnection({ index }: IndexedRun, path: readonly number[]): BrokenConnection | undefined {
   const { trace } = index;
-  const row = path.find((candidate) => trace.kind[candidate] === TRACE_CALL_CLOSED);
+  const row = path.find((candidate) => trace.kind(candidate) === TRACE_CALL_CLOSED);
   if (row === undefined) return undefined;
-  const cause = trace.cause[row] as number;
+  const cause = trace.cause(row);
   return {
     row,
-    client: trace.machine[row] as MachineId,
-    server: trace.peer[row] as MachineId,
-    reason: CLOSE_REASONS[trace.ref[row] as number] as CloseReason,
+    client: trace.machine(row),
+    server: trace.peer(row),
+    reason: CLOSE_REASONS[trace.ref(row)] as CloseReason,
     isFinal: index.handlerOf(path[0] ?? 0) === row,
-    killedBy: trace.kind[cause] === TRACE_FAULT ? trace.fault(cause).command : undefined,
+    killedBy: trace.kind(cause) === TRACE_FAULT ? trace.fault(cause).command : undefined,
     lostRow: index.deliveryOf(cause) < 0 ? -index.deliveryOf(cause) : undefined,
   };
 }
@@ -139,7 +139,7 @@ function findTimeout(run: IndexedRun, { op, callUs }: OperationToExplain, path: 
   const { trace } = run.index;
   const refusing = findOperationReasons(run, op, ['refused']).map((row) => run.index.handlerOf(row));
   return path.find(
-    (row) => trace.kind[row] === TRACE_TIMER && run.timeUs(row) > callUs && (trace.op[row] === op || refusing.includes(row)),
+    (row) => trace.kind(row) === TRACE_TIMER && run.timeUs(row) > callUs && (trace.op(row) === op || refusing.includes(row)),
   );
 }
 
@@ -195,20 +195,20 @@ function findDetachedParticipants(run: IndexedRun, { op, key = '' }: OperationTo
       wait.proc,
       lastRow,
     );
-  const row = findOperationReasons(run, op, ['refused']).findLast((each) => !run.isClient(trace.machine[each] as MachineId));
+  const row = findOperationReasons(run, op, ['refused']).findLast((each) => !run.isClient(trace.machine(each)));
   if (row === undefined) return [];
-  const nodes = [trace.machine[row] as MachineId, ...unreachableIn(trace.because(row).facts)].filter((node) => replicas.includes(node));
+  const nodes = [trace.machine(row), ...unreachableIn(trace.because(row).facts)].filter((node) => replicas.includes(node));
   return findDetached(run, nodes, leadersOf(run, key, row).at(-1)?.node, row);
 }
 
 function findDecisions(run: IndexedRun, input: OperationToExplain, { kind }: ResultCase): readonly number[] {
   const { trace } = run.index;
-  const involved = new Set(run.index.rowsOfOperation(input.op).map((row) => trace.machine[row]));
+  const involved = new Set(run.index.rowsOfOperation(input.op).map((row) => trace.machine(row)));
   const symptoms: readonly Symptom[] = input.missedWrite?.isLost === true ? ['stale', 'lost'] : [SYMPTOMS[kind]];
   const own = findOperationReasons(run, input.op).map((row) => trace.because(row).facts);
   const concerns = (row: number, { local, sharedFact }: DecisionScope, facts: RuleFacts): boolean =>
     (facts['key'] ?? input.key) === input.key &&
-    (local !== true || involved.has(trace.machine[row])) &&
+    (local !== true || involved.has(trace.machine(row))) &&
     (sharedFact === undefined || (facts[sharedFact] !== undefined && own.some((other) => other[sharedFact] === facts[sharedFact])));
   return findStandingDecisions(run, kind === 'lost' ? findRowOfLoss(run, input) : run.index.lastRow, concerns)
     .filter((row) => symptoms.some((seen) => trace.because(row).rule.decides?.explains?.includes(seen)))

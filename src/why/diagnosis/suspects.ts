@@ -76,13 +76,13 @@ export function findFaultsInWaits(run: IndexedRun, { op, returnUs, facts }: Oper
     return missingPeersOf(wait).map((peer) => findObstacle(run, wait.proc, peer, period, op));
   });
   const ofClient = findClientAttempts(run, op, endUs).map(({ client, server, period }) => findObstacle(run, client, server, period, op));
-  const lost = rows.filter((row) => index.trace.kind[row] === TRACE_LOST);
+  const lost = rows.filter((row) => index.trace.kind(row) === TRACE_LOST);
   return [...[...ofServers, ...ofClient].flatMap((obstacle) => obstacle?.fault.command ?? []), ...commandsOfLosses(run, lost)];
 }
 
 /** The faults that erased a copy of a write, and the wrong clocks, which can make it lose a conflict. */
 function findFaultsBehindLoss({ index: { trace, lastRow }, faults }: IndexedRun, life: WriteLife | undefined): readonly number[] {
-  const erasures = life?.dropsBy(lastRow).filter(({ row, isExact }) => isExact && trace.kind[row] === TRACE_FAULT) ?? [];
+  const erasures = life?.dropsBy(lastRow).filter(({ row, isExact }) => isExact && trace.kind(row) === TRACE_FAULT) ?? [];
   return [...erasures.map(({ row }) => trace.fault(row)), ...faults.active(['skew', 'drift'])].map(({ command }) => command);
 }
 
@@ -115,10 +115,10 @@ export function findCausesNamedAt(run: IndexedRun, row: number, facts: RuleFacts
 function findFaultThatHid({ faults, index: { trace, losses } }: IndexedRun, peer: MachineId, row: number): number {
   const fault = faults.on(peer, ['down', 'off', 'paused'], row);
   if (fault !== undefined) return fault.command;
-  const touches = (lost: number, node: MachineId | undefined): boolean => trace.machine[lost] === node || trace.peer[lost] === node;
+  const touches = (lost: number, node: MachineId | undefined): boolean => trace.machine(lost) === node || trace.peer(lost) === node;
   const candidates = losses.filter((lost) => lost <= row && touches(lost, peer) && ['cut', 'loss'].includes(trace.loss(lost).why));
   // The peer may report through a third node, as a kubelet does through an API server.
-  const lost = candidates.findLast((candidate) => touches(candidate, trace.machine[row])) ?? candidates.at(-1);
+  const lost = candidates.findLast((candidate) => touches(candidate, trace.machine(row))) ?? candidates.at(-1);
   return lost === undefined ? 0 : trace.loss(lost).command;
 }
 

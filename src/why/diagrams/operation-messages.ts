@@ -43,7 +43,6 @@ interface Origin {
 
 /** The fields that messages of all protocols use in the same way. */
 interface Body {
-  readonly kind?: string;
   readonly entries?: readonly { readonly op?: OpId }[];
 }
 
@@ -67,10 +66,10 @@ export function* traceOperation(
   const flushes = new Map<OperationMessage, number>();
   let request = 0;
   const send = (row: number, { message: parent, flush }: Origin): Origin => {
-    const [from, to] = [trace.machine[row] as MachineId, trace.peer[row] as MachineId];
+    const [from, to] = [trace.machine(row), trace.peer(row)];
     if (from >= context.machineCount) request = row;
-    const description = context.describe(trace.data[row]);
-    const { [(trace.data[row] as Body).kind ?? '']: label = description } = labels ?? {};
+    const description = context.describe(trace.data(row));
+    const { [trace.messageKind(row) ?? '']: label = description } = labels ?? {};
     const served = from >= context.machineCount ? row : (parent?.request ?? request);
     const message = { row, from, to, description, label, parent, request: served, flush, critical: critical.has(row), lost: 0 };
     messages.push(message);
@@ -79,14 +78,14 @@ export function* traceOperation(
   const advance = (row: number, origin: Origin): Origin => {
     const { message } = origin;
     if (index.isBetweenMachines(row)) return send(row, origin);
-    if (trace.kind[row] === TRACE_LOST && message !== undefined && message.row === trace.cause[row]) message.lost ||= row;
-    if (trace.kind[row] !== TRACE_FLUSH_DONE) return origin;
+    if (trace.kind(row) === TRACE_LOST && message !== undefined && message.row === trace.cause(row)) message.lost ||= row;
+    if (trace.kind(row) !== TRACE_FLUSH_DONE) return origin;
     if (message !== undefined && !flushes.has(message)) flushes.set(message, row);
     return { message, flush: row };
   };
   for (let row = index.lastRowOfKind(op, TRACE_INVOKED); row > 0 && row <= trace.length; row++) {
     if (row % SLICE_ROWS === 0) yield;
-    const origin = origins.get(trace.cause[row] as number);
+    const origin = origins.get(trace.cause(row));
     if (belongsTo(index, row, op, origin !== undefined)) origins.set(row, advance(row, origin ?? NO_ORIGIN));
   }
   return { messages, flushes };
@@ -94,11 +93,11 @@ export function* traceOperation(
 
 function belongsTo(index: TraceIndex, row: number, op: OpId, caused: boolean): boolean {
   const { trace } = index;
-  const kind = trace.kind[row];
+  const kind = trace.kind(row);
   if (kind === TRACE_HEARTBEAT) return false;
-  if (trace.op[row] === op) return true;
+  if (trace.op(row) === op) return true;
   if (!index.isMessage(row)) return caused && kind !== TRACE_TIMER;
-  const { entries } = trace.data[row] as Body;
+  const { entries } = trace.data(row) as Body;
   if (Array.isArray(entries) && entries.some((entry) => trace.operationOf(entry?.op ?? NO_OP) === op)) return true;
-  return caused && trace.op[row] === NO_OP;
+  return caused && trace.op(row) === NO_OP;
 }

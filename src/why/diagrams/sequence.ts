@@ -73,8 +73,8 @@ class SequenceBuilder {
     this.traced = traced;
     this.call = index.lastRowOfKind(input.op, TRACE_INVOKED);
     this.finish = index.lastRowOfKind(input.op, TRACE_FINISHED);
-    this.client = context.trace.machine[this.call] as MachineId;
-    this.outcome = context.trace.data[this.finish] as Outcome | undefined;
+    this.client = context.trace.machine(this.call);
+    this.outcome = context.trace.data(this.finish) as Outcome | undefined;
     this.reply = traced.messages.find(({ row, critical }) => critical && index.deliveryOf(row) === index.handlerOf(this.finish));
     this.awaited = traced.messages.filter((message) => message.critical && this.isInternal(message));
   }
@@ -108,7 +108,7 @@ class SequenceBuilder {
    * for.
    */
   private isAsynchronous({ row }: OperationMessage): boolean {
-    return this.outcome?.status === 'ok' && this.awaited.length === 0 && this.context.trace.op[row] !== this.input.op;
+    return this.outcome?.status === 'ok' && this.awaited.length === 0 && this.context.trace.op(row) !== this.input.op;
   }
 
   /** The messages to draw, each with the number of times that it was sent. */
@@ -248,7 +248,7 @@ class SequenceBuilder {
     const rows = new Set([...selected.map(({ flush }) => flush), ...alongside]);
     return [...rows]
       .filter((row) => row > 0 && row <= this.input.present && !this.input.isRead)
-      .map((row) => [row, { kind: 'mark', at: [this.context.trace.machine[row] as MachineId], label: 'on disk' }]);
+      .map((row) => [row, { kind: 'mark', at: [this.context.trace.machine(row)], label: 'on disk' }]);
   }
 
   /** Node faults and elections during the time that the diagram covers. */
@@ -259,9 +259,9 @@ class SequenceBuilder {
     const during = (row: number): boolean => row > this.call && row <= Math.min(last, present);
     const faults = this.index.faults.filter((row) => during(row) && NODE_FAULTS.includes(trace.fault(row).what));
     const elections = this.index.reasons.filter(
-      (row) => during(row) && trace.kind[row] === TRACE_REASON && trace.because(row).rule.effect === 'elected',
+      (row) => during(row) && trace.kind(row) === TRACE_REASON && trace.because(row).rule.effect === 'elected',
     );
-    const elected = new Map(elections.toReversed().map((row) => [trace.machine[row] as MachineId, row]));
+    const elected = new Map(elections.toReversed().map((row) => [trace.machine(row), row]));
     return [
       ...faults.map((row): SortableRow => [row, { kind: 'mark', at: trace.fault(row).nodes, label: trace.fault(row).what }]),
       ...[...elected]
@@ -271,7 +271,7 @@ class SequenceBuilder {
   }
 
   private time(row: number): number {
-    return this.context.trace.atUs[row] as number;
+    return this.context.trace.atUs(row);
   }
 
   private elapsed(): string {

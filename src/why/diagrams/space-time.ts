@@ -1,6 +1,5 @@
-import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
+import { type MachineId, NO_OP } from '../../core/ids.ts';
 import type { ExplanationRule } from '../../sim/explanation-rules.ts';
-import type { Outcome } from '../../sim/process.ts';
 import {
   TRACE_AWAITS,
   TRACE_CALL_CLOSED,
@@ -113,15 +112,15 @@ class DiagramBuilder {
     const handler = new Int32Array(trace.length + 1);
     for (let row = 1; row <= trace.length; row++) {
       if (row % SLICE_ROWS === 0) yield;
-      const kind = trace.kind[row] as number;
-      const atUs = trace.atUs[row] as number;
+      const kind = trace.kind(row);
+      const atUs = trace.atUs(row);
       if (atUs < fromUs) this.first = row + 1;
       if (atUs <= toUs) this.last = row;
       const isEvent = kind <= TRACE_CALL_CLOSED || kind === TRACE_FAULT;
-      const handlerRow = isEvent ? row : (handler[trace.cause[row] as number] as number);
+      const handlerRow = isEvent ? row : (handler[trace.cause(row)] as number);
       handler[row] = handlerRow;
       const isSignificant = kind === TRACE_REPLIED || (kind === TRACE_REASON && isDrawn(trace.because(row).rule));
-      if (isSignificant && isArrival(trace.kind[handlerRow] as number)) this.messageStates[trace.cause[handlerRow] as number] = SIGNIFICANT;
+      if (isSignificant && isArrival(trace.kind(handlerRow))) this.messageStates[trace.cause(handlerRow)] = SIGNIFICANT;
     }
     this.first = firstRowOfCommand(this.context, this.span, this.first);
   }
@@ -136,14 +135,14 @@ class DiagramBuilder {
     const before: number[] = [];
     for (let row = this.first; row <= this.last; row++) {
       if (row % SLICE_ROWS === 0) yield;
-      const kind = trace.kind[row] as number;
-      const proc = trace.machine[row] as MachineId;
-      const peer = trace.peer[row] as MachineId;
-      if (proc >= machineCount && trace.op[row] !== 0) clients.add(proc);
+      const kind = trace.kind(row);
+      const proc = trace.machine(row);
+      const peer = trace.peer(row);
+      if (proc >= machineCount && trace.op(row) !== 0) clients.add(proc);
       if (kind === TRACE_REPLIED || (kind === TRACE_LOST && peer >= machineCount)) clients.add(peer);
-      const sent = trace.cause[row] as number;
+      const sent = trace.cause(row);
       const ends = kind < TRACE_CALL_CLOSED || kind === TRACE_LOST;
-      if (ends && sent > 0 && sent < this.first && isSending(trace.kind[sent] as number)) before.push(sent);
+      if (ends && sent > 0 && sent < this.first && isSending(trace.kind(sent))) before.push(sent);
     }
     return { clients: [...clients].sort((x, y) => x - y), before };
   }
@@ -153,8 +152,8 @@ class DiagramBuilder {
 
   private add(row: number): void {
     const { trace } = this.context;
-    const kind = trace.kind[row] as number;
-    const proc = trace.machine[row] as MachineId;
+    const kind = trace.kind(row);
+    const proc = trace.machine(row);
     if ((kind <= TRACE_CALL_CLOSED || kind === TRACE_FLUSH_DONE) && this.paused.delete(proc)) this.addState(row, proc, 'up');
     switch (kind) {
       case TRACE_SENT:
@@ -166,10 +165,10 @@ class DiagramBuilder {
         this.addMessageEnd(row, (id, atUs) => ({ kind: 'lost', atUs, id, why: formatLossReason(trace, row) }));
         return;
       case TRACE_INVOKED:
-        this.addEvent(row, this.context.commandText(trace.op[row] as OpId), 'command');
+        this.addEvent(row, this.context.commandText(trace.op(row)), 'command');
         return;
       case TRACE_FINISHED: {
-        const { status, error } = trace.data[row] as Outcome;
+        const { status, error } = trace.outcome(row);
         this.addEvent(row, error === undefined ? status : `${status}  ${error}`, status, SIGNS[status]);
         return;
       }
@@ -183,30 +182,30 @@ class DiagramBuilder {
         this.addFault(row);
         return;
       default:
-        if (kind === TRACE_CALL_CLOSED) this.addEvent(row, trace.ref[row] === 0 ? 'connection refused' : 'connection lost', 'lost', '✗');
+        if (kind === TRACE_CALL_CLOSED) this.addEvent(row, trace.ref(row) === 0 ? 'connection refused' : 'connection lost', 'lost', '✗');
         else if (kind < TRACE_CALL_CLOSED) this.addMessageEnd(row, (id, atUs) => ({ kind: 'deliver', atUs, id }));
     }
   }
 
   private timeOf(row: number): number {
-    return this.context.trace.atUs[row] as number;
+    return this.context.trace.atUs(row);
   }
 
   private addSend(row: number, atUs = this.timeOf(row)): void {
     const { trace, describe } = this.context;
-    const from = trace.machine[row] as MachineId;
-    const to = trace.peer[row] as MachineId;
+    const from = trace.machine(row);
+    const to = trace.peer(row);
     const state = this.messageStates[row] as number;
     if (from === to || state > SIGNIFICANT || !this.lanes.has(from) || !this.lanes.has(to)) return;
     // A periodic message is drawn only if it belongs to an operation or had a notable effect on its
     // receiver.
-    if (trace.kind[row] === TRACE_HEARTBEAT && trace.op[row] === NO_OP && state !== SIGNIFICANT) {
+    if (trace.kind(row) === TRACE_HEARTBEAT && trace.op(row) === NO_OP && state !== SIGNIFICANT) {
       this.messageStates[row] = COUNTED;
       this.countPeriodic(atUs, 1);
       return;
     }
     this.messageStates[row] = SHOWN;
-    this.push({ kind: 'send', atUs, id: row, from: this.lane(from), to: this.lane(to), label: describe(trace.data[row]) });
+    this.push({ kind: 'send', atUs, id: row, from: this.lane(from), to: this.lane(to), label: describe(trace.data(row)) });
   }
 
   private push(row: DiagramEvent): void {
@@ -228,13 +227,13 @@ class DiagramBuilder {
   }
 
   private addMessageEnd(row: number, make: (id: number, atUs: number) => DiagramEvent): void {
-    const id = this.context.trace.cause[row] as number;
+    const id = this.context.trace.cause(row);
     if (this.messageStates[id] === SHOWN) this.push(make(id, this.timeOf(row)));
     else if (this.messageStates[id] === COUNTED) this.countPeriodic(this.timeOf(row), 0);
   }
 
   private addEvent(row: number, label: string, style: TextStyle, sign?: string): void {
-    const proc = this.context.trace.machine[row] as MachineId;
+    const proc = this.context.trace.machine(row);
     if (!this.lanes.has(proc)) return;
     this.push({ kind: 'event', atUs: this.timeOf(row), lane: this.lane(proc), label, style, ...(sign === undefined ? {} : { sign }) });
   }
@@ -275,11 +274,11 @@ class DiagramBuilder {
 /** The row of the command's invocation or fault. */
 function firstRowOfCommand({ trace }: TraceContext, { command, fromUs }: DiagramTimeRange, first: number): number {
   if (command === undefined) return first;
-  for (let row = first; row <= trace.length && trace.atUs[row] === fromUs; row++) {
+  for (let row = first; row <= trace.length && trace.atUs(row) === fromUs; row++) {
     if (
-      trace.kind[row] === TRACE_INVOKED
-        ? trace.op[row] === command
-        : trace.kind[row] === TRACE_FAULT && trace.fault(row).command === command
+      trace.kind(row) === TRACE_INVOKED
+        ? trace.op(row) === command
+        : trace.kind(row) === TRACE_FAULT && trace.fault(row).command === command
     )
       return row;
   }

@@ -71,20 +71,20 @@ export class FactRecorder {
     let isRoutine = true;
     const faults: number[] = [];
     for (let row = first; row <= trace.length; row++) {
-      if (trace.kind[row] === TRACE_FAULT) faults.push(row);
-      if (trace.kind[row] !== TRACE_REASON) continue;
+      if (trace.kind(row) === TRACE_FAULT) faults.push(row);
+      if (trace.kind(row) !== TRACE_REASON) continue;
       isRoutine = false;
-      if (!this.ops.includes(trace.op[row] as OpId)) continue;
+      if (!this.ops.includes(trace.op(row))) continue;
       const reason = this.probes.probeDecision?.(trace.because(row), world.machines, world.config as object);
       if (reason !== undefined) this.probed.push({ ...reason, row });
     }
-    const atUs = trace.atUs[first] as number;
+    const atUs = trace.atUs(first);
     if (faults.length > 0) {
       // A command has one row for each node that it affects.
-      for (const each of world.machines) this.probe(each, faults.find((row) => trace.machine[row] === each.self) ?? first, atUs, true);
+      for (const each of world.machines) this.probe(each, faults.find((row) => trace.machine(row) === each.self) ?? first, atUs, true);
       return;
     }
-    const machine = world.machines[trace.machine[first] as MachineId];
+    const machine = world.machines[trace.machine(first)];
     if (machine !== undefined) this.probe(machine, first, atUs, true, isRoutine);
     // A write that changes nothing takes the log entry of an earlier one, which other nodes may have already.
     if (hasNewWrite && this.probes.leaderProbe !== undefined)

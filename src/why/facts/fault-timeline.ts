@@ -63,7 +63,7 @@ export class FaultTimeline {
   constructor({ start }: TraceContext, index: TraceIndex) {
     this.index = index;
     for (const fault of start?.faults ?? []) this.add(fault, 0, start?.atUs ?? 0);
-    for (const row of index.faults) this.add(index.trace.fault(row), row, index.trace.atUs[row] as number);
+    for (const row of index.faults) this.add(index.trace.fault(row), row, index.trace.atUs(row));
   }
 
   private add({ what, command, nodes, rules, process, amount = FOREVER }: TracedFault, row: number, atUs: number): void {
@@ -81,7 +81,7 @@ export class FaultTimeline {
       if (kind === undefined || amount === 0) continue;
       // The end of a timed pause has no trace row.
       const toUs = kind === 'paused' ? atUs + amount : FOREVER;
-      const endRow = toUs > (this.index.trace.atUs[this.index.lastRow] as number) ? FOREVER : this.index.rowAt(toUs);
+      const endRow = toUs > this.index.trace.atUs(this.index.lastRow) ? FOREVER : this.index.rowAt(toUs);
       const delayUs = kind === 'slow' || kind === 'slow disk' ? amount : FOREVER;
       this.nodeFaults.push({ kind, command, nodes: [node], row, fromUs: atUs, endRow, toUs, delayUs, amount, process });
     }

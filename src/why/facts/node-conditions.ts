@@ -77,7 +77,7 @@ export function findMajority(run: IndexedRun, op: OpId, key: string): readonly N
 
 /** Finds the wrong clocks that replays have confirmed as causes, and that of the node whose timer fired in `timerRow`. */
 export function findWrongClocks({ faults, index, context }: IndexedRun, timerRow: number | undefined): readonly NodeCondition[] {
-  const ofTimer = timerRow === undefined ? undefined : faults.on(index.trace.machine[timerRow] as MachineId, ['drift'], timerRow);
+  const ofTimer = timerRow === undefined ? undefined : faults.on(index.trace.machine(timerRow), ['drift'], timerRow);
   return faults.nodeFaults
     .filter(
       (fault) =>

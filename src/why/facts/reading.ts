@@ -8,9 +8,9 @@ export function readingOf({ readings }: RunFacts, trace: Trace, op: OpId): Readi
   const all = readings.get(op) ?? [];
   if (all.length < 2) return all[0];
   let row = trace.length;
-  while (row > 0 && !(trace.kind[row] === TRACE_FINISHED && trace.op[row] === op)) row--;
-  for (; row > 0; row = trace.cause[row] as number) {
-    const reading = all.findLast((each) => each.node === trace.machine[row] && each.row <= row);
+  while (row > 0 && !(trace.kind(row) === TRACE_FINISHED && trace.op(row) === op)) row--;
+  for (; row > 0; row = trace.cause(row)) {
+    const reading = all.findLast((each) => each.node === trace.machine(row) && each.row <= row);
     if (reading !== undefined) return reading;
   }
   return undefined;

@@ -83,15 +83,15 @@ export interface ClientAttempt {
 /** The client's own waits, in order. `toUs` is when the operation ended, or now. */
 export function findClientAttempts(run: IndexedRun, op: OpId, toUs: number): readonly ClientAttempt[] {
   const { trace, lastRow } = run.index;
-  const client = trace.machine[run.index.lastRowOfKind(op, TRACE_INVOKED)] as MachineId;
+  const client = trace.machine(run.index.lastRowOfKind(op, TRACE_INVOKED));
   const starts = run.index
     .rowsOfOperation(op)
-    .filter((row) => trace.kind[row] === TRACE_SENT && trace.machine[row] === client && trace.peer[row] !== client)
-    .filter((row, i, sent) => i === 0 || trace.peer[row] !== trace.peer[sent[i - 1] as number]);
+    .filter((row) => trace.kind(row) === TRACE_SENT && trace.machine(row) === client && trace.peer(row) !== client)
+    .filter((row, i, sent) => i === 0 || trace.peer(row) !== trace.peer(sent[i - 1] as number));
   return starts.map((row, i) => {
     const next = starts.slice(i + 1).find((later) => run.timeUs(later) > run.timeUs(row));
     const period = next === undefined ? periodBetween(run, row, lastRow, toUs) : periodBetween(run, row, next);
-    return { client, server: trace.peer[row] as MachineId, period };
+    return { client, server: trace.peer(row), period };
   });
 }
 
@@ -101,7 +101,7 @@ export function findClientAttempts(run: IndexedRun, op: OpId, toUs: number): rea
  */
 export function findUnmetWaits(run: IndexedRun, op: OpId): readonly QuorumWait[] {
   const { trace } = run.index;
-  const coordinator = trace.machine[run.index.lastRowOfKind(op, TRACE_REQUEST)];
+  const coordinator = trace.machine(run.index.lastRowOfKind(op, TRACE_REQUEST));
   const unmet = collectQuorumWaits(run, run.index.rowsOfOperation(op))
     .filter((wait) => !isQuorumMet(wait))
     .sort((x, y) => lastRowOfWait(x) - lastRowOfWait(y));
@@ -155,7 +155,7 @@ function followSelfMessages(run: IndexedRun, arrived: readonly number[]): readon
   const result = [...arrived];
   for (let i = 0; i < result.length && result.length < 200; i++) {
     for (const row of run.index.effectsOf(result[i] as number)) {
-      const end = run.index.isMessage(row) && trace.peer[row] === trace.machine[row] ? run.index.deliveryOf(row) : 0;
+      const end = run.index.isMessage(row) && trace.peer(row) === trace.machine(row) ? run.index.deliveryOf(row) : 0;
       if (end > 0 && !result.includes(end)) result.push(end);
     }
   }
@@ -166,9 +166,9 @@ function findReplies(run: IndexedRun, wait: QuorumWait, peer: MachineId, handler
   const { index } = run;
   const { trace } = index;
   const isReply = (row: number): boolean =>
-    trace.machine[row] === peer &&
-    trace.peer[row] === wait.proc &&
-    (trace.kind[row] === TRACE_SENT || trace.kind[row] === TRACE_HEARTBEAT || trace.kind[row] === TRACE_REPLIED);
+    trace.machine(row) === peer &&
+    trace.peer(row) === wait.proc &&
+    (trace.kind(row) === TRACE_SENT || trace.kind(row) === TRACE_HEARTBEAT || trace.kind(row) === TRACE_REPLIED);
   const direct = handlers.flatMap((handler) => index.effectsOf(handler).filter(isReply));
   if (direct.length > 0 || wait.op === NO_OP) return direct;
   return index.rowsOfOperation(wait.op).filter(isReply);
@@ -177,8 +177,8 @@ function findReplies(run: IndexedRun, wait: QuorumWait, peer: MachineId, handler
 /** The servers that handled an event for this operation. */
 export function involvedServers(run: IndexedRun, op: OpId): ReadonlySet<MachineId> {
   const { trace } = run.index;
-  const rows = run.index.rowsOfOperation(op).filter((row) => (trace.kind[row] as number) <= TRACE_MESSAGE);
-  return new Set(rows.map((row) => trace.machine[row] as MachineId).filter((proc) => !run.isClient(proc)));
+  const rows = run.index.rowsOfOperation(op).filter((row) => trace.kind(row) <= TRACE_MESSAGE);
+  return new Set(rows.map((row) => trace.machine(row)).filter((proc) => !run.isClient(proc)));
 }
 
 /** True if the trace shows that a write's client is still waiting for its result. */

@@ -1,5 +1,4 @@
-import type { MachineId, OpId } from '../../core/ids.ts';
-import type { Outcome } from '../../sim/process.ts';
+import type { MachineId } from '../../core/ids.ts';
 import {
   TRACE_BOOT,
   TRACE_CALL_CLOSED,
@@ -41,23 +40,23 @@ export function describeSimulationStep(context: StepContext, first: number, last
 
 function describeTrigger(context: StepContext, row: number): Line | undefined {
   const { trace } = context;
-  const subject = styledSpan(context.names(trace.machine[row] as MachineId), 'node');
-  const peer = context.names(trace.peer[row] as MachineId);
-  switch (trace.kind[row]) {
+  const subject = styledSpan(context.names(trace.machine(row)), 'node');
+  const peer = context.names(trace.peer(row));
+  switch (trace.kind(row)) {
     case TRACE_BOOT:
       return line(subject, ' started');
     case TRACE_REQUEST:
     case TRACE_MESSAGE:
     case TRACE_RESPONSE:
-      return trace.machine[row] === trace.peer[row]
-        ? line(subject, ` handled a message to itself (${context.describe(trace.data[row])})`)
-        : line(subject, ` received ${context.describe(trace.data[row])} from ${peer}`);
+      return trace.machine(row) === trace.peer(row)
+        ? line(subject, ` handled a message to itself (${context.describe(trace.data(row))})`)
+        : line(subject, ` received ${context.describe(trace.data(row))} from ${peer}`);
     case TRACE_TIMER:
-      return line(subject, `'s ${context.timers[trace.ref[row] as number]?.name ?? 'unnamed'} timer fired`);
+      return line(subject, `'s ${context.timers[trace.ref(row)]?.name ?? 'unnamed'} timer fired`);
     case TRACE_INVOKED:
-      return line(subject, ' started ', quoteCommand(context.commandText(trace.op[row] as OpId)));
+      return line(subject, ' started ', quoteCommand(context.commandText(trace.op(row))));
     case TRACE_CALL_CLOSED:
-      return line(subject, trace.ref[row] === 0 ? ` was refused by ${peer}` : ` lost its connection to ${peer}`);
+      return line(subject, trace.ref(row) === 0 ? ` was refused by ${peer}` : ` lost its connection to ${peer}`);
     case TRACE_FLUSH_DONE:
       return line(subject, ' finished a disk flush');
     default:
@@ -69,20 +68,20 @@ function describeTrigger(context: StepContext, row: number): Line | undefined {
 function describeEffects(context: StepContext, first: number, last: number): readonly Line[] {
   const { trace } = context;
   const lostOf = new Map<number, number>();
-  for (let row = first; row <= last; row++) if (trace.kind[row] === TRACE_LOST) lostOf.set(trace.cause[row] as number, row);
+  for (let row = first; row <= last; row++) if (trace.kind(row) === TRACE_LOST) lostOf.set(trace.cause(row), row);
   const sent = new Map<string, MachineId[]>();
   // Lines are built lazily, because later rows can add recipients.
   const result: (() => Line)[] = [];
   for (let row = first; row <= last; row++) {
-    const kind = trace.kind[row];
+    const kind = trace.kind(row);
     if (kind !== TRACE_SENT && kind !== TRACE_HEARTBEAT) {
       const description = describeEffect(context, row);
       if (description !== undefined) result.push(() => description);
       continue;
     }
-    const peer = trace.peer[row] as MachineId;
-    if (peer === trace.machine[row] || lostOf.has(row)) continue;
-    const label = context.describe(trace.data[row]);
+    const peer = trace.peer(row);
+    if (peer === trace.machine(row) || lostOf.has(row)) continue;
+    const label = context.describe(trace.data(row));
     const peers = sent.get(label);
     if (peers !== undefined) {
       peers.push(peer);
@@ -97,14 +96,14 @@ function describeEffects(context: StepContext, first: number, last: number): rea
 
 function describeEffect(context: StepContext, row: number): Line | undefined {
   const { trace } = context;
-  switch (trace.kind[row]) {
+  switch (trace.kind(row)) {
     case TRACE_LOST:
       return describeLoss(context, row);
     case TRACE_REPLIED:
-      return line(`replied to ${context.names(trace.peer[row] as MachineId)}: ${context.describe(trace.data[row])}`);
+      return line(`replied to ${context.names(trace.peer(row))}: ${context.describe(trace.data(row))}`);
     case TRACE_FINISHED: {
-      const { status } = trace.data[row] as Outcome;
-      return describeOutcome(context.commandText(trace.op[row] as OpId), status);
+      const { status } = trace.outcome(row);
+      return describeOutcome(context.commandText(trace.op(row)), status);
     }
     case TRACE_REASON: {
       const { rule, facts } = trace.because(row);
@@ -118,15 +117,13 @@ function describeEffect(context: StepContext, row: number): Line | undefined {
 }
 
 function describeLoss({ trace, names, describe }: StepContext, row: number): Line {
-  const cause = trace.cause[row] as number;
+  const cause = trace.cause(row);
   // The lost item may be a connection-close notification, which has no send event to take a label
   // from.
   const label =
-    cause !== 0 && [TRACE_SENT, TRACE_HEARTBEAT, TRACE_REPLIED].includes(trace.kind[cause] as number)
-      ? describe(trace.data[cause])
-      : 'a message';
+    cause !== 0 && [TRACE_SENT, TRACE_HEARTBEAT, TRACE_REPLIED].includes(trace.kind(cause)) ? describe(trace.data(cause)) : 'a message';
   return line(
-    `${label} from ${names(trace.peer[row] as MachineId)} to ${names(trace.machine[row] as MachineId)} `,
+    `${label} from ${names(trace.peer(row))} to ${names(trace.machine(row))} `,
     styledSpan('lost', 'lost'),
     `: ${formatLossReason(trace, row)}`,
   );

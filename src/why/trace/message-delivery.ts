@@ -1,4 +1,4 @@
-import type { MachineId, OpId } from '../../core/ids.ts';
+import type { MachineId } from '../../core/ids.ts';
 import type { Line } from '../../view/block.ts';
 import type { IndexedRun } from '../indexed-run.ts';
 import { line, styledSpan } from '../text/format.ts';
@@ -47,7 +47,7 @@ export function explainSlowDelivery(run: IndexedRun, { from, to, sent }: Deliver
   const slow = run.faults.on(to, ['slow']);
   if (slow !== undefined) return line('slowed by ', run.citeCommand(slow.command));
   const row = sent.at(-1) ?? run.index.lastRow;
-  const op = run.index.trace.op[row] as OpId;
+  const op = run.index.trace.op(row);
   const onLink = run.faults.onLink(run.linkEndpoint(from, to, op), run.linkEndpoint(to, from, op), row, row);
   const delay = onLink.find(({ kind }) => kind === 'delay');
   return delay === undefined ? undefined : line('delayed by ', run.citeCommand(delay.command));

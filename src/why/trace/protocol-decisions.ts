@@ -29,9 +29,9 @@ export function groupRepeatedReasons(run: IndexedRun, rows: readonly number[]): 
   const { trace } = run.index;
   const result = new Map<string, { proc: MachineId; rule: ExplanationRule; rows: number[] }>();
   for (const row of rows) {
-    if (trace.kind[row] !== TRACE_REASON) continue;
+    if (trace.kind(row) !== TRACE_REASON) continue;
     const { rule } = trace.because(row);
-    const proc = trace.machine[row] as MachineId;
+    const proc = trace.machine(row);
     const key = `${proc} ${rule.id} ${individualNodesIn(run.reasonAt(row)).join()}`;
     const existing = result.get(key);
     if (existing === undefined) result.set(key, { proc, rule, rows: [row] });
@@ -60,7 +60,7 @@ export function findOperationReasons(run: IndexedRun, op: OpId, effects?: readon
   const { trace } = run.index;
   return run.index
     .rowsOfOperation(op)
-    .filter((row) => trace.kind[row] === TRACE_REASON && (effects === undefined || effects.includes(trace.because(row).rule.effect)));
+    .filter((row) => trace.kind(row) === TRACE_REASON && (effects === undefined || effects.includes(trace.because(row).rule.effect)));
 }
 
 /** The rows in a range that record decisions with these effects, for any operation or none. */
@@ -72,7 +72,7 @@ export function findReasons(
 ): readonly number[] {
   const { trace, reasons } = run.index;
   return reasons.filter(
-    (row) => row >= first && row <= last && trace.kind[row] === TRACE_REASON && effects.includes(trace.because(row).rule.effect),
+    (row) => row >= first && row <= last && trace.kind(row) === TRACE_REASON && effects.includes(trace.because(row).rule.effect),
   );
 }
 
@@ -84,13 +84,13 @@ export function findBackgroundReasons(
   last: number,
   effects: readonly ExplanationRule['effect'][],
 ): readonly number[] {
-  const { op, machine } = run.index.trace;
+  const { trace } = run.index;
   const refusals = effects.includes('elected')
     ? findReasons(run, first, last, ['refused']).filter((row) => isTimelyVoteRefusal(run, row))
     : [];
   return [...findReasons(run, first, last, effects), ...refusals]
     .sort(compareNumbers)
-    .filter((row) => op[row] === NO_OP && (machineIds?.has(machine[row] as MachineId) ?? true));
+    .filter((row) => trace.op(row) === NO_OP && (machineIds?.has(trace.machine(row)) ?? true));
 }
 
 /** An older vote request says nothing about the candidate as it is now. */
@@ -100,7 +100,7 @@ function isTimelyVoteRefusal(run: IndexedRun, row: number): boolean {
   const { trace } = run.index;
   const { rule, facts } = trace.because(row);
   if (rule.summary === undefined || facts['candidate'] === undefined) return false;
-  const ageUs = run.timeUs(row) - run.timeUs(trace.cause[run.index.handlerOf(row)] as number);
+  const ageUs = run.timeUs(row) - run.timeUs(trace.cause(run.index.handlerOf(row)));
   return ageUs <= MAX_VOTE_REQUEST_AGE_US && run.context.facts.leadership.leadersAt(row).every(({ node }) => node !== facts['candidate']);
 }
 
@@ -135,7 +135,7 @@ function claimsOfReason(run: IndexedRun, row: number): readonly Claim[] {
   const { trace } = run.index;
   const { rule, facts } = trace.because(row);
   const holders = facts[rule.holders ?? ''];
-  const write = lifeOf(run.context.facts, trace.op[row] as OpId)?.write;
+  const write = lifeOf(run.context.facts, trace.op(row))?.write;
   if (write === undefined || holders === undefined || typeof holders === 'string') return [];
   return [{ kind: 'copies', write: write.op, key: write.key, nodes: [holders].flat(), state: 'held', atUs: run.timeUs(row) }];
 }
@@ -148,10 +148,10 @@ export function findStandingDecisions(
 ): readonly number[] {
   const latest = new Map<string, number>();
   for (const row of reasons) {
-    if (row > lastRow || trace.kind[row] !== TRACE_REASON) continue;
+    if (row > lastRow || trace.kind(row) !== TRACE_REASON) continue;
     const { rule, facts } = trace.because(row);
     if (rule.decides === undefined || !concerns(row, rule.decides, facts)) continue;
-    const topic = rule.decides.local === true ? `${rule.decides.topic} ${trace.machine[row]}` : rule.decides.topic;
+    const topic = rule.decides.local === true ? `${rule.decides.topic} ${trace.machine(row)}` : rule.decides.topic;
     latest.delete(topic);
     latest.set(topic, row);
   }

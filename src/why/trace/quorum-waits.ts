@@ -20,10 +20,10 @@ export function collectQuorumWaits(run: IndexedRun, rows: readonly number[]): re
   const { trace } = run.index;
   const result = new Map<string, { proc: MachineId; op: OpId; rows: number[]; need: WaitCondition }>();
   for (const row of rows) {
-    if (trace.kind[row] !== TRACE_AWAITS) continue;
+    if (trace.kind(row) !== TRACE_AWAITS) continue;
     const need = trace.need(row);
-    const proc = trace.machine[row] as MachineId;
-    const op = trace.op[row] as OpId;
+    const proc = trace.machine(row);
+    const op = trace.op(row);
     const key = `${proc} ${op} ${need.what}`;
     const existing = result.get(key);
     if (existing === undefined) result.set(key, { proc, op, rows: [row], need });
@@ -51,7 +51,7 @@ export function findRequestsToPeer(run: IndexedRun, wait: QuorumWait, peer: Mach
   const { index } = run;
   const { trace } = index;
   const isTo = (row: number): boolean =>
-    trace.machine[row] === wait.proc && trace.peer[row] === peer && (trace.kind[row] === TRACE_SENT || trace.kind[row] === TRACE_HEARTBEAT);
+    trace.machine(row) === wait.proc && trace.peer(row) === peer && (trace.kind(row) === TRACE_SENT || trace.kind(row) === TRACE_HEARTBEAT);
   const handlers = new Set(wait.rows.map((row) => index.handlerOf(row)));
   handlers.delete(0);
   const direct = [...handlers].flatMap((handler) => index.effectsOf(handler).filter(isTo));
@@ -59,7 +59,7 @@ export function findRequestsToPeer(run: IndexedRun, wait: QuorumWait, peer: Mach
   const [first, last] = rowRangeOf(run, wait);
   const forOperation = wait.op === NO_OP ? [] : index.rowsOfOperation(wait.op).filter((row) => row >= first && row <= last && isTo(row));
   if (forOperation.length > 0) return forOperation;
-  return index.messagesBetween(wait.proc, peer, first, last).filter((row) => trace.kind[row] !== TRACE_REPLIED);
+  return index.messagesBetween(wait.proc, peer, first, last).filter((row) => trace.kind(row) !== TRACE_REPLIED);
 }
 
 /**
@@ -71,7 +71,7 @@ function rowRangeOf(run: IndexedRun, wait: QuorumWait): readonly [first: number,
   const first = run.index.handlerOf(wait.rows[0] ?? 0) || (wait.rows[0] ?? 1);
   const operationRows = wait.op === NO_OP ? [] : run.index.rowsOfOperation(wait.op);
   const next = operationRows.find(
-    (row) => row > lastRowOfWait(wait) && trace.kind[row] === TRACE_AWAITS && trace.machine[row] === wait.proc,
+    (row) => row > lastRowOfWait(wait) && trace.kind(row) === TRACE_AWAITS && trace.machine(row) === wait.proc,
   );
   return [first, next ?? run.index.lastRow];
 }

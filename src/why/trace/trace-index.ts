@@ -54,9 +54,9 @@ export class TraceIndex {
   }
 
   private index(row: number, last: Int32Array): void {
-    const { kind, cause, op } = this.trace;
-    const rowKind = kind[row] as number;
-    const causeRow = cause[row] as number;
+    const { trace } = this;
+    const rowKind = trace.kind(row);
+    const causeRow = trace.cause(row);
     if (rowKind === TRACE_REQUEST || rowKind === TRACE_MESSAGE || rowKind === TRACE_RESPONSE) this.delivery[causeRow] = row;
     else if (rowKind === TRACE_LOST) {
       this.delivery[causeRow] = -row;
@@ -72,7 +72,7 @@ export class TraceIndex {
       else this.next[before] = row;
       last[handler] = row;
     }
-    const opId = op[row] as OpId;
+    const opId = trace.op(row);
     if (opId !== NO_OP) addToGroup(this.byOp, opId, row);
   }
 
@@ -117,47 +117,47 @@ export class TraceIndex {
   }
 
   isMessage(row: number): boolean {
-    const kind = this.trace.kind[row];
+    const kind = this.trace.kind(row);
     return kind === TRACE_SENT || kind === TRACE_HEARTBEAT || kind === TRACE_REPLIED;
   }
 
   isBetweenMachines(row: number): boolean {
-    return this.isMessage(row) && this.trace.machine[row] !== this.trace.peer[row];
+    return this.isMessage(row) && this.trace.machine(row) !== this.trace.peer(row);
   }
 
   /** The row and its transitive causes within the trace, newest first. */
   causalChain(row: number): readonly number[] {
     const result: number[] = [];
-    for (let at = row; at !== 0; at = this.trace.cause[at] as number) result.push(at);
+    for (let at = row; at !== 0; at = this.trace.cause(at)) result.push(at);
     return result;
   }
 
   /** The operation's last row of the given kind, or 0 if there is none. */
   lastRowOfKind(op: OpId, kind: number): number {
     const rows = this.rowsOfOperation(op);
-    for (let i = rows.length - 1; i >= 0; i--) if (this.trace.kind[rows[i] as number] === kind) return rows[i] as number;
+    for (let i = rows.length - 1; i >= 0; i--) if (this.trace.kind(rows[i] as number) === kind) return rows[i] as number;
     return 0;
   }
 
   /** The machines to which a message of the operation has been sent that is neither handled nor lost. */
   underwayTo(op: OpId): readonly MachineId[] {
     const sent = this.rowsOfOperation(op).filter((row) => this.isBetweenMachines(row) && this.deliveryOf(row) === 0);
-    return [...new Set(sent.map((row) => this.trace.peer[row] as MachineId))];
+    return [...new Set(sent.map((row) => this.trace.peer(row)))];
   }
 
   /** All messages from one machine to another in an inclusive range of rows. */
   messagesBetween(from: MachineId, to: MachineId, first: number, last = this.lastRow): readonly number[] {
-    const { machine, peer } = this.trace;
+    const { trace } = this;
     const result: number[] = [];
     for (let row = Math.max(1, first); row <= Math.min(last, this.lastRow); row++) {
-      if (machine[row] === from && peer[row] === to && this.isMessage(row)) result.push(row);
+      if (trace.machine(row) === from && trace.peer(row) === to && this.isMessage(row)) result.push(row);
     }
     return result;
   }
 
   /** The first row at or after a time. */
   rowAt(us: number): number {
-    const { atUs } = this.trace;
-    return partitionPoint(1, this.lastRow + 1, (row) => (atUs[row] as number) < us);
+    const { trace } = this;
+    return partitionPoint(1, this.lastRow + 1, (row) => trace.atUs(row) < us);
   }
 }

@@ -226,10 +226,10 @@ function coversLink(rule: NetworkFaultRule, from: MachineId, to: MachineId): boo
 function checkTime(replay: Replay, { op, tookUs, inTransit }: ClaimOf<'time'>): Verdict {
   const { trace } = replay;
   const [invoked, finished] = [TRACE_INVOKED, TRACE_FINISHED].map(
-    (kind) => replay.rows((row) => trace.op[row] === op && trace.kind[row] === kind)[0],
+    (kind) => replay.rows((row) => trace.op(row) === op && trace.kind(row) === kind)[0],
   );
   if (invoked === undefined || finished === undefined) return NO_EVIDENCE;
-  const actualUs = (trace.atUs[finished] as number) - (trace.atUs[invoked] as number);
+  const actualUs = trace.atUs(finished) - trace.atUs(invoked);
   if (actualUs !== tookUs) return `the operation took ${actualUs} µs`;
   if (inTransit === undefined) return undefined;
   const transitUs = timeInTransit(replay, invoked, finished, inTransit);
@@ -239,20 +239,20 @@ function checkTime(replay: Replay, { op, tookUs, inTransit }: ClaimOf<'time'>): 
 /** How long some message that the operation sent or waited for was between two running machines. */
 function timeInTransit(replay: Replay, invoked: number, finished: number, pair: readonly MachineId[]): number {
   const { trace } = replay;
-  const timeOf = (row: number): number => trace.atUs[row] as number;
+  const timeOf = (row: number): number => trace.atUs(row);
   const causes = new Set<number>();
-  for (let row = finished; row > invoked; row = trace.cause[row] as number) causes.add(row);
+  for (let row = finished; row > invoked; row = trace.cause(row)) causes.add(row);
   // A client counts as the node at which it is located.
-  const hostOf = (machine: MachineId): MachineId => (isClient(machine) ? (trace.peer[invoked] as number) : machine);
+  const hostOf = (machine: MachineId): MachineId => (isClient(machine) ? trace.peer(invoked) : machine);
   const ends = pair.map(hostOf);
   const isBetweenPair = (row: number): boolean =>
-    [trace.machine[row] as number, trace.peer[row] as number].map(hostOf).sort().join() === [...ends].sort().join();
+    [trace.machine(row), trace.peer(row)].map(hostOf).sort().join() === [...ends].sort().join();
   const intervals = replay
-    .rows((row) => replay.isReceipt(row) && (causes.has(row) || trace.op[row] === trace.op[invoked]) && isBetweenPair(row))
+    .rows((row) => replay.isReceipt(row) && (causes.has(row) || trace.op(row) === trace.op(invoked)) && isBetweenPair(row))
     .flatMap((row) => {
-      const receiver = trace.machine[row] as number;
+      const receiver = trace.machine(row);
       const slowUs = replay.statesAt(timeOf(row))[0]?.world.at(receiver)?.slowUs ?? 0;
-      const [sentUs, arrivedUs] = [timeOf(trace.cause[row] as number), timeOf(row) - slowUs];
+      const [sentUs, arrivedUs] = [timeOf(trace.cause(row)), timeOf(row) - slowUs];
       return replay.runningIntervals(
         isClient(receiver) ? [] : [receiver],
         Math.max(sentUs, timeOf(invoked)),

@@ -2,7 +2,6 @@ import type { MachineId } from '../../../src/core/ids.ts';
 import { clausesOfStep } from '../../../src/play/index.ts';
 import type { Session } from '../../../src/session/session.ts';
 import type { SessionState } from '../../../src/session/state.ts';
-import type { Outcome } from '../../../src/sim/process.ts';
 import { TRACE_FINISHED, TRACE_LOST, TRACE_SENT } from '../../../src/sim/trace.ts';
 import type { Play } from '../../../src/view/view-model.ts';
 import { type Clause, commandsCitedBy, nodesIn } from '../../../src/why/text/clause.ts';
@@ -33,9 +32,11 @@ const LONGEST_TRANSIT_US = 5_000_000;
 const listOf = <T>(fact: unknown): readonly T[] => [fact ?? []].flat() as T[];
 
 function messagesBetween({ replay, fromUs, atUs }: Statement, from: MachineId | undefined, to: MachineId): readonly number[] {
-  const { kind, machine, peer, atUs: times } = replay.trace;
+  const { trace } = replay;
   const isInTime = (us: number): boolean => us >= fromUs && us <= atUs + FLUSH_US;
-  return replay.rows((row) => kind[row] === TRACE_SENT && machine[row] === from && peer[row] === to && isInTime(times[row] as number));
+  return replay.rows(
+    (row) => trace.kind(row) === TRACE_SENT && trace.machine(row) === from && trace.peer(row) === to && isInTime(trace.atUs(row)),
+  );
 }
 
 function holdsByThen({ replay, fromUs, atUs }: Statement, test: (state: SessionState) => boolean): boolean {
@@ -68,7 +69,7 @@ function checkSent(statement: Statement): boolean | undefined {
   const [from, ...named] = nodesIn(statement);
   const receivers = named.filter((node) => node !== from);
   // The read that precedes a write goes to the same replicas.
-  const isRead = (row: number): boolean => (statement.replay.trace.data[row] as { readonly kind?: string }).kind === 'fetch';
+  const isRead = (row: number): boolean => statement.replay.trace.messageKind(row) === 'fetch';
   const isMeant = (row: number): boolean => !(statement.template.includes('sent the write') && isRead(row));
   return receivers.length === 0 ? undefined : receivers.every((to) => messagesBetween(statement, from, to).some(isMeant));
 }
@@ -79,11 +80,11 @@ function checkLost(statement: Statement): boolean {
   const { trace } = replay;
   const from = (facts['from'] ?? facts['client']) as MachineId;
   const [command = 0] = commandsCitedBy(statement);
-  const timeOf = (row: number): number => trace.atUs[row] as number;
-  const sentUs = (row: number): number => timeOf(trace.cause[row] as number);
+  const timeOf = (row: number): number => trace.atUs(row);
+  const sentUs = (row: number): number => timeOf(trace.cause(row));
   return listOf<MachineId>(facts['to']).every((to) => {
-    const ends = replay.rows((row) => trace.machine[row] === to && trace.peer[row] === from && timeOf(row) >= fromUs);
-    const losses = ends.filter((row) => trace.kind[row] === TRACE_LOST && trace.loss(row).command === command);
+    const ends = replay.rows((row) => trace.machine(row) === to && trace.peer(row) === from && timeOf(row) >= fromUs);
+    const losses = ends.filter((row) => trace.kind(row) === TRACE_LOST && trace.loss(row).command === command);
     // TCP may retransmit a lost message after the play has ended.
     const receipts = ends.filter((row) => replay.isReceipt(row) && timeOf(row) <= atUs + FLUSH_US);
     const isUnambiguous = (loss: number): boolean =>
@@ -93,11 +94,13 @@ function checkLost(statement: Statement): boolean {
 }
 
 function checkResult({ replay, template, facts, atUs }: Statement): boolean {
-  const { kind, machine, data, atUs: times } = replay.trace;
-  const rows = replay.rows((row) => kind[row] === TRACE_FINISHED && machine[row] === facts['client'] && times[row] === atUs);
+  const { trace } = replay;
+  const rows = replay.rows(
+    (row) => trace.kind(row) === TRACE_FINISHED && trace.machine(row) === facts['client'] && trace.atUs(row) === atUs,
+  );
   const [, value] = /^the value (\w+)$/.exec(String(facts['answer'])) ?? [];
   return rows.some((row) => {
-    const outcome = data[row] as Outcome;
+    const outcome = trace.outcome(row);
     if (template.includes('outcome unknown')) return outcome.status === 'unknown';
     if (template.includes('the error')) return outcome.status !== 'ok';
     return outcome.status === 'ok' && (value === undefined || String(outcome.value) === value);

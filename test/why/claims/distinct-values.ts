@@ -24,7 +24,7 @@ function createTwin(replay: Replay): Replay {
   if (script === undefined || session.system === 'couchdb') return replay;
   const twin = replayOf(runScript(script));
   const eventsOf = ({ trace }: Replay) =>
-    [trace.kind, trace.machine, trace.atUs, trace.op].map((column) => column.subarray(0, trace.length + 1)).join(' ');
+    Array.from({ length: trace.length + 1 }, (_, row) => [trace.kind(row), trace.machine(row), trace.atUs(row), trace.op(row)]).join(' ');
   return eventsOf(twin) === eventsOf(replay) ? twin : replay;
 }
 

@@ -109,7 +109,7 @@ export class Replay {
 
   /** True if a machine handled a message in this row. */
   isReceipt(row: number): boolean {
-    const kind = this.trace.kind[row];
+    const kind = this.trace.kind(row);
     return kind === TRACE_REQUEST || kind === TRACE_MESSAGE || kind === TRACE_RESPONSE;
   }
 
@@ -124,11 +124,11 @@ export class Replay {
     // Increments repeat their amounts, so a value does not identify one.
     const [key, value] = [words?.['key'], entry?.statement.verb === 'add' ? undefined : words?.['value']];
     const isOfOperation = (row: number): boolean =>
-      trace.op[row] === op || (key !== undefined && value !== undefined && containsWrite(trace.data[row], key, value));
+      trace.op(row) === op || (key !== undefined && value !== undefined && containsWrite(trace.data(row), key, value));
     const calledUs = this.stateBefore(op)?.world.nowUs ?? 0;
     for (let row = 1; row <= trace.length; row++) {
-      const atUs = trace.atUs[row] as number;
-      if (trace.machine[row] === machine && atUs >= calledUs && this.isReceipt(row) && isOfOperation(row)) return atUs;
+      const atUs = trace.atUs(row);
+      if (trace.machine(row) === machine && atUs >= calledUs && this.isReceipt(row) && isOfOperation(row)) return atUs;
     }
     return Number.POSITIVE_INFINITY;
   }
