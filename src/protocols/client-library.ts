@@ -6,11 +6,6 @@ import { defineRules } from '../sim/explanation-rules.ts';
 import type { CallTimeouts, ClientInvocation, CloseReason, Effects, Env, Outcome, Process } from '../sim/process.ts';
 import { timerKinds } from '../sim/program.ts';
 
-/**
- * A generic client library. It contacts its local server, fails over if the request was not
- * delivered, and gives up at its timeout. By default it never resends a request that may have taken
- * effect. A `ClientDialect` supplies the behaviour and error texts of a particular real library.
- */
 export const clientRules = defineRules({
   nextServer: { effect: 'noted', template: '{server:node} {why}, so the client tried {next:node}' },
   noServerAvailable: { effect: 'refused', template: 'no server accepted the connection, so the request had no effect' },
@@ -429,6 +424,11 @@ class ClientLibrary<Q, A, C, S> implements Process<ClientState<Q, S>, never, Cli
 type ClientEnv<C> = Env<never, C>;
 type ClientEffects<Q> = Effects<ClientInvocation<Q> | Outcome>;
 
+/**
+ * A generic client library. It contacts its local server, fails over if the request was not
+ * delivered, and gives up at its timeout. By default it never resends a request that may have taken
+ * effect. A `ClientDialect` supplies the behaviour and error texts of a particular real library.
+ */
 export function createClientLibrary<Q, A, C, S>(
   dialect: ClientDialect<Q, A, C, S>,
 ): Process<ClientState<Q, S>, never, ClientInvocation<Q> | Outcome, C> {

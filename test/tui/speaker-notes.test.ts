@@ -2,7 +2,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { EXERCISE_KINDS } from '../../src/book/exercises/registry.ts';
 import type { Chapter } from '../../src/book/types.ts';
 import { printAnswerAt } from '../../src/frontends/present/exercise-answer.ts';
-import { formatSpeakerNotes, lacksAnswer, type SpeakerNotes } from '../../src/frontends/present/speaker-notes.ts';
+import { formatSpeakerNotes, type SpeakerNotes } from '../../src/frontends/present/speaker-notes.ts';
 import { HeadlessPresentation } from '../../src/frontends/tui/headless-presentation.ts';
 import { playerStep } from '../../src/reader/playback/player.ts';
 import { speakerView } from '../../src/reader/presentation/selectors.ts';
@@ -58,7 +58,7 @@ describe('the answer in the notes', () => {
         if (position.step < 0) continue;
         const notes = notesOf(new HeadlessPresentation(chapter, { position }));
         expect(notes.command).not.toBe('');
-        return lacksAnswer(notes) ? printAnswerAt(chapter, position) : notes.answer;
+        return notes.isAnswerDeferred ? printAnswerAt(chapter, position) : notes.answer;
       }
     throw new Error(`the book has no ${kind} exercise`);
   }

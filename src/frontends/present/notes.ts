@@ -8,7 +8,6 @@ import { printAnswerAt } from './exercise-answer.ts';
 import { FileWatcher } from './file-watcher.ts';
 import { loadPresentation } from './load.ts';
 import { renderNotes } from './notes-view.ts';
-import { lacksAnswer } from './speaker-notes.ts';
 import type { PresentationStateFile } from './state-file.ts';
 
 const REFRESH_INTERVAL_MS = 100;
@@ -33,7 +32,7 @@ export async function showNotes(name: string, path: string, file: PresentationSt
   };
   const refresh = (): void => {
     const stored = file.read();
-    const open = stored !== undefined && !isProblem(stored) && lacksAnswer(stored.notes) ? stored : undefined;
+    const open = stored !== undefined && !isProblem(stored) && stored.notes.isAnswerDeferred === true ? stored : undefined;
     const answer = open && answers.get(open.notes.heading);
     const saved = open === undefined ? stored : { ...open, notes: { ...open.notes, answer: answer ?? '…' } };
     const { pid = 0, notes = {} } = saved === undefined || isProblem(saved) ? {} : saved;

@@ -12,10 +12,9 @@ export interface SpeakerNotes {
   /** What the next key runs or shows. */
   readonly command: string;
   readonly answer: string;
+  /** Set if `answer` is left for `--notes` to simulate, so that the presentation never waits for it. */
+  readonly isAnswerDeferred?: boolean;
 }
-
-/** True at an exercise. `--notes` finds its answer, so that the presentation never waits for it. */
-export const lacksAnswer = ({ command, answer }: SpeakerNotes): boolean => command === THE_ANSWER && answer === '';
 
 export function formatSpeakerNotes(view: SpeakerView): SpeakerNotes {
   const { title, position, sceneCount, stepCount, notes, replay } = view;
@@ -28,12 +27,12 @@ export function formatSpeakerNotes(view: SpeakerView): SpeakerNotes {
   };
 }
 
-function describeNext({ next, correctChoice, isExerciseOpen, replay }: SpeakerView): Pick<SpeakerNotes, 'command' | 'answer'> {
+function describeNext({ next, correctChoice, isExerciseOpen, replay }: SpeakerView): Omit<SpeakerNotes, 'heading' | 'note'> {
   if (replay !== undefined) {
     const caption = replay.play.steps[replay.shown]?.caption;
     return { command: caption === undefined ? 'the end of the replay' : `step ${replay.shown + 1} of the replay`, answer: caption ?? '' };
   }
-  if (isExerciseOpen) return { command: THE_ANSWER, answer: '' };
+  if (isExerciseOpen) return { command: THE_ANSWER, answer: '', isAnswerDeferred: true };
   if (next === undefined && correctChoice !== undefined) return { command: THE_ANSWER, answer: correctChoice };
   return {
     command: next?.source ?? '',

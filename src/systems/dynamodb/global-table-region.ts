@@ -14,15 +14,15 @@ import {
   regionTimers as timers,
 } from './types.ts';
 
+const REPLICATION_DELAY_US = [400_000, 900_000] as const;
+const RETRY_DELAY_US = 1_000_000;
+const TIMEOUTS = { dialUs: 5_000_000, silenceUs: 5_000_000 };
+
 /**
  * One region of a global table with multi-Region eventual consistency. It serves requests locally,
  * replicates within about a second, and resolves conflicts by last-writer-wins. A real region has
  * three replicas and a leader; here it is one node.
  */
-const REPLICATION_DELAY_US = [400_000, 900_000] as const;
-const RETRY_DELAY_US = 1_000_000;
-const TIMEOUTS = { dialUs: 5_000_000, silenceUs: 5_000_000 };
-
 export const globalTableRegion: Process<RegionState, TimestampedItem, DdbMessage, DdbConfig> = {
   boot(env, effects, start) {
     const items = new SharedMap(env.disk.records.map((item) => [item.key, item]));

@@ -9,11 +9,12 @@ import type { StoredObject } from './objects.ts';
 import type { KubeConfig } from './types.ts';
 
 /** Follows the spec of a workload, but not the Service that the same command writes. */
-export function probeCopy(machine: Machine, name: string, version: unknown, config: object): CopyState | undefined {
-  const { controlPlaneSize, etcd } = config as KubeConfig;
-  const { key } = etcd.eventual ? (version as StoreWrite) : ((version as RaftEntry).command as EtcdWriteCommand);
-  if (machine.self >= controlPlaneSize || (key !== `deployments/${name}` && key !== `statefulsets/${name}`)) return undefined;
-  return etcd.eventual ? probeEventualStore(machine, version as StoreWrite) : probeEtcd(machine, key, version, etcd);
+export function probeCopy(machine: Machine, name: string, version: RaftEntry | StoreWrite, config: KubeConfig): CopyState | undefined {
+  const isRaftEntry = 'term' in version;
+  const { key } = isRaftEntry ? (version.command as EtcdWriteCommand) : version;
+  const isWorkloadSpec = key === `deployments/${name}` || key === `statefulsets/${name}`;
+  if (machine.self >= config.controlPlaneSize || !isWorkloadSpec) return undefined;
+  return isRaftEntry ? probeEtcd(machine, key, version, config.etcd) : probeEventualStore(machine, version);
 }
 
 function probeEventualStore(machine: Machine, write: StoreWrite): CopyState | undefined {

@@ -79,11 +79,10 @@ function segmentOf(run: IndexedRun, row: number, cause: number, callUs: number):
     case TRACE_MESSAGE:
     case TRACE_RESPONSE: {
       const obstacle = obstacleAt(to, from, ['off', 'down', 'cut', 'paused', 'delay', 'slow', 'loss']);
-      // On a faulty link, the end that asked is the one that waited, whichever way the message went.
-      const rows = run.index.rowsOfOperation(op);
-      const isReply = trace.machine(rows.find((other) => trace.machine(other) === from || trace.machine(other) === to) ?? cause) === to;
-      const isReversed = isReply && obstacle?.fault.nodes.length === 2;
-      return { kind: 'link', from, to, name: '', us, row, obstacle: isReversed ? { ...obstacle, waiter: to, node: from } : obstacle };
+      // A faulty link keeps the requester waiting, whether it holds up the request or the reply.
+      const isLinkFault = obstacle?.fault.nodes.length === 2;
+      const receiverWaited = isLinkFault && (findRequester(run, op, [from, to]) ?? trace.machine(cause)) === to;
+      return { kind: 'link', from, to, name: '', us, row, obstacle: receiverWaited ? { ...obstacle, waiter: to, node: from } : obstacle };
     }
     case TRACE_CALL_CLOSED: {
       const obstacle = obstacleAt(from, to, ['off', 'down', 'cut', 'paused', 'delay', 'loss']) ?? obstacleAt(to, from, ['paused', 'slow']);
@@ -98,6 +97,12 @@ function segmentOf(run: IndexedRun, row: number, cause: number, callUs: number):
     default:
       return undefined;
   }
+}
+
+/** The end of a link that an operation reached first. */
+function findRequester({ index }: IndexedRun, op: OpId, ends: readonly MachineId[]): MachineId | undefined {
+  const first = index.rowsOfOperation(op).find((row) => ends.includes(index.trace.machine(row)));
+  return first === undefined ? undefined : index.trace.machine(first);
 }
 
 /**

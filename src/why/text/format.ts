@@ -5,10 +5,6 @@ import type { Line, StyledSpan, TextStyle, TreeNode } from '../../view/block.ts'
 
 export { formatCount as count } from '../../core/text.ts';
 
-/**
- * Text helpers shared by all explanations, so that nodes, commands and times are formatted
- * consistently.
- */
 export function styledSpan(text: string, style: TextStyle): StyledSpan {
   return { text, style };
 }
