@@ -12,18 +12,15 @@ export interface LostConflict {
 
 /** Records each loss under the losing operation, unless that operation is among `known`. */
 export function recordLostConflicts(
-  effects: Pick<Effects<never>, 'op' | 'serving' | 'because'>,
+  effects: Pick<Effects<never>, 'because' | 'withOp'>,
   losses: readonly LostConflict[],
   known: readonly LostConflict[] = [],
 ): void {
-  const current = effects.op;
   const recorded = new Set(known.map(({ op }) => op));
   for (const { rule, op, winner, facts } of losses) {
     if (recorded.has(op)) continue;
-    effects.serving(op);
-    effects.because?.(rule, { op, winner, ...facts });
+    effects.withOp(op, () => effects.because?.(rule, { op, winner, ...facts }));
   }
-  effects.serving(current);
 }
 
 /**

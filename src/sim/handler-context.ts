@@ -271,6 +271,14 @@ export class HandlerContext implements Env<unknown, unknown>, Effects<unknown> {
     this.op = op;
   }
 
+  withOp<A extends unknown[], R>(op: OpId, action: (...args: A) => R, ...args: A): R {
+    const previousOp = this.op;
+    this.op = op;
+    const result = action(...args);
+    this.op = previousOp;
+    return result;
+  }
+
   /** Performs the effects that were deferred until a flush. None of them is itself a flush. */
   resumeAfterFlush(process: ProcessInstance, op: OpId, row: number, first: DeferredEffect | undefined): void {
     this.enter(process, op, row);

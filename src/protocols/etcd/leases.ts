@@ -39,10 +39,7 @@ function startLeaseTimer(memory: EtcdState, effects: EtcdEffects, key: string, d
   const mod = memory.store.keys.get(key)?.mod;
   if (mod === undefined) return;
   memory.timedLeases.set(mod, key);
-  const previousOp = effects.op;
-  effects.serving(NO_OP);
-  effects.timer(etcdTimers.leaseExpiry, mod, dueUs, dueUs + EXPIRY_CHECK_INTERVAL_US);
-  effects.serving(previousOp);
+  effects.withOp(NO_OP, () => effects.timer(etcdTimers.leaseExpiry, mod, dueUs, dueUs + EXPIRY_CHECK_INTERVAL_US));
 }
 
 export function cancelLeaseTimers({ timedLeases }: EtcdState, effects: EtcdEffects): void {

@@ -91,10 +91,7 @@ function sendReadIndex(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, no
   reads.retryUs = nowUs + READ_INDEX_RETRY_US;
   const ops = reads.batch.map((read) => read.op);
   if (effects.because !== undefined) traceReadIndexRequest(env, memory, effects);
-  const previousOp = effects.op;
-  effects.serving(ops[0] ?? NO_OP);
-  requestReadIndex(env, raft, effects, env.self, id, ops);
-  effects.serving(previousOp);
+  effects.withOp(ops[0] ?? NO_OP, requestReadIndex, env, raft, effects, env.self, id, ops);
 }
 
 function traceReadIndexRequest(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects): void {
@@ -126,21 +123,13 @@ export function traceWaitForQuorum(env: EtcdEnv, { raft }: EtcdState, effects: E
 }
 
 function forEachRead(effects: EtcdEffects, batch: readonly WaitingRead[], callback: (op: OpId) => void): void {
-  const previousOp = effects.op;
-  for (const read of batch) {
-    effects.serving(read.op);
-    callback(read.op);
-  }
-  effects.serving(previousOp);
+  for (const { op } of batch) effects.withOp(op, callback, op);
 }
 
 function armReadTimer(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, nowUs: number): void {
   const { reads } = memory;
   const dueUs = Math.max(0, Math.min(reads.retryUs, reads.startUs + env.config.requestTimeoutUs) - nowUs);
-  const previousOp = effects.op;
-  effects.serving(NO_OP);
-  effects.timer(etcdTimers.readIndexRetry, 0, dueUs, dueUs);
-  effects.serving(previousOp);
+  effects.withOp(NO_OP, () => effects.timer(etcdTimers.readIndexRetry, 0, dueUs, dueUs));
   reads.armed = true;
 }
 
@@ -238,14 +227,12 @@ function traceWaitForApply(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects
 }
 
 function answerRound(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects): void {
-  const { reads } = memory;
-  const previousOp = effects.op;
-  for (const read of reads.batch) {
-    effects.serving(read.op);
-    const rule = env.config.leaseReads && memory.raft.voters.length > 1 ? rules.leaseReadAnswered : rules.readAnswered;
-    effects.because?.(rule, { node: env.self, rev: memory.store.rev, applied: memory.raft.applied, index: reads.index });
-    replyRead(env, memory, effects, read);
-  }
-  effects.serving(previousOp);
+  for (const read of memory.reads.batch) effects.withOp(read.op, answerRead, env, memory, effects, read);
   endRound(env, memory, effects);
+}
+
+function answerRead(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, read: WaitingRead): void {
+  const rule = env.config.leaseReads && memory.raft.voters.length > 1 ? rules.leaseReadAnswered : rules.readAnswered;
+  effects.because?.(rule, { node: env.self, rev: memory.store.rev, applied: memory.raft.applied, index: memory.reads.index });
+  replyRead(env, memory, effects, read);
 }

@@ -201,13 +201,10 @@ function onRequest(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, op: Op
 /** Ends the start-up of a member, and serves the requests that were waiting for it. */
 function startServing(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, { held }: Startup): void {
   memory.startup = undefined;
-  const previousOp = effects.op;
   for (const [op, request] of held) {
-    effects.serving(op);
     effects.cancel(etcdTimers.heldRequest, op);
-    onRequest(env, memory, effects, op, request);
+    effects.withOp(op, onRequest, env, memory, effects, op, request);
   }
-  effects.serving(previousOp);
 }
 
 /**

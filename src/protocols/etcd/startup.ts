@@ -12,10 +12,7 @@ import { type EtcdEffects, type EtcdEnv, type EtcdRequest, type EtcdState, etcdT
 /** Asks the leader to confirm this member's start. Called on every tick and for each new leader. */
 export function announceMember(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects): void {
   if (memory.startup === undefined || memory.startup.index !== undefined || memory.raft.lead === NO_MACHINE) return;
-  const previousOp = effects.op;
-  effects.serving(NO_OP);
-  requestReadIndex(env, memory.raft, effects, env.self, memory.nextId++, []);
-  effects.serving(previousOp);
+  effects.withOp(NO_OP, requestReadIndex, env, memory.raft, effects, env.self, memory.nextId++, []);
 }
 
 /** True once a quorum has confirmed the announcement and the member has applied the log up to it. */

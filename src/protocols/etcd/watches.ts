@@ -43,10 +43,9 @@ export function notifyWatchers(memory: EtcdState, effects: EtcdEffects): void {
   const { store, changedKeys } = memory;
   memory.changedKeys = [];
   const items = [...new Set(changedKeys)].map((key): KeyChange => [key, store.keys.get(key) ?? null]);
-  const previousOp = effects.op;
-  effects.serving(NO_OP);
-  for (const op of memory.watches) effects.sendOnCall(op, { kind: 'changes', items, rev: store.rev });
-  effects.serving(previousOp);
+  effects.withOp(NO_OP, () => {
+    for (const op of memory.watches) effects.sendOnCall(op, { kind: 'changes', items, rev: store.rev });
+  });
 }
 
 /**

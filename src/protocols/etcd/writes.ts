@@ -64,13 +64,8 @@ export function submitBlockedProposals(env: EtcdEnv, memory: EtcdState, effects:
   if (memory.blocked.length === 0) return;
   const { items } = memory.blocked;
   memory.blocked = new SharedList<RaftProposal>();
-  const previousOp = effects.op;
-  for (const proposal of items) {
-    if (!memory.pendingWrites.has(proposal.op)) continue;
-    effects.serving(proposal.op);
-    submitProposal(env, memory, effects, proposal);
-  }
-  effects.serving(previousOp);
+  for (const proposal of items)
+    if (memory.pendingWrites.has(proposal.op)) effects.withOp(proposal.op, submitProposal, env, memory, effects, proposal);
 }
 
 /** Applies a committed command, and replies if its client is connected to this server. */
@@ -88,8 +83,12 @@ export function applyCommand(env: EtcdEnv, memory: EtcdState, effects: EtcdEffec
   }
   if (memory.watches.size > 0 && count > 0 && !isMemberChange(command)) memory.changedKeys.push(command.key);
   if (entry.from !== env.self || !memory.pendingWrites.delete(entry.op)) return;
-  const previousOp = effects.op;
-  effects.serving(entry.op);
+  effects.withOp(entry.op, replyToWrite, env, memory, effects, entry, count);
+}
+
+function replyToWrite(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, entry: RaftEntry, count: number): void {
+  const command = entry.command as EtcdWriteCommand | MemberChange;
+  const { store } = memory;
   if (effects.because !== undefined) {
     const facts = { node: env.self, index: entry.index, rev: store.rev };
     if (count < 0) effects.read?.(entry.op);
@@ -101,7 +100,6 @@ export function applyCommand(env: EtcdEnv, memory: EtcdState, effects: EtcdEffec
   }
   if (count < 0 && command.kind === 'txn') effects.reply(entry.op, { kind: 'differs', now: store.keys.get(command.key) ?? null });
   else effects.reply(entry.op, { kind: 'written', rev: store.rev, count: Math.max(0, count), succeeded: count >= 0 });
-  effects.serving(previousOp);
 }
 
 function applyMembership(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, change: EtcdMemberChange): number {
@@ -116,10 +114,7 @@ function applyMembership(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, 
 }
 
 function armWriteTimer(memory: EtcdState, effects: EtcdEffects, dueUs: number): void {
-  const previousOp = effects.op;
-  effects.serving(NO_OP);
-  effects.timer(etcdTimers.writeDeadline, 0, dueUs, dueUs);
-  effects.serving(previousOp);
+  effects.withOp(NO_OP, () => effects.timer(etcdTimers.writeDeadline, 0, dueUs, dueUs));
   memory.deadlineArmed = true;
 }
 

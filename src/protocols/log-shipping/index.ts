@@ -227,7 +227,6 @@ export class LogShipping<C, S extends LogShippingState<C>, G, M> {
    */
   releaseWaiters(env: Env<ReplicationLogEntry<C>, G>, memory: S, effects: LogShippingEffects<C, M>, by?: MachineId): void {
     if (memory.waiting.length === 0) return;
-    const previousOp = effects.op;
     const replicas = [...(this.hooks.knownProgress?.(memory) ?? memory.replicas.values())];
     const remaining = memory.waiting.filter((wait) => {
       if (!this.isEager(env) && wait.at > memory.flushed) return true;
@@ -235,17 +234,13 @@ export class LogShipping<C, S extends LogShippingState<C>, G, M> {
       const { need, of, stage, lacking } = quorum;
       const have = of.filter((node) => replicas.some((replica) => replica.at === node && replica[stage] >= wait.at));
       const isWaiting = lacking !== undefined || have.length < need || (by !== undefined && need > 0 && !of.includes(by));
-      effects.serving(wait.op);
-      if (effects.because !== undefined && need > 0) this.explainWait(env, effects, wait, quorum, have, isWaiting);
+      if (effects.because !== undefined && need > 0)
+        effects.withOp(wait.op, this.explainWait.bind(this), env, effects, wait, quorum, have, isWaiting);
       return isWaiting;
     });
     const done = memory.waiting.filter((wait) => !remaining.includes(wait));
     memory.waiting = remaining;
-    for (const wait of done) {
-      effects.serving(wait.op);
-      this.hooks.onReplicated(env, memory, effects, wait);
-    }
-    effects.serving(previousOp);
+    for (const wait of done) effects.withOp(wait.op, this.hooks.onReplicated, env, memory, effects, wait);
   }
 
   private explainWait(
@@ -386,14 +381,13 @@ export class LogShipping<C, S extends LogShippingState<C>, G, M> {
   /** Discards the entries that the source does not have. */
   private truncateLog(env: Env<ReplicationLogEntry<C>, G>, memory: S, effects: LogShippingEffects<C, M>, length: number): void {
     const discarded = memory.log.slice(length);
-    const previousOp = effects.op;
     const { resetAppliedState } = this.hooks;
     for (const [i, { op }] of discarded.entries()) {
-      effects.serving(op);
       const facts = { node: env.self, at: this.hooks.formatPosition(length + i + 1), source: memory.source };
-      effects.because?.(resetAppliedState === undefined ? logShippingRules.errant : logShippingRules.dropped, facts);
+      effects.withOp(op, () =>
+        effects.because?.(resetAppliedState === undefined ? logShippingRules.errant : logShippingRules.dropped, facts),
+      );
     }
-    effects.serving(previousOp);
     // Downstream replicas must reconnect to find their own point of divergence.
     for (const call of memory.replicas.keys()) effects.close(call);
     memory.replicas.clear();

@@ -127,12 +127,7 @@ export function traceForEachOp<M>(
   facts: RuleFacts,
 ): void {
   if (effects.because === undefined) return;
-  const previousOp = effects.op;
-  for (const { op } of operations) {
-    effects.serving(op);
-    effects.because(rule, facts);
-  }
-  effects.serving(previousOp);
+  for (const { op } of operations) effects.withOp(op, effects.because, rule, facts);
 }
 
 /**
@@ -298,7 +293,7 @@ export interface ReplicationHooks<C, S extends LogShippingState<C>, G, M> {
    */
   knownProgress?(memory: S): Iterable<ReplicaProgress & { readonly at: MachineId }>;
   /** Called to reply to an operation once its quorum is met. */
-  onReplicated(env: Env<ReplicationLogEntry<C>, G>, memory: S, effects: LogShippingEffects<C, M>, wait: CommitWaiter): void;
+  onReplicated(this: void, env: Env<ReplicationLogEntry<C>, G>, memory: S, effects: LogShippingEffects<C, M>, wait: CommitWaiter): void;
   /** Makes an entry visible to readers. Also called for each entry on disk after a restart. */
   apply(memory: S, entry: ReplicationLogEntry<C>, at: number): void;
   /** True if replay is paused or cannot apply the next entry. */

@@ -55,10 +55,7 @@ function openSession<Q>(
   txn: OpId,
   { server, idleTimeouts }: { readonly server: string; readonly idleTimeouts: CallTimeouts },
 ): Session {
-  const previousOp = effects.op;
-  effects.serving(NO_OP);
-  const call = effects.call(server, at, { kind: 'session', txn }, idleTimeouts);
-  effects.serving(previousOp);
+  const call = effects.withOp(NO_OP, () => effects.call(server, at, { kind: 'session', txn }, idleTimeouts));
   return { at, txn, call, lost: false, runningOp: NO_OP };
 }
 

@@ -157,10 +157,9 @@ export function startPostponedReads(env: RaftEnv, raft: RaftState, effects: Raft
   if (raft.postponed.length === 0 || termAt(raft.log, raft.commit) !== raft.term) return;
   const reads = raft.postponed;
   raft.postponed = [];
-  const previousOp = effects.op;
+  let { op } = effects;
   for (const read of reads) {
-    if (read.ops[0] !== undefined) effects.serving(read.ops[0]);
-    startRead(env, raft, effects, { ...read, index: raft.commit });
+    op = read.ops[0] ?? op;
+    effects.withOp(op, startRead, env, raft, effects, { ...read, index: raft.commit });
   }
-  effects.serving(previousOp);
 }

@@ -9,10 +9,7 @@ import type { RaftEffects, RaftEntry, RaftEnv, RaftLog, RaftRecord, RaftSnapshot
 
 /** Records a reason in the trace of `op` without changing the current operation. */
 export function traceForOp(effects: RaftEffects, op: OpId, rule: ExplanationRule, facts: RuleFacts): void {
-  const previousOp = effects.op;
-  effects.serving(op);
-  effects.because?.(rule, facts);
-  effects.serving(previousOp);
+  if (effects.because !== undefined) effects.withOp(op, effects.because, rule, facts);
 }
 
 /** Records a leader's wait for an entry to commit, which takes a majority that includes itself. */

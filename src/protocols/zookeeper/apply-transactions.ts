@@ -9,7 +9,10 @@ import { lastAppliedZxid, type ZkEffects, type ZkEnv, type ZkState } from './typ
 /** Applies the log up to `zxid` and replies to the clients waiting on this server. */
 export function applyUpTo(env: ZkEnv, zk: ZkState, effects: ZkEffects, zxid: Zxid): void {
   zk.committed = Math.max(zk.committed, zxid);
-  const previousOp = effects.op;
+  effects.withOp(effects.op, applyAndReply, env, zk, effects, zxid);
+}
+
+function applyAndReply(env: ZkEnv, zk: ZkState, effects: ZkEffects, zxid: Zxid): void {
   for (let txn = zk.log.at(zk.applied); txn !== undefined && txn.zxid <= zxid; txn = zk.log.at(zk.applied)) {
     if (effects.because !== undefined && txn.change.kind === 'close') traceExpiredZnodes(env, zk, effects, txn.change.session);
     const applied = applyTxn(zk.tree, txn, ++zk.applied);
@@ -22,7 +25,6 @@ export function applyUpTo(env: ZkEnv, zk: ZkState, effects: ZkEffects, zxid: Zxi
     if (zk.waiting.has(txn.op)) replyToClient(env, zk, effects, txn, applied);
     if (zk.watching.size > 0) notifyWatchers(zk, effects, txn);
   }
-  effects.serving(previousOp);
 }
 
 /** Records, for the operations that created them, that the leader is deleting a session's znodes. */

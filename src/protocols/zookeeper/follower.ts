@@ -30,13 +30,12 @@ export function followLeader(env: ZkEnv, zk: ZkState, effects: ZkEffects, leader
 }
 
 function connect(env: ZkEnv, zk: ZkState, effects: ZkEffects, following: FollowerState): void {
-  const previousOp = effects.op;
-  effects.serving(NO_OP);
   following.tries++;
   const { initLimit, syncLimit, tickUs } = env.config;
   const limits = { dialUs: initLimit * tickUs, silenceUs: syncLimit * tickUs };
-  following.call = effects.call('zookeeper', following.leader, { kind: 'join', at: env.self, accepted: zk.epochs.accepted }, limits);
-  effects.serving(previousOp);
+  following.call = effects.withOp(NO_OP, () =>
+    effects.call('zookeeper', following.leader, { kind: 'join', at: env.self, accepted: zk.epochs.accepted }, limits),
+  );
 }
 
 export function onReconnectTimer(env: ZkEnv, zk: ZkState, effects: ZkEffects): void {

@@ -203,8 +203,10 @@ export function propose(env: ZkEnv, zk: ZkState, effects: ZkEffects, leading: Le
   zk.log.push(txn);
   env.disk.write(txn);
   if (change.kind !== 'leave' && env.config.embedded !== true) effects.wrote?.(op, { position: zk.log.length, op } satisfies LoggedWrite);
-  const previousOp = effects.op;
-  effects.serving(op);
+  effects.withOp(op, broadcastProposal, env, effects, leading, txn);
+}
+
+function broadcastProposal(env: ZkEnv, effects: ZkEffects, leading: LeaderState, txn: ZkTxn): void {
   const to = [...leading.learners].filter(([, { stage }]) => stage === 'copies' || stage === 'follows');
   const others = to.map(([, { at }]) => at);
   effects.because?.(others.length > 0 ? zkRules.proposed : zkRules.proposedAlone, { leader: env.self, zxid: formatZxid(txn.zxid) });
@@ -217,7 +219,6 @@ export function propose(env: ZkEnv, zk: ZkState, effects: ZkEffects, leading: Le
   }
   effects.flush();
   effects.send(env.self, { kind: 'logged', zxid: txn.zxid });
-  effects.serving(previousOp);
 }
 
 function traceAckWait(env: ZkEnv, effects: ZkEffects, leading: LeaderState, { op, zxid }: ZkTxn): void {
@@ -238,24 +239,25 @@ export function onTxnLogged(env: ZkEnv, zk: ZkState, effects: ZkEffects, leading
 
 /** Commits, in zxid order, the transactions that are durable on a quorum. */
 function commit(env: ZkEnv, zk: ZkState, effects: ZkEffects, leading: LeaderState): void {
+  for (let txn = zk.log.at(zk.applied); leading.serving && txn !== undefined; txn = zk.log.at(zk.applied))
+    if (!effects.withOp(txn.op, tryCommit, env, zk, effects, leading, txn)) break;
+}
+
+function tryCommit(env: ZkEnv, zk: ZkState, effects: ZkEffects, leading: LeaderState, txn: ZkTxn): boolean {
   const need = quorumSize(env.size);
-  const previousOp = effects.op;
-  for (let txn = zk.log.at(zk.applied); leading.serving && txn !== undefined; txn = zk.log.at(zk.applied)) {
-    const { zxid, op } = txn;
-    const have = nodesWithTxn(env, leading, zxid);
-    effects.serving(op);
-    traceAckWait(env, effects, leading, txn);
-    if (have.length < need) break;
-    effects.because?.(zkRules.committed, { leader: env.self, zxid: formatZxid(zxid), have, need });
-    for (const [call, { stage }] of leading.learners)
-      if (stage === 'copies' || stage === 'follows') effects.sendOnCall(call, { kind: 'commit', zxid });
-    applyUpTo(env, zk, effects, zxid);
-    const due = leading.syncs.filter((sync) => sync.zxid <= zxid);
-    if (due.length === 0) continue;
-    leading.syncs = leading.syncs.filter((sync) => sync.zxid > zxid);
-    for (const sync of due) answerSync(env, zk, effects, sync.op, sync.learner);
-  }
-  effects.serving(previousOp);
+  const { zxid } = txn;
+  const have = nodesWithTxn(env, leading, zxid);
+  traceAckWait(env, effects, leading, txn);
+  if (have.length < need) return false;
+  effects.because?.(zkRules.committed, { leader: env.self, zxid: formatZxid(zxid), have, need });
+  for (const [call, { stage }] of leading.learners)
+    if (stage === 'copies' || stage === 'follows') effects.sendOnCall(call, { kind: 'commit', zxid });
+  applyUpTo(env, zk, effects, zxid);
+  const due = leading.syncs.filter((sync) => sync.zxid <= zxid);
+  if (due.length === 0) return true;
+  leading.syncs = leading.syncs.filter((sync) => sync.zxid > zxid);
+  for (const sync of due) answerSync(env, zk, effects, sync.op, sync.learner);
+  return true;
 }
 
 /**

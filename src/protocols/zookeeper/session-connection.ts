@@ -22,15 +22,9 @@ export function zkCallTimeouts(config: ZkConfig, servers: number): CallTimeouts 
 export const SESSION_RECONNECT_US = 500_000;
 
 export function connectSession(env: Env<never, unknown>, effects: Effects<never>, connection: SessionConnection, config: ZkConfig): void {
-  const previousOp = effects.op;
-  effects.serving(NO_OP);
-  connection.call = effects.call(
-    'zookeeper',
-    connection.at,
-    { kind: 'attend', session: connection.session },
-    zkCallTimeouts(config, env.machinesRunning('zookeeper').length),
-  );
-  effects.serving(previousOp);
+  const timeouts = zkCallTimeouts(config, env.machinesRunning('zookeeper').length);
+  const { at, session } = connection;
+  connection.call = effects.withOp(NO_OP, () => effects.call('zookeeper', at, { kind: 'attend', session }, timeouts));
 }
 
 export function switchToNextServer(env: Env<never, unknown>, connection: SessionConnection): void {

@@ -122,16 +122,13 @@ function persistWrite(env: CopsEnv, effects: CopsEffects, write: CopsWrite, call
  * until none is ready.
  */
 function applyReadyWrites(env: CopsEnv, state: CopsState, effects: CopsEffects): void {
-  const currentOp = effects.op;
   for (;;) {
     const ready = state.pending.find((write) => findMissingDependency(state, write) === undefined);
     if (ready === undefined) break;
     state.pending = state.pending.filter((write) => write !== ready);
-    effects.serving(ready.by);
-    makeVisible(env, state, effects, ready);
+    effects.withOp(ready.by, makeVisible, env, state, effects, ready);
   }
   if (effects.because !== undefined) explainPendingWrites(env, state, effects);
-  effects.serving(currentOp);
 }
 
 function findMissingDependency({ appliedVersions }: CopsState, { dependencies }: CopsWrite): CopsWrite['dependencies'][number] | undefined {
@@ -142,15 +139,9 @@ function explainPendingWrites(env: CopsEnv, state: CopsState, effects: CopsEffec
   for (const write of state.pending) {
     const dependency = findMissingDependency(state, write);
     if (dependency === undefined) continue;
-    effects.serving(write.by);
     const { key, version } = dependency;
-    effects.because?.(rules.waitingForDependencies, {
-      node: env.self,
-      key: write.key,
-      missing: key,
-      time: lamportTimeOf(version),
-      origin: originNodeOf(version),
-    });
+    const facts = { node: env.self, key: write.key, missing: key, time: lamportTimeOf(version), origin: originNodeOf(version) };
+    effects.withOp(write.by, () => effects.because?.(rules.waitingForDependencies, facts));
   }
 }
 

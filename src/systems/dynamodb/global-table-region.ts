@@ -1,5 +1,5 @@
 import { SharedMap, SharedRef } from '../../core/copy.ts';
-import { NO_OP, type OpId } from '../../core/ids.ts';
+import { NO_OP } from '../../core/ids.ts';
 import type { RuleFacts } from '../../sim/explanation-rules.ts';
 import type { Process } from '../../sim/process.ts';
 import { evaluateMutation, isReply } from './mutations.ts';
@@ -161,18 +161,17 @@ function explainLostWrite(
   if (effects.because === undefined || includesWrite(winner, loser)) return;
   const { key, ts, by, region } = loser;
   const advantage = winner.ts > ts ? 'the later timestamp' : 'the same timestamp and won the tie';
-  const currentOp: OpId = effects.op;
-  effects.serving(by);
-  effects.because?.(rules.lastWriter, {
-    node: env.self,
-    key,
-    ts,
-    held: winner.ts,
-    op: by,
-    winner: winner.region,
-    loser: region,
-    advantage,
-    ...facts,
-  });
-  effects.serving(currentOp);
+  effects.withOp(by, () =>
+    effects.because?.(rules.lastWriter, {
+      node: env.self,
+      key,
+      ts,
+      held: winner.ts,
+      op: by,
+      winner: winner.region,
+      loser: region,
+      advantage,
+      ...facts,
+    }),
+  );
 }

@@ -224,7 +224,13 @@ function traceDelayedRead(env: ReplicaEnv, state: ReplicaState, effects: DdbEffe
  */
 function processReady(env: ReplicaEnv, state: ReplicaState, effects: DdbEffects): void {
   const { raft } = state;
-  const currentOp = effects.op;
+  effects.withOp(effects.op, applyAndReply, env, state, effects);
+  if (effects.wrote !== undefined) traceAppendedWrites(raft, effects, () => true);
+  persistAndSend(env, raft, effects);
+}
+
+function applyAndReply(env: ReplicaEnv, state: ReplicaState, effects: DdbEffects): void {
+  const { raft } = state;
   while (raft.applied < raft.commit) {
     const entry = entryAt(raft.log, raft.applied + 1) as RaftEntry;
     raft.applied++;
@@ -240,9 +246,6 @@ function processReady(env: ReplicaEnv, state: ReplicaState, effects: DdbEffects)
     }
     state.pendingReads = [];
   }
-  effects.serving(currentOp);
-  if (effects.wrote !== undefined) traceAppendedWrites(raft, effects, () => true);
-  persistAndSend(env, raft, effects);
 }
 
 function applyEntry(

@@ -103,8 +103,10 @@ export function updateWatermarkAndIsr(env: BrokerEnv, broker: BrokerState, effec
   if (leaderState === undefined || metadata === undefined) return;
   if (metadata.isr.length >= env.config.minInSync)
     advanceHighWatermark(broker, effects, Math.min(...maximalIsr(broker).map((replica) => logEndOffset(env, broker, replica))));
-  const currentOp = effects.op;
-  effects.serving(NO_OP);
+  effects.withOp(NO_OP, updateIsr, env, broker, effects, leaderState, metadata);
+}
+
+function updateIsr(env: BrokerEnv, broker: BrokerState, effects: KafkaEffects, leaderState: LeaderState, metadata: ClusterMetadata): void {
   const isr = env.peers.filter((replica) => {
     if (replica === env.self) return true;
     if (metadata.isr.includes(replica)) return checkFollowerInSync(env, broker, effects, leaderState, replica);
@@ -118,7 +120,6 @@ export function updateWatermarkAndIsr(env: BrokerEnv, broker: BrokerState, effec
     leaderState.proposedIsr = isr;
     sendAlterPartition(broker, effects);
   }
-  effects.serving(currentOp);
 }
 
 /**

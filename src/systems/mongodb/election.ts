@@ -131,14 +131,13 @@ export function updateTerm(env: MongoEnv, member: MemberState, effects: MongoEff
 
 /** `why` completes "stepped down because" in explanations. */
 export function stepDown(env: MongoEnv, member: MemberState, effects: MongoEffects, why: string): void {
-  const currentOp = effects.op;
   member.role = 'secondary';
   for (const call of [...member.pendingReplies.keys(), ...(member.pendingStepDown === undefined ? [] : [member.pendingStepDown.call])]) {
-    effects.serving(call);
-    effects.because?.(rules.interrupted, { node: env.self, why });
-    replyToClient(member, effects, call, call === member.pendingStepDown?.call ? errors.steppedDownMeanwhile : errors.interrupted);
+    effects.withOp(call, () => {
+      effects.because?.(rules.interrupted, { node: env.self, why });
+      replyToClient(member, effects, call, call === member.pendingStepDown?.call ? errors.steppedDownMeanwhile : errors.interrupted);
+    });
   }
-  effects.serving(currentOp);
   member.pendingStepDown = undefined;
   effects.cancel(mongodTimers.stepDown, 0);
   resetElectionTimer(env, member, effects);

@@ -65,18 +65,12 @@ export const oplogShipping = new LogShipping<OplogOperation, MemberState, MongoC
     member.executed = new SharedMap();
   },
   onTruncated({ disk, self }, _member, effects, entries) {
-    const currentOp = effects.op;
     const removed = entries.flatMap(({ op, change }) => {
       if ('noop' in change) return [];
-      effects.serving(op);
-      effects.because?.(rules.rolledBack, {
-        node: self,
-        key: change.key,
-        write: change.value === null ? `the deletion of ${change.key}` : `${change.key} = ${change.value}`,
-      });
+      const write = change.value === null ? `the deletion of ${change.key}` : `${change.key} = ${change.value}`;
+      effects.withOp(op, () => effects.because?.(rules.rolledBack, { node: self, key: change.key, write }));
       return [change];
     });
-    effects.serving(currentOp);
     disk.save(ROLLBACK, [...readRollbackFile(disk), ...removed]);
   },
 });

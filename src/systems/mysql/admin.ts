@@ -67,12 +67,7 @@ function promote(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, caused
   // Errant transactions are in this server's binlog, and with GTIDs its replicas fetch every
   // transaction they lack.
   effects.because?.(rules.errantTransactions, { node: env.self });
-  const previousOp = effects.op;
-  for (const { op, change } of errants) {
-    effects.serving(op);
-    binlog.append(env, state, effects, change);
-  }
-  effects.serving(previousOp);
+  for (const { op, change } of errants) effects.withOp(op, () => binlog.append(env, state, effects, change));
   saveErrantTransactions(env, state, effects, []);
   return {};
 }
