@@ -77,11 +77,21 @@ it.each([SLOW_SETTLE, 'use kubernetes; apply web replicas=2; wait 10s; partition
 );
 
 it("shows the progress of a lesson's own slow example", async () => {
-  // The export runs the example too, so it is much shorter than `settle`.
-  const commands = SLOW_SETTLE.replace('settle', 'wait 59s; wait 59s; wait 59s; wait 59s');
+  const commands = SLOW_SETTLE.replace('settle', 'wait 10s');
   const page = await openPage(await exportChapter(`# Talk\n\n## Slow\n\nText.\n\n\`\`\`cap\n${commands}\n\`\`\`\n`));
-  const progress = page.getByRole('status').getByText(/time .*, \d+ events/);
+  const statuses = await page.evaluateHandle(() => {
+    // Each reading of the clock takes a second, so the example is slow on any computer.
+    let nowMs = performance.now();
+    performance.now = () => (nowMs += 1000);
+    const seen: string[] = [];
+    new MutationObserver(() => {
+      for (const status of document.querySelectorAll<HTMLElement>('[role=status]'))
+        if (status.checkVisibility()) seen.push(status.innerText);
+    }).observe(document.body, { subtree: true, childList: true, characterData: true });
+    return seen;
+  });
+  const progress = /time .*, \d+ events/;
   await page.keyboard.press('Enter');
-  await progress.waitFor();
-  await progress.waitFor({ state: 'detached', timeout: 120_000 });
+  await expect.poll(() => statuses.jsonValue(), { timeout: 60_000 }).toContainEqual(expect.stringMatching(progress));
+  await page.getByRole('status').getByText(progress).waitFor({ state: 'detached' });
 });

@@ -96,10 +96,15 @@ describe('oversized and malformed lines', () => {
     const result = workspace.run(['run', 'all.cap', '--json']);
     expectUsageError(result);
     expect(result.stdout).toBe('');
-    // Most of these are parse errors. Those that depend on cluster state, such as an unknown node,
-    // appear only at run time.
-    const reportedLines = [...result.stderr.matchAll(/^all\.cap:(\d+):\d+: /gm)].map((match) => Number(match[1]));
-    expect(reportedLines.length).toBeGreaterThan(lines.length / 2);
-    expect(reportedLines).toEqual([...reportedLines].sort((a, b) => a - b));
+    const foundOnlyAtRunTime = [
+      'an unknown node',
+      'a client at an unknown node',
+      'a partition of all nodes',
+      'a node twice',
+      'a crash of an unknown process',
+      'a missing file',
+    ];
+    const reported = [...result.stderr.matchAll(/^all\.cap:(\d+):\d+: /gm)].map((match) => lines[Number(match[1]) - 2]?.[0]);
+    expect(reported).toEqual(lines.map(([name]) => name).filter((name) => !foundOnlyAtRunTime.includes(name)));
   });
 });
