@@ -20,8 +20,8 @@ import { Problem } from '../../core/problem.ts';
 import { sleepSync } from './job-runner.ts';
 import { describeSystemError, errorCodeOf } from './output.ts';
 
-/** The pauses between attempts to replace a file that is in use. */
-const RENAME_DELAYS_MS = [10, 20, 40, 80, 160];
+/** The pauses between attempts on a file that is in use. */
+const RETRY_DELAYS_MS = [10, 20, 40, 80, 160];
 
 /**
  * Replaces a file atomically: after a crash, on a full disk or during a concurrent read, it has
@@ -72,17 +72,19 @@ export function createFile(path: string, text: string): void {
 }
 
 /** Waits briefly for a virus scanner, an indexer or another reader to close the file. */
-export function renameWithRetries(from: string, to: string): void {
-  for (const delayMs of RENAME_DELAYS_MS) {
+export const renameWithRetries = (from: string, to: string): void => retryBriefly(() => renameSync(from, to), isFileInUse);
+
+/** Repeats a file operation while its error may be temporary, and throws the error if it lasts. */
+export function retryBriefly<T>(operation: () => T, mayBeTemporary: (error: unknown) => boolean): T {
+  for (const delayMs of RETRY_DELAYS_MS) {
     try {
-      renameSync(from, to);
-      return;
+      return operation();
     } catch (error) {
-      if (!isFileInUse(error)) throw error;
+      if (!mayBeTemporary(error)) throw error;
       sleepSync(delayMs);
     }
   }
-  renameSync(from, to);
+  return operation();
 }
 
 /**

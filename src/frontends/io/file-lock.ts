@@ -1,4 +1,5 @@
 import { closeSync, openSync, readFileSync, rmSync, statSync, writeSync } from 'node:fs';
+import { retryBriefly } from './atomic-write.ts';
 import { sleepSync } from './job-runner.ts';
 import { errorCodeOf } from './output.ts';
 
@@ -16,20 +17,25 @@ const STALE_LOCK_MS = 60_000;
 export function withFileLock<T>(path: string, work: () => T): T {
   const lock = `${path}.lock`;
   while (!tryAcquire(lock)) {
-    if (isStale(lock)) withFileLock(lock, () => isStale(lock) && rmSync(lock, { force: true }));
+    if (isStale(lock)) withFileLock(lock, () => isStale(lock) && removeLock(lock));
     else sleepSync(2);
   }
   try {
     return work();
   } finally {
-    rmSync(lock, { force: true });
+    removeLock(lock);
   }
 }
+
+/** Windows reports EPERM for a deleted file that is still open, but also for a read-only folder. */
+const mayBePendingDeletion = (error: unknown): boolean => errorCodeOf(error) === 'EPERM';
+
+const removeLock = (lock: string): void => retryBriefly(() => rmSync(lock, { force: true }), mayBePendingDeletion);
 
 function tryAcquire(lock: string): boolean {
   let file: number;
   try {
-    file = openSync(lock, 'wx');
+    file = retryBriefly(() => openSync(lock, 'wx'), mayBePendingDeletion);
   } catch (error) {
     if (errorCodeOf(error) === 'EEXIST') return false;
     throw error;
