@@ -53,7 +53,13 @@ it('compares long transcripts that differ everywhere', () => {
   expect(unifiedDiff(new Array(70_000).fill('old'), new Array(70_000).fill('new'), 'a.txt')).toHaveLength(140_003);
 });
 
-const SMALL_HEAP = { NODE_OPTIONS: '--max-old-space-size=100 --max-semi-space-size=16' };
+const SMALL_HEAP = { NODE_OPTIONS: '--max-old-space-size=100' };
+
+it('leaves a large young generation out of the memory limit', () => {
+  const env = { NODE_OPTIONS: '--max_old_space_size=100 --max-semi-space-size=64' };
+  const result = workspace.run(['run', workspace.writeFile('huge.cap', 'read x\n'.repeat(300_000))], '', env);
+  expect(result).toMatchObject({ code: 3, stderr: expect.stringContaining('the memory limit of 100 MB') });
+});
 
 it.each([
   ['run huge.cap', 3],

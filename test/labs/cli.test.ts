@@ -89,6 +89,12 @@ describe('cap-tutor lab', () => {
     expect(existsSync(join(place.path, 'abd.js'))).toBe(false);
   });
 
+  it('keeps its memory limit when the heap limit is raised', () => {
+    const file = withSet('const kept = []; for (let i = 0; i < 25; i++) kept.push(new Array(1e6).fill(1)); throw new Error("it fitted");');
+    const { stdout } = place.run(['lab', 'quorum', file, '--json'], '', { ...home.env, NODE_OPTIONS: '--max-old-space-size=8192' });
+    expect(JSON.parse(stdout).failure.reason).toContain('uses too much memory');
+  });
+
   it.each([
     ['sleep(50).then(() => null.x)', /^store.js:2: TypeError/],
     ['for (;;);', /^store.js:2: .*endless loop/],

@@ -6,8 +6,8 @@ import { EXIT_CODE } from '../exit-codes.ts';
 
 const MB = 1024 * 1024;
 const CHECK_INTERVAL_MS = 20;
-/** V8's reported limit includes the young generation, which cannot hold long-lived data. */
-const YOUNG_GENERATION = 48 * MB;
+/** The largest default size of the young generation. It is smaller on a machine with little memory. */
+const MAX_YOUNG_GENERATION = (Number.parseInt(process.versions.node, 10) <= 22 ? 48 : 192) * MB;
 /**
  * V8 aborts when garbage collection cannot get below 80% of the limit, and cancelling a command
  * needs some room too.
@@ -19,9 +19,33 @@ export const USABLE_SHARE = 0.75;
  */
 const MEASURE_SHARE = 0.8;
 
-export function heapLimit(): number {
-  const limit = getHeapStatistics().heap_size_limit;
-  return Math.max(limit - YOUNG_GENERATION, limit / 4);
+/** The value of a numeric option of Node.js, or 0. The last one wins, and V8 also accepts underscores. */
+function readNodeOption(name: string): number {
+  const options = [process.env['NODE_OPTIONS'] ?? '', ...process.execArgv].join(' ').replaceAll('_', '-');
+  return Number([...options.matchAll(new RegExp(`-${name}[= ]"?([\\d.]+)`, 'g'))].at(-1)?.[1] ?? 0);
+}
+
+/**
+ * The main thread's room for long-lived data, which is the old generation. V8 reports only its sum
+ * with the young generation, whose size depends on the version and the machine.
+ */
+function findHeapLimit(): number {
+  const total = getHeapStatistics().heap_size_limit;
+  const semiSpace = readNodeOption('max-semi-space-size') * MB;
+  // V8 rounds a semi-space up to a power of two, and the young generation has the size of three.
+  if (semiSpace > 0) return total - 3 * 2 ** Math.ceil(Math.log2(semiSpace));
+  if (readNodeOption('max-old-space-size-percentage') > 0) return Math.max(total - MAX_YOUNG_GENERATION, total / 4);
+  return readNodeOption('max-old-space-size') * MB || total - Math.min(MAX_YOUNG_GENERATION, total / 4);
+}
+
+const HEAP_LIMIT = findHeapLimit();
+export const heapLimit = (): number => HEAP_LIMIT;
+
+/** V8's heap options would override the `resourceLimits` of new workers. Existing heaps keep their size. */
+export function clearHeapOptions(): void {
+  if (readNodeOption('max-old-space-size') > 0 || readNodeOption('max-old-space-size-percentage') > 0)
+    setFlagsFromString('--max-old-space-size=0');
+  if (readNodeOption('max-semi-space-size') > 0) setFlagsFromString('--max-semi-space-size=0');
 }
 
 export function liveBytes(): number {

@@ -3,6 +3,7 @@ import { Worker } from 'node:worker_threads';
 import { Problem } from '../../core/problem.ts';
 import { formatThousands } from '../../hunt/report.ts';
 import { type Grade, mergeGrades, RANDOM_RUNS, stoppedGrade } from '../../labs/grading/grade.ts';
+import { clearHeapOptions } from '../io/memory-guard.ts';
 import { errorCodeOf } from '../io/output.ts';
 import { ProgressMeter } from '../io/progress-meter.ts';
 import type { GradeMessage, GradeRequest, GradeWorkerData } from './grade-worker.ts';
@@ -18,6 +19,7 @@ const POLL_INTERVAL_MS = 50;
 
 /** Resolves to undefined if `signal` aborts the grading. */
 export async function gradeInWorkers(request: GradeRequest, signal?: AbortSignal): Promise<Grade | Problem | undefined> {
+  clearHeapOptions();
   const threads = Math.min(MAX_THREADS, availableParallelism());
   const runs = SharedRuns.create(threads);
   const meter = new GradeProgressMeter(process.stderr);

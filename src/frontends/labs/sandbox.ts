@@ -1,7 +1,8 @@
 import { getHeapStatistics } from 'node:v8';
 import { createContext, runInContext, Script } from 'node:vm';
+import { isMainThread } from 'node:worker_threads';
 import type { Sandbox } from '../../labs/runtime/types.ts';
-import { liveBytes } from '../io/memory-guard.ts';
+import { heapLimit, liveBytes } from '../io/memory-guard.ts';
 import { prepareRealm } from './realm.ts';
 import { prepareClock } from './realm-clock.ts';
 
@@ -43,7 +44,7 @@ export function createSandbox(): Sandbox {
 
 /** Catches what counting a step's loops misses: a few iterations that each take long, or allocate much. */
 function watchResources(): Sandbox['checkResources'] {
-  const maxGrowthBytes = Math.min(MAX_GROWTH_BYTES, getHeapStatistics().heap_size_limit / 4);
+  const maxGrowthBytes = Math.min(MAX_GROWTH_BYTES, (isMainThread ? heapLimit() : getHeapStatistics().heap_size_limit) / 4);
   let last = { step: 0, atMs: 0, cpuMs: 0 };
   let stepMs = 0;
   const startBytes = usedBytes();
