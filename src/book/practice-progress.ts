@@ -1,5 +1,5 @@
 import type { Extensible } from './stored-json.ts';
-import { flatten, isCount, isIntegerInRange, isRecord, keepUnknown, mergeUnknown } from './stored-json.ts';
+import { flatten, isCount, isRecord, keepUnknown, mergeUnknown } from './stored-json.ts';
 
 /** The results of practice. Field names here and in `SkillRecord` are part of the file format. */
 export interface PracticeProgress extends Extensible {
@@ -7,7 +7,10 @@ export interface PracticeProgress extends Extensible {
   readonly skills: ReadonlyMap<string, SkillRecord>;
   /** Entries that cannot be read. They are written back unchanged until the skill is answered. */
   readonly unreadable: ReadonlyMap<string, unknown>;
-  /** The source name of the answers given here. It is set by the first export or import. */
+  /**
+   * The source name of the answers given here: `RANDOM` in a browser, and `RANDOM@LOCATION` in a
+   * file. A copy of the file has another location, and takes a new name before it counts an answer.
+   */
   readonly writer?: string | undefined;
 }
 
@@ -35,7 +38,6 @@ type Tally = readonly [right: number, wrong: number];
 type Sources = Readonly<Record<string, Tally>>;
 
 export const PRACTICE_VERSION = 1;
-const MAX_TALLY = 1_000_000_000;
 const MAX_SOURCES = 16;
 /** The entry that sums the sources beyond the limit. It sorts before every name. */
 const OTHER_SOURCES = '';
@@ -66,10 +68,7 @@ function parseSkillRecord(value: unknown): SkillRecord | undefined {
 }
 
 const isSources = (value: unknown): value is Sources =>
-  isRecord(value) &&
-  Object.values(value).every(
-    (tally) => Array.isArray(tally) && tally.length === 2 && tally.every((n) => isIntegerInRange(n, 0, MAX_TALLY)),
-  );
+  isRecord(value) && Object.values(value).every((tally) => Array.isArray(tally) && tally.length === 2 && tally.every(isCount));
 
 export function practiceToJson({ skills, unreadable, writer, unknown }: PracticeProgress): object {
   const records = [...skills].map(([key, record]) => [key, flatten(record)]);
@@ -116,9 +115,16 @@ function mergeSources(a: Sources, b: Sources): Sources {
   return Object.fromEntries(entries.map((entry) => [entry, maxTally(tallyIn(a, entry), tallyIn(b, entry))]));
 }
 
+const locationOf = (writer: string): string | undefined => writer.split('@')[1];
+
+/** False if the results have no writer yet, or were copied from another location than `newWriter`'s. */
+export const hasLocalWriter = ({ writer }: PracticeProgress, newWriter: string): boolean =>
+  writer !== undefined && locationOf(writer) === locationOf(newWriter);
+
 /**
- * Gives every answer a source, so that it can be merged into other progress. Answers from before the
- * first transfer are named after their record's last change, on which copies of one file agree.
+ * Gives every answer so far a source, so that it can be merged into other progress, and names a local
+ * writer for later ones. Answers that an earlier release stored without a writer are named after
+ * their record's last change, on which copies of one file agree.
  */
 export function withSources(practice: PracticeProgress, newWriter: string): PracticeProgress {
   const skills = [...practice.skills].map(([key, record]): [string, SkillRecord] => {
@@ -128,7 +134,7 @@ export function withSources(practice: PracticeProgress, newWriter: string): Prac
     const own: Tally = [Math.max(0, record.right - right), Math.max(0, record.wrong - wrong)];
     return [key, own[0] + own[1] === 0 ? record : { ...record, sources: mergeSources({ ...record.sources, [name]: own }, {}) }];
   });
-  return { ...practice, skills: new Map(skills), writer: practice.writer ?? newWriter };
+  return { ...practice, skills: new Map(skills), writer: hasLocalWriter(practice, newWriter) ? practice.writer : newWriter };
 }
 
 /** Adds to `stored` the answers that `current` has counted since it was `saved`. */

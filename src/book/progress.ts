@@ -2,7 +2,15 @@ import { Problem } from '../core/problem.ts';
 import { clipInput } from '../core/text.ts';
 import { isSlug } from './parse/fields.ts';
 import type { PracticeProgress } from './practice-progress.ts';
-import { addAnswersSince, mergePractice, parsePractice, practiceToJson } from './practice-progress.ts';
+import {
+  addAnswersSince,
+  EMPTY_PRACTICE,
+  hasLocalWriter,
+  mergePractice,
+  parsePractice,
+  practiceToJson,
+  withSources,
+} from './practice-progress.ts';
 import type { Extensible } from './stored-json.ts';
 import { flatten, isIntegerInRange, isRecord, keepUnknown, mergeUnknown } from './stored-json.ts';
 import type { WrittenProgress } from './written-progress.ts';
@@ -139,9 +147,12 @@ export function mergeProgress(older: ReaderProgress, newer: ReaderProgress): Rea
  * Merges an open reader's progress into the stored progress. `saved` is what that reader last loaded
  * or saved, so that its new practice answers are added to those of another open reader.
  */
-export function mergeSession(stored: ReaderProgress, current: ReaderProgress, saved: ReaderProgress): ReaderProgress {
-  const practice = stored.practice && current.practice && addAnswersSince(stored.practice, current.practice, saved.practice);
-  return mergeProgress({ ...stored, ...(practice && { practice }) }, current);
+export function mergeSession(stored: ReaderProgress, current: ReaderProgress, saved: ReaderProgress, newWriter: string): ReaderProgress {
+  if (current.practice === undefined || current.practice === saved.practice) return mergeProgress(stored, current);
+  const before = stored.practice ?? EMPTY_PRACTICE;
+  // Another copy may share the stored answers, so they get their source before any are added.
+  const local = hasLocalWriter(before, newWriter) ? before : withSources(before, newWriter);
+  return mergeProgress({ ...stored, practice: addAnswersSince(local, current.practice, saved.practice) }, current);
 }
 
 function mergeChapter(a: ChapterProgress, b: ChapterProgress): ChapterProgress {
@@ -154,14 +165,16 @@ function mergeChapter(a: ChapterProgress, b: ChapterProgress): ChapterProgress {
 const STATE_RANK = { open: 0, skipped: 1, missed: 2, solved: 3 } as const;
 
 function mergeExercise(a: ExerciseProgress, b: ExerciseProgress): ExerciseProgress {
-  // It is unknown which answer came first. Taking the minimum keeps the merge commutative.
-  const choice = a.choice === undefined ? b.choice : b.choice === undefined ? a.choice : Math.min(a.choice, b.choice);
-  const answer = [a, b].find((entry) => entry.choice === choice && entry.answer !== undefined)?.answer;
+  const state = STATE_RANK[b.state] > STATE_RANK[a.state] ? b.state : a.state;
+  // The answer must be one that earned the state. Of two, the lower keeps the merge commutative.
+  const scored = [a, b].filter((entry) => entry.state === state);
+  const [choice] = scored.flatMap((entry) => entry.choice ?? []).sort((x, y) => x - y);
+  const answer = scored.find((entry) => entry.choice === choice && entry.answer !== undefined)?.answer;
   const written = a.written && b.written ? mergeWritten(a.written, b.written) : (a.written ?? b.written);
   return {
-    state: STATE_RANK[b.state] > STATE_RANK[a.state] ? b.state : a.state,
-    attempts: Math.max(a.attempts, b.attempts),
-    hints: Math.max(a.hints, b.hints),
+    state,
+    attempts: Math.min(MAX_COUNT, Math.max(a.attempts, b.attempts)),
+    hints: Math.min(MAX_COUNT, Math.max(a.hints, b.hints)),
     sawSolution: a.sawSolution || b.sawSolution,
     ...(choice === undefined ? {} : { choice }),
     ...(answer === undefined ? {} : { answer }),
@@ -170,6 +183,10 @@ function mergeExercise(a: ExerciseProgress, b: ExerciseProgress): ExerciseProgre
     ...mergeUnknown(a, b),
   };
 }
+
+/** True if a merge replaced the reader's answer to a question with one given elsewhere. */
+export const isAnswerReplaced = (before: ExerciseProgress, after: ExerciseProgress): boolean =>
+  before.choice !== after.choice || (before.state === 'missed' && after.state === 'solved');
 
 const exerciseToJson = (record: ExerciseProgress): object => ({ ...flatten(record), written: record.written && flatten(record.written) });
 
@@ -183,7 +200,9 @@ export function serializeProgress(progress: ReaderProgress): string {
     };
   const at = progress.at && flatten(progress.at);
   const practice = progress.practice && practiceToJson(progress.practice);
-  return `${JSON.stringify({ version: PROGRESS_VERSION, at, chapters, practice, ...progress.unknown }, null, 1)}\n`;
+  const json = { version: PROGRESS_VERSION, at, chapters, practice, ...progress.unknown };
+  const indented = JSON.stringify(json, null, 1);
+  return `${indented.length < MAX_PROGRESS_SIZE ? indented : JSON.stringify(json)}\n`;
 }
 
 /** True if `serializeProgress` keeps unreadable practice results in place of the new ones. */

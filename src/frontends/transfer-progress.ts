@@ -1,61 +1,74 @@
 import { basename, resolve } from 'node:path';
 import type { ReaderProgress } from '../book/progress.ts';
 import { isProblem, Problem } from '../core/problem.ts';
-import { clipInput } from '../core/text.ts';
+import { clipInput, sanitizeForTerminal } from '../core/text.ts';
 import { listSkills } from '../reader/practice/skills.ts';
 import {
   cannotImport,
   describeImport,
   formatExport,
   importProgress,
+  isExportOf,
   type NamedBook,
-  parseExport,
   prepareTransfer,
   TOO_LARGE,
 } from '../reader/progress/transfer.ts';
 import { formatChapterProblem, reportProblem } from './diagnostics.ts';
 import { EXIT_CODE } from './exit-codes.ts';
-import { explainWriteError, isSameFile, wouldReplaceFile, writeFileAtomically } from './io/atomic-write.ts';
+import { explainWriteError, isSameFile, replaceWithBackup, wouldReplaceFile, writeFileAtomically } from './io/atomic-write.ts';
 import { loadBookFolder } from './io/book-folder.ts';
 import { FOLDERS_FILE, loadProgress, progressFileFor, updateProgress } from './io/progress-file.ts';
 import { FILE_TOO_LARGE } from './io/script-limits.ts';
-import { readText } from './io/text-file.ts';
+import { readStandardInputText, readText } from './io/text-file.ts';
 import { createWriterId } from './writer-id.ts';
 
 /** `cap-tutor progress --export FILE` and `--import FILE`. Returns the exit code. */
-export function transferProgress(direction: 'export' | 'import', file: string, folder: string | undefined): number {
+export async function transferProgress(direction: 'export' | 'import', file: string, folder: string | undefined): Promise<number> {
   const loaded = loadBookFolder(folder);
   if (isProblem(loaded)) return reportProblem(loaded);
   const { chapters, problems } = loaded;
   for (const problem of problems) process.stderr.write(formatChapterProblem(problem));
   if (problems.length > 0) return EXIT_CODE.usage;
   const title = folder === undefined ? 'cap-tutor' : (chapters.length === 1 && chapters[0]?.title) || basename(resolve(folder));
-  const message = (direction === 'export' ? exportTo : importFrom)(file, { title, chapters }, progressFileFor(folder));
+  const message = await (direction === 'export' ? exportTo : importFrom)(file, { title, chapters }, progressFileFor(folder));
   if (isProblem(message)) return reportProblem(message);
-  if (!isSameFile(1, file)) process.stdout.write(`${message}\n`);
+  process.stdout.write(message);
   return EXIT_CODE.ok;
 }
 
+/** Returns the text for standard output. */
 function exportTo(file: string, book: NamedBook, stateFile: string): string | Problem {
-  const refusal = `cannot export to ${clipInput(file, 200)}`;
+  const refusal = `cannot export to ${file === '-' ? 'standard output' : clipInput(file, 200)}`;
   const { progress: stored, problem } = loadProgress(false, stateFile);
   if (problem !== undefined) return new Problem(`${refusal}: ${problem.what}`, 'open the book to see what can be done');
+  const prepare = (progress: ReaderProgress, newWriter: string): ReaderProgress => prepareTransfer(progress, book, newWriter);
+  // Storing the sources keeps an earlier release from renaming them. A read-only folder is no obstacle.
+  const named = stored.practice && stored.practice.writer === undefined ? updateProgress(stateFile, prepare) : stored;
+  const prepared = prepare(isProblem(named) ? stored : named, createWriterId());
+  const progress = stateFile === FOLDERS_FILE ? selectBook(prepared, book) : prepared;
+  const text = formatExport(progress, book);
+  const omission =
+    stored.unknown?.['practice'] === undefined ? '' : ' Practice results are left out: they are damaged or from a newer release.';
+  if (file === '-' || isSameFile(1, file)) {
+    if (omission !== '') process.stderr.write(`cap-tutor:${omission}\n`);
+    return text;
+  }
+  const success = `Exported your results to ${clipInput(file, 200)}.${omission}\n`;
   try {
     const old = wouldReplaceFile(file) ? readText(file) : undefined;
-    if (old !== undefined && (isProblem(old) || isProblem(parseExport(old, book, true))))
+    if (old !== undefined && (isProblem(old) || !isExportOf(old, book)))
       return new Problem(`${refusal}: it exists and is not an earlier export of this book`, 'choose another name, or remove the file');
-    const prepare = (progress: ReaderProgress): ReaderProgress => prepareTransfer(progress, book, createWriterId());
-    // Only the first transfer needs to store anything, and a read-only folder does not prevent it.
-    const named = stored.practice && stored.practice.writer === undefined ? updateProgress(stateFile, prepare) : stored;
-    const progress = prepare(isProblem(named) ? stored : named);
-    writeFileAtomically(file, formatExport(stateFile === FOLDERS_FILE ? selectBook(progress, book) : progress, book));
+    const dropsResults = old !== undefined && importProgress(progress, old, book, createWriterId()) !== progress;
+    if (dropsResults) return success + describeBackup(sanitizeForTerminal(replaceWithBackup(file, text)));
+    writeFileAtomically(file, text);
+    return success;
   } catch (error) {
     return explainWriteError(refusal, error, 'choose another file');
   }
-  const omission =
-    stored.unknown?.['practice'] === undefined ? '' : ' Practice results are left out: they are damaged or from a newer release.';
-  return `Exported your results to ${clipInput(file, 200)}.${omission}`;
 }
+
+const describeBackup = (backup: string): string =>
+  `The old file had results that are not stored here, so it is kept as a backup.\nTo add them, replace --export and its file with: --import ${/^[\w./-]+$/.test(backup) ? backup : `"${backup}"`}\n`;
 
 /** Folders share a progress file, and an export must not reveal the answers in another book. */
 function selectBook({ practice, ...progress }: ReaderProgress, { chapters }: NamedBook): ReaderProgress {
@@ -68,8 +81,9 @@ function selectBook({ practice, ...progress }: ReaderProgress, { chapters }: Nam
   };
 }
 
-function importFrom(file: string, book: NamedBook, stateFile: string): string | Problem {
-  const text = readText(file);
+async function importFrom(path: string, book: NamedBook, stateFile: string): Promise<string | Problem> {
+  const file = path === '-' ? 'standard input' : path;
+  const text = path === '-' ? await readStandardInputText() : readText(path);
   // The remedies for a script do not apply.
   if (isProblem(text))
     return text.remedy === FILE_TOO_LARGE.remedy
@@ -77,11 +91,11 @@ function importFrom(file: string, book: NamedBook, stateFile: string): string | 
       : new Problem(`cannot import ${text.what}`, 'name a file that `cap-tutor progress --export` or the web page wrote');
   const wasDamaged = loadProgress(false, stateFile).problem !== undefined;
   let hasNews = false;
-  const result = updateProgress(stateFile, (stored) => {
-    const merged = importProgress(stored, text, book, createWriterId());
+  const result = updateProgress(stateFile, (stored, newWriter) => {
+    const merged = importProgress(stored, text, book, newWriter);
     hasNews = merged !== stored;
     return merged;
   });
   if (isProblem(result)) return cannotImport(file, result);
-  return `${describeImport(file, hasNews)}${wasDamaged && hasNews ? ' The stored progress was damaged, and is kept as a backup.' : ''}`;
+  return `${describeImport(file, hasNews)}${wasDamaged && hasNews ? ' The stored progress was damaged, and is kept as a backup.' : ''}\n`;
 }

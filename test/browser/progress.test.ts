@@ -65,6 +65,14 @@ test('results travel between the terminal and a phone, and a bad file changes no
   await page.reload();
   await waitUntilReady(page);
   await page.getByRole('main').getByText(text).waitFor();
+
+  file.progress.chapters['one-seat'].exercises.reply.written.answers.unshift({ revision: 2, text: 'A better reply' });
+  await openProgress(page);
+  await importFile(page, 'c.json', JSON.stringify(file));
+  await page.keyboard.press('Escape');
+  await page.getByRole('main').getByText('A better reply').waitFor();
+  await page.reload();
+  await page.getByRole('main').getByText('A better reply').waitFor();
 });
 
 test.each(['course', 'course/01-shop.md'])('the page of %s and the terminal agree on the book, also without storage', async (name) => {

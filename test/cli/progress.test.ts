@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { LEVELS_SLUG } from '../../src/book/levels.ts';
 import { CliWorkspace } from '../harness/cli-workspace.ts';
 import { startCapTutor, TemporaryHome, TestTerminal } from '../harness/terminal.ts';
 
@@ -80,6 +81,39 @@ describe('cap-tutor progress', () => {
       });
     expect([read('a.json'), read('shop.md')]).toEqual(files);
     expect(run(here, '--export', 'a.json').code).toBe(0);
+  });
+
+  it.each([
+    ['an answer', { chapters: { 'one-seat': { exercises: { 'good-day': solved } } } }],
+    ['a level', { chapters: { [LEVELS_SLUG]: { exercises: { first: solved } } } }],
+    ['a lab', { chapters: { 'cap-tutor-labs': { exercises: { durable: solved } } } }],
+    ['practice', { chapters: {}, practice: practice(1) }],
+  ])('keeps a backup only if an export would drop %s', (_, results) => {
+    store(here, results);
+    run(here, '--export', 'a.json');
+    expect(run(here, '--export', 'a.json').stdout).toBe('Exported your results to a.json.\n');
+    const full = read('a.json');
+    workspace.writeFile('a.json.bak', 'earlier');
+    expect(run(there, '--export', 'a.json')).toMatchObject({ code: 0, stdout: expect.stringContaining('--import a.json.bak.2\n') });
+    expect([read('a.json.bak'), read('a.json.bak.2')]).toEqual(['earlier', full]);
+  });
+
+  it.each([undefined, 'released'])('pipes results between copies of a file with the writer %s, and counts each once', async (writer) => {
+    const miss = async (home: TemporaryHome) => {
+      const term = startCapTutor(['practice', 'quorum-read', '--seed', '1'], home);
+      await term.waitForText('1 of 10');
+      term.send('skip\r');
+      await term.waitForText('learn opens');
+      term.send('quit\r');
+      await term.waitForExit();
+    };
+    store(here, { chapters: {}, practice: { ...practice(1), writer } });
+    if (writer !== undefined) await miss(here);
+    store(there, stateOf(here));
+    await Promise.all([miss(here), miss(there)]);
+    const { stdout } = workspace.run(['progress', '--import', '-'], run(here, '--export', '-').stdout, there.env);
+    expect([stdout, readdirSync(workspace.path)]).toEqual(['Added the results in standard input.\n', []]);
+    expect(JSON.parse(stateOf(there)).practice.skills['quorum-read']).toMatchObject({ right: 2, wrong: writer === undefined ? 3 : 4 });
   });
 
   it("exports only a folder's own results, which a renamed folder accepts and another book does not", () => {

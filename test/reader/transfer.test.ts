@@ -4,23 +4,31 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { listChapters } from '../../src/book/contents.ts';
 import { progressKeysOf } from '../../src/book/exercises/progress-keys.ts';
+import { labProgress, listLabs, recordLabProgress } from '../../src/book/labs.ts';
+import { builtInLevels, isLevel, LEVELS_SLUG } from '../../src/book/levels.ts';
 import { parseChapter } from '../../src/book/parse/chapter.ts';
 import {
   chapterProgress,
   EMPTY_EXERCISE_PROGRESS,
   EMPTY_PROGRESS,
+  exerciseProgress,
   mergeSession,
   parseProgress,
   recordExerciseProgress,
   serializeProgress,
 } from '../../src/book/progress.ts';
+import { EMPTY_WRITTEN_PROGRESS, latestAnswer, withWrittenAnswer } from '../../src/book/written-progress.ts';
 import { isProblem } from '../../src/core/problem.ts';
+import { resumeFromBookmark } from '../../src/reader/controller/start.ts';
 import { recordAnswer } from '../../src/reader/practice/schedule.ts';
+import { choiceId } from '../../src/reader/progress/anchors.ts';
+import { listLevelResults } from '../../src/reader/progress/levels.ts';
 import { migrateProgress } from '../../src/reader/progress/migrate.ts';
 import { describeMissingTasks, markFinished } from '../../src/reader/progress/score.ts';
 import { summarizeChapter } from '../../src/reader/progress/summary.ts';
 import { formatExport, importProgress, prepareTransfer } from '../../src/reader/progress/transfer.ts';
-import { book as chapters } from '../tui/headless-reader.ts';
+import { exerciseStateOf, runStateOf, showMergedAnswers } from '../../src/reader/state/reader-state.ts';
+import { book as chapters, HeadlessReader, readerAt } from '../tui/headless-reader.ts';
 
 const book = { title: 'cap-tutor', chapters };
 const parse = (json: object) => parseProgress(JSON.stringify({ version: 1, chapters: {}, ...json })).progress;
@@ -49,7 +57,12 @@ class Store {
   }
 
   answer(skill = 'quorum-read', isCorrect = true): void {
-    this.text = serializeProgress(answer(this.progress, skill, isCorrect));
+    this.change((progress) => answer(progress, skill, isCorrect));
+  }
+
+  change(update): void {
+    const { progress } = this;
+    this.text = serializeProgress(mergeSession(progress, update(progress), progress, this.writer));
   }
 
   export(): string {
@@ -178,6 +191,8 @@ describe('an import', () => {
     ['a damaged result', withRecord({ state: 'perfect' }), /damaged/],
     ['a damaged answer', withRecord({ written: { answers: [{ revision: 1, text: 5 }], points: {} } }), /damaged/],
     ['a damaged count', withResults({ practice: { version: 1, skills: { a: { ...skill, sources: { b: [-1, 0] } } } } }), /damaged/],
+    ['an impossible count', withResults({ practice: { version: 1, skills: { a: { ...skill, right: 2e9 } } } }), /damaged/],
+    ['a revision that cannot grow', withRecord({ written: { answers: [{ revision: 2 ** 53 - 1, text: 'a' }], points: {} } }), /damaged/],
     ['deep nesting', withResults({ deep: 0 }).replace('"deep":0', `"deep":${'['.repeat(50_000)}${']'.repeat(50_000)}`), /damaged/],
   ])('refuses %s, with a remedy', (_, text, cause) => {
     expect(importProgress(EMPTY_PROGRESS, text, book, 'new')).toMatchObject({
@@ -189,6 +204,13 @@ describe('an import', () => {
   it('is refused if the stored progress would become too large to open', () => {
     const local = parse({ note: 'x'.repeat(3_000_000) });
     expect(importProgress(local, withResults({ other: 'y'.repeat(3_000_000) }), book, 'new').what).toMatch(/would become larger/);
+  });
+
+  it('accepts a file that fits only without indentation', () => {
+    const exercises = Object.fromEntries(Array.from({ length: 45_000 }, (_, i) => [`e${i}`, EMPTY_EXERCISE_PROGRESS]));
+    const store = new Store('new');
+    store.import(withResults({ chapters: { removed: { exercises } } }));
+    expect(chapterProgress(store.progress, 'removed').exercises.size).toBe(45_000);
   });
 
   it('takes no commands from a bookmark, and no escape sequences from an answer', () => {
@@ -272,7 +294,7 @@ describe('practice answers', () => {
         const store = new Store('shared', answer(EMPTY_PROGRESS, 'a', true));
         const readers = [0, 1, 2].map(() => ({ current: store.progress, saved: store.progress }));
         const save = (reader) => {
-          store.text = serializeProgress(mergeSession(store.progress, reader.current, reader.saved));
+          store.text = serializeProgress(mergeSession(store.progress, reader.current, reader.saved, store.writer));
           reader.saved = reader.current;
         };
         for (const [i, [who, isSaving]] of events.entries()) {
@@ -284,6 +306,133 @@ describe('practice answers', () => {
         expect(store.answers).toBe(events.length + 1);
       }),
     );
+  });
+});
+
+describe('moved results', () => {
+  const SLUG = 'one-seat';
+  const RIGHT_CHOICE = 3;
+  const solved = { ...EMPTY_EXERCISE_PROGRESS, state: 'solved', attempts: 1 };
+  const at = {
+    chapter: SLUG,
+    section: chapters[0].sections.find((s) => progressKeysOf(s).includes('reply')).slug,
+    open: 1,
+    anchor: { block: 'reply', after: 0 },
+  };
+  const open = (progress) => resumeFromBookmark(chapters, progress).reading;
+  const partOf = (reading, name: string) => reading.scenes.flatMap(({ parts }) => parts).find((part) => part.name === name);
+  const shownChoice = (reading) => runStateOf(reading, partOf(reading, 'c-answers')).chosen;
+  const shownText = (reading) => exerciseStateOf(reading, partOf(reading, 'reply')).answer;
+  const writtenIn = (progress) => exerciseProgress(progress, SLUG, 'reply').written ?? EMPTY_WRITTEN_PROGRESS;
+  const { choices } = partOf(open(EMPTY_PROGRESS), 'c-answers').prediction;
+  const levels = builtInLevels().sections.filter(isLevel);
+
+  const ANSWERS = {
+    practice: (progress, { n }) => answer(progress, 'quorum-read', n % 2 === 0),
+    question: (progress, { n }) =>
+      recordExerciseProgress(progress, SLUG, 'c-answers', {
+        ...solved,
+        state: n === RIGHT_CHOICE ? 'solved' : 'missed',
+        choice: n,
+        answer: choiceId(choices[n]),
+      }),
+    text: (progress, { text }) =>
+      recordExerciseProgress({ ...progress, at: { ...at, typed: [text] } }, SLUG, 'reply', {
+        ...solved,
+        written: withWrittenAnswer(writtenIn(progress), text, []),
+      }),
+    level: (progress, { n }) => recordExerciseProgress(progress, LEVELS_SLUG, progressKeysOf(levels[n])[0], solved),
+    lab: (progress, { n }) => recordLabProgress(progress, listLabs()[n], solved),
+  };
+
+  /** The model: what a set of answers amounts to, whichever way they have travelled. */
+  function resultsOf(answers) {
+    const ofKind = (wanted: string) => [...answers].filter(({ kind }) => kind === wanted);
+    const numbers = (kind: string) => [...new Set(ofKind(kind).map(({ n }) => n))].sort();
+    const isRight = numbers('question').includes(RIGHT_CHOICE);
+    return {
+      tally: [0, 1].map((parity) => ofKind('practice').filter(({ n }) => n % 2 === parity).length),
+      right: Number(isRight),
+      choice: isRight ? RIGHT_CHOICE : numbers('question')[0],
+      texts: ofKind('text')
+        .sort((a, b) => b.revision - a.revision || (a.text < b.text ? -1 : 1))
+        .slice(0, 3)
+        .map(({ text }) => text),
+      levels: numbers('level'),
+      labs: numbers('lab'),
+    };
+  }
+
+  function expectResults(progress, reading, answers): void {
+    const { right = 0, wrong = 0 } = progress.practice?.skills.get('quorum-read') ?? {};
+    expect({
+      tally: [right, wrong],
+      right: summarizeChapter(chapters[0], progress).right,
+      choice: shownChoice(reading),
+      texts: writtenIn(progress).answers.map(({ text }) => text),
+      levels: listLevelResults(progress).flatMap(({ status }, i) => (status === 'solved' ? [i] : [])),
+      labs: listLabs().flatMap((lab, i) => (labProgress(progress, lab).state === 'solved' ? [i] : [])),
+    }).toEqual(resultsOf(answers));
+    expect(shownText(reading)).toBe(latestAnswer(writtenIn(progress)));
+  }
+
+  it('are neither lost nor counted twice among three stores, and are shown as they are scored', () => {
+    const kinds = fc.constantFrom(...Object.keys(ANSWERS), 'practice', 'practice', 'copy', 'export', 'export', 'import', 'import');
+    const steps = fc.array(fc.tuple(fc.nat(2), kinds, fc.nat(99)), { maxLength: 40, size: 'max' });
+    fc.assert(
+      fc.property(fc.boolean(), steps, (hasOldAnswer, history) => {
+        // All three start as copies of a file that has no writer.
+        const old = hasOldAnswer ? [{ kind: 'practice', n: 0 }] : [];
+        const start = old.reduce(ANSWERS.practice, { ...EMPTY_PROGRESS, at });
+        const all = ['a', 'b', 'c'].map((name) => ({ store: new Store(`w@${name}`, start), answers: new Set(old) }));
+        const files = [];
+        const gathering = [
+          [1, 'export', 0],
+          [2, 'export', 0],
+          [0, 'import', 0],
+          [0, 'import', 1],
+        ];
+        for (const [i, [who, kind, n]] of [...history, ...gathering].entries()) {
+          const { store, answers } = all[who];
+          const before = store.progress;
+          if (kind === 'copy') all[who] = { store: new Store(`w@${i}`, all[n % 3].store.progress), answers: new Set(all[n % 3].answers) };
+          // Every other export is from a read-only folder, which stores nothing.
+          else if (kind === 'export')
+            files.unshift({ text: (n % 2 === 0 ? store : new Store('unused', before)).export(), answers: [...answers] });
+          else if (kind !== 'import') {
+            const given = { kind, n: n % 4, text: `text ${i}`, revision: (writtenIn(before).answers[0]?.revision ?? 0) + 1 };
+            store.change((progress) => ANSWERS[kind](progress, given));
+            answers.add(given);
+          } else if (files.length > 0) {
+            const file = files[n % files.length];
+            store.import(file.text);
+            for (const given of file.answers) answers.add(given);
+            const [was, is] = [before, store.progress].map((progress) => chapterProgress(progress, SLUG).exercises);
+            expectResults(store.progress, showMergedAnswers(open(before), was, is), answers);
+          }
+          const { progress } = all[who].store;
+          expectResults(progress, open(progress), all[who].answers);
+        }
+      }),
+    );
+  });
+
+  it('include a written answer that an early release kept only in the bookmark', () => {
+    const store = new Store('new');
+    store.import(new Store('old', parse({ at: { ...at, typed: ['mine'] } })).export());
+    expect(latestAnswer(writtenIn(store.progress))).toBe('mine');
+  });
+
+  it('replace the wrong answer to a drill that the bookmark holds', async () => {
+    const reader = await readerAt('smallest-quorum');
+    await reader.advanceToQuestion();
+    await reader.type('1');
+    expect(reader.screen).toContain('✗');
+    const store = new Store('here', reader.state.progress);
+    store.import(new Store('there', recordExerciseProgress(EMPTY_PROGRESS, chapters[2].slug, 'smallest-quorum', solved)).export());
+    const reopened = new HeadlessReader(chapters, { progress: store.progress });
+    await reopened.waitUntilIdle();
+    expect(reopened.screen).not.toContain('✗');
   });
 });
 

@@ -50,13 +50,13 @@ export function addPracticeCommands(program: Command): void {
     .helpGroup(HELP_GROUP.learners)
     .description('show your results in chapters and skills, and what is due')
     .addOption(new Option('--json', 'print the results as one line of JSON').conflicts(['export', 'import']))
-    .addOption(new Option('--export <file>', 'write your results to a file').conflicts('import'))
-    .option('--import <file>', 'add the results from --export, or from the web page')
+    .addOption(new Option('--export <file>', 'write your results to a file (- for standard output)').conflicts('import'))
+    .option('--import <file>', 'add the results from --export or the web page (- for standard input)')
     .action(async (_: object, command: Command) => {
       const { ascii, book, json, export: target, import: source } = command.optsWithGlobals<ProgressArgs>();
       const { printProgress, transferProgress } = await import('../lazy-commands.ts');
       const file = target ?? source;
-      if (file !== undefined) process.exitCode = transferProgress(target === undefined ? 'import' : 'export', file, book);
+      if (file !== undefined) process.exitCode = await transferProgress(target === undefined ? 'import' : 'export', file, book);
       else process.exitCode = printProgress({ ascii: ascii === true, json: json === true, ...(book === undefined ? {} : { book }) });
     });
 }

@@ -1,9 +1,11 @@
-import { realpathSync } from 'node:fs';
+import { realpathSync, statSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { EMPTY_PROGRESS, mergeSession, parseProgress, type ReaderProgress, serializeProgress } from '../../book/progress.ts';
 import { isProblem, type Problem } from '../../core/problem.ts';
 import { seedOf } from '../../core/random.ts';
+import { createWriterId } from '../writer-id.ts';
 import { isFile } from './lesson-file.ts';
-import { FROM_NEWER_RELEASE, moveCorruptFileAside, readStateFile, updateStateFile } from './state-files.ts';
+import { FROM_NEWER_RELEASE, moveCorruptFileAside, readStateFile, stateFilePath, updateStateFile } from './state-files.ts';
 
 export const BUILT_IN_FILE = 'progress.json';
 export const FOLDERS_FILE = 'progress-books.json';
@@ -47,19 +49,29 @@ export function loadProgress(moveIfCorrupt: boolean, name: string = BUILT_IN_FIL
  * result. `saved` is what this instance last loaded or saved.
  */
 export const saveProgress = (progress: ReaderProgress, name: string, saved = progress): ReaderProgress | Problem =>
-  updateProgress(name, (stored) => mergeSession(stored, progress, saved));
+  updateProgress(name, (stored, newWriter) => mergeSession(stored, progress, saved, newWriter));
+
+/** The folder's inode tells apart two computers that use the same path. */
+function createFileWriterId(name: string): string {
+  const folder = realpathSync(dirname(stateFilePath(name)));
+  const location = seedOf(`${statSync(folder, { bigint: true }).ino} ${folder} ${name}`);
+  return `${createWriterId()}@${location.toString(36)}`;
+}
 
 /**
  * Changes the saved progress under its lock, and returns the result. A file that is unreadable or
  * from a newer release is never replaced.
  */
-export function updateProgress(name: string, change: (stored: ReaderProgress) => ReaderProgress | Problem): ReaderProgress | Problem {
+export function updateProgress(
+  name: string,
+  change: (stored: ReaderProgress, newWriter: string) => ReaderProgress | Problem,
+): ReaderProgress | Problem {
   let changed: ReaderProgress | Problem = EMPTY_PROGRESS;
   const problem = updateStateFile(name, (text, moveAside) => {
     const { progress: stored, file } =
       text === undefined ? { progress: loadProgress(false, name).progress, file: 'fine' } : parseProgress(text);
     if (file === 'leave alone') return FROM_NEWER_RELEASE;
-    changed = change(stored);
+    changed = change(stored, createFileWriterId(name));
     if (isProblem(changed) || changed === stored) return undefined;
     if (file === 'put aside') moveAside();
     return serializeProgress(changed);

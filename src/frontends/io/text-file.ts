@@ -29,26 +29,46 @@ export function encodeLikeOriginal({ encoding, crOnly }: TextFile, text: string)
 
 /** Like `readText`, with the encoding that is needed to write the file back. */
 export function readTextFile(path: string): TextFile | Problem {
-  const problemWithPath = (what: string, remedy?: string): Problem => new Problem(`${clipInput(path, 200)}: ${what}`, remedy);
-  if (path.includes('\0')) return problemWithPath('invalid file name');
+  if (path.includes('\0')) return fileProblem(path, 'invalid file name');
   let bytes: Buffer | undefined;
   try {
     bytes = readBytes(path);
   } catch (error) {
-    return problemWithPath(
+    return fileProblem(
+      path,
       describeSystemError(error),
-      errorCodeOf(error) === 'EISDIR' ? 'name the files in it' : suggestShippedExample(path),
+      errorCodeOf(error) === 'EISDIR' ? 'name a file in it' : suggestShippedExample(path),
     );
   }
-  if (bytes === undefined) return problemWithPath(FILE_TOO_LARGE.what, FILE_TOO_LARGE.remedy);
+  return decodeFile(path, bytes);
+}
+
+/** Like `readText`, for all of standard input. */
+export async function readStandardInputText(): Promise<string | Problem> {
+  const chunks: Buffer[] = [];
+  let size = 0;
+  for await (const chunk of process.stdin as AsyncIterable<Buffer>) {
+    size += chunk.length;
+    if (size > MAX_SCRIPT_BYTES) break;
+    chunks.push(chunk);
+  }
+  const file = decodeFile('standard input', size > MAX_SCRIPT_BYTES ? undefined : Buffer.concat(chunks));
+  return isProblem(file) ? file : file.text;
+}
+
+const fileProblem = (path: string, what: string, remedy?: string): Problem => new Problem(`${clipInput(path, 200)}: ${what}`, remedy);
+
+/** `bytes` is undefined if the size limit was exceeded. */
+function decodeFile(path: string, bytes: Buffer | undefined): TextFile | Problem {
+  if (bytes === undefined) return fileProblem(path, FILE_TOO_LARGE.what, FILE_TOO_LARGE.remedy);
   const encoding = detectEncoding(bytes);
   const decoded = decodeText(bytes, encoding);
-  if (isProblem(decoded)) return problemWithPath(decoded.what, decoded.remedy);
+  if (isProblem(decoded)) return fileProblem(path, decoded.what, decoded.remedy);
   // In a file that has any LF, a lone CR is a stray control character.
   const crOnly = !decoded.includes('\n') && decoded.includes('\r');
   const text = crOnly ? withLineFeeds(decoded) : decoded;
   const excess = checkScriptLength(text);
-  return excess === undefined ? { text, encoding, crOnly } : problemWithPath(excess.what, excess.remedy);
+  return excess === undefined ? { text, encoding, crOnly } : fileProblem(path, excess.what, excess.remedy);
 }
 
 /**

@@ -1,18 +1,23 @@
 import { PRACTICE_VERSION, withSources } from '../../book/practice-progress.ts';
 import {
+  exerciseProgress,
+  isAnswerReplaced,
   losesPracticeResults,
   MAX_PROGRESS_SIZE,
   mergeProgress,
   PROGRESS_VERSION,
   parseProgress,
   type ReaderProgress,
+  recordExerciseProgress,
   serializeProgress,
 } from '../../book/progress.ts';
 import { isRecord } from '../../book/stored-json.ts';
 import type { Chapter } from '../../book/types.ts';
+import { EMPTY_WRITTEN_PROGRESS, withWrittenAnswer } from '../../book/written-progress.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
 import { clipInput, toJsonLine } from '../../core/text.ts';
 import { isBuiltInChapter } from '../reference/glossary.ts';
+import { writtenAnswers } from '../review/items.ts';
 import { migrateProgress } from './migrate.ts';
 import { markFinished } from './score.ts';
 
@@ -22,6 +27,9 @@ import { markFinished } from './score.ts';
 const FORMAT = 'cap-tutor progress';
 const VERSION = 1;
 const MAX_DEPTH = 32;
+/** Leaves room to add to a stored number without passing the largest safe integer. */
+const MAX_NUMBER = Number.MAX_SAFE_INTEGER / 2;
+const MAX_ANSWERS_PER_SKILL = 1_000_000_000;
 const EXPORT_AGAIN = 'make a new one with `cap-tutor progress --export FILE`, or with Download on the web page';
 
 export const TOO_LARGE = new Problem('it is larger than 4 MB', EXPORT_AGAIN);
@@ -34,13 +42,35 @@ export interface NamedBook {
   readonly chapters: readonly Chapter[];
 }
 
+interface ExportFile {
+  readonly bookTitle: string;
+  /** Keyed by slug. */
+  readonly chapterTitles: Readonly<Record<string, unknown>>;
+  readonly progress: ReaderProgress;
+}
+
 export const cannotImport = (file: string, { what, remedy }: Problem): Problem =>
   new Problem(`cannot import ${clipInput(file, 200)}: ${what}`, remedy ?? 'check the name of the file');
 
-/** The caller stores the result, so that later transfers name its answers in the same way. */
+/**
+ * Makes results mergeable: upgrades old records, marks finished chapters and gives each practice answer
+ * a source. `newWriter` becomes the source of later answers, unless this store already has a name.
+ */
 export function prepareTransfer(stored: ReaderProgress, { chapters }: NamedBook, newWriter: string): ReaderProgress {
-  const progress = markFinished(migrateProgress(stored, chapters), chapters);
+  const progress = markFinished(recordBookmarkedAnswer(migrateProgress(stored, chapters), chapters), chapters);
   return { ...progress, ...(progress.practice && { practice: withSources(progress.practice, newWriter) }) };
+}
+
+/** Early releases kept a written answer only in the bookmark, which is neither exported nor merged. */
+function recordBookmarkedAnswer(progress: ReaderProgress, chapters: readonly Chapter[]): ReaderProgress {
+  const { at } = progress;
+  const chapter = chapters.find(({ slug }) => slug === at?.chapter);
+  const text = at?.typed?.[0];
+  if (chapter === undefined || text === undefined || at?.anchor?.after !== 0 || at.copy !== undefined) return progress;
+  const { block } = at.anchor;
+  const record = exerciseProgress(progress, chapter.slug, block);
+  if (record.written !== undefined || !writtenAnswers(chapter, progress).some(({ name }) => name === block)) return progress;
+  return recordExerciseProgress(progress, chapter.slug, block, { ...record, written: withWrittenAnswer(EMPTY_WRITTEN_PROGRESS, text, []) });
 }
 
 /** The file for prepared progress. It has no bookmark, and no practice results that are unreadable. */
@@ -52,11 +82,7 @@ export function formatExport({ at: _, ...progress }: ReaderProgress, { title, ch
   return `${toJsonLine({ format: FORMAT, version: VERSION, book, progress: results })}\n`;
 }
 
-/**
- * Reads a file of this book. More than half of the chapters must match, of the shorter list or, if
- * `isWhole`, of both. So a book can grow, and a lesson's results can join those of its book.
- */
-export function parseExport(text: string, { title, chapters }: NamedBook, isWhole = false): ReaderProgress | Problem {
+function parseExport(text: string): ExportFile | Problem {
   if (text.length > MAX_PROGRESS_SIZE) return TOO_LARGE;
   let json: unknown;
   try {
@@ -68,50 +94,96 @@ export function parseExport(text: string, { title, chapters }: NamedBook, isWhol
   const { version, book, progress: results } = json;
   const practice = isRecord(results) ? results['practice'] : undefined;
   if (isNewer(json, VERSION) || isNewer(results, PROGRESS_VERSION) || isNewer(practice, PRACTICE_VERSION)) return NEWER;
-  const { title: ownTitle, chapters: titles } = isRecord(book) ? book : {};
-  if (version !== VERSION || typeof ownTitle !== 'string' || !isRecord(titles) || !isRecord(results)) return DAMAGED;
-  const shared = chapters.filter((chapter) =>
-    isBuiltInChapter(chapter) ? chapter.slug in titles : titles[chapter.slug] === chapter.sourceTitle,
-  );
-  if (shared.length <= (isWhole ? Math.max : Math.min)(chapters.length, Object.keys(titles).length) / 2) {
-    const what = `it belongs to the book "${clipInput(ownTitle)}", whose chapters are not those of "${clipInput(title)}"`;
-    return new Problem(what, "import it on that book's web page, or name that book with --book");
-  }
+  const { title: bookTitle, chapters: chapterTitles } = isRecord(book) ? book : {};
+  if (version !== VERSION || typeof bookTitle !== 'string' || !isRecord(chapterTitles) || !isRecord(results)) return DAMAGED;
   // A bookmark holds commands, which would run on opening.
   const { at: _, ...rest } = results;
-  const count = countValues(rest);
-  if (count === Number.POSITIVE_INFINITY) return DAMAGED;
-  // Stored progress is read leniently, but an import must not lose anything unnoticed.
-  const { progress, file } = parseProgress(JSON.stringify(rest));
-  const isUnreadable = progress.unknown?.['practice'] !== undefined || (progress.practice?.unreadable.size ?? 0) > 0;
-  return file !== 'fine' || isUnreadable || countValues(JSON.parse(serializeProgress(progress))) < count ? DAMAGED : progress;
+  const progress = parseWithoutLoss(rest);
+  return progress === undefined ? DAMAGED : { bookTitle, chapterTitles, progress };
+}
+
+/** Returns undefined if anything is damaged, even a value that `parseProgress` would only skip. */
+function parseWithoutLoss(results: object): ReaderProgress | undefined {
+  if (!isWithinLimits(results)) return undefined;
+  const { progress, file } = parseProgress(JSON.stringify(results));
+  const { practice, unknown } = progress;
+  if (file !== 'fine' || unknown?.['practice'] !== undefined || (practice?.unreadable.size ?? 0) > 0) return undefined;
+  const counts = [...(practice?.skills.values() ?? [])].flatMap(({ right, wrong, sources = {} }) => [
+    right,
+    wrong,
+    ...Object.values(sources).flat(),
+  ]);
+  if (counts.some((count) => count > MAX_ANSWERS_PER_SKILL)) return undefined;
+  return countValues(JSON.parse(serializeProgress(progress))) < countValues(results) ? undefined : progress;
 }
 
 const isNewer = (part: unknown, known: number): boolean => isRecord(part) && typeof part['version'] === 'number' && part['version'] > known;
 
-/** Infinite if the nesting could overflow the stack. */
-function countValues(value: unknown, depth = 0): number {
-  if (depth > MAX_DEPTH) return Number.POSITIVE_INFINITY;
-  const children: readonly unknown[] = typeof value === 'object' && value !== null ? Object.values(value) : [];
-  return children.reduce((count: number, child) => count + countValues(child, depth + 1), 1);
+const childrenOf = (value: unknown): readonly unknown[] => (typeof value === 'object' && value !== null ? Object.values(value) : []);
+
+const countValues = (value: unknown): number => childrenOf(value).reduce((count: number, child) => count + countValues(child), 1);
+
+function isWithinLimits(value: unknown, depth = 0): boolean {
+  if (typeof value === 'number') return value <= MAX_NUMBER;
+  return depth <= MAX_DEPTH && childrenOf(value).every((child) => isWithinLimits(child, depth + 1));
+}
+
+/** Whether the chapters that both have are most of the file's chapters, and most of the book's. */
+function compareChapters(
+  { chapterTitles }: ExportFile,
+  { chapters }: NamedBook,
+): { readonly mostOfFile: boolean; readonly mostOfBook: boolean } {
+  const shared = chapters.filter((chapter) =>
+    isBuiltInChapter(chapter) ? chapter.slug in chapterTitles : chapterTitles[chapter.slug] === chapter.sourceTitle,
+  ).length;
+  return { mostOfFile: shared > Object.keys(chapterTitles).length / 2, mostOfBook: shared > chapters.length / 2 };
+}
+
+/** Stricter than an import: a lesson and the book that contains it are different books here. */
+export function isExportOf(text: string, book: NamedBook): boolean {
+  const file = parseExport(text);
+  if (isProblem(file)) return false;
+  const { mostOfFile, mostOfBook } = compareChapters(file, book);
+  return mostOfFile && mostOfBook;
 }
 
 /** Adds a file's results. Returns `local` itself if the file has nothing new. */
 export function importProgress(local: ReaderProgress, text: string, book: NamedBook, newWriter: string): ReaderProgress | Problem {
-  const imported = parseExport(text, book);
-  if (isProblem(imported)) return imported;
+  const file = parseExport(text);
+  if (isProblem(file)) return file;
+  // Either is enough, so that a book can grow and a lesson's results can join those of its book.
+  const { mostOfFile, mostOfBook } = compareChapters(file, book);
+  if (!mostOfFile && !mostOfBook) {
+    const what = `it belongs to the book "${clipInput(file.bookTitle)}", whose chapters are not those of "${clipInput(book.title)}"`;
+    return new Problem(what, "import it on that book's web page, or name that book with --book");
+  }
+  const { practice } = file.progress;
   const ours = prepareTransfer(local, book, newWriter);
-  const theirs = prepareTransfer(
-    { ...imported, ...(imported.practice && { practice: { ...imported.practice, writer: undefined } }) },
-    book,
-    newWriter,
-  );
-  // The last merge lets local fields win that this release does not know.
-  const merged = markFinished(mergeProgress(mergeProgress(ours, theirs), ours), book.chapters);
+  const theirs = prepareTransfer({ ...file.progress, ...(practice && { practice: { ...practice, writer: undefined } }) }, book, newWriter);
+  const merged = markFinished(mergePreferringLocal(ours, theirs), book.chapters);
   if (losesPracticeResults(merged)) return new Problem('the stored practice results are damaged or from a newer release', NEWER.remedy);
   const mergedText = serializeProgress(merged);
-  if (mergedText.length > MAX_PROGRESS_SIZE) return new Problem('your progress would become larger than 4 MB', EXPORT_AGAIN);
-  return mergedText === serializeProgress(mergeProgress(ours, ours)) ? local : merged;
+  if (mergedText.length > MAX_PROGRESS_SIZE)
+    return new Problem('your progress would become larger than 4 MB', 'remove the entries that this book does not use from the file');
+  // A merge reorders each record's fields, so the text to compare with comes from a merge too.
+  const unchangedText = serializeProgress(mergeProgress(ours, ours));
+  return mergedText === unchangedText ? local : dropReplacedPicks(ours, merged);
+}
+
+/**
+ * `mergeProgress` takes the writer and the order of records from its first argument, and the values
+ * of unknown fields from its second. All of them should be the local ones.
+ */
+const mergePreferringLocal = (local: ReaderProgress, imported: ReaderProgress): ReaderProgress =>
+  mergeProgress(mergeProgress(local, imported), local);
+
+/** The bookmark must not replay a wrong answer to a question that now counts as right. */
+function dropReplacedPicks(before: ReaderProgress, merged: ReaderProgress): ReaderProgress {
+  if (merged.at?.anchor === undefined) return merged;
+  const { picks: _, ...at } = merged.at;
+  const { block } = merged.at.anchor;
+  const isReplaced = isAnswerReplaced(exerciseProgress(before, at.chapter, block), exerciseProgress(merged, at.chapter, block));
+  return isReplaced ? { ...merged, at } : merged;
 }
 
 export const describeImport = (file: string, hasNews: boolean): string =>

@@ -1,5 +1,5 @@
 import type { ExerciseView, InputDevice } from '../../book/exercises/view.ts';
-import type { Bookmark, ExerciseProgress } from '../../book/progress.ts';
+import { type Bookmark, EMPTY_EXERCISE_PROGRESS, type ExerciseProgress, isAnswerReplaced } from '../../book/progress.ts';
 import type { AnswerChoice } from '../../book/types.ts';
 import type { Play } from '../../view/view-model.ts';
 import { animationDurationMs } from '../playback/animation.ts';
@@ -53,7 +53,7 @@ export interface RunState {
   readonly state: 'new' | 'asked' | 'playing' | 'done';
   readonly recording?: RunRecording;
   readonly shownSteps: number;
-  readonly chosen?: number;
+  readonly chosen?: number | undefined;
   /** True if the reader used a sandbox while the question was open. The answer is not scored. */
   readonly isSpoiled?: boolean;
   /** True once the player has shown the run's steps. */
@@ -332,6 +332,24 @@ export function recallAnswers(reading: ReaderState, records: ReadonlyMap<string,
     if (record !== undefined) next = withExerciseState(next, part, part.interaction.recall(exerciseStateOf(next, part), record));
   }
   return next;
+}
+
+/** Updates an open page after an import, so that it shows no answer that the import has replaced. */
+export function showMergedAnswers(
+  reading: ReaderState,
+  before: ReadonlyMap<string, ExerciseProgress>,
+  merged: ReadonlyMap<string, ExerciseProgress>,
+): ReaderState {
+  let next = reading;
+  for (const part of reading.scenes.flatMap(({ parts }) => parts).filter(isInteractivePart)) {
+    const [old, record] = [before.get(part.name ?? '') ?? EMPTY_EXERCISE_PROGRESS, merged.get(part.name ?? '')];
+    if (record === undefined || !isAnswerReplaced(old, record) || !isPartFinished(reading, part)) continue;
+    next =
+      part.kind === 'run'
+        ? withRunState(next, part, { chosen: recordedChoice(part.prediction?.choices ?? [], record) })
+        : withExerciseState(next, part, part.interaction.restore(undefined, true));
+  }
+  return recallAnswers(next, merged);
 }
 
 type ScenePosition = Omit<Bookmark, 'chapter' | 'section'>;

@@ -47,7 +47,7 @@ const interaction: Interaction<ExplainExercise, WrittenAnswerState> = {
   reservedLines: ({ model }, state, measure) => (isFinished(state) ? 0 : measure.view({ ...state, answer: model }) - measure.view(state)),
   save: ({ answer }) => ({ typed: answer === '' ? [] : [answer] }),
   restore: (saved) => ({ ...INITIAL_STATE, answer: saved?.typed?.[0] ?? '', skipped: saved === undefined }),
-  recall: (state, { written }) => (written === undefined ? state : { ...state, answer: state.answer || latestAnswer(written), written }),
+  recall: (state, { written }) => (written === undefined ? state : { ...state, answer: latestAnswer(written) || state.answer, written }),
   present: (state, showsAnswer) => ({ ...state, skipped: showsAnswer }),
 };
 

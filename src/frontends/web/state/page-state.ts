@@ -8,10 +8,11 @@ import {
   type ReducerResult,
   withoutEffects,
 } from '../../../reader/controller/book-state.ts';
+import { effectsForNewParts } from '../../../reader/controller/load-parts.ts';
 import { isLookingUp } from '../../../reader/controller/practice.ts';
 import { reduceBook } from '../../../reader/controller/reducer.ts';
 import { encodeRunLink, isPlayerLink } from '../../../reader/links/fragment.ts';
-import { recallAnswers } from '../../../reader/state/reader-state.ts';
+import { type ReaderState, showMergedAnswers } from '../../../reader/state/reader-state.ts';
 
 /**
  * What fills the window. The landing page's cluster is a link's sandbox. The playground shows a
@@ -42,7 +43,7 @@ type PageResult = ReducerResult<PageState, BookEffect>;
 export function reducePage(before: PageState, action: PageAction): PageResult {
   if (action.type === 'show-view') return showView(before, action.view);
   if (action.type === 'set-speed') return withoutEffects({ ...before, speed: action.speed });
-  if (action.type === 'replace-progress') return withoutEffects(withProgress(before, action.progress));
+  if (action.type === 'replace-progress') return replaceProgress(before, action.progress);
   const result = withPageState(before, reduceBook(before, action));
   const { effects } = result;
   const state = rewordForPage(result.state, before);
@@ -56,9 +57,20 @@ export function reducePage(before: PageState, action: PageAction): PageResult {
   return { state: shown.state, effects: [...shown.effects, ...effects] };
 }
 
-/** An import may have brought a written answer to an exercise of the open chapter. */
-function withProgress(state: PageState, progress: ReaderProgress): PageState {
-  return { ...state, progress, reading: recallAnswers(state.reading, chapterProgress(progress, currentChapter(state).slug).exercises) };
+/** An import may have brought other answers to the open chapter, or to a page that Back returns to. */
+function replaceProgress(state: PageState, progress: ReaderProgress): PageResult {
+  const refresh = ({ chapter, reading }: Pick<PageState, 'chapter' | 'reading'>): ReaderState => {
+    const { slug } = currentChapter({ ...state, chapter });
+    return showMergedAnswers(reading, chapterProgress(state.progress, slug).exercises, chapterProgress(progress, slug).exercises);
+  };
+  const next = {
+    ...state,
+    progress,
+    reading: refresh(state),
+    backStack: state.backStack.map((page) => ({ ...page, reading: refresh(page) })),
+  };
+  // An exercise whose answer was replaced has to load again.
+  return { state: next, effects: effectsForNewParts(next).filter(({ type }) => type === 'simulate-exercise') };
 }
 
 /** The book's reducers copy the fields that they do not know, but their types do not say so. */

@@ -6,6 +6,7 @@ import {
   type ReaderProgress,
   serializeProgress,
 } from '../../../book/progress.ts';
+import { createWriterId } from '../../writer-id.ts';
 
 const NOT_SAVED = 'Progress is not saved and will be lost when you leave:';
 const UNAVAILABLE = `${NOT_SAVED} the browser blocks its storage. Allow site data, or use a normal window.`;
@@ -56,7 +57,7 @@ export class ProgressStorage {
   save(progress: ReaderProgress): string | undefined {
     const { progress: stored, key, warning } = loadProgress(this.storageId);
     if (key === undefined) return warning;
-    const merged = mergeSession(stored, progress, this.saved);
+    const merged = mergeSession(stored, progress, this.saved, createWriterId());
     try {
       localStorage.setItem(key, serializeProgress(merged));
       this.saved = progress;
@@ -70,7 +71,7 @@ export class ProgressStorage {
   refresh(progress: ReaderProgress): ReaderProgress {
     const { progress: stored, key } = loadProgress(this.storageId);
     if (key === undefined) return progress;
-    const merged = mergeSession(stored, progress, this.saved);
+    const merged = mergeSession(stored, progress, this.saved, createWriterId());
     this.saved = stored;
     return merged;
   }
