@@ -65,7 +65,7 @@ describe('practice in a terminal', () => {
   it('saves each answer but no bookmark, and progress shows the result', async () => {
     expect(await quit(await answerOnce())).toContain('Practice results saved.');
     expect(Object.keys(JSON.parse(readFileSync(progressFile(), 'utf8')))).toEqual(['version', 'chapters', 'practice']);
-    expect(run('progress').stdout).toMatch(/quorum-read +(strong|weak) +tomorrow/);
+    expect(run('progress').stdout).toMatch(/Read and write quorums +(learning|weak) +tomorrow/);
   });
 
   it('goes on, and does not claim to have saved, if the file cannot be written', async () => {
