@@ -90,4 +90,35 @@ export const KNOWN_DIFFERENCES: readonly KnownDifference[] = [
     simulated: { error: 'Unable to connect to the server: context deadline exceeded (Client.Timeout exceeded while awaiting headers)' },
     reason: 'kubectl reports its own timeout in two ways. The recordings contain both; the simulator uses one.',
   },
+  {
+    system: 'zookeeper',
+    steps: { 'the last server stops': [7] },
+    simulated: { outcome: 'fail' },
+    reason: 'The simulator knows that no server received the request. The Java client reports the same error either way.',
+  },
+  {
+    system: 'zookeeper',
+    steps: { 'a short session at an isolated follower': [8] },
+    simulated: { outcome: 'unknown', error: 'KeeperErrorCode = ConnectionLoss for /job' },
+    reason: 'A race: one round of connection attempts, with its random delays, takes about 4/3 of this timeout. Other seeds match.',
+  },
+  {
+    system: 'zookeeper',
+    steps: { 'both followers pause': [5, 6] },
+    simulated: { outcome: 'ok', value: 'ana', error: undefined },
+    reason: 'A race: the session timeout equals syncLimit. The session expired in all three real runs, but does so only with some seeds.',
+  },
+  {
+    system: 'zookeeper',
+    steps: { 'a paused leader cannot be replaced': [6] },
+    simulated: { value: null },
+    reason:
+      'A race: on resuming, the real leader expired the session before it stepped down in two of three runs. The simulated one always does.',
+  },
+  {
+    system: 'zookeeper',
+    steps: { 'a paused leader cannot be replaced': [7] },
+    simulated: { outcome: 'fail', value: undefined, error: 'KeeperErrorCode = Session expired for /job' },
+    reason: 'The read follows that expiry.',
+  },
 ];

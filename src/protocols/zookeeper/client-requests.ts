@@ -1,6 +1,7 @@
 import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
 import type { CloseReason } from '../../sim/process.ts';
 import { expiryFactsOf } from './apply-transactions.ts';
+import { ownerSessionsOf } from './data-tree.ts';
 import { zkErrors } from './errors.ts';
 import { onSync, propose } from './leader.ts';
 import { zkRules } from './rules.ts';
@@ -95,6 +96,10 @@ function validateRequest(env: ZkEnv, zk: ZkState, effects: ZkEffects, { kind, se
     const waitedUs = env.activeUs() - zk.election.sinceUs;
     if (!env.config.readOnly || zk.state !== 'looking' || waitedUs < Math.max(READ_ONLY_AFTER_US, env.config.tickUs)) {
       effects.because?.(zkRules.notServing, { node, unreachable: peersWithoutVote(env, zk) });
+      return { kind: 'looking' };
+    }
+    if (ownerSessionsOf(zk.tree).has(session)) {
+      effects.because?.(zkRules.globalSessionRefused, { node, unreachable: peersWithoutVote(env, zk) });
       return { kind: 'looking' };
     }
     if (kind !== 'get') {

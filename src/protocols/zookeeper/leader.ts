@@ -285,7 +285,7 @@ export function removeLearner(env: ZkEnv, effects: ZkEffects, leading: LeaderSta
 }
 
 /**
- * Pings the followers every half tick, and checks the quorum and expires sessions every full tick.
+ * Pings the followers every half tick, and expires sessions and checks the quorum every full tick.
  */
 export function onLeaderTick(env: ZkEnv, zk: ZkState, effects: ZkEffects, leading: LeaderState): void {
   const { tickUs, syncLimit, initLimit } = env.config;
@@ -297,11 +297,14 @@ export function onLeaderTick(env: ZkEnv, zk: ZkState, effects: ZkEffects, leadin
     else effects.heartbeat(at, { kind: 'alive?' });
   }
   if (++leading.ticks % 2 !== 0) return;
+  proposeExpiries(env, zk, effects, leading);
   const synced = [env.self, ...[...leading.learners.values()].flatMap(({ at, stage }) => (stage === 'follows' ? [at] : []))];
   const need = quorumSize(env.size);
   if (leading.serving ? synced.length < need : nowUs - leading.sinceUs >= initLimit * tickUs) {
     lookForLeader(env, zk, effects, zkRules.quorumLost, { node: env.self, synced, need });
-    return;
   }
+}
+
+export function proposeExpiries(env: ZkEnv, zk: ZkState, effects: ZkEffects, leading: LeaderState): void {
   if (leading.serving) for (const change of expireSessions(env, zk, effects, leading)) propose(env, zk, effects, leading, NO_OP, change);
 }

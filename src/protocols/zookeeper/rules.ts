@@ -163,6 +163,13 @@ export const zkRules = defineRules({
     summary: '{node:node} had no quorum and could serve only reads (read-only mode)',
     caption: '{node:node} had no leader and was in read-only mode, so it rejected the write',
   },
+  globalSessionRefused: {
+    effect: 'refused',
+    template: '{node:node} is in read-only mode and refuses a session with ephemeral znodes, which only a leader can renew',
+    summary: '{node:node} was in read-only mode and refused a session with ephemeral znodes, which only a leader can renew',
+    unansweredSummary: '{node:node} was in read-only mode and refused a session with ephemeral znodes, which only a leader can renew',
+    caption: '{node:node} was in read-only mode, so it refused a session with ephemeral znodes',
+  },
   behind: {
     effect: 'noted',
     template:

@@ -15,6 +15,7 @@ import {
   onLeaderTick,
   onLearnerMessage,
   onTxnLogged,
+  proposeExpiries,
   removeLearner,
   startLeading,
 } from './leader.ts';
@@ -107,6 +108,7 @@ const handlers: Omit<Process<ZkState, ZkTxn, ZkMessage, ZkConfig>, 'boot'> = {
     switch (kind) {
       case zkTimers.tick:
         effects.timer(zkTimers.tick, 0, env.config.tickUs / 2, env.config.tickUs / 2);
+        expireSessionsAfterPause(env, zk, effects);
         if (wasPausedPastSyncLimit(env, zk)) recoverFromPause(env, zk, effects);
         zk.tickedUs = env.activeUs();
         if (zk.leading !== undefined) onLeaderTick(env, zk, effects, zk.leading);
@@ -156,6 +158,14 @@ function startWithoutDatabase({ self, config, disk }: ZkEnv, effects: ZkEffects,
   const wipe = commandReference(disk.wipedBy);
   effects.because?.(isTrusted ? zkRules.emptyDatabaseTrusted : zkRules.emptyDatabaseAbstains, { node: self, wipe, causedBy: disk.wipedBy });
   if (isTrusted) disk.wipedBy = 0;
+}
+
+/**
+ * A leader's session timers run on during a pause, and usually fire before it reads a heartbeat or
+ * notices a lost quorum. The expiries take effect unless the others have elected a new leader.
+ */
+function expireSessionsAfterPause(env: ZkEnv, zk: ZkState, effects: ZkEffects): void {
+  if (zk.leading !== undefined && env.activeUs() - zk.tickedUs > env.config.sessionUs) proposeExpiries(env, zk, effects, zk.leading);
 }
 
 /**

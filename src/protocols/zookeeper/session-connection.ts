@@ -18,9 +18,6 @@ export function zkCallTimeouts(config: ZkConfig, servers: number): CallTimeouts 
   return { dialUs: Math.floor(config.sessionUs / servers), silenceUs: clientReadTimeoutUs(config) };
 }
 
-/** How long until the next server is tried. */
-export const SESSION_RECONNECT_US = 500_000;
-
 export function connectSession(env: Env<never, unknown>, effects: Effects<never>, connection: SessionConnection, config: ZkConfig): void {
   const timeouts = zkCallTimeouts(config, env.machinesRunning('zookeeper').length);
   const { at, session } = connection;

@@ -26,13 +26,13 @@ export function trackOwners({ sessions }: LeaderState, owners: ReadonlySet<numbe
 }
 
 /** Returns a `close` change for each session that has timed out. */
-export function expireSessions(env: ZkEnv, { tree }: ZkState, effects: ZkEffects, leading: LeaderState): readonly ZnodeChange[] {
+export function expireSessions(env: ZkEnv, { tree, tickedUs }: ZkState, effects: ZkEffects, leading: LeaderState): readonly ZnodeChange[] {
   const nowUs = env.activeUs();
   const out: ZnodeChange[] = [];
   const owners = ownerSessionsOf(tree);
   trackOwners(leading, owners, nowUs);
   for (const [session, { servers, sinceUs }] of leading.sessions) {
-    const contactsUs = servers.map((at) => (at === env.self ? nowUs : lastContactWith(leading, at)));
+    const contactsUs = servers.map((at) => (at === env.self ? tickedUs : lastContactWith(leading, at)));
     const lastContactUs = servers.length === 0 ? sinceUs : Math.max(...contactsUs);
     if (nowUs - lastContactUs < env.config.sessionUs) continue;
     leading.sessions.delete(session);

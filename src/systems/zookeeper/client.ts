@@ -12,22 +12,18 @@ import type { FencedStoreReply, FencedStoreRequest } from './fenced-store.ts';
 import {
   type ClientEnv,
   checkForPause,
+  connectTimerOf,
+  hasTimedOut,
   onConnected,
   onDisconnected,
+  RECONNECT_DELAY_US,
   reconnect,
   type SessionKeepalive,
-  timeWithoutContactUs,
   type ZkClientEffects,
   zkClientTimers,
 } from './keepalive.ts';
 import type { ZkRequest } from './operations.ts';
 import type { EnsembleConfig } from './options.ts';
-
-/**
- * After losing its server, a client waits up to 1 s before it reconnects, and new operations wait
- * too (ClientCnxn).
- */
-const RECONNECT_DELAY_US = [0, 1_000_000] as const;
 
 /** A client has a separate ZooKeeper session for each node it has issued commands from. */
 interface ZkSession {
@@ -150,7 +146,7 @@ export const zookeeperClient: Process<ZkClientState, never, ClientInvocation<ZkR
     }
     // A client that has just resumed can start an operation before its overdue timers have fired.
     const keepalive = state.keepalives.get(at);
-    if (keepalive !== undefined && timeWithoutContactUs(env, keepalive) >= clientExpirationTimeoutUs(env.config)) {
+    if (keepalive !== undefined && hasTimedOut(env, keepalive)) {
       effects.serving(NO_OP);
       giveUpSession(env, state, effects, keepalive);
       effects.serving(op);
@@ -209,8 +205,8 @@ export const zookeeperClient: Process<ZkClientState, never, ClientInvocation<ZkR
     const keepalive = state.keepalives.get(tag);
     if (keepalive === undefined) return;
     if (kind === zkClientTimers.pauseCheck && keepalive.contact === 'connected') checkForPause(env, effects, keepalive);
-    if (kind === zkClientTimers.sessionReconnect && keepalive.contact !== 'connected') reconnect(env, effects, keepalive);
-    if (kind === zkClientTimers.sessionExpiry && keepalive.contact === 'lost') giveUpSession(env, state, effects, keepalive);
+    else if (keepalive.contact === 'lost' && hasTimedOut(env, keepalive)) giveUpSession(env, state, effects, keepalive);
+    else if (kind === connectTimerOf(keepalive) && keepalive.contact !== 'connected') reconnect(env, effects, keepalive);
   },
 };
 
@@ -263,7 +259,17 @@ function ensureKeepalive(
 ): void {
   const { id } = assertDefined(sessions.get(home), 'the operation has just begun in this session');
   if (keepalives.get(home)?.session === id) return;
-  const keepalive: SessionKeepalive = { home, session: id, at: home, call: NO_OP, contact: 'new', checkedUs: [0, 0], lostUs: 0 };
+  const keepalive: SessionKeepalive = {
+    home,
+    session: id,
+    at: home,
+    call: NO_OP,
+    contact: 'new',
+    checkedUs: [0, 0],
+    lostUs: 0,
+    dialledUs: 0,
+    lastServer: home,
+  };
   keepalives.set(home, keepalive);
   connectSession(env, effects as Effects<never>, keepalive, env.config);
 }

@@ -1,7 +1,6 @@
 import { type MachineId, NO_OP } from '../../core/ids.ts';
 import {
   connectSession,
-  SESSION_RECONNECT_US,
   type SessionConnection,
   switchToNextServer,
   zkCallTimeouts,
@@ -19,9 +18,10 @@ import type { EnsembleConfig } from './options.ts';
 export const zkClientTimers = timerKinds({
   clientTimeout: 'once',
   retry: 'once',
-  sessionReconnect: 'background',
+  sessionConnect: 'background',
   sessionExpiry: 'once',
   pauseCheck: 'background',
+  sessionReconnect: 'once',
 });
 
 export type ClientEnv = Env<never, EnsembleConfig>;
@@ -37,23 +37,49 @@ export interface SessionKeepalive extends SessionConnection {
   contact: 'new' | 'connected' | 'lost';
   /** When the last two pause checks ran. After a pause, the later one may have run on resuming. */
   checkedUs: readonly [earlier: number, later: number];
-  /** When the client last heard from a server, if `contact` is `lost`. */
+  /** When a server last answered or accepted a TCP connection, if `contact` is `lost`. */
   lostUs: number;
+  /** When the latest attempt to reconnect began. */
+  dialledUs: number;
+  /** The last server that served the session. */
+  lastServer: MachineId;
 }
 
 /** A client notices that it was paused from the gap between these checks. */
 const PAUSE_CHECK_US = 500_000;
 
+/** A client waits up to 1 s before each attempt to reconnect, and new operations wait too (ClientCnxn). */
+export const RECONNECT_DELAY_US = [0, 1_000_000] as const;
+
+/** The extra wait after trying every server (StaticHostProvider.next). */
+const ROUND_DELAY_US = 1_000_000;
+
+/** Lets the network report an unreachable server before the handshake times out. */
+const HANDSHAKE_MARGIN_US = 10_000;
+
 export function onConnected(env: ClientEnv, effects: ZkClientEffects, keepalive: SessionKeepalive): void {
   keepalive.contact = 'connected';
+  keepalive.lastServer = keepalive.at;
   keepalive.checkedUs = [env.monotonicUs(), env.monotonicUs()];
   checkForPause(env, effects, keepalive);
 }
 
 export function onDisconnected(env: ClientEnv, effects: ZkClientEffects, keepalive: SessionKeepalive, reason: CloseReason): void {
-  if (keepalive.contact === 'connected') startExpiryTimer(env, effects, keepalive, reason);
+  if (keepalive.contact !== 'new') {
+    keepalive.lostUs = lastContactUs(env, keepalive, reason);
+    keepalive.contact = 'lost';
+    const leftUs = Math.max(0, keepalive.lostUs + clientExpirationTimeoutUs(env.config) - env.monotonicUs());
+    effects.timer(zkClientTimers.sessionExpiry, keepalive.home, leftUs, leftUs);
+  }
   switchToNextServer(env, keepalive);
-  effects.timer(zkClientTimers.sessionReconnect, keepalive.home, SESSION_RECONNECT_US, SESSION_RECONNECT_US);
+  const [minUs, maxUs] = RECONNECT_DELAY_US;
+  const extraUs = keepalive.at === keepalive.lastServer ? ROUND_DELAY_US : 0;
+  effects.timer(connectTimerOf(keepalive), keepalive.home, minUs + extraUs, maxUs + extraUs);
+}
+
+/** Attempts that can postpone an expiry must not be skipped as idle time. */
+export function connectTimerOf({ contact }: SessionKeepalive): number {
+  return contact === 'new' ? zkClientTimers.sessionConnect : zkClientTimers.sessionReconnect;
 }
 
 export function checkForPause(env: ClientEnv, effects: ZkClientEffects, keepalive: SessionKeepalive): void {
@@ -61,27 +87,35 @@ export function checkForPause(env: ClientEnv, effects: ZkClientEffects, keepaliv
   effects.timer(zkClientTimers.pauseCheck, keepalive.home, PAUSE_CHECK_US, PAUSE_CHECK_US);
 }
 
-/** Times a lost connection from the last contact, which a timeout or a pause has put in the past. */
-function startExpiryTimer(env: ClientEnv, effects: ZkClientEffects, keepalive: SessionKeepalive, reason: CloseReason): void {
-  const silentUs = Math.max(timeWithoutContactUs(env, keepalive), reason === 'silent' ? clientReadTimeoutUs(env.config) : 0);
-  keepalive.contact = 'lost';
-  keepalive.lostUs = env.monotonicUs() - silentUs;
-  const leftUs = Math.max(0, clientExpirationTimeoutUs(env.config) - silentUs);
-  effects.timer(zkClientTimers.sessionExpiry, keepalive.home, leftUs, leftUs);
+/**
+ * The time of the last contact, once a connection has ended. A completed TCP connect counts, even
+ * if the server is paused or has no leader (ClientCnxnSocketNIO.doTransport).
+ */
+function lastContactUs(env: ClientEnv, keepalive: SessionKeepalive, reason: CloseReason): number {
+  if (keepalive.contact === 'lost') return reason === 'refused' || reason === 'unreachable' ? keepalive.lostUs : keepalive.dialledUs;
+  return env.monotonicUs() - Math.max(timeWithoutContactUs(env, keepalive), reason === 'silent' ? clientReadTimeoutUs(env.config) : 0);
 }
 
-export function timeWithoutContactUs(env: ClientEnv, { contact, checkedUs, lostUs }: SessionKeepalive): number {
+/** An attempt to reconnect counts as contact until it fails, because it may have been accepted. */
+function timeWithoutContactUs(env: ClientEnv, { contact, call, checkedUs, lostUs, dialledUs }: SessionKeepalive): number {
   if (contact === 'new') return 0;
-  return Math.max(0, env.monotonicUs() - (contact === 'lost' ? lostUs : checkedUs[0] + 2 * PAUSE_CHECK_US));
+  if (contact === 'lost') return env.monotonicUs() - (call === NO_OP ? lostUs : dialledUs);
+  return Math.max(0, env.monotonicUs() - checkedUs[0] - 2 * PAUSE_CHECK_US);
 }
 
-/** A server that does not accept the session within the connect timeout, as when paused, is skipped. */
+export function hasTimedOut(env: ClientEnv, keepalive: SessionKeepalive): boolean {
+  return timeWithoutContactUs(env, keepalive) >= clientExpirationTimeoutUs(env.config);
+}
+
+/** Tries the next server, or abandons one that accepted the connection but has not answered. */
 export function reconnect(env: ClientEnv, effects: ZkClientEffects, keepalive: SessionKeepalive): void {
   if (keepalive.call !== NO_OP) {
     effects.close(keepalive.call);
-    switchToNextServer(env, keepalive);
+    onDisconnected(env, effects, keepalive, 'silent');
+    return;
   }
+  keepalive.dialledUs = env.monotonicUs();
   connectSession(env, effects as Effects<never>, keepalive, env.config);
   const { dialUs = 0 } = zkCallTimeouts(env.config, env.config.servers);
-  effects.timer(zkClientTimers.sessionReconnect, keepalive.home, dialUs, dialUs);
+  effects.timer(connectTimerOf(keepalive), keepalive.home, dialUs + HANDSHAKE_MARGIN_US, dialUs + HANDSHAKE_MARGIN_US);
 }

@@ -75,7 +75,7 @@ export const tools: readonly Tool[] = [
       },
       { typed: 'create -s ...', nearest: 'lock KEY, which uses sequential znodes' },
       { typed: 'create -e ...', nearest: 'create KEY VALUE ephemeral=true' },
-      { typed: 'create -c|-t ...', nearest: 'create KEY VALUE' },
+      { typed: 'create -c|-t ...', remedy: 'create KEY VALUE makes a znode that stays until you delete it' },
       {
         typed: 'create <key> <value>',
         runs: 'create <key> <value> @<host>',
