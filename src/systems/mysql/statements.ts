@@ -96,6 +96,11 @@ function executeWithLock(env: MysqlEnv, state: MysqlState, effects: MysqlEffects
   completeStatement(env, state, effects, txn, call, statement.kind === 'add' ? { status: 'ok', value: next } : { status: 'ok' });
 }
 
+/** True if MySQL converts the whole text to a DOUBLE. Empty text is 0. */
+function isDouble(text: string): boolean {
+  return /^\s*(?:[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?\s*)?$/i.test(text) && Number.isFinite(Number(text));
+}
+
 /** Returns the row's new value, or the statement's result if it changes nothing. */
 function evaluateWrite(statement: WriteStatement, current: RowValue): RowValue | StatementResult {
   switch (statement.kind) {
@@ -110,7 +115,7 @@ function evaluateWrite(statement: WriteStatement, current: RowValue): RowValue |
         return { status: 'fail', compared: true, error: 'Rows matched: 0  Changed: 0  Warnings: 0' };
       return statement.value;
     case 'add':
-      if (typeof current === 'string' && !/^\s*[+-]?\d+\s*$/.test(current))
+      if (typeof current === 'string' && !isDouble(current))
         return { status: 'fail', error: `ERROR 1292 (22007): Truncated incorrect DOUBLE value: '${current}'` };
       return Number(current ?? 0) + statement.value;
   }
