@@ -403,21 +403,34 @@ export const SQL_STATEMENT_FORMS: readonly ToolForm[] = [
   { typed: 'UPDATE kv SET v = <value> WHERE k = <key> AND v = <old>', runs: 'cas <key> <old> <value> @<host>' },
   {
     typed: 'UPDATE kv SET v = <value> WHERE k = <key>',
-    nearest: 'set <key> <value> @<host>',
+    remedy: 'to write whether or not the row exists: set <key> <value> @<host>',
     note: 'a simulated write also creates a missing row, which UPDATE does not',
+  },
+  {
+    typed: 'SELECT v|* FROM kv WHERE k = <key> FOR ...',
+    remedy: 'read KEY is a plain SELECT; to lock a row, write it in a transaction',
+    note: 'locking clauses are not simulated',
   },
   { typed: 'START TRANSACTION', runs: 'begin @<host>' },
   { typed: 'BEGIN WORK', runs: 'begin @<host>' },
   { typed: 'COMMIT WORK', runs: 'commit @<host>' },
   { typed: 'ROLLBACK WORK', runs: 'rollback @<host>' },
-  { typed: 'SAVEPOINT ...', nearest: 'commit, then begin', note: 'savepoints are not simulated' },
-  { typed: 'ROLLBACK TO ...', nearest: 'rollback', note: 'savepoints are not simulated' },
+  {
+    typed: 'SAVEPOINT ...',
+    remedy: 'commit, then begin, keeps the earlier writes, but as a separate transaction',
+    note: 'savepoints are not simulated',
+  },
+  { typed: 'ROLLBACK TO ...', remedy: 'rollback undoes the whole transaction', note: 'savepoints are not simulated' },
 ];
 
 /** Refusals for any other SQL or CQL write or schema change. They go after a tool's own forms. */
 export const UNSUPPORTED_STATEMENT_FORMS: readonly ToolForm[] = [
-  { typed: 'INSERT|UPDATE ...', nearest: 'set KEY VALUE', note: 'only fixed statements on the table kv (k, v) are simulated' },
-  { typed: 'DELETE FROM <table> ...', nearest: 'delete KEY' },
+  {
+    typed: 'INSERT|UPDATE ...',
+    remedy: 'set KEY VALUE always overwrites and never expires; for a conditional write, use cas KEY OLD NEW',
+    note: 'only fixed statements on the table kv (k, v) are simulated',
+  },
+  { typed: 'DELETE FROM <table> ...', remedy: 'delete KEY deletes one row, without a condition' },
   {
     typed: 'CREATE|DROP|TRUNCATE TABLE|DATABASE|KEYSPACE|INDEX ...',
     nearest: 'set KEY VALUE',

@@ -115,7 +115,8 @@ function translateProgram(
   if (tool.strictArguments === true && /^-\d/.test(flag))
     return new Problem(`${clipInput(flag)} is not simulated here, because ${tool.programs[0]} reads it as a flag`, 'put -- before it');
   const remedy =
-    tool.flagRemedies?.[flag.split('=')[0] ?? ''] ?? (isProblem(result) ? result.remedy : `nearest equivalent: ${result.command}`);
+    tool.flagRemedies?.[flag.split('=')[0] ?? ''] ??
+    (isProblem(result) ? result.remedy : `without that flag, the command is: ${result.command}`);
   return new Problem(`${tool.programs[0]} ${clipInput(flag)} is not simulated`, remedy);
 }
 
@@ -310,7 +311,10 @@ function applyForm(tool: Tool, matched: ToolForm, given: Bindings, options: read
   const variant = matched.variant?.(caller.targetOf(bindings, caller.client));
   const form = variant === undefined ? matched : { ...matched, ...variant };
   if (form.runs === undefined)
-    return new Problem(form.note ?? 'this command is not simulated', `nearest equivalent: ${fillToolForm(form.nearest ?? '', bindings)}`);
+    return new Problem(
+      form.note ?? 'this command is not simulated',
+      fillToolForm(form.remedy ?? `nearest equivalent: ${form.nearest}`, bindings),
+    );
   const command = [fillToolForm(form.runs, bindings), ...options].join(' ');
   if (isProblem(host)) return new Problem(host.what, `${host.remedy}; nearest equivalent: ${command}`);
   if (caller.at !== undefined && host !== caller.at)

@@ -88,7 +88,7 @@ export const tools: readonly Tool[] = [
       { typed: 'txn ...', nearest: 'cas x old new' },
       { typed: 'lease grant <n>', nearest: 'set x v ttl=<n>s', note: 'a simulated lease is granted together with its key' },
       { typed: 'lease ...', nearest: 'set x v ttl=10s', note: 'a simulated lease belongs to one key and is never renewed' },
-      { typed: 'lock|elect ...', nearest: 'cas lock none me' },
+      { typed: 'lock|elect ...', remedy: 'cas lock none me takes a free lock, but does not wait for it or release it' },
       { typed: 'move-leader ...', nearest: 'crash the leader, or start with use etcd leader=b' },
       { typed: 'snapshot ...', nearest: 'fork backup, and later switch backup' },
       { typed: 'compact|compaction|defrag|alarm ...', nearest: 'log <node>' },

@@ -81,7 +81,11 @@ const legacyShell: Tool = {
     { typed: 'db.shutdownServer ...', nearest: 'crash <node>' },
     { typed: 'db.adminCommand({setDefaultRWConcern ...', nearest: 'config w=majority readConcern=majority' },
     { typed: 'rs.* ...', nearest: 'state <node>' },
-    { typed: 'db.* ...', nearest: 'read KEY, set KEY VALUE or delete KEY', note: 'only fixed calls on the collection kv are simulated' },
+    {
+      typed: 'db.* ...',
+      nearest: 'read KEY, set KEY VALUE, cas KEY OLD NEW or delete KEY',
+      note: 'only fixed calls on the collection kv are simulated',
+    },
   ],
 };
 

@@ -31,7 +31,7 @@ export const redis: System = {
     '`wipe a` loses the append-only file and the snapshot, but not the configuration of the server or its Sentinel. A wiped master restarts empty and empties its replicas, so promote a replica first. `wipe` is refused in a Redis Cluster, where the node would lose its identity too.',
     '`cluster-enabled=yes nodes=6` starts a Redis Cluster: masters a, b and c each own a third of the hash slots, and d, e and f are their replicas. An isolated master accepts writes for another 15 s, and they are lost if its replica takes over. Without `@`, the client finds the master for the key.',
     'A cluster replica does not seek election if it has had no link to its master since it started, or for 175 s (`cluster-replica-validity-factor`). `failover @d takeover=true` promotes it anyway, and needs no majority of the masters.',
-    'Not modelled: slot migration, `CLUSTER FAILOVER` without `TAKEOVER`, Sentinel’s exclusion of long-disconnected replicas, transactions, scripts, expiry, eviction, `save` snapshots, replica priorities, Sentinels that monitor several masters, and the size limits of the replication backlog and output buffers (`repl-backlog-size`, `client-output-buffer-limit`), which force a full resynchronisation.',
+    'Not modelled: slot migration, `cluster-require-full-coverage=no`, conditional writes (`SET NX`), `CLUSTER FAILOVER` without `TAKEOVER`, Sentinel’s exclusion of long-disconnected replicas, transactions, scripts, expiry, eviction, `save` snapshots, replica priorities, Sentinels that monitor several masters, and the size limits of the replication backlog and output buffers (`repl-backlog-size`, `client-output-buffer-limit`), which force a full resynchronisation.',
   ],
   hasLeader: true,
   leaderTitle: 'master',
@@ -112,6 +112,11 @@ export const redis: System = {
       consequence: 'a node counts as failed after that many milliseconds without contact',
     },
     { option: 'cluster-replica-validity-factor', whenSet: true, rules: ['replicaOutdated'] },
+    {
+      option: 'cluster-require-full-coverage',
+      rules: ['slotsUncovered', 'replicaOutdated'],
+      consequence: 'even the working masters refuse their keys',
+    },
   ],
   configurations: [
     { with: '', usually: 'PA/EL' },

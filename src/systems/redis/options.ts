@@ -102,6 +102,16 @@ export const options: readonly OptionSpec[] = [
     help: 'a replica does not seek election if it lost its master more than this many node timeouts (plus one, plus 10 s) ago; 0 disables the check',
   },
   {
+    name: 'cluster-require-full-coverage',
+    on: ['use', 'config'],
+    values: ['yes'],
+    valueAliases: { true: 'yes', on: 'yes' },
+    default: 'yes',
+    help: 'the cluster serves no keys while any hash slot has no working master; only yes is simulated',
+    hidden: true,
+    remedy: 'only yes is simulated; with no, a real cluster keeps serving the hash slots that have a working master',
+  },
+  {
     name: 'takeover',
     on: ['failover'],
     values: 'boolean',

@@ -14,10 +14,13 @@ const SERVER_SETTINGS = {
   appendonly: /^(?:yes|no)$/i,
   appendfsync: /./,
   'cluster-node-timeout': COUNT,
+  'cluster-require-full-coverage': /^(?:yes|no)$/i,
   'cluster-replica-validity-factor': COUNT,
   'cluster-slave-validity-factor': COUNT,
 };
 const SENTINEL_SETTINGS = { quorum: POSITIVE, 'down-after-milliseconds': POSITIVE, 'failover-timeout': POSITIVE };
+
+const CONDITIONAL_WRITES = 'for a conditional write, use cas on etcd';
 
 /** Says why Redis would reject a command that runs here, if it would. */
 type Objection = (target: ToolTarget) => string | undefined;
@@ -156,18 +159,21 @@ export const tools: readonly Tool[] = [
       { typed: 'WAIT <n> <ms>', nearest: 'set x v wait=<n> timeout=1s', note: 'WAIT is an option of the write that it follows' },
       {
         typed: 'SET <key> <value> NX|XX|EX|PX|EXAT|PXAT|GET|KEEPTTL ...',
-        nearest: 'set <key> <value> @<host>',
+        remedy: `set <key> <value> always overwrites and never expires; ${CONDITIONAL_WRITES}`,
         note: 'the options of SET are not simulated',
       },
-      { typed: 'SETNX|SETEX|MSET|GETSET|HSET|LPUSH|RPUSH|SADD <key> ...', nearest: 'set <key> VALUE' },
-      { typed: 'MGET|EXISTS|TTL|HGET|HGETALL <key> ...', nearest: 'read <key>' },
+      { typed: 'SETNX|MSETNX|HSETNX <key> ...', remedy: `set <key> VALUE always overwrites; ${CONDITIONAL_WRITES}` },
+      { typed: 'SETEX|PSETEX|GETEX|EXPIRE|PEXPIRE|EXPIREAT|TTL|PTTL <key> ...', remedy: 'keys never expire here; on etcd, set has ttl=' },
+      { typed: 'MSET|GETSET|GETDEL <key> ...', remedy: 'use separate read, set and delete commands, which are not atomic together' },
+      { typed: 'HSET|LPUSH|RPUSH|SADD <key> ...', remedy: 'there are only strings here; set <key> VALUE replaces the whole value' },
+      { typed: 'MGET|EXISTS|HGET|HGETALL <key> ...', nearest: 'read <key>' },
       { typed: 'INCRBY|DECRBY|INCRBYFLOAT <key> ...', nearest: 'add <key> INTEGER' },
-      { typed: 'DEL|EXPIRE <key> ...', nearest: 'delete <key>' },
+      { typed: 'DEL <key> ...', nearest: 'delete <key>' },
       { typed: 'SHUTDOWN ...', nearest: 'crash <node>', note: 'a clean shutdown is not simulated' },
       { typed: 'BGSAVE|BGREWRITEAOF ...', nearest: 'config appendonly=yes' },
       { typed: 'CONFIG GET|SET|REWRITE ...', nearest: 'config NAME=VALUE, or config to list the settings' },
       { typed: 'FLUSHALL|FLUSHDB ...', nearest: 'reset' },
-      { typed: 'MULTI|EXEC|WATCH|EVAL ...', nearest: 'add x 1, which is atomic' },
+      { typed: 'MULTI|EXEC|WATCH|EVAL ...', remedy: 'the only atomic read-modify-write here is an increment: add x 1' },
       { typed: 'PING|KEYS|SCAN|DBSIZE|INFO|ROLE|CLUSTER|SENTINEL ...', nearest: 'state <node>' },
     ],
   },
