@@ -53,6 +53,12 @@ const CORRECTIONS: Readonly<Record<string, readonly Correction[]>> = {
     { reason: 'A failed retry reports its own error', fails: { 'mongodb-elections-1.cap': [11] } },
     { reason: 'A write with an unknown `w`', fails: {}, accepts: { 'mongodb-requests-1.cap': [29] } },
   ],
+  '424b6a70': [
+    {
+      reason: 'A ZooKeeper client keeps its session while any server accepts connections',
+      fails: { 'zookeeper-session-expiry-6.cap': [4], 'zookeeper-session-expiry-7.cap': [2] },
+    },
+  ],
 };
 
 interface ReleasedScript {
