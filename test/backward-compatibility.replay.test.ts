@@ -58,6 +58,11 @@ const CORRECTIONS: Readonly<Record<string, readonly Correction[]>> = {
       reason: 'A ZooKeeper client keeps its session while any server accepts connections',
       fails: { 'zookeeper-session-expiry-6.cap': [4], 'zookeeper-session-expiry-7.cap': [2] },
     },
+    {
+      reason: "etcd's membership checks count a paused peer",
+      fails: { 'etcd-reconfiguration-checks-4.cap': [4], 'etcd-reconfiguration-checks-7.cap': [3] },
+    },
+    { reason: 'A new etcd member that the quorum needs', fails: { 'etcd-reconfiguration-checks-10.cap': [2] } },
   ],
 };
 

@@ -165,7 +165,7 @@ export function substituteNodeNames(state: SessionState, text: string): string {
 }
 
 export function nodeConditionOf(node: Machine): NodeOverview['condition'] {
-  if (node.removed) return 'removed';
+  if (node.removed && !node.up) return 'removed';
   if (!node.up && node.isWiped) return 'wiped';
   if (!node.up) return node.power ? 'crashed' : 'powered off';
   return node.paused ? 'paused' : 'up';

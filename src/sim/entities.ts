@@ -34,6 +34,7 @@ export class Machine {
   /** The machine that a client is co-located with. NO_MACHINE for cluster machines. */
   home: MachineId = NO_MACHINE;
   power = true;
+  poweredOffUs = 0;
   /** True if the machine was permanently removed from the cluster. */
   removed = false;
   paused = false;

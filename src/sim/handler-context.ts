@@ -152,6 +152,13 @@ export class HandlerContext implements Env<unknown, unknown>, Effects<unknown> {
     return machine.process(this.process.kind.spec.name).up || !machine.power || !network.areConnected(this.self, peer);
   }
 
+  outageUs(peer: MachineId): number | undefined {
+    const { machines, network, nowUs } = this.world;
+    const { power, poweredOffUs } = assertDefined(machines[peer], 'peers are machines');
+    if (power && network.areConnected(this.self, peer)) return undefined;
+    return nowUs - Math.min(power ? nowUs : poweredOffUs, network.blockedSinceUs(this.self, peer), network.blockedSinceUs(peer, this.self));
+  }
+
   /**
    * A client uses the clock of the machine that it is co-located with for the current operation.
    */

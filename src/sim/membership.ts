@@ -1,6 +1,7 @@
 import type { MachineId } from '../core/ids.ts';
 import { assertDefined } from '../core/unreachable.ts';
 import { crashMachine } from './faults.ts';
+import { isReachable } from './network/route.ts';
 import type { World } from './world.ts';
 
 // Adds and removes machines in a running cluster, for programs whose processes run on every
@@ -20,11 +21,15 @@ export function undoAddMachine(world: World): void {
   changePeers(world, (peers) => peers.filter((peer) => peer !== self));
 }
 
-/** Stops a machine's processes permanently. */
-export function removeMachine(world: World, machineId: MachineId, command: number): void {
+/**
+ * Marks a machine as permanently removed, and stops it if `informant` can reach it. Otherwise it runs
+ * until its processes learn of the removal and exit.
+ */
+export function removeMachine(world: World, machineId: MachineId, informant: MachineId, command: number): void {
   const machine = assertDefined(world.machines[machineId], 'only machines are removed');
-  if (machine.up) crashMachine(world, machineId, command);
   machine.removed = true;
+  if (machine.up && !isReachable(world, informant, machineId)) return;
+  if (machine.up) crashMachine(world, machineId, command);
   changePeers(world, (peers) => peers.filter((peer) => peer !== machineId));
 }
 

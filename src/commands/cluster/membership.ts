@@ -11,7 +11,7 @@ import { restartMachine } from '../../sim/faults.ts';
 import { addMachine, removeMachine, undoAddMachine } from '../../sim/membership.ts';
 import type { Options, System } from '../../systems/index.ts';
 import { rejectExtraArguments } from '../arguments.ts';
-import { runUntilDone } from '../operations/client-operations.ts';
+import { callOptions, runUntilDone } from '../operations/client-operations.ts';
 
 interface MemberArgs {
   readonly change: 'add' | 'remove';
@@ -33,7 +33,7 @@ function validateNewNodeName(state: SessionState, word: WordToken): Problem | un
 
 function* runMember(
   context: CommandContext,
-  { change, word, options, buildRequest }: MemberArgs,
+  { change, word, options: given, buildRequest }: MemberArgs,
 ): Generator<void, CommandResult | Problem> {
   const { state } = context;
   const { world } = state;
@@ -42,7 +42,8 @@ function* runMember(
   const isNewNode = change === 'add' && state.nodeId(word.text) === NO_MACHINE;
   const node: MachineId | Problem = isNewNode ? world.size : context.resolveNode(word);
   if (isProblem(node)) return node;
-  const request = buildRequest(change, node, options);
+  const options = callOptions(context, 'member', given);
+  const request = buildRequest(change, node, context.n, options);
   if (isProblem(request)) return request.withSpan(context.statement.place);
   const { at } = context.statement;
   const endpoint = at === undefined ? undefined : context.resolveNode(at);
@@ -60,7 +61,7 @@ function* runMember(
   context.beginOperation(call, client, endpoint ?? client.home, endpoint !== undefined, request);
   const result = yield* runUntilDone(context);
   const outcome = result.row?.outcome;
-  if (outcome === 'ok' && change === 'remove') removeMachine(world, node, context.n);
+  if (outcome === 'ok' && change === 'remove') removeMachine(world, node, state.nodeId(result.row?.node ?? word.text), context.n);
   else if (outcome === 'ok') restartMachine(world, node, context.n);
   else if (outcome === 'fail' && isNewNode) {
     undoAddMachine(world);

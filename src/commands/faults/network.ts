@@ -64,7 +64,7 @@ function* runPartition(context: CommandContext, groups: readonly (readonly WordT
     for (const _ of words) group.set(all[next++] as MachineId, side);
   });
   const unnamed = state.nodes.map((_, i) => i).filter((machineId) => !group.has(machineId));
-  const nodes = state.setup.nodes.length;
+  const nodes = state.servers.length;
   const rest = unnamed.filter((machineId) => machineId < nodes);
   if (rest.length === 0 && groups.length === 1) {
     return new Problem(
@@ -77,7 +77,7 @@ function* runPartition(context: CommandContext, groups: readonly (readonly WordT
   }
   for (const machineId of rest) group.set(machineId, groups.length);
   // Auxiliary machines that were not named join the side with the most nodes.
-  const count = (side: number): number => state.setup.nodes.filter((_, machineId) => group.get(machineId) === side).length;
+  const count = (side: number): number => state.servers.filter((_, machineId) => group.get(machineId) === side).length;
   const sides = [...new Set(group.values())].sort(compareNumbers);
   const main = sides.reduce((largest, side) => (count(side) > count(largest) ? side : largest), sides[0] as number);
   for (const machineId of unnamed) if (machineId >= nodes) group.set(machineId, main);

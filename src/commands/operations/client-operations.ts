@@ -82,12 +82,12 @@ function describeParameter(name: string, kind: OperationSpec['kind']): string {
  * Resolves an operation's options from the command, then the client's and the cluster's settings,
  * then the system's defaults.
  */
-function callOptions(context: CommandContext, args: OperationArgs): Options {
+export function callOptions(context: CommandContext, verb: string, given: Options): Options {
   const result: Record<string, string> = {};
   const client = context.state.clients.get(context.statement.client?.name.text ?? context.state.currentClient);
   for (const spec of context.state.system.options) {
-    if (!spec.on.includes(args.spec.verb)) continue;
-    const value = args.options[spec.name] ?? client?.options[spec.name] ?? context.state.options[spec.name] ?? spec.default;
+    if (!spec.on.includes(verb)) continue;
+    const value = given[spec.name] ?? client?.options[spec.name] ?? context.state.options[spec.name] ?? spec.default;
     if (value !== undefined) result[spec.name] = value;
   }
   return result;
@@ -162,7 +162,7 @@ function buildCall(context: CommandContext, args: OperationArgs): OperationCall 
     nodes.push(machineId);
   }
   const { spec, words, rest } = args;
-  const call: OperationCall = { verb: spec.verb, kind: spec.kind, options: callOptions(context, args), ...words };
+  const call: OperationCall = { verb: spec.verb, kind: spec.kind, options: callOptions(context, spec.verb, args.options), ...words };
   const withNodes = spec.params.some((word) => word.startsWith('node')) ? { ...call, nodes } : call;
   return spec.params.includes('rest') ? { ...withNodes, rest } : withNodes;
 }

@@ -3,7 +3,7 @@ import { commandReference } from '../../core/references.ts';
 import { entriesFrom, lastIndex, truncateLog } from '../raft/log.ts';
 import { traceForOp } from '../raft/trace.ts';
 import { etcdRules as rules } from './rules.ts';
-import type { EtcdEffects, EtcdEnv, EtcdMemberChange, EtcdState, ForcedRecovery, RemovalNotice } from './types.ts';
+import type { EtcdEffects, EtcdEnv, EtcdMemberChange, EtcdState, ForcedRecovery } from './types.ts';
 
 /**
  * `--force-new-cluster`: discards the entries that this member does not know to be committed, then
@@ -32,23 +32,4 @@ export function traceRecovery(effects: EtcdEffects, { survivor, command }: Force
 /** True if the peer is outside the recovered cluster, so its log may have diverged. */
 export function isOutsideCluster(env: EtcdEnv, { store, raft }: EtcdState, peer: MachineId): boolean {
   return store.recovery !== undefined && raft.voters.includes(env.self) && !raft.voters.includes(peer);
-}
-
-/** Former members keep dialling the survivor. This sends the rejection that each attempt gets. */
-export function rejectRemovedMembers(env: EtcdEnv, effects: EtcdEffects, { command, survivor, removed }: ForcedRecovery): void {
-  if (survivor !== env.self) return;
-  for (const peer of removed) if (env.connected(peer)) effects.heartbeat(peer, { kind: 'member-removed', command });
-}
-
-export function onRemovalNotice(
-  env: EtcdEnv,
-  { raft }: EtcdState,
-  effects: EtcdEffects,
-  from: MachineId,
-  { command }: RemovalNotice,
-): void {
-  // A node that was itself forced into a new cluster no longer dials the sender.
-  if (!raft.voters.includes(from)) return;
-  effects.because?.(rules.removedMemberExited, { node: env.self, from, restart: commandReference(command) });
-  effects.exit(command);
 }

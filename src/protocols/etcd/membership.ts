@@ -1,39 +1,36 @@
-import { type MachineId, NO_MACHINE, type OpId } from '../../core/ids.ts';
+import type { MachineId, OpId } from '../../core/ids.ts';
 import { majoritySize } from '../raft/follower-progress.ts';
 import { etcdErrors } from './errors.ts';
-import { isConnected, NEVER_CONNECTED, PEER_READ_TIMEOUT_US } from './peer-connections.ts';
+import { hasStarted, isConnected } from './peer-connections.ts';
+import { isRemoved } from './removal.ts';
 import { etcdRules as rules } from './rules.ts';
-import type { EtcdEffects, EtcdEnv, EtcdState, MemberRequest } from './types.ts';
+import type { EtcdEffects, EtcdEnv, EtcdMemberChange, EtcdState, MemberRequest } from './types.ts';
 import { submitProposal, trackPendingWrite } from './writes.ts';
 
 /** How long a member must have been connected to count as healthy (etcdserver: HealthInterval). */
 const HEALTH_INTERVAL_US = 5_000_000;
 
-/**
- * Handles a membership change under `--strict-reconfig-check`, etcd's default. In real etcd, any
- * server checks its own connections. Here a follower with a healthy leader leaves the check to that
- * leader, because only it has constant traffic with every member.
- */
+/** Handles a membership change under `--strict-reconfig-check`, etcd's default. */
 export function onMemberRequest(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, op: OpId, request: MemberRequest): void {
-  const { lead } = memory.raft;
-  if (lead !== env.self && lead !== NO_MACHINE && isHealthy(env, memory, lead)) {
-    effects.call('etcd', lead, request, { silenceUs: PEER_READ_TIMEOUT_US });
-    return;
-  }
-  const { kind, member } = request;
+  const { kind, member, command, timeoutUs } = request;
   const error = kind === 'add-member' ? checkAddition(env, memory, effects, member) : checkRemoval(env, memory, effects, member);
   if (error !== undefined) {
     effects.reply(op, { kind: 'error', text: error, definite: true });
     return;
   }
-  trackPendingWrite(env, memory, effects, op);
-  submitProposal(env, memory, effects, { op, from: env.self, command: { kind, member } });
+  // etcd waits as long as the client does. Here, a request without a deadline times out like a write.
+  if (timeoutUs > 0) memory.pendingWrites.set(op, null);
+  else trackPendingWrite(env, memory, effects, op);
+  const change: EtcdMemberChange = { kind, member, command };
+  submitProposal(env, memory, effects, { op, from: env.self, command: change });
 }
 
 /** etcdserver's mayAddMember, then ValidateConfigurationChange. Returns an error text, if any. */
 function checkAddition(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, member: MachineId): string | undefined {
   const { voters } = memory.raft;
   const { recovery } = memory.store;
+  if (isRemoved(memory, member))
+    return refuse(env, effects, etcdErrors.memberRemoved, 'that node has been removed; add a node with a new name instead');
   // A running node that is not a member joined the old cluster after the recovery.
   if (recovery !== undefined && !voters.includes(member) && (recovery.removed.includes(member) || env.connected(member)))
     return refuse(env, effects, etcdErrors.memberRemoved, 'that node holds data of the old cluster; add a node with a new name instead');
@@ -68,22 +65,17 @@ function checkStarted(
   members: readonly MachineId[],
   need: number,
 ): string | undefined {
-  const started = members.filter((peer) => memory.connectedSinceUs[peer] !== NEVER_CONNECTED || env.connected(peer));
+  const started = members.filter((peer) => hasStarted(memory, peer));
   if (started.length >= need) return undefined;
   return refuse(env, effects, etcdErrors.notStarted, 'the new quorum would depend on a member that has never started');
 }
 
 function checkHealthy(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, need: number): string | undefined {
   const { voters } = memory.raft;
-  const healthy = voters.filter((peer) => isHealthy(env, memory, peer));
+  const healthy = voters.filter((peer) => isConnected(env, memory, peer, HEALTH_INTERVAL_US));
   if (healthy.length >= need) return undefined;
   effects.because?.(rules.tooFewHealthy, { node: env.self, need, healthy, unreachable: voters.filter((peer) => !healthy.includes(peer)) });
   return etcdErrors.unhealthy;
-}
-
-function isHealthy(env: EtcdEnv, memory: EtcdState, peer: MachineId): boolean {
-  const connectedForUs = env.monotonicUs() - (memory.connectedSinceUs[peer] ?? NEVER_CONNECTED);
-  return peer === env.self || (isConnected(env, memory, peer) && connectedForUs >= HEALTH_INTERVAL_US);
 }
 
 function refuse({ self }: EtcdEnv, effects: EtcdEffects, error: string, why: string): string {

@@ -1,46 +1,49 @@
-import { type MachineId, NO_MACHINE } from '../../core/ids.ts';
+import type { MachineId } from '../../core/ids.ts';
 import type { EtcdEffects, EtcdEnv, EtcdState } from './types.ts';
 
-// Real members keep a stream with its own heartbeats open to every peer (rafthttp). Those heartbeats
-// are not simulated: a member infers the state of its connections from Raft's messages.
+// Each member keeps a stream open to every peer (rafthttp). Only TCP ends it: at once if the peer's
+// process dies, and after a timeout if its machine is unreachable. A paused peer stays connected.
 
-/** A connection is lost after this much silence (rafthttp: ConnReadTimeout). */
-export const PEER_READ_TIMEOUT_US = 5_000_000;
+/** When a leader's heartbeats have filled the send buffer and a write times out. Measured on 3.5.30. */
+const LEADER_TIMEOUT_US = 68_000_000;
+/** When TCP keepalives fail on a quiet stream. Measured on 3.5.30. */
+const FOLLOWER_TIMEOUT_US = 165_000_000;
 
-/** The `connectedSinceUs` of a member that has been added, but has yet to start. */
-export const NEVER_CONNECTED = Number.POSITIVE_INFINITY;
+/** The `connectedSinceUs` of a peer whose stream is closed. */
+const DISCONNECTED = Number.POSITIVE_INFINITY;
+
+/** The connections of a new cluster count as long established. */
+export function createConnections(env: EtcdEnv, isFirstBoot: boolean): Map<MachineId, number> {
+  return new Map(env.peers.map((peer) => [peer, isFirstBoot ? Number.NEGATIVE_INFINITY : DISCONNECTED]));
+}
 
 /** Tells the running peers that this member has started, and so has new connections. */
-export function openPeerStreams(env: EtcdEnv, effects: EtcdEffects): void {
+export function openPeerStreams(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects): void {
   for (const peer of env.peers) if (peer !== env.self && env.connected(peer)) effects.send(peer, { kind: 'stream-opened' });
+  updateConnections(env, memory);
 }
 
-/** Records a message from a peer. After a long silence, it counts as a new connection. */
+/** Notes the streams that have broken, and reopens those whose peers are back. */
+export function updateConnections(env: EtcdEnv, { connectedSinceUs, raft }: EtcdState): void {
+  const timeoutUs = raft.role === 'leader' ? LEADER_TIMEOUT_US : FOLLOWER_TIMEOUT_US;
+  for (const [peer, sinceUs] of connectedSinceUs) {
+    const outageUs = env.outageUs(peer);
+    const isBroken = outageUs === undefined ? !env.connected(peer) : outageUs >= timeoutUs;
+    if (isBroken) connectedSinceUs.set(peer, DISCONNECTED);
+    else if (sinceUs === DISCONNECTED && outageUs === undefined) connectedSinceUs.set(peer, env.monotonicUs());
+  }
+}
+
 export function recordPeerContact(env: EtcdEnv, memory: EtcdState, from: MachineId): void {
-  const nowUs = env.activeUs();
-  const { raft } = memory;
-  if ((raft.lead === from || raft.role === 'leader') && nowUs - (memory.lastContactUs[from] ?? 0) >= PEER_READ_TIMEOUT_US)
-    memory.activeSinceUs[from] = nowUs;
-  if (isSilent(env, memory, from)) memory.connectedSinceUs[from] = env.monotonicUs();
-  memory.lastContactUs[from] = nowUs;
-  memory.lastContactMonotonicUs[from] = env.monotonicUs();
+  memory.lastContactUs[from] = env.activeUs();
+  if (!hasStarted(memory, from)) memory.connectedSinceUs.set(from, env.monotonicUs());
 }
 
-/** Followers exchange no Raft messages, so they assume on every tick that they can reach each other. */
-export function assumeFollowersReachable(env: EtcdEnv, memory: EtcdState): void {
-  const { lead, voters } = memory.raft;
-  if (lead === NO_MACHINE || lead === env.self) return;
-  for (const peer of voters) if (peer !== lead && peer !== env.self) recordPeerContact(env, memory, peer);
+export function hasStarted({ connectedSinceUs }: EtcdState, peer: MachineId): boolean {
+  return connectedSinceUs.has(peer);
 }
 
-export function isConnected(env: EtcdEnv, memory: EtcdState, peer: MachineId): boolean {
-  return peer === env.self || (env.connected(peer) && !isSilent(env, memory, peer));
-}
-
-/** Skipped idle time counts as silence only if the peer was already missing heartbeats. */
-function isSilent(env: EtcdEnv, memory: EtcdState, peer: MachineId): boolean {
-  return (
-    env.activeUs() - (memory.lastContactUs[peer] ?? 0) > 2 * env.config.tickUs &&
-    env.monotonicUs() - (memory.lastContactMonotonicUs[peer] ?? 0) >= PEER_READ_TIMEOUT_US
-  );
+/** True if the stream to `peer` has been open for at least `forUs` (etcdserver: isConnectedSince). */
+export function isConnected(env: EtcdEnv, { connectedSinceUs }: EtcdState, peer: MachineId, forUs = 0): boolean {
+  return peer === env.self || (env.connected(peer) && env.monotonicUs() - (connectedSinceUs.get(peer) ?? DISCONNECTED) >= forUs);
 }

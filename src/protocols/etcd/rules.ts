@@ -51,6 +51,14 @@ export const etcdRules = defineRules({
       'a member that has just started serves no request until it has reached a quorum and caught up, and {node:node} had not',
     caption: '{node:node} had just started, so it held the request back until it had reached a quorum and caught up',
   },
+  stillJoining: {
+    effect: 'waited',
+    template: '{node:node} takes no part in Raft until its start-up checks are answered or time out',
+    decides: { topic: 'joining', explains: ['unavailable'] },
+    summary: '{node:node} counted towards the quorum, but was still waiting for its peers to answer its start-up checks',
+    caption: '{node:node} was still waiting for its peers to answer its start-up checks',
+  },
+  joined: { effect: 'noted', template: '{node:node} finished its start-up checks', decides: { topic: 'joining' }, caption: null },
   neverReady: {
     effect: 'refused',
     template: '{node:node} was still not serving clients after {limit:time}',
@@ -112,9 +120,9 @@ export const etcdRules = defineRules({
   },
   removedMemberExited: {
     effect: 'stepped-down',
-    template: '{node:node} was rejected by {from:node} and exited: the member has been permanently removed from the cluster',
-    summary: '{node:each} exited on learning that {restart} had changed the membership',
-    caption: '{node:each} learnt from {from:node} that {node?it|they} had been removed from the cluster, and exited',
+    template: '{node:node} exited: the member has been permanently removed from the cluster',
+    summary: '{node:each} exited on learning that {change} had changed the membership',
+    caption: '{node:each} learnt that {node?it|they} had been removed from the cluster, and exited',
   },
   startedWithoutLog: {
     effect: 'noted',

@@ -5,7 +5,7 @@ import type { Process, Reachability, RestartFlags } from '../../sim/process.ts';
 import { bootstrapRaft } from '../raft/bootstrap.ts';
 import { compactDisk, persistAndSend, restoreRaftState } from '../raft/durability.ts';
 import { setVoters } from '../raft/follower-progress.ts';
-import { compactLog, entryAt, termAt } from '../raft/log.ts';
+import { compactLog, entryAt, lastIndex, termAt } from '../raft/log.ts';
 import type { MemberChange } from '../raft/membership.ts';
 import { stepRaft, tickRaft } from '../raft/message-dispatch.ts';
 import { isRaftBusy, pendingRaftWork } from '../raft/quiescence.ts';
@@ -13,11 +13,11 @@ import { sendSnapshot } from '../raft/replication.ts';
 import { traceAppendedWrites } from '../raft/trace.ts';
 import type { RaftProposal, RaftRecord, RaftSnapshot, RaftState } from '../raft/types.ts';
 import { initialCluster, panicIfLogLost } from './disk-loss.ts';
-import { etcdErrors } from './errors.ts';
-import { forceNewCluster, isOutsideCluster, onRemovalNotice, rejectRemovedMembers } from './forced-recovery.ts';
+import { forceNewCluster, isOutsideCluster } from './forced-recovery.ts';
+import { continueJoinCheck, onJoinRequestTimeout, startJoinCheck } from './joining.ts';
 import { cancelLeaseTimers, onLeaseExpiry, restartLeases } from './leases.ts';
 import { onMemberRequest } from './membership.ts';
-import { assumeFollowersReachable, openPeerStreams, recordPeerContact } from './peer-connections.ts';
+import { createConnections, openPeerStreams, recordPeerContact, updateConnections } from './peer-connections.ts';
 import {
   cancelRead,
   createReadLoop,
@@ -28,6 +28,7 @@ import {
   serveConfirmedReads,
   traceWaitForQuorum,
 } from './reads.ts';
+import { isRemoved, onRemovalNotice, rejectRemovedMembers } from './removal.ts';
 import { etcdRules } from './rules.ts';
 import { announceMember, holdRequest, isAnnounced, onHeldRequestTimeout } from './startup.ts';
 import { createEtcdStore, restoreStore, snapshotStore } from './store.ts';
@@ -59,6 +60,7 @@ const BOOTSTRAP_TERM = 1;
 export const etcdServer: Process<EtcdState, RaftRecord, EtcdMessage, EtcdConfig> = {
   boot(env, effects, start, flags) {
     const hasLog = env.disk.wipedBy === 0;
+    const isForced = hasLog && flags?.options['force-new-cluster'] === 'true';
     if (!hasLog) createDataDirectory(env, effects, flags);
     const memory = createState(
       env,
@@ -68,10 +70,11 @@ export const etcdServer: Process<EtcdState, RaftRecord, EtcdMessage, EtcdConfig>
     const { raft } = memory;
     if (start === undefined) {
       raft.timeoutTicks = effects.randomInt(env.config.electionTicks, 2 * env.config.electionTicks - 1);
-      openPeerStreams(env, effects);
+      if (hasLog && !isForced && lastIndex(raft.log) === 0) startJoinCheck(env, memory, effects);
+      else openPeerStreams(env, memory, effects);
     }
     applyCommitted(env, memory, effects);
-    if (hasLog && flags?.options['force-new-cluster'] === 'true') {
+    if (isForced) {
       forceNewCluster(env, memory, effects, flags.command);
       processReady(env, memory, effects);
     }
@@ -104,10 +107,14 @@ export const etcdServer: Process<EtcdState, RaftRecord, EtcdMessage, EtcdConfig>
       return;
     }
     if (message.kind === 'stream-opened') {
-      memory.connectedSinceUs[from] = env.monotonicUs();
+      memory.connectedSinceUs.set(from, env.monotonicUs());
       return;
     }
-    if (isOutsideCluster(env, memory, from) || panicIfLogLost(env, memory, effects, message)) return;
+    if (memory.joinCheck !== undefined) {
+      if (message.kind === 'ask-vote') effects.because?.(etcdRules.stillJoining, { node: env.self });
+      return;
+    }
+    if (isRemoved(memory, from) || isOutsideCluster(env, memory, from) || panicIfLogLost(env, memory, effects, message)) return;
     waitForDisk(env, memory, effects);
     if (from !== env.self) recordPeerContact(env, memory, from);
     // Peers exchange only Raft messages.
@@ -116,39 +123,29 @@ export const etcdServer: Process<EtcdState, RaftRecord, EtcdMessage, EtcdConfig>
     if (effects.because !== undefined && message.kind === 'vote') traceElection(env, memory, effects);
   },
 
-  /** Relays the leader's reply to a forwarded membership change. */
-  onResponse(_env, _memory, effects, _call, reply) {
-    effects.reply(effects.op, reply as EtcdReply);
+  onResponse(env, memory, effects, call, reply) {
+    if (call === memory.joinCheck?.call) continueJoinCheck(env, memory, effects, reply as EtcdReply);
   },
 
   /**
    * A disconnect cancels the request's context. Waiting requests are dropped, but a write that was
    * already proposed may still commit.
    */
-  onClose(_env, memory, effects, call) {
+  onClose(env, memory, effects, call) {
     memory.pendingWrites.delete(call);
     memory.watches.delete(call);
     if (memory.startup?.held.delete(call) === true) effects.cancel(etcdTimers.heldRequest, call);
     cancelRead(memory, call);
-    // The closed call is one that this server forwarded to the leader.
-    if (effects.op !== call) effects.reply(effects.op, { kind: 'error', text: etcdErrors.timeoutConnectionLost, definite: false });
+    if (call === memory.joinCheck?.call) continueJoinCheck(env, memory, effects);
   },
 
   onTimer(env, memory, effects, kind, tag) {
     switch (kind) {
       case etcdTimers.tick:
-        effects.timer(etcdTimers.tick, 0, env.config.tickUs, env.config.tickUs);
-        if (env.disk.durable < memory.raft.syncAt) memory.stalledSyncAt = memory.raft.syncAt;
-        // The backend syncs applied entries every 100 ms, which preserves the commit index.
-        else env.disk.syncInBackground();
-        if (memory.store.recovery !== undefined) rejectRemovedMembers(env, effects, memory.store.recovery);
-        waitForDisk(env, memory, effects);
-        assumeFollowersReachable(env, memory);
-        tickRaft(env, memory.raft, effects);
-        announceMember(env, memory, effects);
-        if (memory.watches.size > 0) cancelLeaderlessWatches(env, memory, effects);
-        if (effects.because !== undefined && memory.raft.elapsed === 0 && memory.raft.role !== 'leader')
-          traceElection(env, memory, effects);
+        onTick(env, memory, effects);
+        break;
+      case etcdTimers.joinRequest:
+        onJoinRequestTimeout(env, memory, effects);
         break;
       case etcdTimers.leaseExpiry:
         onLeaseExpiry(env, memory, effects, tag);
@@ -172,10 +169,29 @@ export const etcdServer: Process<EtcdState, RaftRecord, EtcdMessage, EtcdConfig>
   pendingWork: (env, memory, reach) =>
     pendingRaftWork(env, memory, (peer) => reach(peer, env.self, 'etcd')) ??
     (memory.startup !== undefined && exchangesWithLeader(env, memory, reach) ? 'the start of a member' : undefined) ??
+    (memory.joinCheck !== undefined ? 'the start of a member' : undefined) ??
     (memory.changedKeys.length > 0 ? 'a watch notification' : undefined) ??
     (memory.watches.size > 0 && memory.raft.lead === NO_MACHINE ? 'the cancellation of a watch' : undefined),
   busy: isRaftBusy,
 };
+
+function onTick(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects): void {
+  const { raft } = memory;
+  effects.timer(etcdTimers.tick, 0, env.config.tickUs, env.config.tickUs);
+  if (memory.joinCheck !== undefined) return;
+  updateConnections(env, memory);
+  // The loop that waits for the disk also delivers Raft's ticks, so a stalled leader does not step down.
+  if (isStalled(env, memory)) return;
+  if (env.disk.durable < raft.syncAt) memory.stalledSyncAt = raft.syncAt;
+  // The backend syncs applied entries every 100 ms, which preserves the commit index.
+  else env.disk.syncInBackground();
+  rejectRemovedMembers(env, memory, effects);
+  waitForDisk(env, memory, effects);
+  tickRaft(env, raft, effects);
+  announceMember(env, memory, effects);
+  if (memory.watches.size > 0) cancelLeaderlessWatches(env, memory, effects);
+  if (effects.because !== undefined && raft.elapsed === 0 && raft.role !== 'leader') traceElection(env, memory, effects);
+}
 
 function onRequest(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, op: OpId, message: EtcdMessage): void {
   switch (message.kind) {
@@ -243,6 +259,7 @@ function createState(env: EtcdEnv, raft: RaftState, isFirstBoot: boolean): EtcdS
   const snapshot = lastSnapshot(env.disk.records);
   const nextId = env.monotonicUs() + 1;
   return {
+    joinCheck: undefined,
     startup: isFirstBoot ? undefined : { firstId: nextId, index: undefined, held: new Map() },
     raft,
     store: snapshot === undefined ? createEtcdStore(env.config.restored) : restoreStore(snapshot.state),
@@ -260,10 +277,7 @@ function createState(env: EtcdEnv, raft: RaftState, isFirstBoot: boolean): EtcdS
     timedLeases: new SharedMap<number, string>(),
     stalledSyncAt: 0,
     lastContactUs: new Array<number>(env.size).fill(nowUs),
-    lastContactMonotonicUs: new Array<number>(env.size).fill(env.monotonicUs()),
-    activeSinceUs: new Array<number>(env.size).fill(nowUs),
-    // Treat the connections of a new cluster as long established.
-    connectedSinceUs: new Array<number>(env.size).fill(isFirstBoot ? Number.NEGATIVE_INFINITY : env.monotonicUs()),
+    connectedSinceUs: createConnections(env, isFirstBoot),
     snapshotIndex: raft.log.base,
     compactedIndex: raft.log.base,
   };

@@ -9,6 +9,7 @@ export function createEtcdStore(restored: Readonly<Record<string, string>> = {})
     tombstones: new SharedMap<string, number>(),
     leases: new SharedMap<string, Lease>(),
     recovery: undefined,
+    removals: [],
   };
   for (const [key, value] of Object.entries(restored)) put(store, key, value);
   return store;
@@ -63,7 +64,7 @@ function put(store: EtcdStore, key: string, value: string): void {
   store.keys.set(key, { value, create: old === undefined ? rev : old.create, mod: rev, version: old === undefined ? 1 : old.version + 1 });
 }
 
-type StoreSnapshot = Readonly<Pick<EtcdStore, 'rev' | 'keys' | 'tombstones' | 'leases' | 'recovery'>>;
+type StoreSnapshot = Readonly<Pick<EtcdStore, 'rev' | 'keys' | 'tombstones' | 'leases' | 'recovery' | 'removals'>>;
 
 export function snapshotStore(store: EtcdStore): SharedRef<object> {
   const snapshot: StoreSnapshot = {
@@ -72,12 +73,13 @@ export function snapshotStore(store: EtcdStore): SharedRef<object> {
     tombstones: store.tombstones.copy(),
     leases: store.leases.copy(),
     recovery: store.recovery,
+    removals: store.removals,
   };
   return new SharedRef<object>(snapshot);
 }
 
 /** `state` is opaque to Raft and always comes from `snapshotStore`. */
 export function restoreStore(state: SharedRef<object>): EtcdStore {
-  const { rev, keys, tombstones, leases, recovery } = state.value as StoreSnapshot;
-  return { rev, keys: keys.copy(), tombstones: tombstones.copy(), leases: leases.copy(), recovery };
+  const { rev, keys, tombstones, leases, recovery, removals } = state.value as StoreSnapshot;
+  return { rev, keys: keys.copy(), tombstones: tombstones.copy(), leases: leases.copy(), recovery, removals };
 }

@@ -74,7 +74,8 @@ export interface WatchRequest {
 /** A key and its current value, or null if it was deleted. */
 export type KeyChange = readonly [key: string, now: KeyValue | null];
 
-export type MemberRequest = MemberChange & { readonly timeoutUs: number };
+/** `command` is the number of the command that asked for the change, for explanations. */
+export type MemberRequest = MemberChange & { readonly timeoutUs: number; readonly command: number };
 
 export type EtcdWriteCommand = Exclude<EtcdRequest, { kind: 'range' } | MemberRequest> | LeaseRevocation;
 
@@ -98,7 +99,7 @@ export interface ForcedRecovery {
   readonly removed: readonly MachineId[];
 }
 
-export type EtcdMemberChange = MemberChange & { readonly recovery?: ForcedRecovery };
+export type EtcdMemberChange = MemberChange & { readonly recovery?: ForcedRecovery; readonly command?: number };
 
 /** Tells a former member that `command` removed it (HTTP 410 from rafthttp). */
 export interface RemovalNotice {
@@ -149,6 +150,8 @@ export interface EtcdStore {
   /** The lease of each key. It remains after expiry, for explanations, until the next write. */
   leases: SharedMap<string, Lease>;
   recovery: ForcedRecovery | undefined;
+  /** The members that `member remove` has removed. */
+  removals: readonly { readonly member: MachineId; readonly command: number }[];
   /** Index for prefix reads: for each prefix of a key, the characters that can follow it. */
   trie?: SharedMap<string, string>;
 }
@@ -190,7 +193,15 @@ export interface Startup {
   readonly held: Map<OpId, EtcdRequest>;
 }
 
+/** The requests that a new member makes before it starts Raft. */
+export interface JoinCheck {
+  readonly call: OpId;
+  readonly remaining: readonly { readonly peer: MachineId; readonly message: EtcdMessage }[];
+}
+
 export interface EtcdState {
+  /** Undefined once the member takes part in Raft. */
+  joinCheck: JoinCheck | undefined;
   /** Undefined once the member serves clients. */
   startup: Startup | undefined;
   raft: RaftState;
@@ -207,8 +218,11 @@ export interface EtcdState {
    * The next ReadIndex request id. Seeded from the clock, so that ids are not reused after a crash.
    */
   nextId: number;
-  /** The arrival time of each write that is waiting for its entry to be applied, oldest first. */
-  pendingWrites: Map<OpId, number>;
+  /**
+   * The arrival time of each write that is waiting for its entry to be applied, oldest first, or null
+   * if the server sets no timeout for it.
+   */
+  pendingWrites: Map<OpId, number | null>;
   /** Proposals that wait until there is a leader. */
   blocked: SharedList<RaftProposal>;
   /** The connection ids of the open watches. */
@@ -227,15 +241,10 @@ export interface EtcdState {
    * are durable.
    */
   stalledSyncAt: number;
-  /** When each peer's last message arrived, without and with the idle time that was skipped. */
+  /** The `activeUs` time of each peer's last message. */
   lastContactUs: number[];
-  lastContactMonotonicUs: number[];
-  activeSinceUs: number[];
-  /**
-   * When each peer's connection was established, on a clock that includes the idle time that the
-   * simulator skipped.
-   */
-  connectedSinceUs: number[];
+  /** The `monotonicUs` time at which each peer's stream opened. A member that never started is absent. */
+  connectedSinceUs: Map<MachineId, number>;
   /** The applied index at the last snapshot on disk, and at the last compaction in memory. */
   snapshotIndex: number;
   compactedIndex: number;
@@ -250,6 +259,7 @@ export const etcdTimers = timerKinds({
   readIndexRetry: 'background',
   leaseExpiry: 'once',
   heldRequest: 'once',
+  joinRequest: 'once',
 });
 
 /**

@@ -6,7 +6,7 @@ import { propose } from '../raft/message-dispatch.ts';
 import type { RaftEntry, RaftProposal } from '../raft/types.ts';
 import { etcdErrors } from './errors.ts';
 import { grantLease, traceRevocation } from './leases.ts';
-import { NEVER_CONNECTED, PEER_READ_TIMEOUT_US } from './peer-connections.ts';
+import { isConnected } from './peer-connections.ts';
 import { traceWaitForQuorum } from './reads.ts';
 import { etcdRules as rules } from './rules.ts';
 import { applyToStore } from './store.ts';
@@ -103,13 +103,10 @@ function replyToWrite(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, ent
 }
 
 function applyMembership(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, change: EtcdMemberChange): number {
-  const { member, recovery } = change;
+  const { kind, member, recovery, command } = change;
   if (recovery !== undefined) memory.store.recovery = recovery;
   memory.lastContactUs[member] = env.activeUs();
-  memory.activeSinceUs[member] = env.activeUs();
-  memory.lastContactMonotonicUs[member] = env.monotonicUs();
-  const isNewMember = memory.startup === undefined && member >= (env.config.initialSize ?? 0);
-  memory.connectedSinceUs[member] = isNewMember && !env.connected(member) ? NEVER_CONNECTED : env.monotonicUs();
+  if (kind === 'remove-member' && command !== undefined) memory.store.removals = [...memory.store.removals, { member, command }];
   return applyMemberChange(env, memory.raft, effects, change);
 }
 
@@ -123,6 +120,7 @@ export function onWriteTimer(env: EtcdEnv, memory: EtcdState, effects: EtcdEffec
   memory.deadlineArmed = false;
   const nowUs = env.activeUs();
   for (const [op, startUs] of memory.pendingWrites) {
+    if (startUs === null) continue;
     const leftUs = startUs + env.config.requestTimeoutUs - nowUs;
     if (leftUs > 0) {
       armWriteTimer(memory, effects, leftUs);
@@ -153,15 +151,14 @@ function timeoutText(env: EtcdEnv, memory: EtcdState, startUs: number, nowUs: nu
     return [etcdErrors.timeoutLeaderFail, 'it was elected leader shortly after the request arrived'];
   const { lead } = memory.raft;
   if (lead === NO_MACHINE) return [etcdErrors.timeout, 'it has no leader'];
-  const isConnected = (peer: MachineId): boolean =>
-    peer === env.self || ((memory.activeSinceUs[peer] ?? 0) < startUs && nowUs - (memory.lastContactUs[peer] ?? 0) < PEER_READ_TIMEOUT_US);
+  const stayedConnected = (peer: MachineId): boolean => isConnected(env, memory, peer, nowUs - startUs);
   if (lead !== env.self) {
-    return isConnected(lead)
+    return stayedConnected(lead)
       ? [etcdErrors.timeout, 'the leader did not report a commit']
       : [etcdErrors.timeoutConnectionLost, 'it lost its connection to the leader'];
   }
   let connected = 0;
-  for (const peer of memory.raft.voters) if (isConnected(peer)) connected++;
+  for (const peer of memory.raft.voters) if (stayedConnected(peer)) connected++;
   return connected >= majoritySize(memory.raft.voters.length)
     ? [etcdErrors.timeout, 'it is the leader, but has not committed the entry']
     : [etcdErrors.timeoutConnectionLost, 'it is the leader, but was not continuously connected to a majority'];

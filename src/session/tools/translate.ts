@@ -175,7 +175,7 @@ function findFreeClient(program: string, caller: Caller): string {
 /** Spells out each of the program's defaults that the command would not otherwise get. */
 function addDefaults(command: string, { defaults = {} }: Pick<Tool, 'defaults'>, system: System, settings: Options): string {
   const [verb = '', ...words] = splitToolWords(command, 'shell').flatMap(({ text, quoted }) => (quoted ? [] : [text]));
-  if (!system.verbs.includes(verb)) return command;
+  if (!system.verbs.includes(verb) && verb !== 'member') return command;
   const needed = Object.entries(defaults).filter(([name, value]) => {
     const spec = findOptionSpec(system, name, verb);
     const isGiven = words.some((word) => word.startsWith(`${name}=`));

@@ -151,6 +151,12 @@ export class Network {
     return this.blocked[this.link(a, b)] === 0 && this.blocked[this.link(b, a)] === 0;
   }
 
+  /** When a directed link was blocked, or infinity if it is open. */
+  blockedSinceUs(from: MachineId, to: MachineId): number {
+    const link = this.link(from, to);
+    return this.blocked[link] === 0 ? Number.POSITIVE_INFINITY : (this.blockedUs[link] as number);
+  }
+
   /**
    * The arrival time of a message sent now. Heartbeats use a separate random stream, so skipping
    * them does not change other latencies.

@@ -55,9 +55,14 @@ export const operations: readonly OperationSpec[] = [
 ];
 
 /** Builds the request for `etcdctl member add` or `member remove`. */
-export function buildMemberRequest(change: 'add' | 'remove', node: MachineId, options: Options = {}): EtcdRequest | Problem {
+export function buildMemberRequest(
+  change: 'add' | 'remove',
+  node: MachineId,
+  command: number,
+  options: Options = {},
+): EtcdRequest | Problem {
   const timeoutUs = clientTimeoutOf(options);
-  return isProblem(timeoutUs) ? timeoutUs : { kind: change === 'add' ? 'add-member' : 'remove-member', member: node, timeoutUs };
+  return isProblem(timeoutUs) ? timeoutUs : { kind: change === 'add' ? 'add-member' : 'remove-member', member: node, command, timeoutUs };
 }
 
 /**

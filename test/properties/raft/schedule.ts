@@ -60,7 +60,7 @@ export const anyStep: fc.Arbitrary<ScheduleStep> = fc.oneof(
   { weight: 1, arbitrary: fc.record({ do: fc.constant('loss'), node, share: fc.constantFrom(0, 0.1, 0.5) }) as fc.Arbitrary<ScheduleStep> },
 );
 
-/** Removed members keep running and may not know that they were removed. */
+/** Removed members keep running until they learn that they were removed. */
 export const anyMemberChange: fc.Arbitrary<ScheduleStep> = fc.record({
   do: fc.constantFrom('join', 'leave'),
   node,

@@ -61,7 +61,7 @@ export class RaftTestCluster {
   }
 
   member(change: 'add' | 'remove', node: MachineId, at: MachineId = 0): OpId {
-    this.world.call(++this.op, this.client, etcd.membershipRequest?.(change, node) as object, at, true);
+    this.world.call(++this.op, this.client, etcd.membershipRequest?.(change, node, 1) as object, at, true);
     return this.op;
   }
 
