@@ -18,6 +18,38 @@ export const KNOWN_DIFFERENCES: readonly KnownDifference[] = [
     reason: 'Simulated clients retry a read after "leader changed". So does etcdctl, whose recording matches; the JSON gateway does not.',
   },
   {
+    system: 'etcd',
+    steps: {
+      'the leader removes itself': [6],
+      'an isolated member is removed': [12],
+      'a removal commits after a restart': [7],
+      'a paused member is removed': [7],
+      'a follower rejects a removed member': [8],
+      'a removal commits after a pause': [6],
+      'a minority is removed': [13],
+    },
+    simulated: { outcome: 'fail', error: 'transport: Error while dialing: dial tcp: connect: connection refused' },
+    reason: 'The member has exited in both. etcdctl redials until its deadline, whereas simulated clients report the refusal at once.',
+  },
+  {
+    system: 'etcd',
+    steps: { 'the leader removes itself': [3] },
+    simulated: { error: 'context deadline exceeded' },
+    reason: "A race: the server also knows the client's deadline, and here it reported the timeout first. Another run matched.",
+  },
+  {
+    system: 'etcd',
+    steps: { 'a third member is added too soon': [6] },
+    simulated: { error: 'etcdserver: unhealthy cluster' },
+    reason: 'A simulated member counts as started once it connects, and a real one only after the election that follows.',
+  },
+  {
+    system: 'etcd',
+    steps: { 'a new member waits for a paused peer': [17, 19, 21, 23] },
+    simulated: { outcome: 'ok', error: undefined },
+    reason: "3.5.30 kept waiting for the peer's version. In the source of 3.6.17, getVersion gives up after the request timeout.",
+  },
+  {
     system: 'cassandra',
     steps: { 'compare-and-set after a coordinator crash': [5] },
     simulated: { error: '[applied] = False, v = ana' },

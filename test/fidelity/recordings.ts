@@ -28,6 +28,8 @@ export interface Scene {
 
 export interface Recording {
   readonly system: string;
+  /** Set on an additional recording of a system, which may be of another version. */
+  readonly topic?: string;
   readonly version: string;
   readonly setup: string;
   readonly scenes: readonly Scene[];

@@ -9,7 +9,7 @@ function readBookFile(path: string): string {
   return readFileSync(new URL(`../../chapters/${path}`, import.meta.url), 'utf8');
 }
 
-describe.each(RECORDINGS)('recordings of $system $version', ({ system, version, scenes }) => {
+describe.each(RECORDINGS)('recordings of $system $version', ({ system, topic, version, scenes }) => {
   const differences = KNOWN_DIFFERENCES.filter((difference) => difference.system === system);
 
   it.each(scenes)('$name', async ({ name, steps }) => {
@@ -37,6 +37,8 @@ describe.each(RECORDINGS)('recordings of $system $version', ({ system, version, 
     }
   });
 
+  if (topic !== undefined) return;
+
   it('have the version given in the systems reference', () => {
     const rows = readBookFile('reference/systems.md')
       .split('\n')
@@ -47,9 +49,9 @@ describe.each(RECORDINGS)('recordings of $system $version', ({ system, version, 
 
 it('lists known differences only for recorded operations', () => {
   for (const { system, steps } of KNOWN_DIFFERENCES) {
-    const recording = RECORDINGS.find((candidate) => candidate.system === system);
+    const scenes = RECORDINGS.flatMap((recording) => (recording.system === system ? recording.scenes : []));
     for (const [name, numbers] of Object.entries(steps)) {
-      const scene = recording?.scenes.find((candidate) => candidate.name === name);
+      const scene = scenes.find((candidate) => candidate.name === name);
       for (const n of numbers) expect(scene?.steps[n - 1]?.outcome, `${name}, step ${n}`).toBeDefined();
     }
   }

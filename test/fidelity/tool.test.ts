@@ -129,7 +129,7 @@ describe('recording', () => {
   });
 
   it.each(SYSTEMS)('can run every scene of %s, and write it back', (system) => {
-    const recording = RECORDINGS.find((candidate) => candidate.system === system)!;
+    const recording = RECORDINGS.find((candidate) => candidate.system === system && candidate.topic === undefined)!;
     for (const scene of recording.scenes) expect(parseScene(scene).commands).toHaveLength(scene.steps.length - 1);
     expect(JSON.parse(formatRecording(recording))).toEqual(recording);
   });
