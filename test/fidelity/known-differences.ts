@@ -50,6 +50,12 @@ export const KNOWN_DIFFERENCES: readonly KnownDifference[] = [
     reason: "3.5.30 kept waiting for the peer's version. In the source of 3.6.17, getVersion gives up after the request timeout.",
   },
   {
+    system: 'etcd',
+    steps: { 'a partition straight after an addition': [5] },
+    simulated: { outcome: 'ok', error: undefined },
+    reason: 'A simulated process starts at once, so on a LAN its start-up checks end before the next command. With net=wan they do not.',
+  },
+  {
     system: 'cassandra',
     steps: { 'compare-and-set after a coordinator crash': [5] },
     simulated: { error: '[applied] = False, v = ana' },

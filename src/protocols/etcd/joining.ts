@@ -1,4 +1,5 @@
 import { NO_OP } from '../../core/ids.ts';
+import { US_PER_S } from '../../core/units.ts';
 import { openPeerStreams } from './peer-connections.ts';
 import { etcdRules as rules } from './rules.ts';
 import { type EtcdEffects, type EtcdEnv, type EtcdMessage, type EtcdState, etcdTimers, type JoinCheck } from './types.ts';
@@ -35,6 +36,8 @@ function askNextPeer(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, [nex
     openPeerStreams(env, memory, effects);
     return;
   }
-  memory.joinCheck = { call: effects.call('etcd', next.peer, next.message), remaining };
+  // etcd's PeerDialTimeout.
+  const dialUs = US_PER_S + env.config.electionTicks * env.config.tickUs;
+  memory.joinCheck = { call: effects.call('etcd', next.peer, next.message, { dialUs }), remaining };
   effects.timer(etcdTimers.joinRequest, 0, env.config.requestTimeoutUs, env.config.requestTimeoutUs);
 }
