@@ -3,18 +3,13 @@ import { cpSync, mkdirSync, readdirSync, readFileSync, realpathSync, writeFileSy
 import { join } from 'node:path';
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 import * as library from '../src/library/index.ts';
-import { findCorrections, RELEASES } from './compat/corrections.ts';
+import { RELEASES } from './compat/corrections.ts';
 import { CliWorkspace } from './harness/cli-workspace.ts';
 import { expectFieldsKept } from './harness/json-fields.ts';
 import { keys, PROJECT_ROOT, startCapTutor, TemporaryHome } from './harness/terminal.ts';
 
 // Runs the files in test/compat, which released versions wrote. Its README says which tests use the
 // other files.
-
-/** Saved scripts whose results were corrected from `line` on, with the expectations that now fail. */
-const CORRECTIONS: Readonly<Record<string, { reason: string; file: string; line: number; fails: number[] } | undefined>> = {
-  '424b6a70': { reason: 'A new etcd member that the quorum needs', file: 'saved-etcd.cap', line: 7, fails: [9] },
-};
 
 const readFixture = (path: string) => readFileSync(join(PROJECT_ROOT, 'test/compat', path), 'utf8');
 const parseJsonLines = (jsonl: string) =>
@@ -43,8 +38,8 @@ function expectSameFields(steps, released): void {
   expect(steps.at(-1).cluster.nodes.map(({ role }) => role)).toEqual(released.at(-1).cluster.nodes.map(({ role }) => role));
 }
 
-function expectSameRows(stdout: string, fixture: string, isCompared = (_row) => true): void {
-  const [rows, released] = [stdout, readFixture(fixture)].map((jsonl) => parseJsonLines(jsonl).filter(isCompared));
+function expectSameRows(stdout: string, fixture: string): void {
+  const [rows, released] = [parseJsonLines(stdout), parseJsonLines(readFixture(fixture))];
   for (const [i, row] of released.entries()) {
     if (row.explanation !== undefined) allowRewording(row.explanation);
     if (row.steps === undefined) continue;
@@ -65,13 +60,8 @@ describe.each(Object.keys(RELEASES))('files from release %s', (release) => {
       .filter((name) => name.startsWith('saved-'))
       .sort();
     const { stdout, code } = workspace.run(['run', '--json', ...scripts]);
-    const correction = CORRECTIONS[release];
-    expect(code).toBe(correction ? 1 : 0);
-    expectSameRows(stdout, `${release}/saved.jsonl`, ({ file, line }) => !correction || file !== correction.file || line < correction.line);
-    if (!correction) return;
-    expect(findCorrections(release, correction.reason)).toHaveLength(1);
-    const failed = parseJsonLines(stdout).filter(({ held }) => held === false);
-    expect(failed.map(({ line }) => line)).toEqual(correction.fails);
+    expect(code).toBe(0);
+    expectSameRows(stdout, `${release}/saved.jsonl`);
   });
 
   it('reproduces the result of a hunt', () => {

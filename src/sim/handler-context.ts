@@ -152,6 +152,12 @@ export class HandlerContext implements Env<unknown, unknown>, Effects<unknown> {
     return machine.process(this.process.kind.spec.name).up || !machine.power || !network.areConnected(this.self, peer);
   }
 
+  areHealthy(peers: readonly MachineId[]): boolean {
+    const { machines, network } = this.world;
+    const answers = (peer: MachineId): boolean => this.outageUs(peer) === undefined && this.connected(peer) && !machines[peer]?.paused;
+    return peers.every((a) => answers(a) && peers.every((b) => a === b || network.areConnected(a, b)));
+  }
+
   outageUs(peer: MachineId): number | undefined {
     const { machines, network, nowUs } = this.world;
     const { power, poweredOffUs } = assertDefined(machines[peer], 'peers are machines');

@@ -53,7 +53,7 @@ export const KNOWN_DIFFERENCES: readonly KnownDifference[] = [
     system: 'etcd',
     steps: { 'a partition straight after an addition': [5] },
     simulated: { outcome: 'ok', error: undefined },
-    reason: 'A simulated process starts at once, so on a LAN its start-up checks end before the next command. With net=wan they do not.',
+    reason: 'The partition races with the start-up checks of the new member. The simulator skips them in a healthy cluster.',
   },
   {
     system: 'cassandra',
