@@ -152,6 +152,10 @@ export class HandlerContext implements Env<unknown, unknown>, Effects<unknown> {
     return machine.process(this.process.kind.spec.name).up || !machine.power || !network.areConnected(this.self, peer);
   }
 
+  lastFaultUs(): number {
+    return this.world.changedUs;
+  }
+
   areHealthy(peers: readonly MachineId[]): boolean {
     const { machines, network } = this.world;
     const answers = (peer: MachineId): boolean => this.outageUs(peer) === undefined && this.connected(peer) && !machines[peer]?.paused;

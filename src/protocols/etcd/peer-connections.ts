@@ -24,14 +24,20 @@ export function openPeerStreams(env: EtcdEnv, memory: EtcdState, effects: EtcdEf
 }
 
 /** Notes the streams that have broken, and reopens those whose peers are back. */
-export function updateConnections(env: EtcdEnv, { connectedSinceUs, raft }: EtcdState): void {
+export function updateConnections(env: EtcdEnv, memory: EtcdState): void {
+  const { connectedSinceUs, connectionCheck, raft } = memory;
+  // Checking every peer on every tick would take quadratic time.
+  if (connectionCheck.faultUs === env.lastFaultUs() && env.monotonicUs() < connectionCheck.dueUs) return;
+  let dueInUs = Number.POSITIVE_INFINITY;
   const timeoutUs = raft.role === 'leader' ? LEADER_TIMEOUT_US : FOLLOWER_TIMEOUT_US;
   for (const [peer, sinceUs] of connectedSinceUs) {
     const outageUs = env.outageUs(peer);
     const isBroken = outageUs === undefined ? !env.connected(peer) : outageUs >= timeoutUs;
     if (isBroken) connectedSinceUs.set(peer, DISCONNECTED);
-    else if (sinceUs === DISCONNECTED && outageUs === undefined) connectedSinceUs.set(peer, env.monotonicUs());
+    else if (outageUs !== undefined) dueInUs = Math.min(dueInUs, LEADER_TIMEOUT_US - outageUs);
+    else if (sinceUs === DISCONNECTED) connectedSinceUs.set(peer, env.monotonicUs());
   }
+  memory.connectionCheck = { faultUs: env.lastFaultUs(), dueUs: env.monotonicUs() + dueInUs };
 }
 
 export function recordPeerContact(env: EtcdEnv, memory: EtcdState, from: MachineId): void {

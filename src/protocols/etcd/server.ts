@@ -278,6 +278,7 @@ function createState(env: EtcdEnv, raft: RaftState, isFirstBoot: boolean): EtcdS
     stalledSyncAt: 0,
     lastContactUs: new Array<number>(env.size).fill(nowUs),
     connectedSinceUs: createConnections(env, isFirstBoot),
+    connectionCheck: { faultUs: 0, dueUs: 0 },
     snapshotIndex: raft.log.base,
     compactedIndex: raft.log.base,
   };

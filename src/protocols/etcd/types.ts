@@ -245,6 +245,8 @@ export interface EtcdState {
   lastContactUs: number[];
   /** The `monotonicUs` time at which each peer's stream opened. A member that never started is absent. */
   connectedSinceUs: Map<MachineId, number>;
+  /** The last fault that `connectedSinceUs` reflects, and the monotonic time before which no stream can time out. */
+  connectionCheck: { readonly faultUs: number; readonly dueUs: number };
   /** The applied index at the last snapshot on disk, and at the last compaction in memory. */
   snapshotIndex: number;
   compactedIndex: number;

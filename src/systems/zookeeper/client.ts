@@ -59,13 +59,14 @@ function buildMessage(
   { id, seen }: ZkSession,
   op: OpId,
 ): ZkClientMessage {
+  // Spreading the header first would make V8 create a hidden class per message.
   const header = { session: id, seen };
-  const change = (payload: ZnodeChange): ZkClientMessage => ({ ...header, kind: 'change', change: payload });
+  const change = (payload: ZnodeChange): ZkClientMessage => ({ kind: 'change', change: payload, ...header });
   switch (kind) {
     case 'get':
-      return { ...header, kind, key };
+      return { kind, key, ...header };
     case 'sync':
-      return { ...header, kind };
+      return { kind, ...header };
     case 'set':
       return change({ kind, key, value, mustExist, session: id });
     case 'cas':
