@@ -26,7 +26,7 @@ it('never overwrites a file with a starter', () => {
 it('fails on editorial rules only with --strict', () => {
   workspace.writeFile(
     '01-a.md',
-    `---\ntitle: My workshop\nslug: a\nminutes: 60\nsummary: A.\n---\n${MARKDOWN_STARTER.replace(/ +feedback.*\n/, '')}`,
+    `---\ntitle: My workshop\nslug: a\nminutes: 60\nsummary: A.\n---\n${MARKDOWN_STARTER.replace(/ +feedback.*\n/, '').replace(/<!-- note:.*?-->/gs, '')}`,
   );
   const check = ['author', 'check', '01-a.md', '--seeds', '1'];
   expect(workspace.run(check)).toMatchObject({ code: 0, stdout: expect.stringMatching(/advice: minutes.*advice: .*no feedback/s) });
