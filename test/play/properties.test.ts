@@ -58,7 +58,9 @@ describe.each(systems.map(({ name }) => name))('play on %s', (system) => {
           }
           played++;
           const result = session.state.results.get(n);
-          const end = play.steps.at(-1).cluster;
+          // A conclusion about later commands draws the present cluster, and keeps the replayed one for JSON.
+          const { cluster, replayed: end = cluster } = play.steps.at(-1);
+          if (end !== cluster) expect(clusterToJson(cluster)).toEqual(clusterToJson(session.overview()));
           // An operation that outlasts its command plays to its result, or up to now.
           if (!open.has(n)) expect(clusterToJson(end)).toEqual(realStates.get(n));
           else if (result === undefined) expect(clusterToJson(end)).toEqual(clusterToJson(session.overview()));
