@@ -11,6 +11,7 @@ import type { Trace } from './trace.ts';
 
 /** The part of `World` that the network and the handler context use to perform effects. */
 export interface Kernel {
+  readonly changedUs: number;
   readonly nowUs: number;
   readonly queue: EventQueue;
   readonly machines: readonly Machine[];
