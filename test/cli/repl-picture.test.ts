@@ -69,13 +69,21 @@ describe('the picture above the prompt', () => {
     term.resize(160, 50);
     await term.waitForText('x = apple');
     term.send(keys.ctrl('u'));
-    await term.waitForTextGone('zzz');
     expect((await quit(term)).split('\n').slice(1, 4)).toEqual([
       'etcd 0 s> set x apple',
       expect.stringContaining('✓ ok'),
       expect.stringMatching(/ms> ?$/),
     ]);
     expect(term.scrollback()).not.toMatch(PICTURE);
+  });
+
+  it('leaves an empty prompt when the line is cleared and Ctrl-D follows at once', async () => {
+    const term = await startRepl();
+    term.send('never');
+    await term.waitForText('never');
+    term.send(keys.ctrl('u') + keys.ctrl('d'));
+    await term.waitForExit();
+    expect(term.scrollback()).toMatch(/etcd 0 s>$/);
   });
 
   it.skipIf(lacksPosix)('is removed on Ctrl-Z and returns after fg', async () => {

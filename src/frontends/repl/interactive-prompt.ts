@@ -170,6 +170,8 @@ export class InteractivePrompt {
         stdout.write(renderSubmittedLine(this.driver.prompt, `${before.line.text}^C`));
         return;
       case 'end':
+        // Edits that arrived together with this key have not been drawn yet.
+        stdout.write(renderPromptRow(editor, this.driver.prompt, this.columns).text);
         this.exit?.(EXIT_CODE.ok);
         return;
       case 'clear':

@@ -43,11 +43,13 @@ export class PromptArea {
 
   private write(lines: readonly Line[], toTop: string = ''): void {
     const options = renderOptionsFor(process.stdout, this.ascii);
+    let picture = '';
     if (lines.length > 0) {
       this.picture = lines.map((line) => textWidth(renderLine(line, { ...options, colour: false })));
-      process.stdout.write(toTop + ERASE_DOWN + lines.map((line) => `${renderLine(line, options)}\n`).join(''));
+      picture = toTop + ERASE_DOWN + lines.map((line) => `${renderLine(line, options)}\n`).join('');
     }
-    process.stdout.write(this.row?.text ?? '');
+    // In one write, or the input row would flicker.
+    process.stdout.write(picture + (this.row?.text ?? ''));
   }
 
   /** Call it before printing. The input row moves up in place of the picture, and is left to the caller. */
