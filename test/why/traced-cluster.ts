@@ -167,7 +167,12 @@ export class TracedCluster {
   }
 
   snapshot(row = this.trace.length): Snapshot {
-    return { row, atUs: row === this.trace.length ? this.world.nowUs : this.trace.atUs(row), valuesOn: () => new Map() };
+    return {
+      row,
+      atUs: row === this.trace.length ? this.world.nowUs : this.trace.atUs(row),
+      valuesOn: () => new Map(),
+      stalledStreams: [],
+    };
   }
 
   input(op: number, overrides: Partial<OperationToExplain> = {}): OperationToExplain {

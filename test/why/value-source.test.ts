@@ -84,6 +84,16 @@ describe('the source of a value', () => {
     expect(text).not.toContain('is lost');
   });
 
+  it.each([
+    ['cassandra net=wan; set x 1; settle; set x 2; powerloss a', 4, 5],
+    ['postgresql; set x 1; settle; partition a; set x 2; promote b; heal; follow a b', 5, 8],
+  ])('does not call a write lost that a replica goes on to receive: %s', (script, write, fault) => {
+    for (const ending of ['', '; wait 5s']) {
+      expect(why(`${script}${ending}; why ${fault} #`)).toContain('messages were still on their way');
+      expect(why(`${script}${ending}; why ${write} #`)).not.toContain('lost');
+    }
+  });
+
   it('is called unknown if the write precedes the trace', () => {
     expect(why(`etcd; set x 1; loss a b 1%; ${'wait 10m; '.repeat(6)} read x`)).toContain('unknown, because the run is too long to trace');
   });

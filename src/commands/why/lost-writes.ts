@@ -3,7 +3,7 @@ import type { Operation } from '../../history/operation.ts';
 import { inspectNode } from '../../session/cluster-overview.ts';
 import type { SessionInternals } from '../../session/command.ts';
 import { EVENTS_PER_SLICE } from '../../session/time-slice.ts';
-import { lifeOf, TraceIndex } from '../../why/index.ts';
+import { lifeOf, mayBeRetransmitted, TraceIndex, type WriteLife } from '../../why/index.ts';
 import { reflectsWrite, writesOfCommand, writesTo } from './missed-writes.ts';
 import type { ObservedRun } from './observe-run.ts';
 import { observeRun } from './observe-run.ts';
@@ -18,7 +18,7 @@ export function isLostWrite(session: SessionInternals, n: number, run?: Observed
     // What a learner's code does with a write cannot be told from the values on its disks.
     if (life?.origin === undefined)
       return session.state.system.identifiesWritesByValue !== true && !isReplaceable(session, write) && !isShown(session, write);
-    if (run !== undefined && life.lossBy() !== undefined && mayStillArrive(run, n)) return false;
+    if (run !== undefined && life.lossBy() !== undefined && mayStillArrive(run, life)) return false;
     // A delete whose tombstone was purged has no copies, but still has its effect.
     if (life.lossBy() !== undefined) return write.value !== null || !(isReplaceable(session, write) || isShown(session, write));
     return life.nodesWith(['visible', 'stored', 'hinted']).length === 0 && !isReplaceable(session, write);
@@ -40,8 +40,9 @@ export function* checkLostWrite(session: SessionInternals, n: number): Generator
 }
 
 /** True if a message of the write is on its way to a running server. */
-function mayStillArrive({ trace, state, gaps }: ObservedRun, n: number): boolean {
-  return gaps !== true && new TraceIndex(trace).underwayTo(n).some((node) => state.world.machines[node]?.up === true);
+function mayStillArrive({ trace, state, gaps, facts }: ObservedRun, life: WriteLife): boolean {
+  if (mayBeRetransmitted(facts, life)) return true;
+  return gaps !== true && new TraceIndex(trace).underwayTo(life.write.op).some((node) => state.world.machines[node]?.up === true);
 }
 
 function acknowledgedWritesOf({ state }: SessionInternals, n: number): readonly Operation[] {

@@ -111,7 +111,14 @@ function takeSnapshot(state: SessionState, row: number, readsAtOnce: boolean): S
     return values.get(node) ?? new Map();
   };
   if (readsAtOnce) for (const node of state.nodes.keys()) valuesOn(node);
-  return { row, atUs: state.world.nowUs, valuesOn };
+  return { row, atUs: state.world.nowUs, valuesOn, stalledStreams: findStalledStreams(state) };
+}
+
+function findStalledStreams({ world, system, servers }: SessionState): Snapshot['stalledStreams'] {
+  return [...world.stalledChannels.values()]
+    .map(({ events }) => events.first)
+    .filter(({ from, to }) => to.machine.up && to.self < servers.length && system.leaderProbe?.upstream?.(to.machine)?.source === from.self)
+    .map(({ from, sentUs }) => ({ from: from.self, sentUs }));
 }
 
 function listValues(state: SessionState, node: MachineId): ReadonlyMap<string, ShownValue> {

@@ -4,6 +4,7 @@ import { compareNumbers } from '../../core/order.ts';
 import { TRACE_FAULT, TRACE_FINISHED, TRACE_INVOKED } from '../../sim/trace.ts';
 import { describeDefault } from '../causes/defaults-and-recovery.ts';
 import { findDetached } from '../facts/node-conditions.ts';
+import { mayBeRetransmitted } from '../facts/run-facts.ts';
 import { findObstacle, MESSAGE_OBSTACLES, periodBetween } from '../facts/waits.ts';
 import type { CopyChange, WriteLife } from '../facts/write-life.ts';
 import type { IndexedRun } from '../indexed-run.ts';
@@ -107,7 +108,17 @@ function describeLosses(run: IndexedRun, lives: readonly WriteLife[]): readonly 
     removed.length > 1 && failover.length > 0 && drops.every(({ row }) => run.index.trace.kind(row) !== TRACE_FAULT)
       ? [clause('{nodes:nodes} discarded them', { nodes })]
       : describeDrops(run, last, drops);
-  return [...describeEnds(removed, 'lost', after.atUs), ...failover, ...causes];
+  const lost = removed.filter((life) => !isOnItsWay(run, life));
+  const ops = removed.filter((life) => !lost.includes(life)).map(({ write }) => write.op);
+  const underway = ops.length === 0 ? [] : [clause('no node had {ops:command} any more, but messages were still on their way', { ops })];
+  return [...describeEnds(lost, 'lost', after.atUs), ...underway, ...failover, ...causes];
+}
+
+/** True if a message that could restore a write was undelivered after the command, and has not come to nothing since. */
+function isOnItsWay({ index, context: { facts } }: IndexedRun, life: WriteLife): boolean {
+  const { op, key } = life.write;
+  if (life.lossBy() !== life.lossBy(facts.after.row)) return true;
+  return mayBeRetransmitted(facts, life) || index.underwayTo(op).some((node) => facts.replicasOf(key).includes(node));
 }
 
 /** True if a later write began on a node that had this one, which makes it an ordinary overwrite. */

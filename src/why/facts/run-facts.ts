@@ -50,6 +50,8 @@ export interface Snapshot {
   /** The last trace row before the snapshot. */
   readonly row: number;
   readonly atUs: number;
+  /** The replication streams to running replicas that await retransmission, with the time of their oldest message. */
+  readonly stalledStreams: readonly { readonly from: MachineId; readonly sentUs: number }[];
   /** The values that a node shows, by key. */
   readonly valuesOn: (node: MachineId) => ReadonlyMap<string, ShownValue>;
 }
@@ -63,4 +65,9 @@ export interface ShownValue {
 /** The life of an operation's write to a key or, without one, to the first key that it wrote. */
 export function lifeOf({ writes }: RunFacts, op: OpId, key?: string): WriteLife | undefined {
   return writes.find(({ write }) => write.op === op && (key === undefined || write.key === key));
+}
+
+/** True if a node that has dropped a write is still retransmitting what it sent before then. */
+export function mayBeRetransmitted({ now }: RunFacts, life: WriteLife): boolean {
+  return life.dropsBy().some(({ node, atUs }) => now.stalledStreams.some(({ from, sentUs }) => from === node && sentUs < atUs));
 }
