@@ -224,12 +224,12 @@ function describeQuorum(trace: Trace, row: number): EventDescription | undefined
   return { rank: RANKS.progress, sentences: [sentence] };
 }
 
-function describeFault({ command, what, nodes, process, amount, rules }: TracedFault, { lastNode }: EventContext): Sentence {
+function describeFault({ command, what, nodes, process, amount, rules, isExit }: TracedFault, { lastNode }: EventContext): Sentence {
   const subject = process === undefined ? '{nodes:each}' : 'the {process} {nodes?process|processes} on {nodes:each}';
   const ofNodes = (predicate: string): Sentence => clause(`${subject} ${predicate}`, { nodes, process: process ?? '' });
   const ofCommand = (predicate: string): Sentence => clause(`{command:quote} ${predicate}`, { command, nodes });
   const sentences: Record<TracedFault['what'], Sentence> = {
-    crash: ofNodes('crashed'),
+    crash: ofNodes(isExit === true ? 'exited' : 'crashed'),
     'power loss': ofNodes('lost power'),
     wipe: ofNodes('went down and lost everything on disk'),
     'refused start': ofNodes('tried to start'),

@@ -1,6 +1,6 @@
 import type { MachineId } from '../core/ids.ts';
 import { assertDefined } from '../core/unreachable.ts';
-import { crashMachine } from './faults.ts';
+import { stopMachine } from './faults.ts';
 import { isReachable } from './network/route.ts';
 import type { World } from './world.ts';
 
@@ -29,7 +29,7 @@ export function removeMachine(world: World, machineId: MachineId, informant: Mac
   const machine = assertDefined(world.machines[machineId], 'only machines are removed');
   machine.removed = true;
   if (machine.up && !isReachable(world, informant, machineId)) return;
-  if (machine.up) crashMachine(world, machineId, command);
+  if (machine.up) stopMachine(world, machineId, { command, isExit: true });
   changePeers(world, (peers) => peers.filter((peer) => peer !== machineId));
 }
 

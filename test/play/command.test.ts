@@ -82,6 +82,7 @@ describe('other cluster sizes', () => {
   it('shows the removal of a member', () => {
     const play = playOf('etcd', 'wait 6s; member remove c');
     expect(captionsOf(play).join(' ')).toContain('the members were now a and b, with a quorum of 2');
+    expect(captionsOf(play).join(' ')).toContain('c exited');
     expect(play.steps.at(-1).cluster.nodes[2].condition).toBe('removed');
   });
 
