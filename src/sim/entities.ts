@@ -304,6 +304,8 @@ export class Call {
   readonly clientHost: Machine | undefined;
   readonly timeouts: CallTimeouts | undefined;
   readonly callerIncarnation: number;
+  /** False if the callee cannot be listening in time (`CallTimeouts.slowStart`). */
+  readonly canBeAccepted: boolean;
   /** The incarnation of the callee that accepted the call, or -1 until it is accepted. */
   calleeIncarnation = -1;
   /** Bit mask of the ends that have closed: 1 for the caller, 2 for the callee. */
@@ -335,6 +337,7 @@ export class Call {
     this.clientHost = clientHost;
     this.timeouts = timeouts;
     this.callerIncarnation = caller.incarnation;
+    this.canBeAccepted = callee.up || timeouts?.slowStart !== true;
   }
 
   /** Copies the call for a cloned world. */
@@ -342,6 +345,7 @@ export class Call {
     const clone = new Call(this.id, this.parentOp, cloneOf(this.caller), cloneOf(this.callee), clientHost, this.timeouts);
     return Object.assign(clone, {
       callerIncarnation: this.callerIncarnation,
+      canBeAccepted: this.canBeAccepted,
       calleeIncarnation: this.calleeIncarnation,
       closedSides: this.closedSides,
       lostUs: this.lostUs,

@@ -18,8 +18,7 @@ export function zkCallTimeouts(config: ZkConfig, servers: number): CallTimeouts 
   return { dialUs: Math.floor(config.sessionUs / servers), silenceUs: clientReadTimeoutUs(config) };
 }
 
-export function connectSession(env: Env<never, unknown>, effects: Effects<never>, connection: SessionConnection, config: ZkConfig): void {
-  const timeouts = zkCallTimeouts(config, env.machinesRunning('zookeeper').length);
+export function connectSession(effects: Effects<never>, connection: SessionConnection, timeouts: CallTimeouts): void {
   const { at, session } = connection;
   connection.call = effects.withOp(NO_OP, () => effects.call('zookeeper', at, { kind: 'attend', session }, timeouts));
 }

@@ -108,7 +108,7 @@ export function acceptCallEvent(world: Kernel, event: SimEvent, call: Call): boo
     if (to.up && to.incarnation === call.callerIncarnation) return true;
   } else if (event.kind === EVENT_CALL_CLOSED && call.calleeIncarnation < 0) world.calls.delete(call.id);
   else {
-    if (to.up && call.calleeIncarnation < 0) call.calleeIncarnation = to.incarnation;
+    if (to.up && call.calleeIncarnation < 0 && call.canBeAccepted) call.calleeIncarnation = to.incarnation;
     if (to.up && to.incarnation === call.calleeIncarnation) return true;
     const loss = { why: to.up ? 'old-connection' : 'down', command: to.downBy } as const;
     world.trace?.add(TRACE_LOST, world.nowUs, to.self, event.from.self, event.cause, event.op, 0, loss);
@@ -184,6 +184,8 @@ export function checkCallConnectivity(world: Kernel): void {
 }
 
 function checkConnectivity(world: Kernel, call: Call): void {
+  // A dial that cannot succeed keeps its timeout.
+  if (!call.canBeAccepted && call.lostUs >= 0) return;
   const caller = call.caller.machine;
   const callee = call.callee.machine;
   const partitioned = caller !== callee && lossOnRoute(world, caller, callee, call.clientHost, false) !== undefined;

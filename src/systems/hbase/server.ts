@@ -3,7 +3,7 @@ import { zkErrors } from '../../protocols/zookeeper/errors.ts';
 import { connectSession, zkCallTimeouts } from '../../protocols/zookeeper/session-connection.ts';
 import type { ZnodeChange } from '../../protocols/zookeeper/transaction.ts';
 import type { ZkReply } from '../../protocols/zookeeper/types.ts';
-import type { Effects, Env, Process } from '../../sim/process.ts';
+import type { Effects, Process } from '../../sim/process.ts';
 import { initialAssignment } from './master.ts';
 import { applyEdits, regionFromEdits } from './region.ts';
 import { rules } from './rules.ts';
@@ -158,7 +158,7 @@ function connect(env: ServerEnv, server: RegionServerState, effects: HBaseEffect
     if (zk.call === NO_OP) zk.call = effects.call('zookeeper', zk.at, create, zkCallTimeouts(env.config, 1));
     return;
   }
-  if (zk.call === NO_OP) connectSession(env as Env<never, unknown>, effects as Effects<never>, zk, env.config);
+  if (zk.call === NO_OP) connectSession(effects as Effects<never>, zk, zkCallTimeouts(env.config, env.machinesRunning('zookeeper').length));
   if (server.master === NO_OP)
     server.master = effects.call('master', hostOfProcess(env, 'master'), { kind: 'report', at: env.self, session }, RPC_TIMEOUTS);
   if (server.primary !== NO_OP || assignment === undefined || assignment.at === NO_MACHINE || assignment.at === env.self) return;

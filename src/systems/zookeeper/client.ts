@@ -272,7 +272,7 @@ function ensureKeepalive(
     lastServer: home,
   };
   keepalives.set(home, keepalive);
-  connectSession(env, effects as Effects<never>, keepalive, env.config);
+  connectSession(effects as Effects<never>, keepalive, zkCallTimeouts(env.config, env.config.servers));
 }
 
 function sendToStore(

@@ -115,7 +115,8 @@ export function reconnect(env: ClientEnv, effects: ZkClientEffects, keepalive: S
     return;
   }
   keepalive.dialledUs = env.monotonicUs();
-  connectSession(env, effects as Effects<never>, keepalive, env.config);
-  const { dialUs = 0 } = zkCallTimeouts(env.config, env.config.servers);
+  const timeouts = zkCallTimeouts(env.config, env.config.servers);
+  connectSession(effects as Effects<never>, keepalive, { ...timeouts, slowStart: true });
+  const { dialUs = 0 } = timeouts;
   effects.timer(connectTimerOf(keepalive), keepalive.home, dialUs + HANDSHAKE_MARGIN_US, dialUs + HANDSHAKE_MARGIN_US);
 }

@@ -1,4 +1,4 @@
-"""Usage: record.py RECORDING [SCENE...]. Records scenes of etcd again with run.py; by default, all."""
+"""Usage: record.py RECORDING [SCENE...]. Records scenes again with run.py; by default, all."""
 
 import datetime
 import json
@@ -9,6 +9,7 @@ import tempfile
 from pathlib import Path
 
 RESULT = re.compile(r"^ *[\d.]+ (.+?) +(ok|ERR) (.*?) *\(([\d.]+)s\)$", re.MULTILINE)
+OPERATION = re.compile(r"(?:\S+: )?(set|read|create|delete|member) ")
 
 
 def read_steps(commands, output):
@@ -16,16 +17,16 @@ def read_steps(commands, output):
     results = RESULT.findall(output)
     for command in commands:
         step = {"command": command}
-        if command.split()[0] in ("set", "read", "member"):
+        if operation := OPERATION.match(command):
             printed, status, text, seconds = results.pop(0)
             assert printed == command, output
             if status == "ERR":
-                step["outcome"] = "unknown" if re.search("deadline|timed out|stopped", text) else "fail"
+                step["outcome"] = "unknown" if re.search("deadline|timed out|stopped|ConnectionLoss", text) else "fail"
                 step["error"] = text.removeprefix("Error: ")
             else:
                 step["outcome"] = "ok"
-                if command.startswith("read"):
-                    step["value"] = text or None
+                if operation[1] == "read":
+                    step["value"] = None if text in ("", "none") else text
             step["ms"] = round(float(seconds) * 1000)
         yield step
 
