@@ -1,24 +1,17 @@
 import { plainText } from '../src/book/markdown/model.ts';
 import './harness/systems.ts';
-import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { listChapters, parseBook } from '../src/book/contents.ts';
 import { validateChapter } from '../src/book/validate/chapter.ts';
 import { lintChapter } from '../src/book/validate/lint.ts';
 import { openSession } from '../src/commands/index.ts';
 import { assertDefined } from '../src/core/unreachable.ts';
 import { formatProblem } from './book/chapter-fixtures.ts';
-import { PROJECT_ROOT } from './harness/terminal.ts';
+import { shippedBook as book, chapterFiles as files } from './harness/shipped-book.ts';
 
 /**
  * Validates the built-in chapters. The validation rules themselves are tested in test/book, recorded
  * output in transcripts.test.ts, and other seeds in seeds/lessons.test.ts.
  */
-
-const folder = join(PROJECT_ROOT, 'chapters');
-const files = listChapters(readdirSync(folder)).map(({ file }) => ({ file, text: readFileSync(join(folder, file), 'utf8') }));
-const book = parseBook(files);
 
 describe('the book', () => {
   it('parses without problems', () => {

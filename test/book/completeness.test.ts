@@ -1,17 +1,13 @@
-import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { claimedBlock } from '../../src/book/background.ts';
-import { listChapters, parseBook } from '../../src/book/contents.ts';
+import { parseBook } from '../../src/book/contents.ts';
 import { parseChapterLazily } from '../../src/book/parse/chapter.ts';
 import { hasAssertion } from '../../src/book/validate/chapter.ts';
 import { extractMisconceptions, extractSources, extractTakeaways } from '../../src/reader/reference/back-matter.ts';
-import { PROJECT_ROOT } from '../harness/terminal.ts';
+import { chapterFiles as files, shippedBook } from '../harness/shipped-book.ts';
 import { REQUIRED_CLAIMS, REQUIRED_EXERCISES } from './required-content.ts';
 
-const folder = join(PROJECT_ROOT, 'chapters');
-const files = listChapters(readdirSync(folder)).map(({ file }) => ({ file, text: readFileSync(join(folder, file), 'utf8') }));
-const { chapters } = parseBook(files);
+const { chapters } = shippedBook;
 
 const marks = chapters.flatMap(({ number, sections }) =>
   sections.flatMap((section) =>

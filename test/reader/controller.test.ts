@@ -1,8 +1,6 @@
 import { isClusterHidden } from '../../src/reader/controller/disclosure.ts';
 import '../harness/systems.ts';
-import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { listChapters, parseBook } from '../../src/book/contents.ts';
 import { questionOf } from '../../src/book/exercises/drill/parse.ts';
 import { progressKeysOf } from '../../src/book/exercises/progress-keys.ts';
 import { EMPTY_PROGRESS, exerciseProgress, parseProgress, serializeProgress } from '../../src/book/progress.ts';
@@ -30,11 +28,9 @@ import { currentInteractivePart, isPartFinished, runAwaitingAnswer, takesText } 
 import { headerSnapshot } from '../../src/reader/wording/header.ts';
 import { render } from '../../src/view/render.ts';
 import { buildChapter, codeFence } from '../book/chapter-fixtures.ts';
+import { shippedBook } from '../harness/shipped-book.ts';
 
-const folder = new URL('../../chapters/', import.meta.url);
-const { chapters } = parseBook(
-  listChapters(readdirSync(folder)).map(({ file }) => ({ file, text: readFileSync(new URL(file, folder), 'utf8') })),
-);
+const { chapters } = shippedBook;
 
 /** A front end with no terminal, event loop or clock. */
 function openReader(place?: string, progress = EMPTY_PROGRESS, memoryProblem?: Problem) {

@@ -2,7 +2,6 @@ import '../harness/systems.ts';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { listChapters, parseBook } from '../../src/book/contents.ts';
 import { parseLesson } from '../../src/book/parse/lesson.ts';
 import type { Chapter } from '../../src/book/types.ts';
 import { validateChapter } from '../../src/book/validate/chapter.ts';
@@ -10,6 +9,7 @@ import { openSession } from '../../src/commands/index.ts';
 import { assertDefined } from '../../src/core/unreachable.ts';
 import { formatProblem } from '../book/chapter-fixtures.ts';
 import { CONSECUTIVE_SEEDS, seedsFromCommands } from '../harness/run-counts.ts';
+import { shippedBook } from '../harness/shipped-book.ts';
 import { PROJECT_ROOT } from '../harness/terminal.ts';
 import { readProjectFile } from '../harness/transcripts.ts';
 
@@ -19,7 +19,7 @@ import { readProjectFile } from '../harness/transcripts.ts';
  */
 
 const read = (file: string): string => readProjectFile(`chapters/${file}`);
-const { chapters } = parseBook(listChapters(readdirSync(join(PROJECT_ROOT, 'chapters'))).map(({ file }) => ({ file, text: read(file) })));
+const { chapters } = shippedBook;
 
 function problemsOf(lesson: Chapter, seed: number): string[] {
   return validateChapter(lesson, (options) => openSession({ seed, ...options })).map(formatProblem);

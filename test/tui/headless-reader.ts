@@ -1,8 +1,8 @@
 import { currentChapter } from '../../src/reader/controller/book-state.ts';
 import '../harness/systems.ts';
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { listChapters, parseBook } from '../../src/book/contents.ts';
+import { parseBook } from '../../src/book/contents.ts';
 import { EMPTY_PROGRESS, parseProgress, type ReaderProgress, serializeProgress } from '../../src/book/progress.ts';
 import type { Chapter } from '../../src/book/types.ts';
 import { openSession } from '../../src/commands/index.ts';
@@ -21,12 +21,13 @@ import type { WallClockTime } from '../../src/reader/practice/schedule.ts';
 import { nextEnterAction } from '../../src/reader/state/navigation.ts';
 import { type Scene, takesCommands } from '../../src/reader/state/page-parts.ts';
 import { currentInteractivePart, playingRun, revealedParts, runStateOf } from '../../src/reader/state/reader-state.ts';
+import { shippedBook } from '../harness/shipped-book.ts';
 import { PROJECT_ROOT } from '../harness/terminal.ts';
 
 export const loadChapters = (...files: readonly string[]): readonly Chapter[] =>
   parseBook(files.map((file) => ({ file, text: readFileSync(join(PROJECT_ROOT, 'chapters', file), 'utf8') }))).chapters;
 
-export const book = loadChapters(...listChapters(readdirSync(join(PROJECT_ROOT, 'chapters'))).map(({ file }) => file));
+export const book = shippedBook.chapters;
 
 /** A reader who has run `cap-tutor learn NAME`. */
 export async function readerAt(name: string, options: ReaderOptions = {}, chapters = book): Promise<HeadlessReader> {

@@ -3,12 +3,18 @@ import type { Block, Line, TextStyle, TreeNode } from '../../src/view/block.ts';
 
 const STYLES: readonly TextStyle[] = ['ok', 'fail', 'stale', 'leader', 'dim', 'key', 'accent'];
 
+/** The same set as fast-check's `binary` unit, which takes over a second to index it. */
+const anyCodePoint = fc
+  .nat(0x10ffff)
+  .filter((code) => code < 0xd800 || code > 0xdfff)
+  .map((code) => String.fromCodePoint(code));
+
 /**
  * Generates text that stresses layout: wide characters, combining marks, joined emoji, control
  * codes and long words.
  */
 export const anyText = fc.oneof(
-  fc.string({ unit: 'binary', maxLength: 12 }),
+  fc.string({ unit: anyCodePoint, maxLength: 12 }),
   fc
     .array(
       fc.constantFrom(

@@ -30,11 +30,20 @@ export function splitToolWords(source: string, syntax: Tool['syntax']): readonly
 /** Finds the first form that matches all of the words. */
 export function matchForm(tool: Tool, words: readonly Word[], settings: Options): { form: ToolForm; bindings: Bindings } | undefined {
   for (const form of tool.forms.filter(({ when }) => when?.(settings) ?? true))
-    for (const variant of expandOptionalParts(form.typed)) {
-      const bindings = bind(splitToolWords(variant, tool.syntax), words, tool);
+    for (const variant of variantsOf(form, tool)) {
+      const bindings = bind(variant, words, tool);
       if (bindings !== undefined) return { form, bindings };
     }
   return undefined;
+}
+
+const variantsByForm = new WeakMap<ToolForm, readonly (readonly Word[])[]>();
+
+/** A form's words, with and without each optional part. A line is tried against hundreds of these. */
+function variantsOf(form: ToolForm, { syntax }: Tool): readonly (readonly Word[])[] {
+  const variants = variantsByForm.get(form) ?? expandOptionalParts(form.typed).map((variant) => splitToolWords(variant, syntax));
+  variantsByForm.set(form, variants);
+  return variants;
 }
 
 function expandOptionalParts(pattern: string): readonly string[] {

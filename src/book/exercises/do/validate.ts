@@ -1,10 +1,12 @@
 import type { Problem } from '../../../core/problem.ts';
 import { runToCompletion } from '../../../core/run-to-completion.ts';
 import { formatStatement } from '../../../lang/format.ts';
+import type { SessionApi } from '../../../session/types.ts';
 import { statementsOf } from '../../command-lines.ts';
 import { parseGeneratedCommand } from '../../parse/fields.ts';
+import { RunCache } from '../../run/cache.ts';
 import { describeRejection, findRejection, findRunProblems, firstRejection, runLines, statementProblems } from '../../run/statements.ts';
-import type { CommandLine, SessionFactory } from '../../types.ts';
+import type { CommandLine, SessionFactory, Task } from '../../types.ts';
 import { ExerciseRun } from './exercise-run.ts';
 import type { ExerciseVerdict } from './grade.ts';
 import type { CommandExercise, NearMiss } from './types.ts';
@@ -41,6 +43,17 @@ function validateDemonstration(exercise: CommandExercise, open: SessionFactory):
   return errors.length > 0 ? errors : [...results.flatMap(statementProblems), ...findRunProblems(session, [...again, ...goal])];
 }
 
+const setups = new RunCache<CommandExercise, SessionApi>();
+
+function forkAfterSetup(exercise: CommandExercise, open: SessionFactory): SessionApi {
+  function* runSetup(): Task<SessionApi> {
+    const session = open({}).fork();
+    yield* runLines(session, exercise.setup);
+    return session;
+  }
+  return runToCompletion(setups.getOrRun(open, exercise, runSetup)).fork();
+}
+
 function validateSolution(
   exercise: CommandExercise,
   solution: readonly CommandLine[],
@@ -48,7 +61,7 @@ function validateSolution(
   open: SessionFactory,
 ): readonly (string | Problem)[] {
   // Grading stops at the goal, so the commands after it are tried separately.
-  const rejected = findRejection(name, open({}).fork(), [...exercise.setup, ...solution]);
+  const rejected = findRejection(name, forkAfterSetup(exercise, open), solution);
   if (rejected.length > 0) return rejected;
   const { verdict } = runFromSetup(exercise, solution, open);
   if (verdict.solved) return [];
@@ -78,7 +91,7 @@ function validateNearMisses(exercise: CommandExercise, open: SessionFactory, str
 }
 
 function validateNearMiss(exercise: CommandExercise, near: NearMiss, name: string, open: SessionFactory): readonly (string | Problem)[] {
-  const rejected = findRejection(name, open({}).fork(), [...exercise.setup, ...near.commands, ...near.when]);
+  const rejected = findRejection(name, forkAfterSetup(exercise, open), [...near.commands, ...near.when]);
   if (rejected.length > 0) return rejected;
   const { verdict, changed } = runFromSetup(exercise, near.commands, open);
   if (verdict.solved) return [`${name} reaches the goal`];
