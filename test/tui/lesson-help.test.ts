@@ -100,6 +100,8 @@ describe('a line that is not understood', () => {
     'kubectl get pods',
     'next level please',
     'is this like sharding?',
+    'check my answer',
+    'compare my results',
     'plug the cable back in',
   ])('keeps the question in view and says how to answer: %s', async (line) => {
     const text = textOf(await typeIn(guess(), line));
@@ -157,6 +159,16 @@ describe('a fair exercise', () => {
 
   it.each(['ping c', 'raed x', 'help', 'why'])('warns that the advice for "%s" costs the score', async (line) => {
     expect((await typeIn(guess(), line)).state.notice).toMatch(/is (then )?not scored/);
+  });
+
+  it.each([
+    ...['options', 'config', 'as ana', 'fork before; branches'].map((line) => [line, undefined]),
+    ['options; show', true],
+    ['config level=serializable', true],
+  ])('loses its score to "%s" only if that can reveal something', async (line, isSpoiled) => {
+    const { state } = await typeIn(guess(), line);
+    expect(state.panel.log.at(-1).numbers).not.toEqual([]);
+    expect([...state.reading.runs.values()][0].isSpoiled).toBe(isSpoiled);
   });
 
   it('is not answered by find', async () => {

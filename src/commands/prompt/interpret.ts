@@ -121,9 +121,10 @@ export function interpretLine(
   if (!isProse && !isPhrase) return undefined;
   const question = firstMatch(questions, 'word', exactly);
   if (question !== undefined) return question;
-  // Any other sentence that starts with a command is a mistake in its arguments, unless it goes on like "wait what".
+  // Any other sentence that starts with a command is a mistake in its arguments, unless it goes on like "wait what"
+  // or "check my answer".
   if (!isQuestion && !isUnknown && !/^(show|help) /i.test(text))
-    return words.slice(1).every(isFunctionWord) ? { kind: 'unclear' } : undefined;
+    return words.slice(1).every(isFunctionWord) || /^\w+ (my|our|your) /i.test(text) ? { kind: 'unclear' } : undefined;
   const termForms = forms.filter(({ define }) => define !== undefined);
   const term = firstMatch(termForms, 'line', (name) => exactly(name) ?? glossary.lookUpMisspelt(name)) ?? defineSubject(words, glossary);
   if (term !== undefined) return term;

@@ -5,6 +5,7 @@ import { commandNamed } from '../../commands/index.ts';
 import { renderGuidance } from '../../commands/prompt/interpret.ts';
 import { pushAll } from '../../core/arrays.ts';
 import { isProblem, type Problem } from '../../core/problem.ts';
+import type { Statement } from '../../lang/statement.ts';
 import type { CommandReply, FileAccess, SessionApi } from '../../session/types.ts';
 import { type Block, type Line, textBlock, toPlainText } from '../../view/block.ts';
 import { problemBlocks } from '../../view/error-display.ts';
@@ -13,6 +14,10 @@ import { checkTrackedWrites, type TrackedWriteStatus } from '../../view/tracked-
 import { exampleWithKey } from '../format/command-line.ts';
 import { renderSystemComparison } from '../format/system-comparison.ts';
 import { describeLostWrite } from '../format/write-status.ts';
+
+/** These commands show no data, role or result, and change none. Without arguments, `config` only lists settings. */
+const revealsNothing = ({ verb, words, options }: Statement): boolean =>
+  ['save', 'options', 'as', 'fork', 'branches'].includes(verb) || (verb === 'config' && words.length + options.length === 0);
 
 export interface LineResult {
   readonly blocks: readonly Block[];
@@ -49,7 +54,7 @@ export function* runReaderLine(
     const reply = yield* runStatement(session, statement, undefined, undefined, files === 'replayed' ? undefined : files);
     if (reply.quit === true) return { blocks, numbers, quit: true, ...effect };
     if (reply.problem === undefined) numbers.push(reply.n);
-    effect.usedCluster ||= reply.problem === undefined && reply.isReference !== true && statement.verb !== 'save';
+    effect.usedCluster ||= reply.problem === undefined && reply.isReference !== true && !revealsNothing(statement);
     effect.changedCluster ||= reply.problem === undefined && commandNamed(statement.verb)?.changes !== 'view';
     if (files === 'replayed' && statement.verb === 'save') blocks.push(textBlock([{ text: 'not repeated when resuming', style: 'dim' }]));
     else if (reply.problem !== undefined && statements.length === 1)
