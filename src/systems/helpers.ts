@@ -1,6 +1,7 @@
 import type { SharedList } from '../core/copy.ts';
 import { type MachineId, NO_OP, type OpId } from '../core/ids.ts';
 import type { Json } from '../core/json-value-type.ts';
+import { majoritySize } from '../core/majority.ts';
 import { sortedByKey } from '../core/order.ts';
 import { isProblem, Problem } from '../core/problem.ts';
 import { nodeReference } from '../core/references.ts';
@@ -254,7 +255,7 @@ export function inspectRaftElection(raft: RaftState, self: MachineId, { tickUs }
   if (role === 'follower') return { timer, votes: undefined };
   // A candidate has voted for itself, even if Raft counts that vote only once it is on disk.
   const granted = Math.max(1, votes.filter((vote) => vote === 1).length);
-  return { timer, votes: { granted, needed: (voters.length >> 1) + 1, isTrial: role === 'pre-candidate' } };
+  return { timer, votes: { granted, needed: majoritySize(voters.length), isTrial: role === 'pre-candidate' } };
 }
 
 const SHOWN_VERSIONS = 2;

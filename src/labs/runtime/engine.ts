@@ -1,7 +1,7 @@
+import { majoritySize } from '../../core/majority.ts';
 import { isProblem, type Problem } from '../../core/problem.ts';
 import { clipInput } from '../../core/text.ts';
 import { assertDefined } from '../../core/unreachable.ts';
-import { majoritySize } from '../../protocols/raft/follower-progress.ts';
 import { createApi } from './api.ts';
 import { HOOKS, type Hooks, instrument } from './instrument.ts';
 import { formatValue, type Handlers, NodeRuntime, type RuntimeHost } from './node-runtime.ts';

@@ -1,6 +1,6 @@
+import { majoritySize } from '../../core/majority.ts';
 import { US_PER_S } from '../../core/units.ts';
 import { createClientLibrary, type PendingRequest } from '../client-library.ts';
-import { majoritySize } from '../raft/follower-progress.ts';
 import { isMemberChange } from '../raft/membership.ts';
 import { etcdErrors } from './errors.ts';
 import { grantedTtlUs } from './leases.ts';
@@ -16,7 +16,7 @@ const NO_BACKOFF_US = [0, 0] as const;
 
 /** The range of the Go client's delay before it retries a read. */
 export function readRetryBackoffUs(attempts: number, servers: number): readonly [number, number] {
-  return attempts % ((servers >> 1) + 1) === 0 ? BACKOFF_US : NO_BACKOFF_US;
+  return attempts % majoritySize(servers) === 0 ? BACKOFF_US : NO_BACKOFF_US;
 }
 
 const ERROR_TEXTS = {

@@ -1,5 +1,5 @@
 import type { MachineId, OpId } from '../../core/ids.ts';
-import { majoritySize } from '../raft/follower-progress.ts';
+import { majoritySize } from '../../core/majority.ts';
 import { etcdErrors } from './errors.ts';
 import { hasStarted, isConnected } from './peer-connections.ts';
 import { isRemoved } from './removal.ts';

@@ -1,5 +1,6 @@
 import { NO_MACHINE, NO_OP, type OpId } from '../../core/ids.ts';
-import { majoritySize, otherVoters } from '../raft/follower-progress.ts';
+import { majoritySize } from '../../core/majority.ts';
+import { otherVoters } from '../raft/follower-progress.ts';
 import { requestReadIndex, traceConfirmationWait } from '../raft/read-index.ts';
 import { needsReadIndex } from '../raft/safety-rules.ts';
 import { etcdErrors } from './errors.ts';

@@ -1,6 +1,6 @@
 import { SharedList } from '../../core/copy.ts';
 import { type MachineId, NO_MACHINE, NO_OP, type OpId } from '../../core/ids.ts';
-import { majoritySize } from '../raft/follower-progress.ts';
+import { majoritySize } from '../../core/majority.ts';
 import { applyMemberChange, isMemberChange, type MemberChange } from '../raft/membership.ts';
 import { propose } from '../raft/message-dispatch.ts';
 import type { RaftEntry, RaftProposal } from '../raft/types.ts';

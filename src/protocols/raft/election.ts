@@ -1,7 +1,8 @@
 import { type MachineId, NO_MACHINE } from '../../core/ids.ts';
+import { majoritySize } from '../../core/majority.ts';
 import { nodeReference } from '../../core/references.ts';
 import { sendAfterPersist, sortNodeIds } from './durability.ts';
-import { becomeReplicate, majoritySize, resetProgress } from './follower-progress.ts';
+import { becomeReplicate, resetProgress } from './follower-progress.ts';
 import { lastIndex, lastTerm } from './log.ts';
 import { broadcastHeartbeat, lastPendingReadSeq } from './read-index.ts';
 import { appendEntry, broadcastAppend } from './replication.ts';

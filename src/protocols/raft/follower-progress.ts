@@ -67,10 +67,6 @@ export function decrementNextIndex(p: FollowerProgress, rejected: number, hint: 
   return true;
 }
 
-export function majoritySize(size: number): number {
-  return (size >> 1) + 1;
-}
-
 /**
  * The highest index that is durable on a majority that includes the leader. Raft allows a leader to
  * commit before its own flush (dissertation, section 10.2.1), but etcd applies no entry that is not

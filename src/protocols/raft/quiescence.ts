@@ -1,5 +1,5 @@
 import { type MachineId, NO_MACHINE } from '../../core/ids.ts';
-import { majoritySize } from './follower-progress.ts';
+import { majoritySize } from '../../core/majority.ts';
 import { lastIndex } from './log.ts';
 import type { RaftEnv, RaftState } from './types.ts';
 

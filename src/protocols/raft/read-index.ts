@@ -1,5 +1,6 @@
 import { type MachineId, NO_MACHINE, type OpId } from '../../core/ids.ts';
-import { majoritySize, otherVoters, votersSelfFirst } from './follower-progress.ts';
+import { majoritySize } from '../../core/majority.ts';
+import { otherVoters, votersSelfFirst } from './follower-progress.ts';
 import { findConflictByTerm, lastIndex, termAt } from './log.ts';
 import { raftRules as rules } from './rules.ts';
 import { traceCommitWait, traceForOp } from './trace.ts';

@@ -1,4 +1,5 @@
 import { type MachineId, NO_MACHINE, NO_OP, type OpId } from '../../core/ids.ts';
+import { majoritySize } from '../../core/majority.ts';
 import { sendAfterPersist } from './durability.ts';
 import {
   becomeProbe,
@@ -8,7 +9,6 @@ import {
   isReplicationPaused,
   MAX_INFLIGHT,
   majorityIndex,
-  majoritySize,
   nodesWithEntry,
   otherVoters,
   updateMatchIndex,

@@ -1,9 +1,10 @@
 import { SharedList } from '../../core/copy.ts';
 import type { OpId } from '../../core/ids.ts';
+import { majoritySize } from '../../core/majority.ts';
 import type { Disk } from '../../sim/disk.ts';
 import type { ExplanationRule, RuleFacts } from '../../sim/explanation-rules.ts';
 import { replayWal } from './durability.ts';
-import { majoritySize, nodesWithEntry, votersSelfFirst } from './follower-progress.ts';
+import { nodesWithEntry, votersSelfFirst } from './follower-progress.ts';
 import { emptyLog, entryAt, lastIndex } from './log.ts';
 import type { RaftEffects, RaftEntry, RaftEnv, RaftLog, RaftRecord, RaftSnapshot, RaftState } from './types.ts';
 

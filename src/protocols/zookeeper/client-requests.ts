@@ -1,4 +1,5 @@
 import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
+import { majoritySize } from '../../core/majority.ts';
 import type { CloseReason } from '../../sim/process.ts';
 import { expiryFactsOf } from './apply-transactions.ts';
 import { ownerSessionsOf } from './data-tree.ts';
@@ -10,7 +11,6 @@ import { formatZxid, type ZnodeChange } from './transaction.ts';
 import {
   clientReadTimeoutUs,
   lastAppliedZxid,
-  quorumSize,
   syncLimitUs,
   type ZkClientMessage,
   type ZkEffects,
@@ -171,7 +171,7 @@ export function onClientDisconnect(env: ZkEnv, zk: ZkState, effects: ZkEffects, 
 function traceIsolatedLeader(env: ZkEnv, { leading }: ZkState, effects: ZkEffects): void {
   if (leading === undefined || env.activeUs() - leading.sinceUs <= env.config.tickUs) return;
   const responsive = [...leading.learners.values()].filter(({ lastContactUs }) => env.activeUs() - lastContactUs <= env.config.tickUs);
-  if (responsive.length + 1 < quorumSize(env.size))
+  if (responsive.length + 1 < majoritySize(env.size))
     effects.because?.(zkRules.isolatedLeaderRead, { node: env.self, limit: syncLimitUs(env.config) });
 }
 

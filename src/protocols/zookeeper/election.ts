@@ -1,9 +1,10 @@
 import { type MachineId, NO_OP } from '../../core/ids.ts';
+import { majoritySize } from '../../core/majority.ts';
 import type { ExplanationRule, RuleFacts } from '../../sim/explanation-rules.ts';
 import { applyWholeLog, closeClientConnections } from './apply-transactions.ts';
 import { zkRules } from './rules.ts';
 import { formatZxid } from './transaction.ts';
-import { lastZxid, quorumSize, type Vote, type VoteNotification, type ZkEffects, type ZkEnv, type ZkState, zkTimers } from './types.ts';
+import { lastZxid, type Vote, type VoteNotification, type ZkEffects, type ZkEnv, type ZkState, zkTimers } from './types.ts';
 
 /**
  * How long an election waits for a better vote before it ends (finalizeWait in
@@ -137,7 +138,7 @@ function findEstablishedLeader(
   election.outOfElection[from] = received;
   const { leader } = received.vote;
   const agree = env.peers.filter((peer) => election.outOfElection[peer]?.vote.leader === leader);
-  if (agree.length < quorumSize(env.size) || election.outOfElection[leader]?.state !== 'leading') return undefined;
+  if (agree.length < majoritySize(env.size) || election.outOfElection[leader]?.state !== 'leading') return undefined;
   effects.because?.(zkRules.leaderFound, { node: env.self, leader });
   election.round = received.round;
   cancelElectionTimers(effects);
@@ -156,7 +157,7 @@ function supporters(env: ZkEnv, { election }: ZkState): readonly MachineId[] {
  * without one.
  */
 function tallyVotes(env: ZkEnv, zk: ZkState, effects: ZkEffects): void {
-  if (zk.election.vote.zxid !== NO_DATABASE && supporters(env, zk).length >= quorumSize(env.size))
+  if (zk.election.vote.zxid !== NO_DATABASE && supporters(env, zk).length >= majoritySize(env.size))
     effects.timer(zkTimers.endOfElection, 0, FINALIZE_US, FINALIZE_US);
   else effects.cancel(zkTimers.endOfElection, 0);
 }

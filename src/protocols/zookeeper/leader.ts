@@ -1,4 +1,5 @@
 import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
+import { majoritySize } from '../../core/majority.ts';
 import { compareNumbers } from '../../core/order.ts';
 import { nodeReference } from '../../core/references.ts';
 import { applyUpTo, onSynced } from './apply-transactions.ts';
@@ -13,7 +14,6 @@ import {
   type Learner,
   lastZxid,
   type MessageToLeader,
-  quorumSize,
   type ZkEffects,
   type ZkEnv,
   type ZkState,
@@ -71,7 +71,7 @@ export function onFollowerInfo(
 
 function chooseEpoch(env: ZkEnv, zk: ZkState, effects: ZkEffects, leading: LeaderState): void {
   const { learners } = leading;
-  if (learners.size + 1 < quorumSize(env.size)) return;
+  if (learners.size + 1 < majoritySize(env.size)) return;
   leading.epoch = Math.max(zk.epochs.accepted, ...[...learners.values()].map(({ accepted }) => accepted)) + 1;
   zk.epochs = { ...zk.epochs, accepted: leading.epoch };
   env.disk.save(EPOCHS_FILE, zk.epochs);
@@ -148,7 +148,7 @@ function isAhead(zk: ZkState, { epoch, zxid }: Extract<MessageToLeader, { kind: 
  */
 function startSynchronization(env: ZkEnv, zk: ZkState, effects: ZkEffects, leading: LeaderState): void {
   const promised = [...leading.learners].filter(([, { stage }]) => stage === 'promised');
-  if (!leading.promised || promised.length + 1 < quorumSize(env.size)) return;
+  if (!leading.promised || promised.length + 1 < majoritySize(env.size)) return;
   leading.syncStarted = true;
   leading.knownCommitted = Math.max(leading.knownCommitted, zk.committed);
   zk.epochs = { accepted: leading.epoch, current: leading.epoch };
@@ -176,7 +176,7 @@ function nodesWithTxn(env: ZkEnv, { loggedZxid, learners }: LeaderState, zxid: Z
 
 function establishLeadership(env: ZkEnv, zk: ZkState, effects: ZkEffects, leading: LeaderState): void {
   const have = nodesWithTxn(env, leading, lastZxid(zk));
-  if (leading.serving || !leading.syncStarted || !have.includes(env.self) || have.length < quorumSize(env.size)) return;
+  if (leading.serving || !leading.syncStarted || !have.includes(env.self) || have.length < majoritySize(env.size)) return;
   effects.announce?.('election', `${nodeReference(env.self)} was elected {leader} for epoch ${leading.epoch}`);
   leading.serving = true;
   zk.serving = true;
@@ -224,7 +224,7 @@ function broadcastProposal(env: ZkEnv, effects: ZkEffects, leading: LeaderState,
 function traceAckWait(env: ZkEnv, effects: ZkEffects, leading: LeaderState, { op, zxid }: ZkTxn): void {
   if (op === NO_OP) return;
   effects.awaits?.(op, {
-    need: quorumSize(env.size),
+    need: majoritySize(env.size),
     of: env.peers,
     have: nodesWithTxn(env, leading, zxid),
     what: 'acknowledgement of the write',
@@ -244,7 +244,7 @@ function commit(env: ZkEnv, zk: ZkState, effects: ZkEffects, leading: LeaderStat
 }
 
 function tryCommit(env: ZkEnv, zk: ZkState, effects: ZkEffects, leading: LeaderState, txn: ZkTxn): boolean {
-  const need = quorumSize(env.size);
+  const need = majoritySize(env.size);
   const { zxid } = txn;
   const have = nodesWithTxn(env, leading, zxid);
   traceAckWait(env, effects, leading, txn);
@@ -299,7 +299,7 @@ export function onLeaderTick(env: ZkEnv, zk: ZkState, effects: ZkEffects, leadin
   if (++leading.ticks % 2 !== 0) return;
   proposeExpiries(env, zk, effects, leading);
   const synced = [env.self, ...[...leading.learners.values()].flatMap(({ at, stage }) => (stage === 'follows' ? [at] : []))];
-  const need = quorumSize(env.size);
+  const need = majoritySize(env.size);
   if (leading.serving ? synced.length < need : nowUs - leading.sinceUs >= initLimit * tickUs) {
     lookForLeader(env, zk, effects, zkRules.quorumLost, { node: env.self, synced, need });
   }

@@ -1,5 +1,6 @@
 import { SharedList } from '../../core/copy.ts';
 import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
+import { majoritySize } from '../../core/majority.ts';
 import { commandReference } from '../../core/references.ts';
 import type { Disk } from '../../sim/disk.ts';
 import type { Process } from '../../sim/process.ts';
@@ -27,7 +28,6 @@ import {
   type MessageToFollower,
   type MessageToLeader,
   type PersistedEpochs,
-  quorumSize,
   type ZkClientMessage,
   type ZkConfig,
   type ZkEffects,
@@ -179,7 +179,8 @@ function wasPausedPastSyncLimit(env: ZkEnv, { state, tickedUs }: ZkState): boole
 
 function recoverFromPause(env: ZkEnv, zk: ZkState, effects: ZkEffects): void {
   const node = env.self;
-  if (zk.following === undefined) lookForLeader(env, zk, effects, zkRules.quorumLost, { node, synced: [node], need: quorumSize(env.size) });
+  if (zk.following === undefined)
+    lookForLeader(env, zk, effects, zkRules.quorumLost, { node, synced: [node], need: majoritySize(env.size) });
   else lookForLeader(env, zk, effects, zkRules.leaderLost, { node, leader: zk.following.leader, why: 'had dropped it during the pause' });
 }
 
@@ -253,10 +254,10 @@ function pendingZkWork(env: ZkEnv, zk: ZkState, canReach: CanReach): string | un
   // Reaching every server is not enough if some of them may have lost their vote.
   const allVote = reached === env.size && !(env.config.distrustsEmptyDatabase === true && env.diskLostBy() > 0);
   if (leading === undefined)
-    return reached >= quorumSize(env.size) && (allVote || zk.election.pauseUs < STALLED_ELECTION_US) ? 'election' : undefined;
+    return reached >= majoritySize(env.size) && (allVote || zk.election.pauseUs < STALLED_ELECTION_US) ? 'election' : undefined;
   if (!leading.serving) return 'synchronisation';
   if ([...leading.learners.values()].some(({ at }) => !canReach(at))) return 'a follower timeout';
-  if (leading.learners.size + 1 < quorumSize(env.size)) return 'step-down';
+  if (leading.learners.size + 1 < majoritySize(env.size)) return 'step-down';
   if (zk.applied < zk.log.length) return 'commit';
   // A disconnected session has yet to expire.
   return [...leading.sessions.values()].some(({ servers }) => servers.length === 0) ? 'session timeout' : undefined;

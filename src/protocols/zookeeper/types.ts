@@ -226,10 +226,6 @@ export function syncLimitUs({ syncLimit, tickUs }: ZkConfig): number {
   return syncLimit * tickUs;
 }
 
-export function quorumSize(size: number): number {
-  return (size >> 1) + 1;
-}
-
 /**
  * As in ClientCnxn, a client abandons a server after two thirds of the session timeout, which
  * leaves time to try another.

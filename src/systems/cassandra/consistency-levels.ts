@@ -1,4 +1,5 @@
 import type { MachineId } from '../../core/ids.ts';
+import { majoritySize } from '../../core/majority.ts';
 import type { NetworkTopology } from './topology.ts';
 
 /**
@@ -58,12 +59,12 @@ export function blockFor(level: ConsistencyLevel, ring: NetworkTopology): number
     case 'EACH_QUORUM':
       return localQuorum(ring) * ring.dataCentreCount;
     default:
-      return Math.floor(ring.rf / 2) + 1;
+      return majoritySize(ring.rf);
   }
 }
 
 export function localQuorum(ring: NetworkTopology): number {
-  return Math.floor(ring.localRf / 2) + 1;
+  return majoritySize(ring.localRf);
 }
 
 /** The non-serial level that covers the same replicas as a serial one. */

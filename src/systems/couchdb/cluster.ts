@@ -1,4 +1,5 @@
 import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
+import { majoritySize } from '../../core/majority.ts';
 import { applyEdit, explainRead, mergeReplicatedDocs, readWinningRevision } from './database.ts';
 import type { RevId } from './revision-tree.ts';
 import { EMPTY_TREE, mergeTrees, type RevisionTree, revisionStatus, winningRevision } from './revision-tree.ts';
@@ -54,7 +55,8 @@ export function coordinateRequest(
 ): void {
   const { n } = env.config;
   // DELETE first checks that the document exists, always at the default quorum (chttpd_db).
-  if (edit?.value === null) startJob(env, state, effects, { op, key, edit: undefined, quorum: (n >> 1) + 1, deletion: { edit, w: need } });
+  if (edit?.value === null)
+    startJob(env, state, effects, { op, key, edit: undefined, quorum: majoritySize(n), deletion: { edit, w: need } });
   // r is capped at n, but w is not: such a write always ends with 202 Accepted.
   else startJob(env, state, effects, { op, key, edit, quorum: edit === undefined ? Math.min(need, n) : need, deletion: undefined });
 }

@@ -1,3 +1,4 @@
+import { majoritySize } from '../../core/majority.ts';
 import { QUORUM_LEVELS } from '../../protocols/quorum/consistency-levels.ts';
 import type { OptionSpec, Options } from '../system.ts';
 import type { CouchConfig } from './types.ts';
@@ -53,7 +54,7 @@ export function configure(settings: Options, names: readonly string[]): CouchCon
   const cluster = settings['cluster'] === 'true';
   const n = Math.min(Number(settings['n'] ?? '3'), names.length);
   // The default quorum is a majority (mem3:quorum).
-  const quorum = (n >> 1) + 1;
+  const quorum = majoritySize(n);
   const [r, w] = [Number(settings['r'] ?? quorum), Number(settings['w'] ?? quorum)];
   return { cluster, q: Number(settings['q'] ?? '2'), n, r, w, names };
 }

@@ -1,5 +1,5 @@
 import type { MachineId } from '../../core/ids.ts';
-import { majoritySize } from '../../protocols/raft/follower-progress.ts';
+import { majoritySize } from '../../core/majority.ts';
 import type { RaftMessage } from '../../protocols/raft/types.ts';
 import { rules } from './rules.ts';
 import type { DdbEffects, DdbMessage, ReplicaEnv, ReplicaState } from './types.ts';

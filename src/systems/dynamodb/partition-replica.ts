@@ -1,8 +1,9 @@
 import { SharedMap } from '../../core/copy.ts';
 import { type MachineId, NO_MACHINE, NO_OP, type OpId } from '../../core/ids.ts';
+import { majoritySize } from '../../core/majority.ts';
 import { bootstrapRaft } from '../../protocols/raft/bootstrap.ts';
 import { persistAndSend, restoreRaftState } from '../../protocols/raft/durability.ts';
-import { majoritySize, setVoters } from '../../protocols/raft/follower-progress.ts';
+import { setVoters } from '../../protocols/raft/follower-progress.ts';
 import { entryAt, lastIndex, termAt } from '../../protocols/raft/log.ts';
 import { propose, stepRaft, tickRaft } from '../../protocols/raft/message-dispatch.ts';
 import { isRaftBusy, pendingRaftWork } from '../../protocols/raft/quiescence.ts';

@@ -1,5 +1,6 @@
 import { NO_MACHINE, NO_OP } from '../../core/ids.ts';
 import type { Json } from '../../core/json-value-type.ts';
+import { majoritySize } from '../../core/majority.ts';
 import { sortedByKey } from '../../core/order.ts';
 import { nodeReference } from '../../core/references.ts';
 import type { ReplicatedLog } from '../../core/replicated-log.ts';
@@ -7,7 +8,6 @@ import { formatDuration } from '../../core/units.ts';
 import { recoverStore } from '../../protocols/etcd/copies.ts';
 import type { EtcdConfig, EtcdState, EtcdWriteCommand, KeyValue } from '../../protocols/etcd/types.ts';
 import { replayWal } from '../../protocols/raft/durability.ts';
-import { majoritySize } from '../../protocols/raft/follower-progress.ts';
 import { lastIndex, lastTerm } from '../../protocols/raft/log.ts';
 import type { MemberChange } from '../../protocols/raft/membership.ts';
 import { readLog } from '../../protocols/raft/trace.ts';

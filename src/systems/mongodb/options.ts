@@ -1,4 +1,5 @@
 import type { MachineId } from '../../core/ids.ts';
+import { majoritySize } from '../../core/majority.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
 import { clipInput } from '../../core/text.ts';
 import { parseDuration } from '../../core/units.ts';
@@ -142,7 +143,7 @@ export function configure(settings: Options, names: readonly string[]): MongoCon
   if (electionTimeoutUs < 100_000 || electionTimeoutUs > 600_000_000)
     return new Problem('electionTimeoutMillis must be between 100ms and 10m in this simulator', 'for example, electionTimeoutMillis=5000');
   const dataNodes = [...names.keys()].filter((node) => !arbiters.includes(node));
-  const majority = (names.length >> 1) + 1;
+  const majority = majoritySize(names.length);
   const config = { electionTimeoutUs, arbiters, dataNodes, majority, writeMajority: Math.min(majority, dataNodes.length) };
   return (
     [

@@ -1,4 +1,5 @@
 import type { MachineId, OpId } from '../../core/ids.ts';
+import { majoritySize } from '../../core/majority.ts';
 import { US_PER_S } from '../../core/units.ts';
 import { keyHashSlot, SHARD_COUNT, shardForKey, shardOfNode } from './hash-slots.ts';
 import { PING_PERIOD_US } from './replication.ts';
@@ -21,7 +22,7 @@ import {
  */
 
 const NODES_CONF = 'nodes.conf';
-const MAJORITY = (SHARD_COUNT >> 1) + 1;
+const MAJORITY = majoritySize(SHARD_COUNT);
 /**
  * CLUSTER_WRITABLE_DELAY and CLUSTER_MAX_REJOIN_DELAY: a returning master waits before serving, in
  * case it has been replaced.

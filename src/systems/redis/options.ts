@@ -1,3 +1,4 @@
+import { majoritySize } from '../../core/majority.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
 import { parseDurationOption, parseMillisOption } from '../helpers.ts';
 import type { OptionSpec, Options } from '../system.ts';
@@ -156,6 +157,6 @@ export function configure(settings: Options, names: readonly string[]): RedisCon
     sentinel: settings['sentinel'] === 'true',
     downAfterUs,
     failoverTimeoutUs,
-    quorum: Number(settings['quorum'] ?? (names.length >> 1) + 1),
+    quorum: Number(settings['quorum'] ?? majoritySize(names.length)),
   };
 }

@@ -1,4 +1,5 @@
 import { type MachineId, NO_MACHINE, NO_OP } from '../../core/ids.ts';
+import { majoritySize } from '../../core/majority.ts';
 import { nodeReference } from '../../core/references.ts';
 import type { ExplanationRule } from '../../sim/explanation-rules.ts';
 import { rules } from './rules.ts';
@@ -176,7 +177,7 @@ export function onIsMasterDownReply(
  * A leader needs a majority of all known Sentinels, including dead ones, and at least the quorum.
  */
 function countVotes(env: SentinelEnv, state: SentinelState, effects: SentinelEffects): void {
-  if (state.votes.length < Math.max(env.config.quorum, (env.peers.length >> 1) + 1)) return;
+  if (state.votes.length < Math.max(env.config.quorum, majoritySize(env.peers.length))) return;
   effects.because?.(rules.elected, { node: env.self, epoch: state.epoch, votes: state.votes });
   startPromotion(state, effects);
 }

@@ -1,3 +1,4 @@
+import { majoritySize } from '../../core/majority.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
 import { parseDuration } from '../../core/units.ts';
 import type { QuorumRequirement } from '../../protocols/quorum/types.ts';
@@ -42,7 +43,7 @@ const excludeMapsFromHistory: NonNullable<OperationSpec['resolveArguments']> = (
 function readQuorum(options: Options, n: number, all: number, primary: number): QuorumRequirement {
   if (options['notfound_ok'] !== 'false') return { all, primary };
   const failThreshold = n - Math.max(all, primary) + 1;
-  return { all, primary, notFound: options['basic_quorum'] === 'true' ? Math.min(failThreshold, (n >> 1) + 1) : failThreshold };
+  return { all, primary, notFound: options['basic_quorum'] === 'true' ? Math.min(failThreshold, majoritySize(n)) : failThreshold };
 }
 
 function requestFor(defaultKind: RiakRequest['kind']): OperationSpec['buildRequest'] {

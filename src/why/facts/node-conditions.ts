@@ -1,5 +1,6 @@
 import type { MachineId, OpId } from '../../core/ids.ts';
 import { NO_MACHINE } from '../../core/ids.ts';
+import { majoritySize } from '../../core/majority.ts';
 import { compareNumbers } from '../../core/order.ts';
 import type { IndexedRun } from '../indexed-run.ts';
 import { collectQuorumWaits, isQuorumMet, lastRowOfWait } from '../trace/quorum-waits.ts';
@@ -62,7 +63,7 @@ export function findMajority(run: IndexedRun, op: OpId, key: string): readonly N
   if (wait === undefined) return [];
   const { proc: node, need } = wait;
   const replicas = run.context.facts.replicasOf(key);
-  const majority = Math.floor(replicas.length / 2) + 1;
+  const majority = majoritySize(replicas.length);
   const needsMajority = need.isMajority ?? need.need === majority;
   if (!needsMajority || need.have.some((peer) => !replicas.includes(peer))) return [];
   const row = lastRowOfWait(wait);

@@ -1,5 +1,5 @@
+import { majoritySize } from '../../../../core/majority.ts';
 import { formatCount } from '../../../../core/text.ts';
-import { majoritySize } from '../../../../protocols/raft/follower-progress.ts';
 import { numberForm } from '../answer-forms.ts';
 import type { Drill, DrillQuestion } from '../drill.ts';
 

@@ -1,5 +1,5 @@
+import { majoritySize } from '../../../../core/majority.ts';
 import { joinWithAnd } from '../../../../core/text.ts';
-import { majoritySize } from '../../../../protocols/raft/follower-progress.ts';
 import { choiceForm } from '../answer-forms.ts';
 import type { Drill, Variation } from '../drill.ts';
 import { nodeName, range } from '../shared/nodes.ts';

@@ -1,5 +1,5 @@
+import { majoritySize } from '../../../../core/majority.ts';
 import { joinWithAnd } from '../../../../core/text.ts';
-import { majoritySize } from '../../../../protocols/raft/follower-progress.ts';
 import { formatList, setForm } from '../answer-forms.ts';
 import type { Drill } from '../drill.ts';
 import { nodeName, nodeNames, range } from '../shared/nodes.ts';

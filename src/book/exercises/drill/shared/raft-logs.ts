@@ -1,7 +1,8 @@
 import { NO_MACHINE, NO_OP } from '../../../../core/ids.ts';
+import { majoritySize } from '../../../../core/majority.ts';
 import type { SeededRandom } from '../../../../core/random.ts';
 import { assertDefined } from '../../../../core/unreachable.ts';
-import { majorityIndex, majoritySize } from '../../../../protocols/raft/follower-progress.ts';
+import { majorityIndex } from '../../../../protocols/raft/follower-progress.ts';
 import { emptyLog, findConflict } from '../../../../protocols/raft/log.ts';
 import { isLogUpToDate, mayCommitByCounting } from '../../../../protocols/raft/safety-rules.ts';
 import type { RaftLog } from '../../../../protocols/raft/types.ts';
