@@ -1,4 +1,4 @@
-// Regenerates .github/book.svg from a screen of the player.
+// Regenerates .github/book.svg from the screen of a solved level.
 import { fileURLToPath } from 'node:url';
 import { bundle, options, runAndExit } from './options.mjs';
 
