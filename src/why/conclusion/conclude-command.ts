@@ -108,7 +108,8 @@ function describeLosses(run: IndexedRun, lives: readonly WriteLife[]): readonly 
     removed.length > 1 && failover.length > 0 && drops.every(({ row }) => run.index.trace.kind(row) !== TRACE_FAULT)
       ? [clause('{nodes:nodes} discarded them', { nodes })]
       : describeDrops(run, last, drops);
-  const lost = removed.filter((life) => !isOnItsWay(run, life));
+  // An unacknowledged write is only called discarded, which stays true if its client retries it.
+  const lost = removed.filter((life) => life.write.status !== 'ok' || !isOnItsWay(run, life));
   const ops = removed.filter((life) => !lost.includes(life)).map(({ write }) => write.op);
   const underway = ops.length === 0 ? [] : [clause('no node had {ops:command} any more, but messages were still on their way', { ops })];
   return [...describeEnds(lost, 'lost', after.atUs), ...underway, ...failover, ...causes];
