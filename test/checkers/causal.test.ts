@@ -48,7 +48,7 @@ describe.each(definitions)('%s', (_name, model, definition) => {
     ['values written once', anySessionHistory({ maxOperations: 8, keys: 2, processes: 4, distinct: true }), 200],
     ['many reads', anySessionHistory({ maxOperations: 8, keys: 2, processes: 3, readsOften: true }), 200],
     ['two replicas', anyReplicatedHistory(9, 2, 2), 250],
-    ['three replicas', anyReplicatedHistory(9, 3, 1), 250],
+    ['three replicas', anyReplicatedHistory(9, 3, 1), 1000],
   ])('agrees with its definition: %s', (_, histories, numRuns) => {
     let invalid = 0;
     fc.assert(
