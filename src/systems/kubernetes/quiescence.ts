@@ -31,6 +31,11 @@ export function failsAllWrites(env: KubeEnv, isReachable: Reachability, server: 
   );
 }
 
+/** Whether a write through this API server may reach the caller. */
+export function mayPassOnWrites(env: KubeEnv, isReachable: Reachability, server: MachineId): boolean {
+  return env.config.etcd.eventual ? replicatesToCaller(env, isReachable, server) : !failsAllWrites(env, isReachable, server);
+}
+
 /**
  * Whether the caller will see writes to the eventual store on `server`. A worker reads them there,
  * whereas a control plane node needs a path from that replica to its own.

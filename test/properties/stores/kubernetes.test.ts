@@ -102,7 +102,11 @@ describe.each(['etcd', 'eventual'])('Kubernetes with store=%s', (store) => {
         world.run(world.nowUs + 400_000_000, NO_OP, Number.POSITIVE_INFINITY);
         expect(workerState(session)).toBe(settled);
       }),
-      propertyRuns(32),
+      {
+        ...propertyRuns(32),
+        // Both sides elect a controller at once, and neither has missed a heartbeat yet.
+        examples: [[0, ['partition cp2 n2', 'crash controller-manager@cp1', 'skew cp1 +10m', 'crash kube-proxy@n1']]],
+      },
     );
   });
 

@@ -3,7 +3,7 @@ import { nodeReference } from '../../../core/references.ts';
 import { listNodes } from '../client-go/indexer.ts';
 import { getCached, listCached } from '../client-go/informer.ts';
 import { type Lease, type Node, objectNameOf, type Pod, type StoredObject } from '../objects.ts';
-import { canCommitWrites, failsAllWrites } from '../quiescence.ts';
+import { canCommitWrites, mayPassOnWrites } from '../quiescence.ts';
 import { rules } from '../rules.ts';
 import type { KubeConfig, KubeEffects, KubeEnv, Reachability } from '../types.ts';
 import { type ControllerManagerState, controllerManagerTimers, type NodeHealth, sendControllerWrite } from './manager-state.ts';
@@ -203,7 +203,7 @@ export function describePendingNodeWork(env: KubeEnv, manager: ControllerManager
     // A worker that cannot reach this node may still send heartbeats through another API server.
     const canHeartbeat = env
       .machinesRunning('apiserver')
-      .some((server) => isReachable(worker, server, 'kubelet') && (server === env.self || !failsAllWrites(env, isReachable, server)));
+      .some((server) => isReachable(worker, server, 'kubelet') && (server === env.self || mayPassOnWrites(env, isReachable, server)));
     if (node.object.ready === 'True' && (!canHeartbeat || silentUs > MISSED_HEARTBEAT_US || node.object.unreachable))
       return `a health check of ${objectNameOf(node.key)}`;
     // The kubelet is alive, but its watch may be half-open, so it has not seen this status yet.
