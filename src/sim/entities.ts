@@ -304,7 +304,7 @@ export class Call {
   readonly clientHost: Machine | undefined;
   readonly timeouts: CallTimeouts | undefined;
   readonly callerIncarnation: number;
-  /** False if the callee cannot be listening in time (`CallTimeouts.slowStart`). */
+  /** False if the callee cannot be listening in time (`CallTimeouts.slowToBoot`). */
   readonly canBeAccepted: boolean;
   /** The incarnation of the callee that accepted the call, or -1 until it is accepted. */
   calleeIncarnation = -1;
@@ -337,7 +337,7 @@ export class Call {
     this.clientHost = clientHost;
     this.timeouts = timeouts;
     this.callerIncarnation = caller.incarnation;
-    this.canBeAccepted = callee.up || timeouts?.slowStart !== true;
+    this.canBeAccepted = callee.up || timeouts?.slowToBoot !== true;
   }
 
   /** Copies the call for a cloned world. */

@@ -116,7 +116,7 @@ export function reconnect(env: ClientEnv, effects: ZkClientEffects, keepalive: S
   }
   keepalive.dialledUs = env.monotonicUs();
   const timeouts = zkCallTimeouts(env.config, env.config.servers);
-  connectSession(effects as Effects<never>, keepalive, { ...timeouts, slowStart: true });
+  connectSession(effects as Effects<never>, keepalive, { ...timeouts, slowToBoot: true });
   const { dialUs = 0 } = timeouts;
   effects.timer(connectTimerOf(keepalive), keepalive.home, dialUs + HANDSHAKE_MARGIN_US, dialUs + HANDSHAKE_MARGIN_US);
 }
