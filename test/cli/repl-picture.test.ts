@@ -69,6 +69,7 @@ describe('the picture above the prompt', () => {
     term.resize(160, 50);
     await term.waitForText('x = apple');
     term.send(keys.ctrl('u'));
+    await term.waitForTextGone('zzz');
     expect((await quit(term)).split('\n').slice(1, 4)).toEqual([
       'etcd 0 s> set x apple',
       expect.stringContaining('✓ ok'),
