@@ -3,7 +3,8 @@ import { cpSync, readdirSync, readFileSync, realpathSync, renameSync, rmSync, wr
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { serializeProgress } from '../src/book/progress.ts';
+import { parseLesson } from '../src/book/parse/lesson.ts';
+import { parseProgress, serializeProgress } from '../src/book/progress.ts';
 import { seedOf } from '../src/core/random.ts';
 import { loadProgress, ProgressStorage } from '../src/frontends/web/state/progress-storage.ts';
 import { CliWorkspace } from './harness/cli-workspace.ts';
@@ -33,6 +34,17 @@ const SAMPLES = [
       { right: 1, wrong: 0 },
     ],
     lesson: { file: 'progress-d5114643.json', done: 2, written: { given: 0 }, resumesAt: 'Losing one node can lose acknowledged writes.' },
+    lessonPracticeArgs: ['write-level', '--count', '2'],
+    page: { resumesAt: 'It cannot reach the hall', solution: ['learn eight-left', 'ana: cas left 10 9', 'ben: cas left 10 9'] },
+    practiceFiles: ['practice.jsonl', 'practice-design.jsonl'],
+  },
+  {
+    release: '6ff9e2de',
+    bookPractice: [
+      { right: 0, wrong: 1 },
+      { right: 0, wrong: 1 },
+    ],
+    lesson: { file: 'progress-cf89fb6f.json', done: 2, written: { given: 0 }, resumesAt: 'Losing one node can lose acknowledged writes.' },
     lessonPracticeArgs: ['write-level', '--count', '2'],
     page: { resumesAt: 'It cannot reach the hall', solution: ['learn eight-left', 'ana: cas left 10 9', 'ben: cas left 10 9'] },
     practiceFiles: ['practice.jsonl', 'practice-design.jsonl'],
@@ -216,7 +228,7 @@ describe.each(SAMPLES)('the practice JSON of $release', ({ release, practiceFile
   });
 });
 
-describe.each(['424b6a70'])('the exports and reports of %s', (release) => {
+describe.each(['424b6a70', '6ff9e2de'])('the exports and reports of %s', (release) => {
   beforeEach(() => copyRelease(release));
 
   function expectSuccess(...args: string[]): void {
@@ -263,6 +275,11 @@ describe.each(['424b6a70'])('the exports and reports of %s', (release) => {
     expectEntriesKept(report.chapters, released.chapters, ['slug', 'done', 'finished', 'right', 'solved', 'helped']);
     expectEntriesKept(report.skills, released.skills, ['skill', 'right', 'wrong']);
     expectEntriesKept(report.labs, released.labs, ['lab', 'passed']);
+    // Both are reported since 0.5.0.
+    if (released.levels !== undefined) {
+      expectEntriesKept(report.levels, released.levels, ['slug', 'status']);
+      expectEntriesKept(report.skills, released.skills, ['skill', 'level']);
+    }
   });
 
   it('still lists every lab with its stored result', () => {
@@ -277,5 +294,67 @@ describe.each(['424b6a70'])('the exports and reports of %s', (release) => {
     const expected = readJson(workspace.path, 'state/progress.json');
     expected.chapters['cap-tutor-labs'].exercises.durable.hints++;
     expect(readJson(home.stateFolder, 'progress.json')).toMatchObject(expected);
+  });
+});
+
+describe('the level results of 6ff9e2de', () => {
+  beforeEach(() => copyRelease('6ff9e2de'));
+
+  const levelResults = (...path: string[]) => readJson(...path, 'progress.json').chapters.levels.exercises;
+  const solvedOrSkipped = () =>
+    runJson('progress')[0].levels.flatMap(({ slug, status }) => (status === 'open' ? [] : [`${slug}: ${status}`]));
+
+  it.each([
+    ['exported-progress.json', ['replicas: solved', 'partition: solved', 'stale-read: skipped']],
+    ['page/exported-progress.json', ['replicas: solved']],
+  ])('count after an import of %s', (file, expected) => {
+    rmSync(home.stateFolder, { recursive: true });
+    expect(workspace.run(['progress', '--import', file], '', home.env)).toMatchObject({ code: 0, stderr: '' });
+    expect(solvedOrSkipped()).toEqual(expected);
+    expect(levelResults(home.stateFolder)).toEqual(readJson(workspace.path, file).progress.chapters.levels.exercises);
+  });
+
+  it('resume at the skipped level, and stay unchanged', async () => {
+    const term = open('levels');
+    await term.waitForText('Level 3 ');
+    await quit(term);
+    expect(levelResults(home.stateFolder)).toEqual(levelResults(workspace.path, 'state'));
+  });
+
+  it.each([
+    ['skipped', 'stale-read', 'partition c; set x pear; read x @c'],
+    ['revealed', 'quorums', 'config level=three'],
+    ['begun', 'last-write-wins', 'partition c; append cart milk @a; append cart eggs @c'],
+  ])('let the %s level be solved, and keep the help used and the other results', async (_, slug, solution) => {
+    const term = open('levels', slug);
+    await term.waitForText('New:');
+    term.send(`${solution}${keys.enter}`);
+    await term.waitForText('SOLVED');
+    await quit(term);
+    const [results, released] = [levelResults(home.stateFolder), levelResults(workspace.path, 'state')];
+    expect(results).toEqual({ ...released, [slug]: { ...released[slug], state: 'solved', attempts: expect.any(Number) } });
+    expect(results[slug].attempts).toBeGreaterThanOrEqual(released[slug].attempts);
+  });
+
+  it("resume after the solved level from the page's local storage", async () => {
+    const [text] = Object.values<string>(readJson(workspace.path, 'page/local-storage.json'));
+    const reader = new HeadlessReader(book, { progress: parseProgress(text).progress });
+    await reader.waitUntilIdle();
+    await reader.type('levels');
+    expect(reader.screen).toContain('Level 2 ');
+  });
+});
+
+describe('the guess in the lesson of 6ff9e2de', () => {
+  it('gives its hint on request', async () => {
+    const hint = 'Count the nodes that b can reach.';
+    const text = readFileSync(join(PROJECT_ROOT, 'test/compat/6ff9e2de/lesson.md'), 'utf8');
+    const reader = new HeadlessReader([parseLesson(text, 'lesson.md').chapter]);
+    await reader.waitUntilIdle();
+    await reader.advanceToQuestion();
+    expect(reader.screen).toContain('What does b answer after three seconds?');
+    expect(reader.screen).not.toContain(hint);
+    await reader.type('hint');
+    expect(reader.screen).toContain(hint);
   });
 });

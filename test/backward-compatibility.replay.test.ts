@@ -149,3 +149,24 @@ describe.each(Object.keys(RELEASES))('release %s', (release) => {
       expect((stored[file] as ReleasedScript).refused).toEqual(expect.arrayContaining([...lines]));
   });
 });
+
+describe('third-party copies of the lessons of release 6ff9e2de', () => {
+  const workspace = new CliWorkspace();
+  afterAll(() => workspace.remove());
+
+  it('pass author check --strict', () => {
+    const texts = JSON.parse(gunzipSync(readFileSync(join(PROJECT_ROOT, 'test/compat/6ff9e2de/chapters.json.gz'))).toString());
+    // The whole book takes six times as long as these two chapters, whose exercises have `most:`.
+    const chapters = ['01-cap-theorem.md', '10-durability.md'];
+    const scripts = Object.keys(texts).filter((name) => name.endsWith('.cap'));
+    const files = [
+      ...[...chapters, ...scripts].map((name) => workspace.writeFile(name, texts[name])),
+      // `--strict` requires the name NN-topic.md, as it did in that release.
+      workspace.writeFile('13-levels.md', texts['levels.md']),
+      workspace.writeFile('14-cap-60.md', texts['cap-60.md']),
+    ];
+    const { stdout, stderr, code } = workspace.run(['author', 'check', '--strict', '--seeds', '1', ...files]);
+    expect({ stderr, code }, stdout).toEqual({ stderr: '', code: 0 });
+    expect(stdout.match(/^\S+(?=: no problems$)/gm), stdout).toEqual(files);
+  });
+});

@@ -26,6 +26,7 @@ function allowRewording(explanation) {
   };
   explanation.summary = expect.any(String);
   explanation.causes.forEach(allowInTree);
+  explanation.history?.forEach(allowInTree);
   for (const remedy of explanation.remedies ?? []) {
     remedy.text = expect.toBeOneOf([remedy.text, remedy.text.replace(/(?<=\w)@/, ' @')]);
     if (remedy.note !== undefined) remedy.note = expect.any(String);
@@ -90,7 +91,7 @@ describe.each(Object.keys(RELEASES))('files from release %s', (release) => {
   });
 });
 
-describe.each(['424b6a70'])('lab code written for release %s', (release) => {
+describe.each(['424b6a70', '6ff9e2de'])('lab code written for release %s', (release) => {
   const workspace = new CliWorkspace();
   const home = new TemporaryHome();
   cpSync(join(PROJECT_ROOT, 'test/compat', release, 'lab'), workspace.path, { recursive: true });
@@ -118,17 +119,35 @@ describe.each(['424b6a70'])('lab code written for release %s', (release) => {
   });
 });
 
+describe('the blank starter of release 6ff9e2de', () => {
+  it('still loads, and fails its lab because it stores nothing', () => {
+    const workspace = new CliWorkspace();
+    const home = new TemporaryHome();
+    onTestFinished(() => {
+      workspace.remove();
+      home.remove();
+    });
+    const file = workspace.writeFile('counter.js', readFixture('6ff9e2de/lab/counter.js'));
+    const { stdout, stderr, code } = workspace.run(['lab', 'counter', file, '--json'], '', home.env);
+    expect({ stderr, code }).toEqual({ stderr: '', code: 1 });
+    expect(JSON.parse(stdout)).toMatchObject({ lab: 'counter', file, passed: false, failure: { check: 'convergence' } });
+  });
+});
+
 describe('programs written for a release', () => {
   const workspace = new CliWorkspace();
   afterAll(() => workspace.remove());
 
-  it.each(['f010230', '901a00a6', '4934a00c', '424b6a70'])('still finds every export and model name of the library of %s', (release) => {
-    const released = JSON.parse(readFixture(`${release}/library.json`));
-    expect(Object.keys(library)).toEqual(expect.arrayContaining(released.exports));
-    expect(library.models.flatMap(({ name, aliases }) => [name, ...aliases])).toEqual(expect.arrayContaining(released.models));
-  });
+  it.each(['f010230', '901a00a6', '4934a00c', '424b6a70', '6ff9e2de'])(
+    'still finds every export and model name of the library of %s',
+    (release) => {
+      const released = JSON.parse(readFixture(`${release}/library.json`));
+      expect(Object.keys(library)).toEqual(expect.arrayContaining(released.exports));
+      expect(library.models.flatMap(({ name, aliases }) => [name, ...aliases])).toEqual(expect.arrayContaining(released.models));
+    },
+  );
 
-  it.each(['4934a00c', '424b6a70'])('finds the fields of %s in the JSON of play', (release) => {
+  it.each(['4934a00c', '424b6a70', '6ff9e2de'])('finds the fields of %s in the JSON of play', (release) => {
     const { stdout, code } = workspace.run(['run', '--json', workspace.writeFile('play.cap', readFixture(`${release}/play.cap`))]);
     expect(code).toBe(0);
     expectSameRows(stdout, `${release}/play.jsonl`);

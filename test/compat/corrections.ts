@@ -7,6 +7,7 @@ export const RELEASES: Readonly<Record<string, string>> = {
   '901a00a6': '0.2.0',
   '4934a00c': '0.3.0',
   '424b6a70': '0.4.0',
+  '6ff9e2de': '0.5.0',
 };
 
 /** The table rows of corrections.md that contain `words` and belong to a version after the release. */
