@@ -63,6 +63,7 @@ function argumentCandidates(session: SessionInternals, verb: string, typed: stri
         'took',
         'acks',
         'check',
+        'some',
         'not',
         ...knownKeys(session),
       ];

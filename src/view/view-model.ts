@@ -73,12 +73,21 @@ export interface ResultRecord extends Omit<ResultRow, ConvertedField> {
   readonly siblings?: true;
   /** The elections, failovers and evictions during a wait. Used only in text output. */
   readonly milestones?: readonly string[];
+  /** For `expect`, what it examined. Not printed. */
+  readonly evidence?: Evidence;
   /** The result of `show`. */
   readonly overview?: ClusterOverview;
   /** The result of `why`. */
   readonly explanation?: ExplanationRecord;
   /** The result of `play`. */
   readonly play?: Play;
+}
+
+/** The fields of the same names in `AssertionResult`, from which an exercise words its feedback. */
+export interface Evidence {
+  readonly op: number | undefined;
+  readonly record: ResultRecord | undefined;
+  readonly finding: string | undefined;
 }
 
 /** One command, presented as steps. Every front end draws the same list. */

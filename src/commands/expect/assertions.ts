@@ -10,11 +10,13 @@ import type { Statement, WordToken } from '../../lang/statement.ts';
 import { revealInvisible } from '../../lang/unicode-characters.ts';
 import { inspectNode } from '../../session/cluster-overview.ts';
 import type { CommandContext } from '../../session/command.ts';
+import { pendingOperationRecord } from '../../session/result-records.ts';
 import type { PendingOperation } from '../../session/state.ts';
 import type { Value } from '../../sim/process.ts';
 import { checkTrackedWrites } from '../../view/tracked-writes.ts';
 import type { ResultRecord } from '../../view/view-model.ts';
 import { readNameList } from '../arguments.ts';
+import { describeReplica, describeResult } from './findings.ts';
 
 /**
  * `inapplicable` is set if the assertion is about a value and there is none, so that both it and
@@ -28,6 +30,14 @@ export interface AssertionResult {
   readonly hint?: string | undefined;
   /** The operation to explain if the assertion fails. */
   readonly op?: OpId;
+  /** For an assertion about an operation's result, that result. It may be pending. */
+  readonly record?: ResultRecord;
+  /**
+   * What was found, for a reader who cannot see the assertion. It never gives the expected value,
+   * and is left out if it would only restate that the assertion fails. With `record`, it is a
+   * predicate such as "took 400 ms", and otherwise a clause.
+   */
+  readonly finding?: string | undefined;
 }
 
 /**
@@ -50,8 +60,8 @@ export type Assertion =
   | { readonly kind: 'converged' }
   | { readonly kind: 'promises' }
   | { readonly kind: 'not'; readonly assertion: Assertion }
-  /** It carries its own evaluation, so that the other kinds do not need the checkers. */
-  | { readonly kind: 'check'; evaluate(context: CommandContext): AssertionResult };
+  /** These carry their own evaluation, so that the other kinds do not need the checkers. */
+  | { readonly kind: 'check' | 'some'; evaluate(context: CommandContext): AssertionResult | Problem };
 
 /** A parsed assertion with its source text. */
 export interface Expectation {
@@ -141,7 +151,7 @@ function parseOperationAssertion(reader: ArgumentReader, op: OpId): Assertion | 
   return isProblem(assertion) || !not ? assertion : { kind: 'not', assertion };
 }
 
-function parseResultAssertion(reader: ArgumentReader, op: OpId | undefined): Assertion | Problem {
+export function parseResultAssertion(reader: ArgumentReader, op: OpId | undefined): ResultAssertion | Problem {
   const took = reader.comparison('took');
   if (isProblem(took)) return took;
   if (took !== undefined) {
@@ -174,14 +184,14 @@ function parseResultAssertion(reader: ArgumentReader, op: OpId | undefined): Ass
 }
 
 /** Parses `acks 1` or `acks >= 1`. */
-function parseAcksAssertion(reader: ArgumentReader, op: OpId | undefined): Assertion | Problem | undefined {
+function parseAcksAssertion(reader: ArgumentReader, op: OpId | undefined): ResultAssertion | Problem | undefined {
   const comparison = /^[<>=!]/.test(reader.peek(1)?.text ?? '') ? reader.comparison('acks') : undefined;
   if (isProblem(comparison)) return comparison;
   const count = comparison?.operand ?? (reader.keyword('acks') && reader.skip());
   return count && acksAssertion(comparison?.operator ?? '=', count, op);
 }
 
-function acksAssertion(operator: Comparison['operator'], count: WordToken, op: OpId | undefined): Assertion | Problem {
+function acksAssertion(operator: Comparison['operator'], count: WordToken, op: OpId | undefined): ResultAssertion | Problem {
   return /^\d+$/.test(count.text)
     ? { kind: 'acks', operator, count: Number(count.text), op }
     : new Problem(`"${clipInput(count.text)}" is not a number of replicas`, 'for example: expect acks >= 1', sourceSpanOf(count));
@@ -214,6 +224,7 @@ export function evaluateAssertion(context: CommandContext, assertion: Assertion)
         holds: deepEqual(value, assertion.value) || (typeof value === 'number' && String(value) === assertion.value),
         actual: `${assertion.node.text} holds ${describeValue(value)}`,
         hint: accentHint([assertion.value], [value]),
+        finding: describeReplica(assertion.node.text, context.state.world.machines[machineId]?.up === true, key, value),
         ...(writer === undefined ? {} : { op: writer.id }),
       };
     }
@@ -226,13 +237,14 @@ export function evaluateAssertion(context: CommandContext, assertion: Assertion)
       return isProblem(found) || found.inapplicable === true ? found : { ...found, holds: !found.holds };
     }
     case 'check':
+    case 'some':
       return assertion.evaluate(context);
     default:
       return evaluateResult(context, assertion);
   }
 }
 
-type ResultAssertion = Extract<Assertion, { readonly op: OpId | undefined }>;
+export type ResultAssertion = Extract<Assertion, { readonly op: OpId | undefined }>;
 
 function evaluateResult(context: CommandContext, assertion: ResultAssertion): AssertionResult | Problem {
   const { lastResult, open, results } = context.state;
@@ -241,7 +253,10 @@ function evaluateResult(context: CommandContext, assertion: ResultAssertion): As
   const op = assertion.op ?? waiting?.op;
   const row = op === undefined ? lastResult : results.get(op);
   const pending = op === undefined || row !== undefined ? undefined : open.get(op);
-  if (pending !== undefined) return evaluatePending(context, pending, assertion);
+  if (pending !== undefined) {
+    const record = pendingOperationRecord(context.state, pending);
+    return { ...evaluatePending(context, pending, assertion), record, finding: describeResult(record, assertion) };
+  }
   if (row === undefined) {
     return assertion.op === undefined
       ? new Problem(
@@ -255,7 +270,7 @@ function evaluateResult(context: CommandContext, assertion: ResultAssertion): As
           context.statement.place,
         );
   }
-  return { ...evaluateRecord(row, assertion), op: row.n };
+  return { ...evaluateRecord(row, assertion), op: row.n, record: row, finding: describeResult(row, assertion) };
 }
 
 /**
@@ -379,14 +394,11 @@ function evaluateLeader(
     const leads = state.world.machines[machineId]?.up === true ? inspectNode(state, machineId).leaderTerm : undefined;
     return leads === undefined ? [] : [{ name, term: leads }];
   });
-  if (assertion.kind === 'no leader')
-    return {
-      holds: leaders.length === 0,
-      actual:
-        leaders.length === 0
-          ? 'there is no leader'
-          : `${leaders.map((l) => l.name).join(' and ')} ${leaders.length === 1 ? 'is the leader' : 'are leaders'}`,
-    };
+  const finding =
+    leaders.length === 0
+      ? 'there is no leader'
+      : `${leaders.map((l) => l.name).join(' and ')} ${leaders.length === 1 ? 'is the leader' : 'are leaders'}`;
+  if (assertion.kind === 'no leader') return { holds: leaders.length === 0, actual: finding, finding };
   for (const word of assertion.among) {
     const found = context.resolveNode(word);
     if (isProblem(found)) return found;
@@ -396,6 +408,7 @@ function evaluateLeader(
   return {
     holds: leader !== undefined && assertion.among.some((word) => word.text === leader.name),
     actual: leader === undefined ? 'there is no leader' : `${leader.name} is the leader in term ${leader.term}`,
+    finding,
   };
 }
 
@@ -420,12 +433,11 @@ function evaluateConverged(context: CommandContext): AssertionResult {
       held: node.state.entries.find((held) => held.key === key && held.hidden !== true),
     }));
     const divergent = replicas.find((replica) => !deepEqual(replica.held?.value ?? null, replicas[0]?.held?.value ?? null));
-    if (divergent !== undefined)
-      return {
-        holds: false,
-        actual: `${replicas[0]?.name} holds ${key}=${describeValue(replicas[0]?.held?.value ?? null)} and ${divergent.name} holds ${key}=${describeValue(divergent.held?.value ?? null)}`,
-        hint: accentHint([replicas[0]?.held?.value], [divergent.held?.value]),
-      };
+    if (divergent === undefined) continue;
+    const actual = [replicas[0], divergent]
+      .map((replica) => `${replica?.name} holds ${key}=${describeValue(replica?.held?.value ?? null)}`)
+      .join(' and ');
+    return { holds: false, actual, finding: actual, hint: accentHint([replicas[0]?.held?.value], [divergent.held?.value]) };
   }
   return { holds: true, actual: 'all running nodes hold the same data' };
 }
@@ -497,7 +509,8 @@ function evaluateTrackedWrites({ session, state, statement }: CommandContext): A
     );
   const acknowledged = checkTrackedWrites(session.overview(), state.results.map.values(), trackedWrites);
   const lost = acknowledged.find(({ retainedBy }) => retainedBy.length === 0);
-  if (lost !== undefined) return { holds: false, actual: `${lost.text}, and ${lost.instead}` };
+  if (lost !== undefined)
+    return { holds: false, actual: `${lost.text}, and ${lost.instead}`, finding: `${lost.text}, but ${lost.instead}` };
   return {
     holds: acknowledged.length > 0,
     actual: acknowledged.length === 0 ? 'none of the tracked writes has been acknowledged yet' : 'no tracked write has been lost',

@@ -6,6 +6,7 @@ import type { Command, CommandContext, CommandResult } from '../../session/comma
 import { styled, textBlock } from '../../view/block.ts';
 import type { Analysis, AnalysisSource } from '../analysis-source.ts';
 import { type Expectation, evaluateAssertion, type ModelAssertionParser, parseAssertion, parseOptionAsAssertion } from './assertions.ts';
+import { parseSomeAssertion } from './some-assertion.ts';
 
 /** A valid example for each kind of assertion, shown with syntax errors. */
 const EXAMPLES: Readonly<Record<string, string>> = {
@@ -19,6 +20,7 @@ const EXAMPLES: Readonly<Record<string, string>> = {
   row: 'expect row shop-1 Running',
   rows: 'expect rows 2',
   op: 'expect op 5 unknown',
+  some: 'expect some read by ben stale',
 };
 
 function exampleFor(statement: Statement): string {
@@ -32,11 +34,11 @@ function parseArgs(statement: Statement, parseModelAssertion: ModelAssertionPars
   const reader = new ArgumentReader(statement, exampleFor(statement));
   const negated = reader.keyword('not') !== undefined;
   const fromOption = reader.remaining === 0 ? parseOptionAsAssertion(statement) : undefined;
-  const assertion = fromOption ?? parseAssertion(reader, statement, parseModelAssertion);
+  const assertion = fromOption ?? parseSomeAssertion(reader, statement) ?? parseAssertion(reader, statement, parseModelAssertion);
   if (isProblem(assertion)) return assertion;
   const problem =
     reader.expectEnd() ??
-    (fromOption === undefined && assertion.kind !== 'check' ? reader.rejectOptions() : undefined) ??
+    (fromOption === undefined && !('evaluate' in assertion) ? reader.rejectOptions() : undefined) ??
     reader.rejectBackground();
   if (problem !== undefined) return problem;
   return { assertion, negated, source: statement.text.replace(/^\S+\s+/, '') };
@@ -70,6 +72,7 @@ export const createExpectCommand = (analysis: AnalysisSource): Command<Expectati
     'expect promises',
     'expect check linearizable [violated [by 7]]',
     'expect op 5 unknown',
+    'expect some read by ben stale | some partition',
     'expect not …',
   ],
   help: 'assert something about the last result or the cluster; a script exits with status 1 if an assertion fails',
@@ -81,7 +84,9 @@ export const createExpectCommand = (analysis: AnalysisSource): Command<Expectati
     const result = evaluateAssertion(context, assertion);
     if (isProblem(result)) return result;
     const held = result.inapplicable === true ? false : result.holds !== negated;
-    const row = { held, expected: source, actual: result.actual };
+    // A replica's value can contradict a negation in only one way.
+    const finding = negated && assertion.kind === 'holds' ? undefined : result.finding;
+    const row = { held, expected: source, actual: result.actual, evidence: { op: result.op, record: result.record, finding } };
     if (held) return { blocks: [textBlock([styled('✓', 'ok'), ` ${source}`])], row };
     const { explainTimelineEntry, findTimelineEntry } = yield* awaitAnalysis(context, analysis);
     const entry = context.session.capabilities.quiet === true ? undefined : findTimelineEntry(context.session, result.op);

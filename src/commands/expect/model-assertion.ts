@@ -8,6 +8,7 @@ import { findFirstViolation } from '../check/first-violation.ts';
 import { parseSingleModel } from '../check/model-arguments.ts';
 import { checkSessionHistorySync } from '../check/session-history.ts';
 import type { Assertion, AssertionResult } from './assertions.ts';
+import { describeResult } from './findings.ts';
 
 /** Parses the part after `expect check`: `linearizable violated by 7`. */
 export function parseModelAssertion(reader: ArgumentReader, statement: Statement): Assertion | Problem {
@@ -26,6 +27,12 @@ function evaluateModel(context: CommandContext, requested: RequestedModel, viola
   const verdict = checkSessionHistorySync(context.state, requested);
   const { name } = requested.model;
   if (verdict.valid === 'undecided') return { holds: false, actual: `undecided: ${verdict.reason ?? 'the step budget ran out'}` };
+  // A violation shows in a read, so the latest one is what the reader has tried.
+  const record = violated && verdict.valid ? [...context.state.results.map.values()].findLast(({ kind }) => kind === 'read') : undefined;
+  if (record !== undefined) {
+    const finding = describeResult(record, { kind: name === 'linearizable' ? 'stale' : 'value' });
+    return { holds: false, actual: `${name} holds`, record, finding };
+  }
   if (by === undefined || verdict.valid)
     return { holds: verdict.valid !== violated, actual: `${name} ${verdict.valid ? 'holds' : 'is violated'}` };
   const firstViolation = findFirstViolation(requested.model, verdict.operations);

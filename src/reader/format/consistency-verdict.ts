@@ -116,7 +116,8 @@ const check = (model: string, operations: ClusterSnapshot['operations']): boolea
 
 function describeStaleReads({ rows }: ClusterSnapshot): readonly StyledSpan[] {
   const client = rows.findLast(({ stale }) => stale === true)?.client;
-  if (client !== undefined) return [styled(`a stale read by ${client}`, 'stale')];
+  // An exercise's test acts as the default client too.
+  if (client !== undefined) return [styled(client === 'you' ? 'a stale read' : `a stale read by ${client}`, 'stale')];
   // Reads of counters, collections and siblings are not checked for staleness.
   const hasUnchecked = rows.some(({ kind, outcome, stale }) => kind === 'read' && outcome === 'ok' && stale === undefined);
   return hasUnchecked ? [] : [styled('no stale reads', 'dim')];
