@@ -52,6 +52,9 @@ export class Problem {
   }
 }
 
+/** Rejects a command that has nothing left to do, such as a crash of a node that is down. */
+export class RedundantCommand extends Problem {}
+
 export function isProblem(value: unknown): value is Problem {
   return value instanceof Problem;
 }

@@ -4,7 +4,7 @@ import { isBookFence } from '../book/markdown/source-runs.ts';
 import { parseChapter } from '../book/parse/chapter.ts';
 import { isMarkdownLesson, parseLesson } from '../book/parse/lesson.ts';
 import { MARKDOWN_STARTER, SCRIPT_STARTER } from '../book/starters.ts';
-import { findExerciseShortcuts, validateChapter } from '../book/validate/chapter.ts';
+import { findExerciseAdvice, validateChapter } from '../book/validate/chapter.ts';
 import { lintChapter, lintMeasuredNumbers } from '../book/validate/lint.ts';
 import { findUnrecordedPictures, validatePictures } from '../book/validate/pictures.ts';
 import { pushAll } from '../core/arrays.ts';
@@ -104,7 +104,7 @@ function findProblems(
     ...unclosed.map(({ problem }) => problem),
     ...(isMarkdown ? validatePictures(chapter, text, open) : []),
     ...findUnrecordedPictures(chapter),
-    ...findExerciseShortcuts(chapter, (options) => open({ seed: 1, ...options })),
+    ...findExerciseAdvice(chapter, (options) => open({ seed: 1, ...options })),
   ];
   return { errors: [...errors.values()], advice: advice.filter((problem) => !errors.has(keyOf(problem))) };
 }

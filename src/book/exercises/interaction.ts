@@ -63,11 +63,20 @@ export interface ExerciseUpdate<S> {
   readonly record?: ExerciseProgress;
   /** A one-line message, shown until the next action. */
   readonly notice?: string;
-  /** An entry for the log of the reader's commands. `remark` is Markdown. */
-  readonly output?: { readonly command?: string; readonly blocks: readonly Block[]; readonly remark?: string; readonly isFeedback?: true };
-  /** In a `ClusterReport`, the feedback that applies now. Any other is withdrawn from the log. */
-  readonly feedback?: string | undefined;
+  readonly output?: ExerciseOutput;
+  /**
+   * In a `ClusterReport`, the feedback that applies now. An entry is added to the log unless it is
+   * there already, and any other feedback is withdrawn.
+   */
+  readonly feedback?: readonly ExerciseOutput[];
   readonly simulation?: Simulation<S> | undefined;
+}
+
+/** An entry for the log of the reader's commands. `remark` is Markdown. */
+export interface ExerciseOutput {
+  readonly command?: string;
+  readonly blocks: readonly Block[];
+  readonly remark?: string;
 }
 
 /**
@@ -115,15 +124,30 @@ export interface ExerciseCluster<S> {
   readonly client?: ClientAccess;
   /** If set, it replaces the remedies of `why`, which may solve the exercise. */
   readonly insteadOfRemedies?: Line | undefined;
+  /** True if a bare `why` or `play` is about the exercise's test, and not the last command. */
+  readonly showsTestResult?: boolean;
+  /** Returns undefined if the exercise has no test. */
+  forkAtVerdict?(): Task<TestFork | undefined>;
   /** Returns the line to run for one that the reader typed. */
   respell?(line: string): string;
   start(): Task<ClusterReport<S>>;
   /** If a bookmark's lines must not be replayed, returns the log entry that shows them instead. */
-  rejectSavedLines?(lines: readonly string[]): Task<ExerciseUpdate<S>['output']>;
+  rejectSavedLines?(lines: readonly string[]): Task<ExerciseOutput | undefined>;
   /** Called after each typed line. A line that is `replayed` from a bookmark is no new attempt. */
   grade(replayed: boolean): Task<ClusterReport<S>>;
   /** Called for a verb that the interaction's `update` leaves unhandled. */
   handle(verb: ExerciseVerb): Task<ClusterReport<S>>;
+}
+
+/** A copy of the exercise's cluster on which the test has run, up to the point of its verdict. */
+export interface TestFork {
+  readonly session: SessionApi;
+  /** The command that decided the verdict, if one did. It may be older than the test. */
+  readonly command: { readonly n: number; readonly text: string; readonly isOfTest: boolean } | undefined;
+  /** False if no command of the test is in effect at that point. */
+  readonly hasStarted: boolean;
+  /** Says why the test could not get that far. */
+  readonly obstacle: string | undefined;
 }
 
 export interface ClusterReport<S> extends ExerciseUpdate<S> {

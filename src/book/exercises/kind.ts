@@ -32,8 +32,8 @@ export interface ExerciseKind<E extends Exercise = Exercise> {
    * line. `strict` adds the editorial rules.
    */
   validate(exercise: E, open: SessionFactory, strict: boolean): readonly (string | Problem)[];
-  /** Describes each way in which a reader can pass without the idea that the exercise teaches. */
-  findShortcuts?(exercise: E, open: SessionFactory): readonly string[];
+  /** Describes the flaws that leave the exercise working, such as a way to pass without its idea. */
+  advise?(exercise: E, open: SessionFactory): readonly string[];
   /** True if `validate` would notice a change in the simulated outcome, so it can back a claim. */
   hasAssertion(exercise: E): boolean;
   /** Returns undefined unless the exercise can produce new questions. */

@@ -35,8 +35,8 @@ export type ViewPart =
   | { readonly kind: 'text-answer'; readonly answer: string; readonly reply?: string | undefined }
   /** A field for an answer of a few characters. `form` reads like `a number`. `reply` is Markdown. */
   | { readonly kind: 'short-answer'; readonly form: string; readonly reply: string | undefined }
-  /** Sends the reader to the command prompt. `limit` reads like `at most 5 commands`. */
-  | { readonly kind: 'commands'; readonly limit: string | undefined; readonly isSolved: boolean; readonly unmetGoals?: readonly string[] }
+  /** Sends the reader to the command prompt. */
+  | { readonly kind: 'commands'; readonly isSolved: boolean; readonly unmetGoals?: readonly string[] }
   /** Earlier answers: as a table with headings if there is one and it fits, or else as a list. */
   | { readonly kind: 'attempts'; readonly table: readonly (readonly string[])[] | undefined; readonly list: readonly string[] }
   | { readonly kind: 'time-axes'; readonly legend: string; readonly axes: readonly TimeAxis[] };

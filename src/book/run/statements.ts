@@ -54,7 +54,7 @@ export function* checkExpectations(session: SessionApi, expects: readonly Comman
 export const expectationResults = (results: readonly StatementResult[]): readonly ExpectationResult[] =>
   results.filter(({ statement }) => statement.verb === 'expect').map(toExpectationResult);
 
-function toExpectationResult(result: StatementResult): ExpectationResult {
+export function toExpectationResult(result: StatementResult): ExpectationResult {
   const { text } = result.statement;
   const problem = rejectionOf(result);
   if (problem !== undefined) return { text, held: false, problem };

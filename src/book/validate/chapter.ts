@@ -29,12 +29,12 @@ export function validateChapter(chapter: Chapter, baseFactory: SessionFactory, s
   return problems.map(({ what, remedy, at }) => new Problem(what, remedy, at === undefined ? at : { ...at, file: chapter.file }));
 }
 
-/** Reports the exercises that can be passed without thinking. They still work, so this is advice. */
-export function findExerciseShortcuts(chapter: Chapter, baseFactory: SessionFactory): readonly Problem[] {
+/** Reports the exercises that can be passed without thinking, or whose feedback can mislead. They still work, so this is advice. */
+export function findExerciseAdvice(chapter: Chapter, baseFactory: SessionFactory): readonly Problem[] {
   const open = chapterSessionFactory(chapter, baseFactory);
   const exercises = chapter.sections.flatMap(({ blocks }) => blocks.flatMap((block) => ('exercise' in block ? [block.exercise] : [])));
   return exercises.flatMap((exercise) =>
-    (kindOf(exercise).findShortcuts?.(exercise, open) ?? []).map(
+    (kindOf(exercise).advise?.(exercise, open) ?? []).map(
       (what) => new Problem(`exercise ${exercise.slug}: ${what}`, undefined, { ...exercise.at, file: chapter.file }),
     ),
   );

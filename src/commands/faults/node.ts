@@ -1,5 +1,5 @@
 import type { MachineId } from '../../core/ids.ts';
-import { isProblem, Problem } from '../../core/problem.ts';
+import { isProblem, Problem, RedundantCommand } from '../../core/problem.ts';
 import { clipInput, joinWithAnd } from '../../core/text.ts';
 import { formatDuration } from '../../core/units.ts';
 import { ArgumentReader, sourceSpanOf } from '../../lang/argument-reader.ts';
@@ -45,20 +45,25 @@ function machineOf(context: CommandContext, machineId: MachineId): Machine {
   return context.state.world.at(machineId) as Machine;
 }
 
-/** Returns a Problem for the first target whose condition does not allow the command. */
+/**
+ * Returns a Problem for the first target whose condition does not allow the command. `subject`
+ * precedes the node's name.
+ */
 function validateTargets(
   context: CommandContext,
   words: readonly WordToken[],
   machineIds: readonly MachineId[],
   rejectionReason: (node: Machine) => string | undefined,
+  subject = '',
 ): Problem | undefined {
-  for (const [i, machineId] of machineIds.entries()) {
-    const reason = rejectionReason(machineOf(context, machineId));
-    const word = words[i];
-    if (reason !== undefined)
-      return new Problem(`${context.state.name(machineId)} ${reason}`, undefined, word === undefined ? undefined : sourceSpanOf(word));
-  }
-  return undefined;
+  const machines = machineIds.map((machineId) => machineOf(context, machineId));
+  const reasons = machines.map(rejectionReason);
+  const first = reasons.findIndex((reason) => reason !== undefined);
+  const [machineId, word] = [machineIds[first], words[first]];
+  if (machineId === undefined) return undefined;
+  const isRedundant = !reasons.includes(undefined) && !machines.some(({ removed }) => removed);
+  const what = `${subject}${context.state.name(machineId)} ${reasons[first]}`;
+  return new (isRedundant ? RedundantCommand : Problem)(what, undefined, word && sourceSpanOf(word));
 }
 
 function reportNodes(context: CommandContext, machineIds: readonly MachineId[], description: string): CommandResult {
@@ -165,11 +170,11 @@ function defineNodeFault(spec: NodeFaultSpec): Command<FaultTargets> {
       if (machineIds.length + crashedProcesses.length === 0 && defaultTargets !== undefined) return defaultTargets.none;
       const processName = process === undefined ? undefined : findProcess(context, machineIds[0] as MachineId, process);
       if (isProblem(processName)) return processName;
-      const problem = validateTargets(context, words, machineIds, (n) =>
-        spec.rejectionReason(processName === undefined ? n : n.process(processName)),
-      );
-      if (problem !== undefined)
-        return processName === undefined ? problem : new Problem(`${processName} on ${problem.what}`, problem.remedy, problem.at);
+      const problem =
+        processName === undefined
+          ? validateTargets(context, words, machineIds, spec.rejectionReason)
+          : validateTargets(context, words, machineIds, (n) => spec.rejectionReason(n.process(processName)), `${processName} on `);
+      if (problem !== undefined) return problem;
       const refusals: StartFailure[] = [];
       const applied: MachineId[] = [];
       for (const machineId of machineIds) {
@@ -264,7 +269,10 @@ export const restartCommand = defineNodeFault({
   help: 'restart nodes from their data on disk, killing them first if they are running; by default, all nodes that are down',
   acceptsProcess: true,
   find: resolveNodes,
-  defaultTargets: { where: (n) => !n.up && !n.removed, none: new Problem('no node is down', 'to restart a running node, give its name') },
+  defaultTargets: {
+    where: (n) => !n.up && !n.removed,
+    none: new RedundantCommand('no node is down', 'to restart a running node, give its name'),
+  },
   rejectionReason: (n) =>
     'removed' in n && n.removed ? 'has been permanently removed from the cluster; use member add to add a new node' : undefined,
   apply: restartNode,
@@ -284,7 +292,7 @@ export const resumeCommand = defineNodeFault({
   usage: ['resume a', 'resume'],
   help: 'resume paused processes; by default, all of them',
   find: resolveNodesOrClients,
-  defaultTargets: { where: (n) => n.paused, none: new Problem('nothing is paused', 'pause a node first: pause a 8s') },
+  defaultTargets: { where: (n) => n.paused, none: new RedundantCommand('nothing is paused', 'pause a node first: pause a 8s') },
   rejectionReason: (n) => ('paused' in n && !n.paused ? `is not paused (${nodeConditionOf(n)})` : undefined),
   apply: resumeNode,
   resultText: 'resumed',

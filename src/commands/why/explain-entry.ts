@@ -43,6 +43,7 @@ export function* explainTimelineEntry(context: CommandContext, entry: TimelineEn
   const { explanation, suggestions } = yield* explainEntry(context, entry);
   const { sentences, headline, roots, history, gaps } = explanation;
   const summary = formatParagraph(sentences, {
+    lastNumberedCommand: context.session.capabilities.lastNumberedCommand,
     names: (machine) => context.state.name(machine),
     commandText: (n) => context.session.commandTexts.get(n) ?? '',
   });

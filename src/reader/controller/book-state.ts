@@ -162,7 +162,7 @@ export interface CommandLogEntry {
   readonly usedCluster?: boolean;
   /** A Markdown hint or feedback, shown after the output. */
   readonly remark?: string;
-  /** Set if `remark` is feedback on an attempt. It stays only while it applies. */
+  /** Set on feedback on an attempt. It stays only while it applies. */
   readonly isFeedback?: true;
   /** True if a hidden cluster refused the command. It must not run when a bookmark is replayed. */
   readonly isRefused?: boolean;
@@ -287,7 +287,7 @@ export type BookAction =
       readonly part: ExercisePart;
       readonly update: ExerciseUpdate<unknown>;
       readonly snapshot: ClusterSnapshot;
-      /** The cluster after the exercise's follow-up test, if that has just passed. */
+      /** The cluster after the exercise's test, if that has just passed or been explained. */
       readonly followUpSnapshot: ClusterSnapshot | undefined;
     }
   | {

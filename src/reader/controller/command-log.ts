@@ -1,3 +1,4 @@
+import { deepEqual } from '../../core/copy.ts';
 import type { BookAction, BookState, CommandLogEntry } from './book-state.ts';
 
 const LOG_LIMIT = 400;
@@ -19,8 +20,12 @@ export function appendToLinkLog(
   return { ...state, link: { ...link, log: [...link.log, entry].slice(-LOG_LIMIT), snapshot: snapshot ?? link.snapshot } };
 }
 
-/** Removes all feedback on attempts, except the latest entry that holds the `current` one. */
-export function withdrawStaleFeedback(log: readonly CommandLogEntry[], current: string | undefined): readonly CommandLogEntry[] {
-  const kept = log.findLast(({ isFeedback, remark }) => isFeedback === true && remark === current);
-  return log.filter((entry) => entry.isFeedback !== true || entry === kept);
+/** Withdraws the feedback that no longer applies, and adds the `current` entries that the log lacks. */
+export function updateFeedback(state: BookState, current: readonly CommandLogEntry[]): BookState {
+  const isAmong = (entries: readonly CommandLogEntry[], { blocks, remark }: CommandLogEntry): boolean =>
+    entries.some((other) => other.remark === remark && deepEqual(other.blocks, blocks));
+  const log = state.panel.log.filter((entry) => entry.isFeedback !== true || isAmong(current, entry));
+  return current
+    .filter((entry) => !isAmong(log, entry))
+    .reduce((next, entry) => appendToLog(next, { ...entry, isFeedback: true }), { ...state, panel: { ...state.panel, log } } as BookState);
 }

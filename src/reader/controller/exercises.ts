@@ -7,7 +7,7 @@ import type { ExercisePart } from '../state/page-parts.ts';
 import { currentExercise, exerciseStateOf, isPartFinished, withExerciseState } from '../state/reader-state.ts';
 import type { BookAction, BookState, ReducerResult } from './book-state.ts';
 import { currentChapter } from './book-state.ts';
-import { appendToLog, withdrawStaleFeedback } from './command-log.ts';
+import { appendToLog, updateFeedback } from './command-log.ts';
 import { isClusterHidden } from './disclosure.ts';
 
 /** Returns undefined if there is no current exercise, or if the input means nothing to it. */
@@ -50,10 +50,10 @@ export function applyClusterUpdate(
   before: BookState,
   { part, update, snapshot, followUpSnapshot }: Extract<BookAction, { readonly type: 'exercise-updated' }>,
 ): ReducerResult {
-  const { state, effects } = applyExerciseUpdate(before, part, update);
+  const { state: updated, effects } = applyExerciseUpdate(before, part, update);
+  const state = updateFeedback(updated, update.feedback ?? []);
   const reading = { ...state.reading, exerciseClusters: new Map(state.reading.exerciseClusters).set(part, snapshot) };
-  const log = withdrawStaleFeedback(state.panel.log, update.feedback);
-  const open = !isPartFinished(reading, part) || log.length > 0;
+  const open = !isPartFinished(reading, part) || state.panel.log.length > 0;
   const shown = isClusterHidden(reading, part) ? undefined : (followUpSnapshot ?? snapshot);
-  return { state: { ...state, reading, panel: { ...state.panel, log, open, snapshot: shown, followUpSnapshot } }, effects };
+  return { state: { ...state, reading, panel: { ...state.panel, open, snapshot: shown, followUpSnapshot } }, effects };
 }

@@ -18,6 +18,7 @@ import { explainMistake } from '../playback/mistake.ts';
 import { type ClusterSnapshot, takeSnapshot } from '../playback/record-run.ts';
 import { findObstacle, type LineResult, replaceRemedies, runReaderLine } from '../playback/sandbox-command.ts';
 import { SceneRunner } from '../playback/scene-runner.ts';
+import { type ExerciseLineResult, splitAtRequests, TestExplainer } from '../playback/test-explainer.ts';
 import type { QuestionRequest } from '../practice/round.ts';
 import { bookGlossary } from '../reference/glossary.ts';
 import { drawReplacements } from '../review/items.ts';
@@ -60,6 +61,7 @@ export class JobRunner {
   private readonly sandboxes = new WeakMap<CommandTarget, SessionApi>();
   private readonly questions = new WeakMap<QuestionRequest, Question>();
   private readonly preview = new SandboxPreview();
+  private readonly testExplainer = new TestExplainer();
   /**
    * Each session has its own file access, so that saving in one section cannot silently overwrite a
    * file saved in another.
@@ -68,6 +70,8 @@ export class JobRunner {
   /** The sandboxes that no longer hold the cluster as their example left it. */
   private readonly changedSandboxes = new WeakSet<SessionApi>();
   private readonly queue: { readonly job: SimulationJob; readonly chapter: Chapter }[] = [];
+  /** True while the reader's command has finished, and the exercise's test is running. */
+  private isGrading = false;
   private current:
     | { readonly job: SimulationJob; readonly task: Task<unknown>; readonly startedMs: number; lastProgressMs: number }
     | undefined;
@@ -142,13 +146,14 @@ export class JobRunner {
     this.queue.length = 0;
     this.queue.push(...kept);
     if (current === undefined || isKept(current.job)) return;
+    const effect = this.isGrading ? '  the command ran, but its result was not tested' : '  the command was undone';
     this.current = undefined;
     current.task.return(undefined);
     this.dispatch({
       type: 'output',
       target: targetOf(current.job),
       entry: {
-        blocks: [textBlock([styled('interrupted', 'unknown'), '  the command was undone', reason === undefined ? '' : `: ${reason}`])],
+        blocks: [textBlock([styled('interrupted', 'unknown'), effect, reason === undefined ? '' : `: ${reason}`])],
       },
     });
     this.dispatch({ type: 'command-finished' });
@@ -219,7 +224,7 @@ export class JobRunner {
         if (job.target.kind === 'link' && job.fromPrompt !== true) return this.runLink(job.target, job.line);
         if (job.target.kind === 'exercise' && job.isHidden === true)
           return this.runClientLine(job.target, job.line, job.fromPrompt !== true);
-        return this.runLine(job.target, job.line, job.fromPrompt !== true, job.isQuestionOpen);
+        return this.runLines(job.target, job.line, job.fromPrompt !== true, job.isQuestionOpen);
       case 'exercise-command':
         return this.reportCluster(job.part, this.clusterOf(job.part).handle(job.verb));
       default:
@@ -288,9 +293,16 @@ export class JobRunner {
     yield* this.reportCluster(part, this.clusterOf(part).grade(false));
   }
 
+  private *runLines(target: CommandTarget, source: string, replayed: boolean, isQuestionOpen = false): Task<void> {
+    for (const line of target.kind === 'exercise' ? splitAtRequests(source) : [source])
+      yield* this.runLine(target, line, replayed, isQuestionOpen);
+  }
+
   private *runLine(target: CommandTarget, source: string, replayed: boolean, isQuestionOpen = false): Task<void> {
     const session = yield* this.sessionFor(target);
-    const run = (line: string): Task<LineResult> => this.runOnCluster(target, session, line, replayed);
+    const runOn = (cluster: SessionApi, line: string): Task<LineResult> => this.runOnCluster(target, cluster, line, replayed);
+    const run = (line: string): Task<ExerciseLineResult> =>
+      target.kind === 'exercise' ? this.testExplainer.run(this.clusterOf(target), line, runOn) : runOn(session, line);
     let result = yield* run((target.kind === 'exercise' ? this.clusterOf(target).respell?.(source) : undefined) ?? source);
     const meaning = result.problem && (yield* this.interpret(target, source, result.problem, isQuestionOpen));
     if (meaning !== undefined && !('command' in meaning)) {
@@ -313,7 +325,13 @@ export class JobRunner {
       isReplayed: replayed,
     });
     if (quit) this.dispatch({ type: 'quit', code: 0 });
-    if (target.kind === 'exercise') yield* this.reportCluster(target, this.clusterOf(target).grade(replayed));
+    if (target.kind !== 'exercise') return;
+    this.isGrading = true;
+    try {
+      yield* this.reportCluster(target, this.clusterOf(target).grade(replayed), result.testCluster);
+    } finally {
+      this.isGrading = false;
+    }
   }
 
   private *interpret(
@@ -370,11 +388,11 @@ export class JobRunner {
     return session;
   }
 
-  private *reportCluster(part: ExercisePart, task: Task<ClusterReport<unknown>>): Task<void> {
+  private *reportCluster(part: ExercisePart, task: Task<ClusterReport<unknown>>, testCluster?: SessionApi): Task<void> {
     const { output, test, ...update } = yield* task;
     if (output !== undefined) this.dispatch({ type: 'output', entry: output });
     const { session } = this.clusterOf(part);
-    const followUpSnapshot = test === undefined ? undefined : yield* this.showTest(session.fork(), test);
+    const followUpSnapshot = test === undefined ? testCluster && takeSnapshot(testCluster) : yield* this.showTest(session.fork(), test);
     this.dispatch({ type: 'exercise-updated', part, update, snapshot: takeSnapshot(session), followUpSnapshot });
   }
 

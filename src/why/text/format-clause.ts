@@ -13,6 +13,8 @@ export interface Naming {
   readonly commandText?: (n: number) => string;
   /** False for a command that its text alone identifies. By default, a citation has the number too. */
   readonly needsNumber?: (n: number) => boolean;
+  /** Later commands are always cited without their number. */
+  readonly lastNumberedCommand?: number | undefined;
 }
 
 const MAX_NAMED_ITEMS = 3;
@@ -109,9 +111,9 @@ function joinLines(lines: readonly Line[]): Line {
 }
 
 /** Formats "`remove cart milk` (command 6)", without nesting parentheses. */
-function citeCommand(n: number, { commandText, needsNumber }: Naming, isInParentheses: boolean): Line {
+function citeCommand(n: number, { commandText, needsNumber, lastNumberedCommand = n }: Naming, isInParentheses: boolean): Line {
   if (commandText === undefined) return [`command ${n}`];
-  if (needsNumber?.(n) === false) return quoteCommand(commandText(n));
+  if (n > lastNumberedCommand || needsNumber?.(n) === false) return quoteCommand(commandText(n));
   return line(quoteCommand(commandText(n)), isInParentheses ? `, command ${n}` : ` (command ${n})`);
 }
 

@@ -1,13 +1,20 @@
 import type { Problem } from '../../../core/problem.ts';
 import { formatStatement } from '../../../lang/format.ts';
+import type { Statement } from '../../../lang/statement.ts';
 import type { SessionApi } from '../../../session/types.ts';
+import type { Block } from '../../../view/block.ts';
+import { visibleCommandsOf } from '../../command-lines.ts';
 import { EMPTY_EXERCISE_PROGRESS, type ExerciseProgress } from '../../progress.ts';
 import { firstRejection, runLines, runStatement } from '../../run/statements.ts';
-import type { ExpectationResult, SessionFactory, Task } from '../../types.ts';
+import type { SessionFactory, Task } from '../../types.ts';
 import { codeSpansOf, hasRunAll, parseCommands } from '../hints.ts';
+import type { TestFork } from '../interaction.ts';
+import { type Box, listGoalItems, listOpenBoxes } from './checklist.ts';
+import { describeFailingTest } from './findings.ts';
 import type { ExerciseVerdict } from './grade.ts';
 import { gradeCommandExercise, parseSessionScript } from './grade.ts';
-import { isNearMissAttempt } from './near-miss.ts';
+import { isNearMissAttempt, isRead } from './near-miss.ts';
+import { type Condition, findDecidingCommand, isMet, isOperation, runTest } from './test-run.ts';
 import type { CommandExercise } from './types.ts';
 
 /** An immutable snapshot of a command exercise in progress. */
@@ -18,9 +25,11 @@ export interface ExerciseRunState {
   readonly attempts: number;
   readonly sawSolution: boolean;
   /** Markdown feedback on the last attempt. */
-  readonly feedback?: string;
-  /** Results of the goal's expectations after the last command. */
-  readonly goal: readonly ExpectationResult[];
+  readonly feedback?: string | undefined;
+  /** The checklist after the last command. */
+  readonly boxes: readonly Box[];
+  /** Where the test fails, once the reader has done more than read. */
+  readonly failingTest?: Block | undefined;
   /** Number of state-changing commands that the reader has typed and not undone. */
   readonly commandCount: number;
   /** Set if the exercise is broken and can only be skipped. */
@@ -29,6 +38,7 @@ export interface ExerciseRunState {
 
 const STARTED_NEW_CLUSTER =
   '`use` starts a new cluster, and only the cluster of this exercise can solve it. Type `undo` to return to that one, or `reset`.';
+const SETUP_IS_GONE = 'the setup is gone; type reset';
 const UNDID_SETUP = 'That took back a part of the setup, so the goal cannot be met. Type `reset`.';
 
 /**
@@ -43,6 +53,10 @@ export class ExerciseRun {
   private baseline: readonly string[] = [];
   /** The number of lines that the setup added to the session's recording. */
   private setupLength = 0;
+  private setupResults: ReadonlySet<number> = new Set();
+  /** The last attempt that was graded. A command that only looks leaves its script as it is. */
+  private graded: { readonly script: string; readonly verdict: ExerciseVerdict } | undefined;
+  private winningScript: string | undefined;
   private currentState: ExerciseRunState;
 
   /** `saved` restores the progress of earlier attempts, including the hints already shown. */
@@ -57,7 +71,8 @@ export class ExerciseRun {
     this.open = open;
     this.currentSession = open({});
     const { state, attempts, sawSolution } = saved;
-    this.currentState = { status: state, attempts, sawSolution, hints: exercise.hints.slice(0, saved.hints), goal: [], commandCount: 0 };
+    const hints = exercise.hints.slice(0, saved.hints);
+    this.currentState = { status: state, attempts, sawSolution, hints, boxes: listOpenBoxes(exercise), commandCount: 0 };
   }
 
   get state(): ExerciseRunState {
@@ -75,6 +90,7 @@ export class ExerciseRun {
     const ran = yield* runLines(this.currentSession, this.exercise.setup);
     this.baseline = parseSessionScript(this.currentSession).map(formatStatement);
     this.setupLength = this.recordedLines().length;
+    this.setupResults = new Set(this.currentSession.runHistory().rows.map(({ n }) => n));
     const problem = firstRejection(ran);
     if (problem !== undefined) this.update({ problem });
   }
@@ -84,30 +100,69 @@ export class ExerciseRun {
    * count as a new attempt.
    */
   *grade(replayed: boolean = false): Task<ExerciseVerdict> {
-    const script = parseSessionScript(this.currentSession);
-    const continues = this.baseline.every((line, i) => script[i] !== undefined && formatStatement(script[i]) === line);
-    if (this.keepsSetup && !continues) return this.rejectOtherCluster(script.length);
-    const typed = continues ? script.slice(this.baseline.length) : script;
-    const { most = Number.POSITIVE_INFINITY } = this.exercise;
-    const graded = yield* gradeCommandExercise(this.exercise, this.currentSession, this.open);
-    const exceedsLimit = graded.solved && typed.length > most;
-    const verdict = exceedsLimit ? { ...graded, solved: false } : graded;
-    const feedback = exceedsLimit
-      ? `You reached the goal in ${typed.length} commands, but the limit is ${most}. Type \`reset\` to try a shorter way.`
-      : graded.nearMiss !== undefined && isNearMissAttempt(graded.nearMiss, typed, this.currentSession.system)
-        ? graded.nearMiss.feedback
-        : undefined;
-    const { feedback: _, ...rest } = this.currentState;
-    const isNewAttempt = typed.length > rest.commandCount && !replayed;
-    this.currentState = {
-      ...rest,
-      goal: verdict.goal,
-      commandCount: typed.length,
-      ...(feedback === undefined ? {} : { feedback }),
-    };
+    const { exercise, currentSession: session, setupResults } = this;
+    const script = session.script();
+    if (this.graded?.script === script) return this.graded.verdict;
+    const statements = parseSessionScript(session);
+    const continues = this.baseline.every((line, i) => statements[i] !== undefined && formatStatement(statements[i]) === line);
+    const typed = continues ? statements.slice(this.baseline.length) : statements;
+    const commandCount = typed.length;
+    this.graded = undefined;
+    if (this.keepsSetup && !continues) return this.rejectOtherCluster(commandCount);
+    const verdict = yield* gradeCommandExercise(exercise, { session, commandCount, setupResults }, this.open);
+    this.graded = { script, verdict };
+    const { status, attempts } = this.currentState;
+    const isNewAttempt = commandCount > this.currentState.commandCount && !replayed;
+    this.update({ boxes: verdict.boxes, commandCount, ...this.describeAttempt(verdict, typed) });
+    if (verdict.solved && status !== 'solved') this.winningScript = script;
     if (verdict.solved) this.update({ status: 'solved' });
-    else if (this.currentState.status === 'open' && isNewAttempt) this.update({ attempts: this.currentState.attempts + 1 });
+    else if (status === 'open' && isNewAttempt) this.update({ attempts: attempts + 1 });
     return verdict;
+  }
+
+  private describeAttempt(verdict: ExerciseVerdict, typed: readonly Statement[]): Pick<ExerciseRunState, 'feedback' | 'failingTest'> {
+    const { exercise, currentSession: session } = this;
+    const { nearMiss, solved, goal } = verdict;
+    const unmet = goal.find((condition) => !isMet(condition));
+    if (unmet === undefined) {
+      const limit = `You reached the goal in ${typed.length} commands, but the limit is ${exercise.most}.`;
+      return { feedback: solved ? undefined : `${limit} Type \`reset\` to try a shorter way.`, failingTest: undefined };
+    }
+    const hasActed = typed.some((statement) => !isRead(statement, session.system));
+    const blocked = goal.find(({ obstacle }) => obstacle !== undefined);
+    return {
+      feedback: nearMiss !== undefined && isNearMissAttempt(nearMiss, typed, session.system) ? nearMiss.feedback : undefined,
+      failingTest: hasActed || blocked !== undefined ? describeFailingTest(exercise, blocked ?? unmet, session.system) : undefined,
+    };
+  }
+
+  /**
+   * True if the latest result on the screen is the test's: the reader's last command has won, or it
+   * was not an operation with a result of its own.
+   */
+  get showsTestResult(): boolean {
+    const { exercise, currentSession: session, currentState: state } = this;
+    if (visibleCommandsOf(exercise.again).length === 0 || this.graded === undefined || state.commandCount === 0) return false;
+    if (state.status === 'solved') return this.graded.script === this.winningScript;
+    const last = parseSessionScript(session).at(-1);
+    return last !== undefined && !isOperation(last, session.system);
+  }
+
+  /** Runs the test on a fork, up to its first unmet condition or else its last box. Undefined if there is no test. */
+  *forkAtVerdict(): Task<TestFork | undefined> {
+    const goal: readonly Condition[] = this.graded?.verdict.goal ?? [];
+    if (visibleCommandsOf(this.exercise.again).length === 0 || goal.length === 0) return undefined;
+    const unmet = goal.findIndex((condition) => !isMet(condition));
+    const lastOfChecklist = listGoalItems(this.exercise).at(-1)?.indexes.at(-1);
+    const session = this.currentSession.fork({ lastNumberedCommand: this.currentSession.commands });
+    const condition = (yield* runTest(this.exercise, session, this.open, unmet < 0 ? lastOfChecklist : unmet)).at(-1);
+    if (condition === undefined) return undefined;
+    const { steps, obstacle, evidence } = condition;
+    const n = findDecidingCommand(condition, session.system);
+    const step = steps.find((candidate) => candidate.n === n);
+    const text = step?.statement.text ?? (evidence?.record ?? session.runHistory().rows.find((row) => row.n === n))?.command;
+    const command = n === undefined || text === undefined ? undefined : { n, text, isOfTest: step !== undefined };
+    return { session, command, hasStarted: steps.length > 0, obstacle };
   }
 
   /** Reveals the next hint, if any is left. */
@@ -152,7 +207,8 @@ export class ExerciseRun {
     const { hints, attempts, sawSolution } = this.currentState;
     this.currentSession = this.open({});
     this.baseline = [];
-    this.currentState = { status: 'open', hints, attempts, sawSolution, goal: [], commandCount: 0 };
+    this.graded = undefined;
+    this.currentState = { status: 'open', hints, attempts, sawSolution, boxes: listOpenBoxes(this.exercise), commandCount: 0 };
   }
 
   /** The part of the state that is saved to the progress file. */
@@ -164,8 +220,11 @@ export class ExerciseRun {
   /** The session no longer starts with the setup. */
   private rejectOtherCluster(commandCount: number): ExerciseVerdict {
     const typed = parseCommands(this.currentSession, this.recordedLines().slice(this.setupLength));
-    this.update({ goal: [], commandCount, feedback: typed.some(({ verb }) => verb === 'use') ? STARTED_NEW_CLUSTER : UNDID_SETUP });
-    return { solved: false, goal: [] };
+    const feedback = typed.some(({ verb }) => verb === 'use') ? STARTED_NEW_CLUSTER : UNDID_SETUP;
+    // The feedback is given once, and may scroll away.
+    const boxes = listOpenBoxes(this.exercise).map((box, i) => (i === 0 ? { ...box, finding: SETUP_IS_GONE } : box));
+    this.update({ boxes, commandCount, feedback, failingTest: undefined });
+    return { solved: false, boxes, goal: [] };
   }
 
   private recordedLines(): readonly string[] {

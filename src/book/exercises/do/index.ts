@@ -1,7 +1,8 @@
 import type { ExerciseKind } from '../kind.ts';
 import type { Worksheet } from '../worksheet.ts';
-import { listGoalItems } from './grade.ts';
-import { commandInteraction, describeLimit } from './interaction.ts';
+import { listOpenBoxes } from './checklist.ts';
+import { findFeedbackFlaws } from './feedback-flaws.ts';
+import { commandInteraction } from './interaction.ts';
 import { parseCommandExercise } from './parse.ts';
 import { findShortcuts } from './shortcuts.ts';
 import type { CommandExercise } from './types.ts';
@@ -20,7 +21,7 @@ export const commandKind: ExerciseKind<CommandExercise> = {
   player: commandInteraction,
   readingText: () => [],
   validate: validateCommandExercise,
-  findShortcuts,
+  advise: (exercise, open) => [...findShortcuts(exercise, open), ...findFeedbackFlaws(exercise, open)],
   hasAssertion: () => true,
   generator: () => undefined,
   print: printCommandExercise,
@@ -28,12 +29,11 @@ export const commandKind: ExerciseKind<CommandExercise> = {
 
 function printCommandExercise(exercise: CommandExercise): Worksheet {
   const { setup, solution, again, goal } = exercise;
-  const limit = describeLimit(exercise);
-  const goals = listGoalItems(exercise).map(({ label }) => label);
+  const goals = listOpenBoxes(exercise).map(({ label }) => label);
   return {
     task: [
       { kind: 'transcript', label: 'Setup:', lines: setup },
-      { kind: 'bullets', label: limit === undefined ? 'Goal:' : `Goal, in ${limit}:`, items: goals },
+      { kind: 'bullets', label: 'Goal:', items: goals },
     ],
     answer: [
       { kind: 'transcript', label: 'One solution:', lines: solution },

@@ -3,13 +3,13 @@ import type { Line } from '../../../view/block.ts';
 import { styled, textBlock, toPlainText } from '../../../view/block.ts';
 import { statementsOf } from '../../command-lines.ts';
 import type { Task } from '../../types.ts';
-import type { ClusterReport, ExerciseCluster, Interaction } from '../interaction.ts';
+import type { ClusterReport, ExerciseCluster, ExerciseOutput, Interaction } from '../interaction.ts';
 import type { ExerciseView } from '../view.ts';
 import { HELP_ACTIONS, statusMark, textParts } from '../view.ts';
+import { type Box, listOpenBoxes } from './checklist.ts';
 import { respellClients } from './client-names.ts';
 import type { ExerciseRunState } from './exercise-run.ts';
 import { ExerciseRun } from './exercise-run.ts';
-import { listGoalItems, listTicks } from './grade.ts';
 import type { CommandExercise } from './types.ts';
 
 export interface CommandExerciseState {
@@ -65,7 +65,7 @@ function clusterOf(run: ExerciseRun, wasSolved: boolean): ExerciseCluster<Comman
   const report = (): Report => ({
     state: { run: run.state, finished: run.state.status !== 'open' },
     record: run.progress,
-    feedback: run.state.feedback,
+    feedback: listFeedback(run.state),
   });
 
   function* start(): Task<Report> {
@@ -77,15 +77,7 @@ function clusterOf(run: ExerciseRun, wasSolved: boolean): ExerciseCluster<Comman
   function* grade(replayed: boolean): Task<Report> {
     const before = run.state;
     const { solved } = yield* run.grade(replayed);
-    const { feedback, commandCount, status } = run.state;
-    // Give no feedback for commands that only inspect the cluster.
-    const hasChanged = commandCount !== before.commandCount || feedback !== before.feedback;
-    const hasFeedback = feedback !== undefined && status !== 'solved' && hasChanged;
-    return {
-      ...report(),
-      ...(hasFeedback ? { output: { blocks: [], remark: feedback, isFeedback: true } } : {}),
-      test: solved && before.status !== 'solved' ? run.exercise.again : undefined,
-    };
+    return { ...report(), test: solved && before.status !== 'solved' ? run.exercise.again : undefined };
   }
 
   function* handle(command: ExerciseVerb): Task<Report> {
@@ -119,6 +111,10 @@ function clusterOf(run: ExerciseRun, wasSolved: boolean): ExerciseCluster<Comman
       const help = run.exercise.hints.length > 0 ? 'hint' : 'solution';
       return [styled('Remedies are hidden during an exercise. For help, type ', 'dim'), styled(help, 'command'), styled('.', 'dim')];
     },
+    get showsTestResult() {
+      return run.showsTestResult;
+    },
+    forkAtVerdict: () => run.forkAtVerdict(),
     respell: (line) => respellClients(run.exercise, line),
     start,
     *rejectSavedLines(lines) {
@@ -131,21 +127,33 @@ function clusterOf(run: ExerciseRun, wasSolved: boolean): ExerciseCluster<Comman
   };
 }
 
-export const describeLimit = ({ most }: CommandExercise): string | undefined =>
-  most === undefined ? undefined : `at most ${most} commands`;
+function listFeedback({ status, failingTest, feedback }: ExerciseRunState): readonly ExerciseOutput[] {
+  if (status === 'solved') return [];
+  return [
+    ...(failingTest === undefined ? [] : [{ blocks: [failingTest] }]),
+    ...(feedback === undefined ? [] : [{ blocks: [], remark: feedback }]),
+  ];
+}
+
+const renderBox = ({ label, isTicked, finding }: Box): Line => [
+  statusMark(isTicked ? true : undefined),
+  label,
+  ...(finding === undefined ? [] : [styled(` (${finding})`, 'dim')]),
+];
 
 function viewCommandExercise(exercise: CommandExercise, { run }: CommandExerciseState): ExerciseView {
   const isSolved = run?.status === 'solved';
-  const ticks = listTicks(exercise, run?.goal ?? []);
-  const goals = listGoalItems(exercise).map(({ label }) => label);
-  const lines = goals.map((label, i): Line => [statusMark(isSolved || ticks[i] ? true : undefined), label]);
+  const graded = run?.boxes ?? listOpenBoxes(exercise);
+  // The reader may go on typing after a win, which stands.
+  const boxes = isSolved ? graded.map(({ label }): Box => ({ label, isTicked: true })) : graded;
+  const lines = boxes.map(renderBox);
   const result = isSolved ? ['Exercise solved.'] : lines.map(toPlainText);
   return {
     title: exercise.title,
     question: exercise.question,
     parts: [
       { kind: 'checklist', lines },
-      { kind: 'commands', limit: describeLimit(exercise), isSolved, unmetGoals: goals.filter((_, i) => !ticks[i]) },
+      { kind: 'commands', isSolved, unmetGoals: boxes.filter(({ isTicked }) => !isTicked).map(({ label }) => label) },
       ...textParts(isSolved || run?.status === 'skipped' ? exercise.lesson : undefined),
     ],
     problem: run?.problem,

@@ -1,19 +1,80 @@
 import type { Statement } from '../../../lang/statement.ts';
 import { stripToolPrefix } from '../../../session/command-suggestions.ts';
 import type { SessionApi } from '../../../session/types.ts';
-import { findSystem, type System } from '../../../systems/index.ts';
+import { findSystem } from '../../../systems/index.ts';
 import { statementsOf } from '../../command-lines.ts';
 import { RunCache } from '../../run/cache.ts';
-import { runLines } from '../../run/statements.ts';
+import { allExpectationsHold, checkExpectations, runLines } from '../../run/statements.ts';
 import type { SessionFactory, Task } from '../../types.ts';
+import { listGoalItems } from './checklist.ts';
+import { type Condition, runTest } from './test-run.ts';
 import type { CommandExercise, NearMiss } from './types.ts';
+
+/** The anticipated mistake that an attempt matches. */
+export interface NearMissMatch {
+  readonly nearMiss: NearMiss;
+  /** True if the attempt's operations came from other clients than those of the near miss. */
+  readonly hasOtherClients: boolean;
+}
+
+/**
+ * Near misses are matched by resulting state rather than typed commands, and before the test runs,
+ * so feedback never contradicts the screen. Feedback was written for the checklist that the near
+ * miss's own commands produce, so it is not given with any other. Client names only break ties.
+ */
+export function* findNearMiss(
+  exercise: CommandExercise,
+  session: SessionApi,
+  goal: readonly Condition[],
+  open: SessionFactory,
+): Task<NearMissMatch | undefined> {
+  const ticks = listLabelledTicks(exercise, goal);
+  let fork: SessionApi | undefined;
+  let fallback: NearMissMatch | undefined;
+  for (const nearMiss of exercise.near) {
+    let hasOtherClients = false;
+    if (nearMiss.when.length > 0) {
+      fork ??= session.fork();
+      if (!allExpectationsHold(yield* checkExpectations(fork, nearMiss.when))) continue;
+    } else {
+      const [actual, expected] = [fingerprintSession(session, nearMiss), yield* fingerprintNearMiss(exercise, nearMiss, open)];
+      if (actual.state !== expected.state) continue;
+      hasOtherClients = actual.clients !== expected.clients;
+    }
+    if (ticks !== (yield* ticksOfNearMiss(exercise, nearMiss, open))) continue;
+    if (!hasOtherClients) return { nearMiss, hasOtherClients };
+    fallback ??= { nearMiss, hasOtherClients };
+  }
+  return fallback;
+}
+
+/** Serialises which of the author's labels hold. */
+const listLabelledTicks = (exercise: CommandExercise, goal: readonly Condition[]): string =>
+  listGoalItems(exercise)
+    .map(({ labelledIndexes }) => labelledIndexes.every((i) => goal[i]?.held === true))
+    .join();
+
+const cachedTicks = new RunCache<NearMiss, string>();
+
+function ticksOfNearMiss(exercise: CommandExercise, near: NearMiss, open: SessionFactory): Task<string> {
+  return cachedTicks.getOrRun(open, near, function* () {
+    const session = yield* runNearMiss(exercise, near, open);
+    return listLabelledTicks(exercise, yield* runTest(exercise, session.fork(), open));
+  });
+}
+
+interface Fingerprint {
+  readonly state: string;
+  /** Who sent each operation. */
+  readonly clients: string;
+}
 
 /**
  * Serialises a session's partitions, settings, clock faults, leaders, stored values and client
  * results. Times, terms and command numbers are omitted, so different routes to the same state
  * compare equal.
  */
-export function fingerprintSession(session: SessionApi, near: NearMiss): string {
+function fingerprintSession(session: SessionApi, near: NearMiss): Fingerprint {
   const { nodes, sides, settings, faults } = session.overview();
   const nodeStates = nodes.map(({ name, condition, leads, values }) => [
     name,
@@ -23,47 +84,44 @@ export function fingerprintSession(session: SessionApi, near: NearMiss): string 
   ]);
   // A reader may inspect the cluster first, so reads count only if they are part of the mistake.
   const withReads = nearMissIncludesRead(near, session.system);
-  const operations = session
-    .operations()
-    .filter(({ effect }) => withReads || effect !== 'read')
-    .map(({ client, node, effect, key, value, status }) => [client, node, effect, key, value, status]);
+  const operations = session.operations().filter(({ effect }) => withReads || effect !== 'read');
+  const results = operations.map(({ node, effect, key, value, status }) => [node, effect, key, value, status]);
   const clocks = faults.map(({ text }) => text).filter((text) => text.startsWith('clock of '));
-  return JSON.stringify([sides, settings, clocks, nodeStates, operations]);
+  return { state: JSON.stringify([sides, settings, clocks, nodeStates, results]), clients: operations.map(({ client }) => client).join() };
 }
 
-const cache = new RunCache<NearMiss, string>();
+const cachedFingerprints = new RunCache<NearMiss, Fingerprint>();
 
-/**
- * Runs the commands of an anticipated wrong answer in a new session and returns a fingerprint of
- * the resulting state.
- */
-export function fingerprintNearMiss(exercise: CommandExercise, near: NearMiss, open: SessionFactory): Task<string> {
-  return cache.getOrRun(open, near, function* () {
-    const session = open({});
-    yield* runLines(session, [...exercise.setup, ...near.commands]);
-    return fingerprintSession(session, near);
+/** The fingerprint of the state that a near miss's own commands produce. */
+export function fingerprintNearMiss(exercise: CommandExercise, near: NearMiss, open: SessionFactory): Task<Fingerprint> {
+  return cachedFingerprints.getOrRun(open, near, function* () {
+    return fingerprintSession(yield* runNearMiss(exercise, near, open), near);
   });
 }
 
-function isRead(statement: Statement | undefined, system: System): boolean {
-  if (statement === undefined) return false;
+function* runNearMiss({ setup }: CommandExercise, { commands }: NearMiss, open: SessionFactory): Task<SessionApi> {
+  const session = open({});
+  yield* runLines(session, [...setup, ...commands]);
+  return session;
+}
+
+export function isRead(statement: Statement | undefined, systemName: string): boolean {
+  const system = findSystem(systemName);
+  if (statement === undefined || system === undefined) return false;
   const { verb } = stripToolPrefix(statement, system);
   return verb === 'read' || verb === 'get' || system.operations.some((op) => op.verb === verb && (op.kind === 'read' || op.readOnly));
 }
 
-function nearMissIncludesRead({ commands }: NearMiss, systemName: string): boolean {
-  const system = findSystem(systemName);
-  return system !== undefined && statementsOf(commands).some((statement) => isRead(statement, system));
-}
+const nearMissIncludesRead = ({ commands }: NearMiss, system: string): boolean =>
+  statementsOf(commands).some((statement) => isRead(statement, system));
 
 /**
  * True if the reader's last command can be the mistake that `near` describes. A read only inspects
  * the cluster, so it counts only if the mistake itself ends in a read and the reader has done more
  * than read with default options.
  */
-export function isNearMissAttempt(near: NearMiss, typed: readonly Statement[], systemName: string): boolean {
-  const system = findSystem(systemName);
-  if (system === undefined || typed.length === 0) return false;
+export function isNearMissAttempt(near: NearMiss, typed: readonly Statement[], system: string): boolean {
+  if (typed.length === 0) return false;
   if (!isRead(typed.at(-1), system)) return true;
   const mistake = statementsOf(near.commands);
   if (!isRead(mistake.at(-1), system)) return false;

@@ -7,8 +7,8 @@ import type { CommandLine, Exercise } from '../../types.ts';
 export interface CommandExercise extends Exercise {
   readonly kind: 'do';
   /**
-   * Follow-up commands, run on a fork before grading. Their `expect` lines count towards the goal,
-   * but only those with a trailing comment are shown.
+   * The exercise's test: commands that run on a fork before grading. Their `expect` statements
+   * count towards the goal.
    */
   readonly again: readonly CommandLine[];
   /** `expect` statements that must all hold. They are checked on a fork after each command. */

@@ -9,6 +9,7 @@ import { describeRejection, findRejection, findRunProblems, firstRejection, runL
 import type { CommandLine, SessionFactory, Task } from '../../types.ts';
 import { ExerciseRun } from './exercise-run.ts';
 import type { ExerciseVerdict } from './grade.ts';
+import { isMet } from './test-run.ts';
 import type { CommandExercise, NearMiss } from './types.ts';
 
 export function validateCommandExercise(exercise: CommandExercise, open: SessionFactory, strict: boolean): readonly (string | Problem)[] {
@@ -65,7 +66,9 @@ function validateSolution(
   if (rejected.length > 0) return rejected;
   const { verdict } = runFromSetup(exercise, solution, open);
   if (verdict.solved) return [];
-  const missing = verdict.goal.filter(({ held }) => !held).map(({ text, actual }) => `${text} (${actual ?? 'not met'})`);
+  const missing = verdict.goal
+    .filter((condition) => !isMet(condition))
+    .map(({ text, actual, obstacle }) => `${text} (${obstacle ?? actual ?? 'not met'})`);
   if (missing.length === 0) return [`${name} takes more than ${exercise.most} commands`];
   return [`${name} does not reach the goal: ${missing.join(', ')}`];
 }
@@ -119,7 +122,8 @@ function validateDelayedNearMiss(
     [...near.commands.slice(0, -1), parseGeneratedCommand('wait 10s'), ...near.commands.slice(-1)],
     open,
   );
-  if (verdict.solved || verdict.nearMiss === undefined || verdict.nearMiss === near) return [];
+  // An overlap that exists only without client names is advice.
+  if (verdict.nearMiss === undefined || verdict.nearMiss === near || verdict.hasOtherClients === true) return [];
   return [`${name}, ten seconds later, triggers the feedback of another near miss: ${verdict.nearMiss.feedback}`];
 }
 
@@ -128,7 +132,7 @@ export function runFromSetup(
   exercise: CommandExercise,
   lines: readonly CommandLine[],
   open: SessionFactory,
-): { readonly verdict: ExerciseVerdict; readonly changed: boolean } {
+): { readonly verdict: ExerciseVerdict; readonly changed: boolean; readonly run: ExerciseRun } {
   const run = new ExerciseRun(exercise, open);
   runToCompletion(run.start());
   const before = run.session.script();
@@ -138,7 +142,7 @@ export function runFromSetup(
     verdict = runToCompletion(run.grade());
     if (verdict.solved) break;
   }
-  return { verdict: verdict ?? runToCompletion(run.grade()), changed: run.session.script() !== before };
+  return { verdict: verdict ?? runToCompletion(run.grade()), changed: run.session.script() !== before, run };
 }
 
 const canonicalize = (lines: readonly CommandLine[]): string => statementsOf(lines).map(formatStatement).join('\n');

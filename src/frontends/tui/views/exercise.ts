@@ -15,10 +15,8 @@ type Rows = readonly string[];
  */
 export function renderExercise({ title, question, parts, problem }: ExerciseView, draft: string, height: number, draw: RowRenderer): Rows {
   const text = parts.find((part) => part.kind === 'text-answer');
-  const limit = parts.find((part) => part.kind === 'commands')?.limit;
-  const note: Line = limit === undefined ? [] : [styled(`   ${limit}`, 'dim')];
   const mark = styled(text === undefined ? '◆ ' : '✎ ', 'accent');
-  const heading = title === undefined ? [] : [draw.line([mark, styled(title, 'strong'), ...note])];
+  const heading = title === undefined ? [] : [draw.line([mark, styled(title, 'strong')])];
   const renderParts = (shown: readonly ViewPart[]): Rows => shown.flatMap((part) => renderViewPart(part, draw));
   const split = text === undefined ? parts.length : parts.indexOf(text);
   const above = [...renderMarkdown(question, draw), ...renderParts(parts.slice(0, split))];

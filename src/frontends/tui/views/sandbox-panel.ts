@@ -64,10 +64,11 @@ const isHelpAtQuestion = (state: TuiState): boolean => state.panel.log.at(-1)?.u
 /** The output of a typed command may push the page away. Feedback and tests refer to it, and do not. */
 function roomForLongOutput(state: TuiState): number {
   const { wide, bodyHeight } = computeLayout(state);
+  const { numbers = [], usedCluster = false } = state.panel.log.at(-1) ?? {};
   if (
     state.presentation !== undefined ||
     (isHelpAtQuestion(state) && !takesCommands(openQuestionOf(state))) ||
-    (state.panel.log.at(-1)?.numbers ?? []).length === 0
+    (numbers.length === 0 && !usedCluster)
   )
     return 0;
   return bodyHeight - 1 - (wide ? SIDEBAR_ROWS_ABOVE_LONG_OUTPUT : PAGE_ROWS_ABOVE_LONG_OUTPUT);

@@ -69,7 +69,7 @@ export function ExercisePartView({ part, isOpen, isCurrent, isLast }: ExercisePa
       );
     case 'commands':
       if (part.isSolved) return <Feedback correct>✓ Solved.</Feedback>;
-      return isOpen ? <p className="part-note">Type {part.limit ?? 'your commands'} at the prompt.</p> : null;
+      return isOpen ? <p className="part-note">Type your commands at the prompt.</p> : null;
     case 'attempts':
       return <Blocks blocks={[attemptsTable(part)]} />;
     case 'time-axes':

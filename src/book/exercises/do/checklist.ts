@@ -1,0 +1,53 @@
+import { formatCount } from '../../../core/text.ts';
+import type { CommandExercise } from './types.ts';
+
+/** A box of the checklist. The indexes count the `expect` statements of `again:` and then `goal:`. */
+export interface GoalItem {
+  readonly label: string;
+  readonly indexes: readonly number[];
+  /** Those of `indexes` that the author wrote this label for. */
+  readonly labelledIndexes: readonly number[];
+}
+
+/** A box as the reader sees it. */
+export interface Box {
+  readonly label: string;
+  readonly isTicked: boolean;
+  /** For an open box, what was found instead. */
+  readonly finding?: string | undefined;
+}
+
+/**
+ * Gives every expectation a box. A trailing comment labels its line, and lines with the same
+ * comment share a box. Without one, a `goal:` expectation is its own label, and an `again:`
+ * expectation joins the next labelled line of the test, or else a box for the rest of it.
+ */
+export function listGoalItems({ again, goal }: CommandExercise): readonly GoalItem[] {
+  const items = new Map<string, GoalItem>();
+  const unlabelled: number[] = [];
+  let count = 0;
+  const add = (label: string, own: readonly number[]): void => {
+    const { indexes = [], labelledIndexes = [] } = items.get(label) ?? {};
+    items.set(label, { label, indexes: [...indexes, ...unlabelled.splice(0), ...own], labelledIndexes: [...labelledIndexes, ...own] });
+  };
+  for (const { statements, remark } of again) {
+    const indexes = statements.filter(({ verb }) => verb === 'expect').map(() => count++);
+    if (remark === undefined) unlabelled.push(...indexes);
+    else if (indexes.length > 0) add(remark, indexes);
+  }
+  if (unlabelled.length > 0) add(items.size === 0 ? 'the test passes' : 'the rest of the test passes', []);
+  for (const { statements, remark } of goal)
+    for (const { text } of statements.filter(({ verb }) => verb === 'expect')) add(remark ?? text.replace(/^expect\s+/, ''), [count++]);
+  return [...items.values()];
+}
+
+/** The box for `most:`, if the exercise has that limit. */
+export function listLimitBoxes({ most }: CommandExercise, commandCount: number): readonly Box[] {
+  if (most === undefined) return [];
+  const isTicked = commandCount <= most;
+  return [{ label: `at most ${formatCount(most, 'command')}`, isTicked, finding: isTicked ? undefined : `you have used ${commandCount}` }];
+}
+
+/** The checklist before anything has been graded. */
+export const listOpenBoxes = (exercise: CommandExercise): readonly Box[] =>
+  [...listGoalItems(exercise), ...listLimitBoxes(exercise, 0)].map(({ label }) => ({ label, isTicked: false }));

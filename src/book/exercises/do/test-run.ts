@@ -1,0 +1,122 @@
+import { commandNamed } from '../../../commands/index.ts';
+import { RedundantCommand } from '../../../core/problem.ts';
+import type { Statement } from '../../../lang/statement.ts';
+import { EVENTS_PER_SLICE } from '../../../session/time-slice.ts';
+import type { CommandReply, SessionApi } from '../../../session/types.ts';
+import { findSystem } from '../../../systems/index.ts';
+import type { Evidence, ResultRecord } from '../../../view/view-model.ts';
+import { RunCache } from '../../run/cache.ts';
+import { endsSlice, runLines, runStatement, toExpectationResult } from '../../run/statements.ts';
+import type { ExpectationResult, SessionFactory, Task } from '../../types.ts';
+import type { CommandExercise } from './types.ts';
+
+/** A test that needs more simulated events than this is taken never to end. */
+const MAX_TEST_EVENTS = 10_000_000;
+
+/** The result of one `expect` statement of the test or the goal. */
+export interface Condition extends ExpectationResult {
+  readonly evidence?: Evidence | undefined;
+  /** The test's commands that were in effect when it was checked. */
+  readonly steps: readonly TestStep[];
+  /** Set if the test could not get this far. The condition is then unmet, whatever `held` says. */
+  readonly obstacle?: string | undefined;
+}
+
+/** A command of the test that changed the cluster. */
+export interface TestStep {
+  readonly n: number;
+  readonly statement: Statement;
+  /** Set once a client operation has ended. */
+  readonly record?: ResultRecord | undefined;
+}
+
+export const isMet = ({ held, obstacle }: Condition): boolean => held && obstacle === undefined;
+
+export const isOperation = ({ verb }: Statement, system: string): boolean => findSystem(system)?.verbs.includes(verb) === true;
+
+/**
+ * Runs the test and checks the goal. `fork` is left as the test leaves it, or as it was when the
+ * condition at `lastIndex` was checked.
+ */
+export function* runTest(
+  exercise: CommandExercise,
+  fork: SessionApi,
+  open: SessionFactory,
+  lastIndex?: number,
+): Task<readonly Condition[]> {
+  const conditions: Condition[] = [];
+  const budget = { slices: MAX_TEST_EVENTS / EVENTS_PER_SLICE };
+  const scriptLength = (): number => fork.script().split('\n').length;
+  const startLength = scriptLength();
+  let steps: readonly TestStep[] = [];
+  let obstacle: string | undefined;
+  for (const line of [...exercise.again, ...exercise.goal])
+    for (const statement of line.statements) {
+      const reply = budget.slices > 0 ? yield* runWithin(budget, fork, statement, line.line) : undefined;
+      if (reply === undefined) obstacle ??= `the test does not end: \`${statement.text}\` was stopped`;
+      if (statement.verb === 'expect') {
+        const result = reply === undefined ? { text: statement.text, held: false } : toExpectationResult({ line, statement, reply });
+        conditions.push({ ...result, evidence: reply?.rows.at(-1)?.evidence, steps, obstacle });
+        if (conditions.length - 1 === lastIndex) return conditions;
+      } else if (reply?.problem !== undefined) {
+        const mayFail = reply.problem instanceof RedundantCommand || (yield* findOptionalCommands(exercise, open)).has(statement);
+        if (!mayFail) obstacle ??= `the test cannot run \`${statement.text}\`: ${reply.problem.toString()}`;
+      } else if (reply !== undefined) {
+        const changes = isOperation(reply.statement, fork.system) ? 'world' : commandNamed(reply.statement.verb)?.changes;
+        if (changes === 'travel') steps = steps.slice(0, Math.max(0, scriptLength() - startLength));
+        if (changes === 'world') steps = withStep(steps, reply);
+      }
+    }
+  return conditions;
+}
+
+/** Adds the command, and the results of the operations that ended during it. */
+function withStep(steps: readonly TestStep[], { n, statement, rows }: CommandReply): readonly TestStep[] {
+  const all: readonly TestStep[] = [...steps, { n, statement }];
+  return all.map((step) => ({ ...step, record: rows.find((row) => row.n === step.n && row.client !== undefined) ?? step.record }));
+}
+
+/** Returns undefined, and rolls the command back, if the budget runs out. */
+function* runWithin(budget: { slices: number }, session: SessionApi, statement: Statement, line: number): Task<CommandReply | undefined> {
+  const task: Task<CommandReply | undefined> = runStatement(session, statement, line);
+  try {
+    while (budget.slices > 0) {
+      const step = task.next();
+      if (step.done === true) {
+        if (step.value !== undefined && endsSlice(step.value)) yield;
+        return step.value;
+      }
+      budget.slices--;
+      yield step.value;
+    }
+    return undefined;
+  } finally {
+    task.return(undefined);
+  }
+}
+
+const optionalCommands = new RunCache<CommandExercise, ReadonlySet<Statement>>();
+
+/** The test's commands that are rejected after one of the author's alternative solutions, and so cannot be required. */
+function findOptionalCommands(exercise: CommandExercise, open: SessionFactory): Task<ReadonlySet<Statement>> {
+  return optionalCommands.getOrRun(open, exercise, function* () {
+    const rejectedAfter = function* (solution: CommandExercise['solution']): Task<readonly Statement[]> {
+      const results = yield* runLines(open({}).fork(), [...exercise.setup, ...solution, ...exercise.again]);
+      return results.flatMap(({ statement, reply }) => (reply.problem === undefined ? [] : [statement]));
+    };
+    const optional = new Set<Statement>();
+    for (const alternative of exercise.also) for (const statement of yield* rejectedAfter(alternative)) optional.add(statement);
+    // A command that is rejected after the main solution too is a mistake in the test.
+    if (optional.size > 0) for (const statement of yield* rejectedAfter(exercise.solution)) optional.delete(statement);
+    return optional;
+  });
+}
+
+/**
+ * The number of the command that decided a condition: the operation that it is about, or else the
+ * test's last operation before it, the write that it is about, or the test's last command.
+ */
+export function findDecidingCommand({ evidence, steps }: Condition, system: string): number | undefined {
+  const lastOperation = steps.findLast(({ statement }) => isOperation(statement, system));
+  return evidence?.record?.n ?? lastOperation?.n ?? evidence?.op ?? steps.at(-1)?.n;
+}
