@@ -27,7 +27,7 @@ describe('a command exercise', () => {
     expect(typeAndGrade(run, 'cut a c; cut b c; set x pear').solved).toBe(false);
     expect(typeAndGrade(run, 'resume c').solved).toBe(false);
     expect(typeAndGrade(run, 'alice: read x@c --consistency=s').solved).toBe(true);
-    expect(run.state).toMatchObject({ status: 'solved', goal: [{ text: 'expect stale', held: true }] });
+    expect(run.state).toMatchObject({ status: 'solved', boxes: [{ label: 'stale', isTicked: true }] });
   });
 
   it('is not solved if the command limit is exceeded', () => {
@@ -35,6 +35,10 @@ describe('a command exercise', () => {
     runToCompletion(run.start());
     expect(typeAndGrade(run, 'partition c; set x pear; wait 1s; read x@c level=serializable').solved).toBe(false);
     expect(run.state.feedback).toContain('in 4 commands');
+    expect(run.state.boxes).toMatchObject([
+      { label: 'stale', isTicked: true },
+      { label: 'at most 3 commands', isTicked: false, finding: 'you have used 4' },
+    ]);
     expect(typeAndGrade(run, 'undo 2; read x@c level=serializable').solved).toBe(true);
   });
 

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { builtInLevels } from '../../src/book/levels.ts';
 import { parseLesson } from '../../src/book/parse/lesson.ts';
-import { findExerciseShortcuts } from '../../src/book/validate/chapter.ts';
+import { findExerciseAdvice } from '../../src/book/validate/chapter.ts';
 import { openSession } from '../../src/commands/index.ts';
 import { BLIND_STRATEGIES, type Question, scoreStrategy } from '../harness/guessing.ts';
 import { memoize } from '../harness/memoize.ts';
@@ -17,9 +18,13 @@ function expectChance(questions: readonly Question[], limit: number): void {
   expect(findSkews(questions, limit), formatScores('Scores', questions, limit)).toEqual([]);
 }
 
+it('gives no advice on the levels', () => {
+  expect(findExerciseAdvice(builtInLevels(), openSession).map(formatProblem)).toEqual([]);
+});
+
 describe.each([...book, workshop].map((lesson) => [lesson.file, lesson] as const))('%s', (_, lesson) => {
-  it('has no shortcut through an exercise', () => {
-    expect(findExerciseShortcuts(lesson, openSession).map(formatProblem)).toEqual([]);
+  it('gets no advice on its exercises', () => {
+    expect(findExerciseAdvice(lesson, openSession).map(formatProblem)).toEqual([]);
   });
 
   it('rewards no blind strategy', () => {

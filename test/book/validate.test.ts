@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { parseLesson } from '../../src/book/parse/lesson.ts';
-import { findExerciseShortcuts, validateChapter } from '../../src/book/validate/chapter.ts';
+import { findExerciseAdvice, validateChapter } from '../../src/book/validate/chapter.ts';
 import { lintChapter } from '../../src/book/validate/lint.ts';
 import {
   buildChapter,
@@ -195,8 +195,8 @@ describe('chapter lint', () => {
   });
 });
 
-describe('shortcuts through an exercise', () => {
-  const shortcuts = (fields: Record<string, unknown>): string[] => {
+describe('the flaws of an exercise that get advice', () => {
+  const adviceOn = (fields: Record<string, unknown>): string[] => {
     const exercise = {
       kind: 'do',
       slug: 'e',
@@ -208,7 +208,7 @@ describe('shortcuts through an exercise', () => {
       ...fields,
     };
     const yaml = Object.entries(exercise).map(([key, value]) => `${key}: ${JSON.stringify(value)}`);
-    return findExerciseShortcuts(buildChapter(codeFence('exercise', yaml.join('\n'))), openTestSession).map(({ what }) => what);
+    return findExerciseAdvice(buildChapter(codeFence('exercise', yaml.join('\n'))), openTestSession).map(({ what }) => what);
   };
   const near = [{ commands: ['set x new @a', 'read x@b'], feedback: 'Too early.' }];
 
@@ -219,8 +219,25 @@ describe('shortcuts through an exercise', () => {
     ['waiting', { setup: 'use etcd; crash a', goal: 'expect leader in b c' }, '"wait 1s; wait 1m; wait 10m" alone'],
     ['healing', { setup: 'use etcd; partition c; set x new', goal: 'expect x@c = new' }, '"heal; '],
     ['a retry', { near }, '"set x new @a; read x@b; wait 30s; read x@b"'],
+    ['an expectation without a label', { again: 'expect x@a = new' }, '"expect x@a = new" has no box of its own'],
+    [
+      'a near miss that wins before its last command',
+      { near: [{ commands: 'set x new level=all; read x@b; set x no', feedback: 'No.' }] },
+      'near miss 1 reaches the goal if its commands are typed one at a time',
+    ],
+    ['a near miss that only reads', { near: [{ commands: 'read x@b', feedback: 'No.' }] }, 'near miss 1 does not show its feedback'],
+    [
+      'a needless reset',
+      { near: [{ commands: 'set x new level=all', feedback: 'Type `reset`.' }] },
+      'near miss 1 asks for reset, but "read x" then reaches the goal',
+    ],
+    [
+      'near misses that differ only in a client',
+      { near: ['ana', 'ben'].map((client) => ({ commands: `${client}: set x no`, feedback: `Not ${client}.` })) },
+      'near miss 2 differs from near miss 1 only in client names',
+    ],
   ])('include %s', (_, fields, expected) => {
-    expect(shortcuts(fields)).toEqual([expect.stringContaining(expected)]);
+    expect(adviceOn(fields)).toEqual([expect.stringContaining(expected)]);
   });
 
   it.each([
@@ -228,6 +245,6 @@ describe('shortcuts through an exercise', () => {
     ['a retry, if the solution waits too', { near, solution: ['set x new', 'wait 1s', 'read x@b'] }],
     ['a goal that holds from the start, which is an error', { goal: 'expect x@a = old' }],
   ])('do not include %s', (_, fields) => {
-    expect(shortcuts(fields)).toEqual([]);
+    expect(adviceOn(fields)).toEqual([]);
   });
 });

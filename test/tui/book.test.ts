@@ -125,7 +125,7 @@ describe('the prompt', () => {
 
   it('opens an exercise by name, even after an unanswered question', async () => {
     const term = startCapTutor(['learn', '1/keep-writing'], home);
-    await term.waitForText("· Ben's purchase is stored");
+    await term.waitForText('· c stores seat=ben');
     await quitWith(term, keys.ctrl('d'));
   });
 

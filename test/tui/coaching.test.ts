@@ -23,9 +23,10 @@ async function openExercise(name: string, chapters = book): Promise<HeadlessRead
   return reader;
 }
 
+/** The marks and labels, without what each box has found. */
 function checklistOf({ state: { reading } }: HeadlessReader): readonly string[] {
   const { parts } = exerciseViewOf(reading, currentExercise(reading) ?? expect.unreachable('no exercise is open'), 'keyboard');
-  return parts.flatMap((part) => (part.kind === 'checklist' ? part.lines.map(toPlainText) : []));
+  return parts.flatMap((part) => (part.kind === 'checklist' ? part.lines.map((line) => toPlainText(line.slice(0, 2))) : []));
 }
 
 const remarksOf = ({ state }: HeadlessReader): readonly string[] => state.panel.log.flatMap(({ remark }) => remark ?? []);

@@ -148,8 +148,8 @@ describe('a fair exercise', () => {
   });
 
   it('says that set changes no setting', async () => {
-    expect(helpOf(await typeAt('fast-and-fresh', 'set W=2'))).toContain('changed no setting');
-    expect(helpOf(await typeAt('fast-and-fresh', 'set price=2'))).not.toContain('setting');
+    expect(textOf(await typeAt('fast-and-fresh', 'set W=2'))).toContain('changed no setting');
+    expect(textOf(await typeAt('fast-and-fresh', 'set price=2'))).not.toContain('setting');
   });
 
   it('asks for reset before the solution once the cluster has changed', async () => {

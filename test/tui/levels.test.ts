@@ -103,9 +103,11 @@ describe('an exercise', () => {
 
   it('of the built-in lessons is not solved on a new cluster, and says why', async () => {
     const reader = await readerAt('levels/3');
-    await typeAll(reader, NEW_CLUSTER);
-    expect(reader.screen).not.toContain('SOLVED');
+    await reader.type(NEW_CLUSTER[0]);
     expect(oneLine(reader.screen)).toContain('only the cluster of this exercise can solve it');
+    await typeAll(reader, NEW_CLUSTER.slice(1));
+    expect(reader.screen).not.toContain('SOLVED');
+    expect(oneLine(reader.screen)).toContain('(the setup is gone; type reset)');
   });
 
   it('of another author can still be solved on a new cluster', async () => {
