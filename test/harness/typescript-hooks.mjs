@@ -10,9 +10,9 @@ const options = {
   target: 'node20',
   sourcemap: 'inline',
   tsconfigRaw: readFileSync(new URL('tsconfig.json', root), 'utf8'),
-  // The program finds its files relative to the bundle.
-  define: { 'import.meta.url': JSON.stringify(new URL('dist/cli.js', root)) },
 };
+// The program finds its files relative to the bundle.
+const programDefines = { 'import.meta.url': JSON.stringify(new URL('dist/cli.js', root)) };
 
 const cache = fileURLToPath(new URL('node_modules/.cache/typescript-hooks/', root));
 mkdirSync(cache, { recursive: true });
@@ -21,7 +21,8 @@ export async function load(url, context, nextLoad) {
   const loader = /\.(tsx?)$/.exec(url)?.[1];
   if (loader === undefined) return nextLoad(url, context);
   const sourcefile = fileURLToPath(url);
-  const input = [readFileSync(sourcefile, 'utf8'), { ...options, loader, sourcefile }];
+  const define = url.startsWith(new URL('test/', root).href) ? {} : programDefines;
+  const input = [readFileSync(sourcefile, 'utf8'), { ...options, define, loader, sourcefile }];
   const cached =
     cache +
     createHash('sha256')

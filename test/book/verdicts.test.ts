@@ -1,0 +1,60 @@
+import { describe, expect, it } from 'vitest';
+import { attempt, hasFeedback, typedExercise, typedExercises } from './attempts.ts';
+
+const type = (slug, commands) => attempt(typedExercise(slug), commands.split('; '));
+
+describe('a built-in exercise', () => {
+  it.each([
+    ['two-receipts', 'partition c; ana@a: set seat ana; ben@c: set seat ben; read seat'],
+    ['keep-writing', 'wait 5s; ben@c: set seat Ben'],
+    ['eight-left', 'ana: set left 9; ben: set left 9; ben: cas left 10 9'],
+    ['eight-left', 'ben: cas left 9 8; ana: cas left 10 9'],
+    ['stale-on-purpose', 'partition c; set seat ana; read seat @c level=serializable; heal'],
+    ['fast-and-fresh', 'set price 55 level=all; carl: consistency one'],
+    ['fast-and-fresh', 'delay a c 1s; carl: consistency one'],
+    ['lying-ok', 'crash b; crash a; ana: set order ana; restart b; promote b'],
+    ['not-paid', 'consistency quorum'],
+    ['not-paid', 'set receipt paid; wait 10s'],
+    ['answer-first', 'partition c; carl@a: set ask hello; carl@c: read ask'],
+    ['settle-it', 'set order pizza @a; resolve order pizza @b'],
+    ['one-printer', 'heal; apply print replicas=0'],
+    ['pay-once', 'late: set paid late @bank fence=6; late: lock payout'],
+    ['gone-without-cut', 'partition a; set order ana; wait 20s; heal'],
+    ['gone-without-cut', 'crash b c; set order ana; powerloss a; restart b c'],
+    ['two-primaries', 'crash a'],
+    ['two-primaries', 'promote c; follow a b'],
+    ['beat-quorum', 'partition a; set seat ana level=one; powerloss a'],
+    ['quorums', 'pause a'],
+    ['kubernetes', 'crash cp3'],
+  ])('%s refuses %s, and says why', (slug, commands) => {
+    const result = type(slug, commands);
+    expect(result.steps.filter(({ isRejected }) => isRejected)).toEqual([]);
+    expect(result.isSolved).toBe(false);
+    expect(hasFeedback(result)).toBe(true);
+  });
+
+  it.each([
+    ['slow-clock', 'read seat; drift a 0.05x; partition a; wait 3s; ben@b: set seat ben'],
+    ['lying-ok', 'read order; crash b; ana: set order ana; crash a; restart b; promote b'],
+    ['last-ticket', 'ana@c: cas seat free ana'],
+    ['make-b-lead', 'powerloss c; set seat ana'],
+  ])('%s accepts %s', (slug, commands) => {
+    expect(type(slug, commands).isSolved).toBe(true);
+  });
+
+  it.each([
+    ['election', 'partition a; set x pear @b', 'Choose a node'],
+    ['beat-quorum', 'skew a +50ms; ana@b: set seat ana; ben@a: set seat ben; mara@c: read seat', 'another kind of fault'],
+    ['stale-on-purpose', 'delay a c 300ms; set seat ana; read seat @a level=serializable', 'Which kind of read'],
+  ])('%s does not answer %s with a remark on another mistake', (slug, commands, remark) => {
+    expect(type(slug, commands).feedback).not.toContain(remark);
+  });
+
+  it('recognises a near miss without its client names', () => {
+    expect(type('gone-ok', 'append order ana; crash a b c').feedback).toContain('A crash stops only the process');
+  });
+
+  it('has no limit on commands, because looking must cost nothing', () => {
+    expect(typedExercises.filter(({ exercise }) => exercise.most !== undefined)).toEqual([]);
+  });
+});
