@@ -9,8 +9,8 @@ export interface WrittenProgress extends Extensible {
   readonly answers: readonly AnswerVersion[];
   /**
    * How often each key point has been ticked or unticked, so an odd count means that it is covered.
-   * Counts only grow, which lets a merge keep an untick. A point that the author added or reworded
-   * after the answer was written has no entry.
+   * Counts only grow, which lets a merge keep an untick. A point has no entry until the reader marks the
+   * answer, nor if the author has added or reworded it since.
    */
   readonly points: Readonly<Record<string, number>>;
 }

@@ -147,10 +147,12 @@ export class HeadlessReader {
     }
   }
 
+  /** Ends the digit with its Enter, so that the next Enter continues. */
   async answer(digit: string): Promise<void> {
     await this.advanceToQuestion();
     await this.press(digit);
     await this.finishPlayback();
+    if (this.state.followsChoice === true) await this.press('return');
   }
 
   /** Waits until all queued simulations have finished. */

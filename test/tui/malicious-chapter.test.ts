@@ -54,7 +54,8 @@ describe('a malicious chapter', () => {
       await reader.press('1');
       await reader.finishPlayback();
       seen += reader.screen;
-      await reader.press('return');
+      await reader.press(' ');
+      if (reader.state.notice?.includes('Enter again') === true) await reader.press('return');
       await reader.finishPlayback();
       seen += reader.screen;
     }

@@ -56,7 +56,7 @@ async function practising(topic = '', chapters = lesson): Promise<HeadlessReader
 async function answer(reader: HeadlessReader, correctly: boolean): Promise<void> {
   const { part } = reader.state.activity.round.current;
   const [right] = runStateOf(reader.state.reading, part).recording.correctChoices;
-  await reader.press(String((correctly ? right : 1 - right) + 1));
+  await reader.press(String((correctly ? right : 1 - right) + 1), 'return');
   await reader.finishPlayback();
 }
 

@@ -169,11 +169,11 @@ describe('a written answer', () => {
   }
 
   it('brings unticked points back until they are ticked', async () => {
-    const reader = await answered('banana', '2', 'return');
+    const reader = await answered('banana', '2', 'return', 'return');
     expect(reader.screen).toMatch(/1 of 1 given, with 1 of 3 key points covered.*retry the 2 key points/s);
     await reader.type('review');
     expect(reader.screen).toMatch(/Why\?.*1 · cause\s+2 · cure.*Because/s);
-    await reader.press('1', '2', 'return');
+    await reader.press('1', '2', 'return', 'return');
     expect(reader.screen).toContain('Nothing is left to review');
     await reader.type('back');
     await reader.press('pageup');

@@ -2,7 +2,7 @@ import { parseTitle } from '../../book/markdown/fragment.ts';
 import { openSession } from '../../commands/index.ts';
 import { isProblem } from '../../core/problem.ts';
 import { parseBookCommand } from '../../lang/book-commands.ts';
-import { answerPrediction, exerciseViewOf, runAwaitingAnswer } from '../state/reader-state.ts';
+import { answerPrediction, currentExercise, exerciseStateOf, exerciseViewOf, runAwaitingAnswer } from '../state/reader-state.ts';
 import { visibleSnapshot } from '../state/selectors.ts';
 import { type BookState, type ReducerResult, resetSandboxPanel, withoutEffects } from './book-state.ts';
 import { openQuestionOf } from './disclosure.ts';
@@ -22,6 +22,16 @@ export function choose(state: BookState, index: number): ReducerResult {
       ? { ...state, notice: `Press a number from 1 to ${choices.length}.` }
       : { ...state, reading: answerPrediction(reading, run, index), panel: resetSandboxPanel(panel) },
   );
+}
+
+/**
+ * True if a digit is now a choice, even one out of range. Many readers end it with Enter, so a front
+ * end must send `skip-animation` for the Enter that directly follows, and never `advance`.
+ */
+export function takesChoice({ reading }: BookState): boolean {
+  const part = currentExercise(reading);
+  const update = part?.interaction.update(part.exercise, exerciseStateOf(reading, part), { type: 'choose', index: 0 });
+  return update !== undefined || runAwaitingAnswer(reading) !== undefined;
 }
 
 const comparable = (text: string): string =>

@@ -111,8 +111,15 @@ function applyAction(state: BookState, action: BookAction): ReducerResult {
     case 'skip-animation':
       return applyUserAction({ ...state, notice: undefined }, action);
     default:
-      return closeLinkOnReturn(state, applyUserAction({ ...state, notice: undefined }, action));
+      return closeLinkOnReturn(state, expireReminder(state, applyUserAction({ ...state, notice: undefined }, action)));
   }
+}
+
+/** "Press Enter again" holds for one action, so Enter after an answer or a command warns anew. */
+function expireReminder(before: BookState, result: ReducerResult): ReducerResult {
+  const { remindedPart, ...reading } = result.state.reading;
+  const isExpired = remindedPart !== undefined && remindedPart === before.reading.remindedPart;
+  return isExpired ? { ...result, state: { ...result.state, reading } } : result;
 }
 
 function applyUserAction(state: BookState, action: UserAction): ReducerResult {

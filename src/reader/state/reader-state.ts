@@ -45,7 +45,7 @@ export interface ReaderState {
   readonly openBackgrounds: ReadonlySet<BackgroundPart>;
   /** An earlier run selected with the arrow keys. The header shows its cluster state. */
   readonly selectedRun?: RunPart;
-  /** The part that the reader has been reminded to answer. Another Enter skips it. */
+  /** The part that the reader has been reminded to answer. Enter skips it if that is the next action. */
   readonly remindedPart?: PagePart;
 }
 

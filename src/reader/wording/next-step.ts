@@ -15,9 +15,11 @@ const key = (text: string): Line[number] => ({ text, style: 'strong' });
 
 const dim = (text: string): Line[number] => ({ text, style: 'dim' });
 
+export const ENTER_KEY: Line[number] = key('Enter');
+
 const HELP_HINT: Line = [dim('   ? keys')];
 
-export const enterHint = (action: string): Line => [key('Enter'), ` ${action}`, ...HELP_HINT];
+export const enterHint = (action: string): Line => [ENTER_KEY, ` ${action}`, ...HELP_HINT];
 
 /** Says what the user can do next on the page. */
 export function nextStepHint(state: BookState): Line {
@@ -27,7 +29,7 @@ export function nextStepHint(state: BookState): Line {
     case 'prediction':
       return [key(`1-${runAwaitingAnswer(reading)?.prediction?.choices.length ?? 1}`), ' your guess', ...HELP_HINT];
     case 'replay':
-      return [key('Enter'), ' replays it   ', key('Esc'), ' back to reading'];
+      return [ENTER_KEY, ' replays it   ', key('Esc'), ' back to reading'];
     case 'exercise':
       return next.part.interaction.instructions(next.part.exercise).keys;
     case 'run':
@@ -59,7 +61,7 @@ function practiceHint({ chapters, backStack }: BookState, round: PracticeRound):
   const skill = round.current?.request.skill;
   const leave: Line = backStack.length > 0 ? [key('back'), ' to the book'] : [key('quit'), ' leaves'];
   const other: Line = skill === undefined ? leave : [key('learn'), ` opens ${teachingSection(chapters, skill).number}`];
-  return [key('Enter'), ` → ${describeNextPracticePage(round)}   `, ...other, ...HELP_HINT];
+  return [ENTER_KEY, ` → ${describeNextPracticePage(round)}   `, ...other, ...HELP_HINT];
 }
 
 function chapterEndHint(state: BookState): Line {
@@ -68,7 +70,7 @@ function chapterEndHint(state: BookState): Line {
   if (activity.kind === 'review') return enterHint('ends the review');
   if (isInLevels(state)) return enterHint('→ the book');
   const next = chapters[chapter + 1];
-  return next === undefined ? [key('quit'), ' closes the book'] : [key('Enter'), ` → ${next.number} ${next.title}`];
+  return next === undefined ? [key('quit'), ' closes the book'] : [ENTER_KEY, ` → ${next.number} ${next.title}`];
 }
 
 export const reminderFor = (part: InteractivePart): string =>

@@ -79,7 +79,8 @@ function updateWrittenAnswer(
 ): ExerciseUpdate<WrittenAnswerState> | undefined {
   if (input.type === 'pass') return { state: { ...state, skipped: true } };
   if (input.type === 'answer') {
-    const update = storeAnswer({ ...state, answer: input.text, written: withWrittenAnswer(state.written, input.text, points) });
+    // The points are stored with the first tick, so an answer that is never marked misses none.
+    const update = storeAnswer({ ...state, answer: input.text, written: withWrittenAnswer(state.written, input.text, []) });
     return input.text.length > MAX_ANSWER_LENGTH
       ? { ...update, notice: `Only the first ${MAX_ANSWER_LENGTH} characters are kept.` }
       : update;

@@ -33,7 +33,7 @@ export function puzzleInteraction<P extends Puzzle>(rules: PuzzleRules<P>, layOu
   return {
     initial: INITIAL_PUZZLE_STATE,
     instructions: () => ({
-      keys: [styled('choose with numbers · hint · solution · Enter to skip', 'dim')],
+      keys: [styled('choose with numbers · hint · solution · skip', 'dim')],
       reminder: `Choose with the number keys, or press Enter again to ${isQuestion ? 'see the solution' : 'do this later'}.`,
       presenterKeys: [
         ['1-9', 'choose'],

@@ -19,7 +19,7 @@ export interface TimelineState {
 export const timelineInteraction: Interaction<TimelineExercise, TimelineState> = {
   initial: { picks: [], revealed: false },
   instructions: () => ({
-    keys: [styled('1, 2 …', 'strong'), ' after which node?   ', styled('Enter', 'strong'), ' shows the answer'],
+    keys: [styled('1, 2 …', 'strong'), ' after which node?   ', styled('skip', 'strong'), ' shows the answer'],
     reminder: 'Press a number for each row, or Enter again to see the answers.',
     presenterKeys: [
       ['1-9', 'choose'],
@@ -31,10 +31,8 @@ export const timelineInteraction: Interaction<TimelineExercise, TimelineState> =
   update(_, state, input) {
     if (isFinished(state)) return undefined;
     if (input.type === 'pass') return { state: { ...state, revealed: true } };
-    if (input.type !== 'choose') return undefined;
-    if (state.timings?.[state.picks.length]?.marks[input.index] === undefined)
-      return { notice: 'Press one of the numbers shown on the highlighted row.' };
-    return gradeIfAnswered({ ...state, picks: [...state.picks, input.index + 1] });
+    if (input.type === 'choose') return pickMark(state, input.index);
+    return input.type === 'name' ? pickNamedMark(state, input.text) : undefined;
   },
   isFinished,
   view: viewTimeline,
@@ -58,6 +56,20 @@ function* measureTimings({ rows }: TimelineExercise, open: SessionFactory): Task
   for (const row of rows) timings.push(yield* measureWriteTiming(row, open));
   // Restored picks are not graded: if they were unfinished, the exercise has lost a row since.
   return { applyTo: (state) => ({ state: { ...state, timings } }) };
+}
+
+function pickMark(state: TimelineState, index: number): ExerciseUpdate<TimelineState> {
+  if (state.timings?.[state.picks.length]?.marks[index] === undefined)
+    return { notice: 'Press one of the numbers shown on the highlighted row.' };
+  return gradeIfAnswered({ ...state, picks: [...state.picks, index + 1] });
+}
+
+/** Accepts a node's name or its number on the row. Any other line is a command. */
+function pickNamedMark(state: TimelineState, text: string): ExerciseUpdate<TimelineState> | undefined {
+  const name = text.toLowerCase().replace(/^(after )?(node )?/, '');
+  const marks = state.timings?.[state.picks.length]?.marks ?? [];
+  const index = marks.findIndex(({ node }, i) => name === node.toLowerCase() || name === String(i + 1));
+  return index < 0 ? undefined : pickMark(state, index);
 }
 
 function gradeIfAnswered(state: TimelineState): ExerciseUpdate<TimelineState> {

@@ -1,7 +1,7 @@
 import { parseBookCommand } from '../../../lang/book-commands.ts';
 import { isTextAnswer } from '../../../reader/controller/answers.ts';
 import { withoutEffects } from '../../../reader/controller/book-state.ts';
-import { choiceNamedBy } from '../../../reader/controller/choices.ts';
+import { choiceNamedBy, takesChoice } from '../../../reader/controller/choices.ts';
 import type { PlayerState } from '../../../reader/playback/player.ts';
 import { isPresenting } from '../../../reader/presentation/state.ts';
 import { awaitsText } from '../../../reader/state/navigation.ts';
@@ -55,8 +55,10 @@ function splitKeyPresses({ editor, overlay }: TuiState, event: InputEvent): read
  */
 function handleKeyPress(before: TuiState, event: InputEvent, completer?: Completer): TuiResult {
   const { notice: _, ...rest } = before;
-  const state: TuiState = { ...rest, notice: undefined, confirmingQuit: false };
+  const state: TuiState = { ...rest, notice: undefined, confirmingQuit: false, followsChoice: false };
   const id = event.type === 'key' ? keyId(event) : event.text;
+  if (before.followsChoice === true && event.type === 'key' && (id === 'return' || id === 'C-m'))
+    return applyBookAction({ ...state, notice: before.notice }, { type: 'skip-animation' });
   if (id === 'C-c' && event.type === 'key') return handleInterrupt(state, before.confirmingQuit);
   if (state.overlay !== undefined && (event.type === 'paste' || (event.type === 'text' && /^[a-z/]/i.test(id))))
     return andThen(applyBookAction(state, { type: 'close-overlay' }), (next) => handlePromptKey(next, event, completer));
@@ -71,8 +73,15 @@ function handleKeyPress(before: TuiState, event: InputEvent, completer?: Complet
     );
   // A clicker's other buttons type characters, which must not disable it.
   const isClicker = isPresenting(state) && event.type === 'key' && (id === 'pageup' || id === 'pagedown');
-  return (empty || isClicker ? handlePageKey(state, id) : undefined) ?? handlePromptKey(state, event, completer);
+  const result = empty || isClicker ? handlePageKey(state, id) : undefined;
+  if (result === undefined) return handlePromptKey(state, event, completer);
+  const followsChoice = /^[1-9]$/.test(id) && (before.followsChoice === true || isChoiceKey(state));
+  return { ...result, state: { ...result.state, followsChoice } };
 }
+
+/** In a presentation, a digit ends the animation and answers the question that follows it. */
+const isChoiceKey = (state: TuiState): boolean =>
+  state.player === undefined && takesChoice(isPresenting(state) ? applyBookAction(state, { type: 'skip-animation' }).state : state);
 
 /**
  * Ctrl-C cancels a running command, else clears the line, else closes the player or skips the

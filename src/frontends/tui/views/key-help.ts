@@ -6,7 +6,7 @@ import { PLAYER_HELP } from '../../terminal/player-keys.ts';
 
 const KEYS: readonly (readonly [string, string])[] = [
   ['Enter, Space', 'continue, or skip to the end of an animation'],
-  ['1 to 9', 'answer the question'],
+  ['1 to 9', 'answer the question; an Enter right after it is optional'],
   ['letters', 'type a command; it runs in your own sandbox'],
   ['↑ ↓', 'select an earlier example and show its cluster state'],
   ['PgUp, PgDn', 'scroll'],

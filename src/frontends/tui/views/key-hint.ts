@@ -1,7 +1,7 @@
 import { sanitizeForTerminal } from '../../../core/text.ts';
 import { isPresenting } from '../../../reader/presentation/state.ts';
 import { playingRun } from '../../../reader/state/reader-state.ts';
-import { enterHint, nextStepHint } from '../../../reader/wording/next-step.ts';
+import { ENTER_KEY, enterHint, nextStepHint } from '../../../reader/wording/next-step.ts';
 import { presentationHint } from '../../../reader/wording/presentation.ts';
 import type { Line } from '../../../view/block.ts';
 import { styled } from '../../../view/block.ts';
@@ -41,6 +41,6 @@ export function renderKeyHint(state: TuiState): Line {
   if (loading !== undefined) return [styled(`… ${formatJobProgress(loading)}`, 'unknown'), styled('  Ctrl-C twice quits', 'dim')];
   if (playingRun(reading) !== undefined) return [styled('…', 'dim')];
   if (isPresenting(state)) return presentationHint(state, hasMoreBelow(state));
-  if (hasMoreBelow(state)) return enterHint('▼ more');
-  return nextStepHint(state);
+  const hint = hasMoreBelow(state) ? enterHint('▼ more') : nextStepHint(state);
+  return state.followsChoice === true ? hint.map((span) => (span === ENTER_KEY ? styled('Enter twice', 'strong') : span)) : hint;
 }

@@ -1,5 +1,6 @@
-import { type RefObject, useEffect } from 'react';
+import { type RefObject, useEffect, useRef } from 'react';
 import type { UserAction } from '../../../reader/controller/book-state.ts';
+import { takesChoice } from '../../../reader/controller/choices.ts';
 import { isLastStep } from '../../../reader/playback/player.ts';
 import { awaitsText } from '../../../reader/state/navigation.ts';
 import { playingRun } from '../../../reader/state/reader-state.ts';
@@ -40,11 +41,25 @@ export function usePageKeys(page: RefObject<HTMLElement | null>): void {
   const isReading = playingRun(reading) === undefined && !isSelected;
   const wantsText = awaitsText(reading);
   const isReplayOver = player !== undefined && isLastStep(player);
+  const isChoosing = player === undefined && takesChoice(state);
+  /** True right after a digit at a question, when Enter only ends that answer. */
+  const followsChoice = useRef(false);
 
   useEffect(() => {
+    const forgetChoice = (): void => {
+      followsChoice.current = false;
+    };
     const handleKey = (event: KeyboardEvent): void => {
+      const wasChoice = followsChoice.current;
+      if (!event.repeat) forgetChoice();
       const isClick = isClickForward(event);
       if (!isClick && (!isPlainPress(event) || isKeyboardTaken())) return;
+      if (wasChoice && event.key === 'Enter') {
+        // The key would otherwise press the button that has focus.
+        event.preventDefault();
+        dispatch({ type: 'skip-animation' });
+        return;
+      }
       // The browser enters the character into the field that has focus after this event.
       if (wantsText && /^\S$/u.test(event.key)) {
         page.current?.querySelector<HTMLElement>(':is(input, textarea).written-answer')?.focus();
@@ -55,6 +70,7 @@ export function usePageKeys(page: RefObject<HTMLElement | null>): void {
       const action = isClick ? forward : actionForKey(event.key, document.activeElement?.matches(CONTROLS) === true);
       if (action === undefined) return;
       event.preventDefault();
+      followsChoice.current = action.type === 'choose' && (isChoosing || wasChoice);
       // Scroll first, so that unseen text is not skipped and an unseen question is not answered.
       const target = page.current?.querySelector(action.type === 'advance' ? '.next-step' : '.choice:enabled');
       const { top, bottom } = readingArea();
@@ -63,8 +79,12 @@ export function usePageKeys(page: RefObject<HTMLElement | null>): void {
       else dispatch(action);
     };
     document.addEventListener('keydown', handleKey);
-    return () => document.removeEventListener('keydown', handleKey);
-  }, [page, dispatch, isReading, isSelected, wantsText]);
+    document.addEventListener('click', forgetChoice);
+    return () => {
+      document.removeEventListener('keydown', handleKey);
+      document.removeEventListener('click', forgetChoice);
+    };
+  }, [page, dispatch, isReading, isSelected, wantsText, isChoosing]);
 
   // The player's own keys stop at its last step, but a clicker has no other key to leave it with.
   useEffect(() => {

@@ -1,0 +1,163 @@
+import { describe, expect, it } from 'vitest';
+import { exerciseProgress } from '../../src/book/progress.ts';
+import { practiceRoundOf } from '../../src/reader/controller/book-state.ts';
+import { formatChapterScore } from '../../src/reader/progress/score.ts';
+import { describeOutstanding } from '../../src/reader/review/items.ts';
+import { nextEnterAction } from '../../src/reader/state/navigation.ts';
+import { currentExercise, playingRun, revealedParts } from '../../src/reader/state/reader-state.ts';
+import { book, type HeadlessReader, readerAt, reopen } from './headless-reader.ts';
+
+const TALL = { rows: 60 };
+const ENTER = { type: 'key', name: 'return', ctrl: false, meta: false, shift: false } as const;
+
+async function questionAt(place: string): Promise<HeadlessReader> {
+  const reader = await readerAt(place, TALL);
+  await reader.advanceToQuestion();
+  return reader;
+}
+
+/** Sends each digit and an Enter before any simulation can end, as one chunk of input does. */
+async function sendChunk(reader: HeadlessReader, ...digits: readonly string[]): Promise<void> {
+  for (const text of digits) for (const event of [{ type: 'text', text } as const, ENTER]) reader.dispatch({ type: 'input', event });
+  await reader.waitUntilIdle();
+}
+
+async function sendSlowly(reader: HeadlessReader, ...digits: readonly string[]): Promise<void> {
+  for (const digit of digits) {
+    await reader.press(digit);
+    await reader.finishPlayback();
+    await reader.press('return');
+  }
+}
+
+const positionOf = ({ state: { reading } }: HeadlessReader): readonly number[] => [reading.scene, revealedParts(reading).length];
+const isOpen = ({ state }: HeadlessReader): boolean => ['exercise', 'prediction'].includes(nextEnterAction(state.reading).action);
+
+function resultOf({ state }: HeadlessReader): string {
+  return exerciseProgress(state.progress, book[state.chapter]?.slug ?? '', currentExercise(state.reading)?.name ?? '').state;
+}
+
+describe.each([
+  ['in one chunk', sendChunk],
+  ['after a pause', sendSlowly],
+])('the Enter that follows a digit %s', (_, send) => {
+  it('leaves the next row of a timeline open', async () => {
+    const reader = await questionAt('4.2');
+    await send(reader, '1', '2');
+    expect(isOpen(reader)).toBe(true);
+    expect(reader.state.notice).toBeUndefined();
+    await send(reader, '3');
+    expect(resultOf(reader)).toBe('solved');
+  });
+
+  it.each(['1.2', '4.8'])('keeps the verdict of %s on the screen', async (place) => {
+    const reader = await questionAt(place);
+    const { scene } = reader.state.reading;
+    await send(reader, '3');
+    expect(reader.state.reading.scene).toBe(scene);
+    expect(playingRun(reader.state.reading)).toBeUndefined();
+    expect(reader.screen).toMatch(/✓ Correct|✗ Your answer/);
+  });
+
+  it('keeps the key points open', async () => {
+    const reader = await questionAt('1.10');
+    await reader.type('The box office cannot reach the hall.');
+    const position = positionOf(reader);
+    await send(reader, '1', '2', '3');
+    expect(positionOf(reader)).toEqual(position);
+    expect(formatChapterScore(book[0] ?? expect.unreachable(), reader.state.progress, '')).toContain('3 of 3 key points');
+  });
+
+  it('scores a design in practice, and stays at its explanation', async () => {
+    const reader = await readerAt('1.1', TALL);
+    reader.dispatch({ type: 'start-practice', options: { topic: 'design-postgresql-standbys', seed: 1, count: 1 } });
+    await reader.waitUntilIdle();
+    await send(reader, '2', '3');
+    expect(practiceRoundOf(reader.state)?.current?.isCorrect).toBe(true);
+    expect(reader.screen).toContain('✓ Correct');
+  });
+
+  it('does not pass a question when the number is out of range', async () => {
+    const reader = await questionAt('1.2');
+    await send(reader, '9', '9');
+    expect(isOpen(reader)).toBe(true);
+    expect(reader.state.notice).toBe('Press a number from 1 to 4.');
+  });
+});
+
+describe('after a digit', () => {
+  it('the hint asks for Enter twice, and then once', async () => {
+    const reader = await questionAt('4.8');
+    const { scene } = reader.state.reading;
+    await reader.press('3');
+    await reader.finishPlayback();
+    expect(reader.screen).toContain('Enter twice → 4.9');
+    await reader.press('return');
+    expect(reader.screen).toContain('Enter → 4.9');
+    await reader.press('return');
+    expect(reader.state.reading.scene).toBe(scene + 1);
+  });
+
+  it('Space continues at once', async () => {
+    const reader = await questionAt('4.8');
+    const { scene } = reader.state.reading;
+    await reader.press('3');
+    await reader.finishPlayback();
+    await reader.press(' ');
+    expect(reader.state.reading.scene).toBe(scene + 1);
+  });
+
+  it('Enter continues if no question was open', async () => {
+    const reader = await readerAt('1.1', TALL);
+    const { reading } = reader.state;
+    await reader.press('1', 'return');
+    expect(reader.state.reading).not.toBe(reading);
+  });
+});
+
+describe('"press Enter again"', () => {
+  it.each([
+    ['4.2', ['1', 'return']],
+    ['4.2', ['a', 'return']],
+    ['levels/partition', ['show', 'return']],
+  ])('is cancelled in %s by %j', async (place, keys) => {
+    const reader = await readerAt('1.1', TALL);
+    await reader.type(place.startsWith('levels') ? 'levels 2' : `learn ${place}`);
+    await reader.advanceToQuestion();
+    const part = currentExercise(reader.state.reading);
+    await reader.press('return', ...keys, 'return');
+    expect(currentExercise(reader.state.reading)).toBe(part);
+    expect(isOpen(reader)).toBe(true);
+    expect(reader.state.notice).toContain('Enter again');
+  });
+});
+
+it("a timeline takes a node's name", async () => {
+  const reader = await questionAt('4.2');
+  for (const line of ['a', 'after B', 'node c']) await reader.type(line);
+  expect(resultOf(reader)).toBe('solved');
+});
+
+describe('a written answer', () => {
+  const chapter = book[0] ?? expect.unreachable();
+
+  async function writeAnswer(...keys: readonly string[]): Promise<HeadlessReader> {
+    const reader = await questionAt('1.10');
+    await reader.type('The box office cannot reach the hall.');
+    await reader.press(...keys);
+    return reopen(reader);
+  }
+
+  it('is unmarked until a point is ticked', async () => {
+    const { progress } = (await writeAnswer('return')).state;
+    expect(formatChapterScore(chapter, progress, '')).toMatch(/Written answers: 1 of \d given\./);
+    expect(describeOutstanding([chapter], progress)).toBeUndefined();
+  });
+
+  it.each([
+    [['1'], '2 key points'],
+    [['1', '1'], '3 key points'],
+  ])('marked with %j leaves %s to review', async (keys, outstanding) => {
+    expect(describeOutstanding([chapter], (await writeAnswer(...keys)).state.progress)).toBe(outstanding);
+  });
+});
