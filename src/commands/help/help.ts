@@ -30,10 +30,13 @@ const STARTER_COMMANDS: readonly (readonly [example: string, description: string
   ['read x@c', 'read x from node c; without @c, from your default node'],
   ['partition c', 'isolate c from the other nodes'],
   ['heal', 'remove all network faults'],
+  ['crash a', 'stop node a; restart a starts it again'],
   ['wait 2s', 'advance simulated time by two seconds'],
   ['show', 'show the role and data of each node'],
   ['state c', 'show the details of one node, such as its versions or term'],
   ['why', 'explain the last result and what would change it'],
+  ['systems', 'list the systems that can be simulated'],
+  ['use cassandra', 'start a new cluster of that system'],
   ['compare redis', 'replay your commands on another system, side by side'],
   ['undo', 'undo the last command'],
 ];
@@ -150,11 +153,12 @@ const listDistinctTools = ({ tools = [] }: System): readonly Tool[] => tools.fil
 function systemHelp(system: System): readonly Block[] {
   return [
     renderSystemTitle(system),
-    ...system.modelNotes.map((paragraph) => textBlock([paragraph])),
-    ...renderGuarantees(system),
     textBlock([styled('operations', 'heading')]),
     twoColumns(system.operations.map((op) => [['  ', styled(op.example, 'command')], [op.help]])),
     ...listDistinctTools(system).flatMap(renderTool),
+    ...renderGuarantees(system),
+    textBlock([styled('model', 'heading')]),
+    ...system.modelNotes.map((paragraph) => textBlock([paragraph])),
     ...(system.options.length === 0 ? [] : [textBlock([styled('options', 'heading')])]),
     ...optionList(
       system.options.filter((option) => option.hidden !== true),
