@@ -372,7 +372,7 @@ forms:
     run: help {command}
   - match: ['(<define>) {stored}( now)?', '{stored}']
     try: read {stored}
-  - match: ['(<define>) <a>{text}<defined>', '(<show>) <a>{text}', '<a>{text}<defined>']
+  - match: ['(<define>) (?!my )<a>{text}<defined>', '(?!my )<a>{text}<defined>']
     define: ['{text}']
   - match: ['((<define>) )?(differences?|diff|distinction|relationship) (between|of) <a>{text} (<versus>) <a>{text2}', '(compare|contrast|(<define>)) <a>{text} (<versus>) <a>{text2}<defined>', '(how )?(is|are|does|do) <a>{text} (differ|different|compare|same|same thing|stronger|weaker|better) (<versus>|as) <a>{text2}', '(how (do|are)|are) {text} and {text2} (differ|different|same( thing)?)', '<a>{text} (<versus>) <a>{text2}( difference)?']
     define: ['{text}', '{text2}']

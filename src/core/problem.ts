@@ -41,6 +41,10 @@ export class Problem {
     return this.at === undefined ? new Problem(this.what, this.#remedy, at) : this;
   }
 
+  get hasExample(): boolean {
+    return typeof this.#remedy === 'object' || this.remedy?.startsWith('for example') === true;
+  }
+
   /** Replaces the remedy's example command, if it has one. */
   mapExample(adapt: (example: string) => string): Problem {
     const remedy = this.#remedy;

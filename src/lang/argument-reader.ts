@@ -23,6 +23,9 @@ export function sourceSpanOf(word: WordToken): SourceSpan {
   return { from, to, ...(line === undefined ? {} : { line }), ...(file === undefined ? {} : { file }) };
 }
 
+/** A mistake in a command's arguments that only a running cluster can detect. */
+export class UnknownNode extends Problem {}
+
 /**
  * Returns the index of a node in `names`, or a Problem that lists the valid names. Those after the
  * first `nodeCount` are clients.
@@ -41,7 +44,7 @@ export function findNode(word: WordToken, names: readonly string[], nodeCount: n
   const list = (some: readonly string[]): string => (some.length <= 12 ? some.join(' ') : `${some.slice(0, 5).join(' ')} … ${some.at(-1)}`);
   const [nodes, clients] = [list(names.slice(0, nodeCount)), list(names.slice(nodeCount))];
   const all = clients === '' ? `the nodes are ${nodes}` : `name a node (${nodes}) or a client (${clients})`;
-  return new Problem(
+  return new UnknownNode(
     `there is no node "${clipInput(word.text)}" here`,
     `${suggestion === undefined ? '' : `did you mean ${suggestion}? `}${all}`,
     sourceSpanOf(word),

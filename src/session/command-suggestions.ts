@@ -49,7 +49,8 @@ const describeSuggestion = ({ verb, example }: KnownCommand): string | ExampleRe
  * from `select` to `read`.
  */
 export const VERB_SYNONYMS: Readonly<Record<string, readonly string[]>> = {
-  read: ['select', 'fetch'],
+  read: ['select', 'fetch', 'consume'],
+  append: ['produce', 'publish'],
   set: ['insert', 'update'],
   delete: ['del', 'rm'],
   add: ['incr', 'increment'],

@@ -22,6 +22,8 @@ export interface Command<A = unknown> {
   readonly aliases?: readonly string[];
   /** Usage lines shown by `help`, such as `set x apple` and `set x@b apple`. */
   readonly usage: readonly string[];
+  /** The main form with placeholders, such as `partition NODE`. Exercises show it instead of examples. */
+  readonly pattern?: string;
   readonly help: string;
   /** Additional text shown by `help <verb>`. */
   extraHelp?(): readonly Block[];

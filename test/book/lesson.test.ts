@@ -123,5 +123,5 @@ it.each([
 it.each(['setup: use cassandra', ''])('suggests no commands of another system in an exercise with "%s"', (setup) => {
   const exercise = `kind: do\nslug: e\ntitle: E\nquestion: Q\n${setup}\ngoal: expect ok\nsolution: crash c; set x 1`;
   const scenes = buildScenes(parse(`## A\n~~~cap\nuse kubernetes\ncrash n1\n~~~\n## B\n~~~exercise\n${exercise}\n~~~`, 'a.md'));
-  expect(commandsToTry(createReaderState(scenes, 1)).slice(0, 2)).toEqual(['help crash', 'help set']);
+  expect(commandsToTry(createReaderState(scenes, 1)).slice(0, 2)).toEqual(['crash NODE', 'help set']);
 });

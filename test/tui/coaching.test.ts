@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import type { CommandExercise } from '../../src/book/exercises/do/types.ts';
 import { currentExercise, exerciseViewOf } from '../../src/reader/state/reader-state.ts';
 import { commandButtonsFor } from '../../src/reader/wording/command-buttons.ts';
-import { commandsToTry } from '../../src/reader/wording/suggestions.ts';
+import { commandsToTry, exerciseSuggestions } from '../../src/reader/wording/suggestions.ts';
 import { toPlainText } from '../../src/view/block.ts';
 import { buildChapter, codeFence } from '../book/chapter-fixtures.ts';
 import { propertyRuns } from '../harness/run-counts.ts';
@@ -82,10 +82,14 @@ near:
 
 describe('suggested commands', () => {
   const NEUTRAL = /^(help \S+|show|why|play|undo|reset|hint|history|check|options|wait 10s)$/;
+  const PATTERN = /^\w+( (replicas=)?[A-Z@=[\]]+)+$/;
 
   it.each(exercisesOfKind('do', 'diagnose'))('only explain or inspect, and work, in %s', async (name) => {
     const reader = await openExercise(name);
-    const suggested = new Set([...commandsToTry(reader.state.reading), ...commandButtonsFor(reader.state)]);
+    const helpFor = exerciseSuggestions(reader.state.reading) ?? expect.unreachable();
+    expect([...helpFor.keys()].filter((text) => !NEUTRAL.test(text) && !PATTERN.test(text))).toEqual([]);
+    const shown = [...commandsToTry(reader.state.reading), ...commandButtonsFor(reader.state)];
+    const suggested = new Set(shown.map((text) => helpFor.get(text) ?? text));
     expect([...suggested].filter((command) => !NEUTRAL.test(command))).toEqual([]);
     for (const command of [...suggested].filter((text) => text.startsWith('help '))) {
       await reader.type(command);

@@ -142,6 +142,7 @@ function applySettings(context: CommandContext, changes: Options): CommandResult
 
 export const configCommand: Command<ConfigArgs> = {
   verb: 'config',
+  pattern: 'config NAME=VALUE',
   wording: {
     text: ({ statement }) => statement.options.map(({ name, value }) => `${name.text} is now '${value.text}'`).join(', '),
     style: 'dim',

@@ -87,6 +87,7 @@ function* runPartition(context: CommandContext, groups: readonly (readonly WordT
 
 export const partitionCommand: Command<readonly (readonly WordToken[])[]> = {
   verb: 'partition',
+  pattern: 'partition NODE',
   wording: partitionWording,
   usage: ['partition a b', 'partition a | b c', 'partition c', 'partition you'],
   help: 'split the network, separating the named nodes from the rest; replaces any earlier partition',
@@ -175,6 +176,7 @@ function describeLinkChange({ from, to, oneWay }: LinkSelection, cut: boolean): 
 
 export const cutCommand: Command<LinkSelection> = {
   verb: 'cut',
+  pattern: 'cut NODE NODE',
   wording: partitionWording,
   aliases: ['disconnect'],
   usage: ['cut a b', 'cut a -> b', 'cut c'],
@@ -197,6 +199,7 @@ export const cutCommand: Command<LinkSelection> = {
 
 export const healCommand: Command<LinkSelection | null> = {
   verb: 'heal',
+  pattern: 'heal [NODE]',
   wording: { text: ({ overview }) => (overview.sides.length === 1 ? 'network healed' : 'link restored') },
   aliases: ['connect'],
   usage: ['heal', 'heal a b', 'heal c'],
@@ -231,6 +234,7 @@ interface DelayArgs extends Link {
 
 export const delayCommand: Command<DelayArgs> = {
   verb: 'delay',
+  pattern: 'delay NODE NODE DURATION',
   wording: { text: 'link delay set', style: 'dim' },
   usage: ['delay a b 50ms', 'delay a -> b 20ms'],
   help: 'set the exact round-trip time between two nodes, or the one-way delay with ->',
@@ -264,6 +268,7 @@ interface LossArgs extends Link {
 
 export const lossCommand: Command<LossArgs> = {
   verb: 'loss',
+  pattern: 'loss NODE NODE PERCENT',
   wording: { text: 'packet loss set', style: 'dim' },
   usage: ['loss a b 20%', 'loss a -> b 20%'],
   help: 'drop a percentage of the messages on a link at random',

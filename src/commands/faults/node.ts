@@ -150,6 +150,7 @@ function defineNodeFault(spec: NodeFaultSpec): Command<FaultTargets> {
   return {
     verb,
     aliases,
+    pattern: `${verb} NODE`,
     usage,
     help,
     example: usage[0],
@@ -229,6 +230,7 @@ interface WipeArgs {
 
 export const wipeCommand: Command<WipeArgs> = {
   verb: 'wipe',
+  pattern: 'wipe NODE',
   wording: stoppedWording('wiped'),
   usage: ['wipe a', 'wipe a b'],
   help: 'kill a node and lose its disk: its data directory is empty, but its configuration survives. `restart` shows what the server does then. For etcd, ZooKeeper, PostgreSQL and Redis',
@@ -305,6 +307,7 @@ interface PauseArgs {
 
 export const pauseCommand: Command<PauseArgs> = {
   verb: 'pause',
+  pattern: 'pause NAME DURATION',
   wording: { text: ({ args }) => `${args[0] ?? 'it'} is paused`, style: 'down' },
   usage: ['pause a 8s', 'pause a'],
   help: 'pause a process for a given time or until `resume`; its clock keeps running, as during garbage collection or a virtual machine stall',
@@ -351,6 +354,7 @@ function defineNumericFault(
   return {
     verb,
     usage,
+    pattern: `${verb} NODE ${verb === 'drift' ? 'FACTOR' : 'DURATION'}`,
     help,
     example,
     wording: { text: summary, style: 'dim' },

@@ -25,8 +25,6 @@ export type ReferenceRequest = Definitions | UnclearLine | { readonly kind: 'les
 export interface UnclearLine {
   readonly kind: 'unclear';
   readonly reason?: string;
-  /** A glossary term that the line names. */
-  readonly term?: string | undefined;
   /** True if the line asks about a subject of the book, so that `find` may answer it. */
   readonly isSearchable?: boolean;
 }
@@ -128,33 +126,29 @@ export function interpretLine(
   const termForms = forms.filter(({ define }) => define !== undefined);
   const term = firstMatch(termForms, 'line', (name) => exactly(name) ?? glossary.lookUpMisspelt(name)) ?? defineSubject(words, glossary);
   if (term !== undefined) return term;
-  const named = termNamedIn(text, glossary);
+  const namesTerm = hasTerm(text, glossary);
   const isImplied = impliedTerms(words).length > 0;
-  if (!isProse && named === undefined) return undefined;
-  return {
-    kind: 'unclear',
-    term: named,
-    isSearchable: named === undefined ? isQuestion && isImplied : isQuestion || isImplied || words.length <= 2,
-  };
+  if (!isProse && !namesTerm) return undefined;
+  return { kind: 'unclear', isSearchable: namesTerm ? isQuestion || isImplied || words.length <= 2 : isQuestion && isImplied };
 }
 
-/** The longest term in a line. The words "any" and "one" do not name consistency levels. */
-export function termNamedIn(line: string, glossary: Glossary): string | undefined {
+/** The words "any" and "one" do not name consistency levels. */
+function hasTerm(line: string, glossary: Glossary): boolean {
   const ordinary = [...ignoredWords(), ...NUMBER_WORDS].map((word) => glossary.lookUp(word));
-  const entries = glossary.mentionedIn(line.slice(0, MAX_LENGTH)).filter((entry) => !ordinary.includes(entry));
-  return entries.map(({ term }) => term).sort((a, b) => b.length - a.length)[0];
+  return glossary.mentionedIn(line).some((entry) => !ordinary.includes(entry));
 }
 
-/** A sentence whose only subject is a term gets its definition, unless it asks for more. */
+/** Defines the only subject of a request for a meaning. "What is my token" asks for a value instead. */
 function defineSubject(words: readonly string[], glossary: Glossary): Definitions | undefined {
-  if (/^(why|when|where|how|which|who|is|are|does)$/i.test(words[0] ?? '')) return undefined;
+  const isPersonal = words.some((word) => /^(i|my|we|our|your)$/i.test(word));
+  if (isPersonal || !/^(wh?at|define|describe|explain)$/i.test(words[0] ?? '')) return undefined;
   const entry = glossary.lookUp(words.filter((word) => word !== 'a' && !isFunctionWord(word)).join(' '));
   return entry && { kind: 'define', entries: [entry] };
 }
 
 /** The definitions that a question asks for. This needs no cluster. */
 export function definitionsAskedFor(line: string, glossary: Glossary): Definitions | undefined {
-  const pattern = new RegExp(expandPhrases('^<define> <a>(?<term>.+?)<defined>$'), 'i');
+  const pattern = new RegExp(expandPhrases('^<define> (?!my )<a>(?<term>.+?)<defined>$'), 'i');
   const term = line.length > MAX_LENGTH ? undefined : pattern.exec(simplify(line))?.groups?.['term'];
   const entry = term === undefined ? undefined : findTerm(term, [], (name) => glossary.lookUp(name));
   return entry && { kind: 'define', entries: [entry] };
@@ -226,5 +220,4 @@ export const FREE_PROMPT_GUIDANCE: readonly string[] = ['`help` lists commands t
 export const renderGuidance = (rows: readonly string[]): readonly Block[] =>
   rows.map((row) => textBlock(row.split('`').map((text, i) => (i % 2 === 0 ? text : styled(text, 'command')))));
 
-export const describeUnclear = ({ reason = 'That was not understood.', term }: UnclearLine): string =>
-  term === undefined ? reason : `${reason} For a definition: \`glossary ${term}\``;
+export const describeUnclear = ({ reason = 'That was not understood.' }: UnclearLine): string => reason;

@@ -1,5 +1,6 @@
 import type { Problem } from '../../core/problem.ts';
-import { bookCommandNamed } from '../../lang/book-commands.ts';
+import { likelyTypoOf } from '../../core/suggest.ts';
+import { BOOK_COMMANDS, bookCommandNamed, parseBookCommand } from '../../lang/book-commands.ts';
 import { UnavailableCommand, UnknownCommand } from '../../session/command-suggestions.ts';
 import { commandNamed } from '../index.ts';
 import type { CommandAdvice, Interpretation, ReferenceRequest } from './interpret.ts';
@@ -12,7 +13,17 @@ export function withoutDeadEnd(problem: Problem, line: string): Interpretation |
     problem instanceof UnavailableCommand ? bookCommandNamed(line.slice(problem.at?.from, problem.at?.to).toLowerCase()) : undefined;
   if (book !== undefined) return { kind: 'unclear', reason: `\`${book.verb}\` works only on a line of its own.` };
   const isDeadEnd = problem instanceof UnavailableCommand || (problem instanceof UnknownCommand && !problem.hasSpecificRemedy);
-  return isDeadEnd ? { kind: 'unclear', reason: `✗ ${problem.what}.` } : undefined;
+  if (!isDeadEnd) return undefined;
+  const command = respellAsBookCommand(line);
+  return command === undefined ? { kind: 'unclear', reason: `✗ ${problem.what}.` } : { kind: 'suggest', command };
+}
+
+/** As in `level 5`. With any other argument than a number, the line may be a sentence. */
+function respellAsBookCommand(line: string): string | undefined {
+  const [, typed = '', argument = ''] = /^(\w+)( [\d.]+)?$/.exec(line.toLowerCase()) ?? [];
+  const verbs = BOOK_COMMANDS.map(({ verb }) => verb);
+  const command = `${likelyTypoOf(typed, verbs) ?? ''}${argument}`;
+  return parseBookCommand(command) && command;
 }
 
 interface LessonPlace {

@@ -18,6 +18,7 @@ function formatCurrentTime(context: CommandContext): string {
 
 export const waitCommand: Command<number | null> = {
   verb: 'wait',
+  pattern: 'wait DURATION',
   wording: { text: ({ tookUs }) => `${formatRoundedTime(tookUs)} later`, style: 'dim' },
   usage: ['wait', 'wait 12s'],
   help: 'advance virtual time; with no duration, wait for all background (&) operations that can finish',

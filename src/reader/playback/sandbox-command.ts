@@ -1,3 +1,4 @@
+import { explainNodeAsKey, patternsTaughtBy, withPattern } from '../../book/exercises/patterns.ts';
 import { parseGeneratedCommand } from '../../book/parse/fields.ts';
 import { runLines, runStatement } from '../../book/run/statements.ts';
 import type { Chapter, Task } from '../../book/types.ts';
@@ -14,6 +15,7 @@ import { checkTrackedWrites, type TrackedWriteStatus } from '../../view/tracked-
 import { exampleWithKey } from '../format/command-line.ts';
 import { renderSystemComparison } from '../format/system-comparison.ts';
 import { describeLostWrite } from '../format/write-status.ts';
+import type { ExercisePart } from '../state/page-parts.ts';
 
 /** These commands show no data, role or result, and change none. Without arguments, `config` only lists settings. */
 const revealsNothing = ({ verb, words, options }: Statement): boolean =>
@@ -32,18 +34,22 @@ export interface LineResult {
 
 /**
  * Runs a line typed by the reader and formats its results in the book's short style. `save` writes
- * to `files`, unless the line is replayed from saved progress.
+ * to `files`, unless the line is replayed from saved progress. In the exercise `part`, mistakes get
+ * patterns instead of examples.
  */
 export function* runReaderLine(
   session: SessionApi,
   source: string,
   { trackedWrites, technical = false }: Pick<Chapter, 'trackedWrites' | 'technical'>,
   files?: FileAccess | 'replayed',
+  part?: ExercisePart,
 ): Task<LineResult> {
+  const taught = part && patternsTaughtBy(part.exercise.question, part.interaction.cluster?.demonstration(part.exercise).lines ?? []);
+  const reject = (problem: Problem): readonly Block[] =>
+    renderRejection(session, taught === undefined ? problem : withPattern(problem, source, session, taught), source);
   const statements = session.parse(source);
   const effect = { usedCluster: false, changedCluster: false };
-  if (isProblem(statements))
-    return { blocks: renderRejection(session, statements, source), numbers: [], quit: false, ...effect, problem: statements };
+  if (isProblem(statements)) return { blocks: reject(statements), numbers: [], quit: false, ...effect, problem: statements };
   session.recordComment(source);
   const blocks: Block[] = [];
   const numbers: number[] = [];
@@ -58,13 +64,14 @@ export function* runReaderLine(
     effect.changedCluster ||= reply.problem === undefined && commandNamed(statement.verb)?.changes !== 'view';
     if (files === 'replayed' && statement.verb === 'save') blocks.push(textBlock([{ text: 'not repeated when resuming', style: 'dim' }]));
     else if (reply.problem !== undefined && statements.length === 1)
-      return { blocks: renderRejection(session, reply.problem, source), numbers, quit: false, ...effect, problem: reply.problem };
-    else if (reply.problem !== undefined) pushAll(blocks, renderRejection(session, reply.problem, source));
+      return { blocks: reject(reply.problem), numbers, quit: false, ...effect, problem: reply.problem };
+    else if (reply.problem !== undefined) pushAll(blocks, reject(reply.problem));
     else
       blocks.push(
         ...renderReply(session, reply, statements.length > 1, technical),
         ...explainOverwrite(reply, writes),
         ...explainNewKey(session, reply),
+        ...(taught === undefined ? [] : explainNodeAsKey(reply, session, taught)),
       );
   }
   return { blocks, numbers, quit: false, ...effect };

@@ -1,4 +1,5 @@
 import { statementsOf } from '../../book/command-lines.ts';
+import { commandPattern } from '../../book/exercises/patterns.ts';
 import { formatValue } from '../../lang/format.ts';
 import { findSystem } from '../../systems/index.ts';
 import type { Requests } from '../../view/cluster/stage-actions.ts';
@@ -29,13 +30,18 @@ export function exampleCommands(reading: ReaderState): readonly string[] {
 }
 
 /**
- * The commands to suggest to the reader. An exercise gets only `help` for its verbs, in
- * alphabetical order, because an example's commands can be its solution.
+ * An exercise suggests only the pattern or the help of each of its verbs, in alphabetical order,
+ * because an example's commands can be its solution. Maps each suggestion to its `help` command.
  */
-export function commandsToTry(reading: ReaderState): readonly string[] {
+export function exerciseSuggestions(reading: ReaderState): ReadonlyMap<string, string> | undefined {
   const part = currentExercise(reading);
   const verbs = part?.interaction.cluster?.usefulVerbs(part.exercise).filter((verb) => !NEVER_SUGGESTED.has(verb));
-  const commands = verbs === undefined ? exampleCommands(reading) : [...new Set(verbs)].sort().map((verb) => `help ${verb}`);
+  const system = (part && reading.exerciseClusters.get(part)?.overview.system) ?? '';
+  return verbs && new Map(verbs.sort().map((verb) => [commandPattern(verb, system) ?? `help ${verb}`, `help ${verb}`]));
+}
+
+export function commandsToTry(reading: ReaderState): readonly string[] {
+  const commands = [...(exerciseSuggestions(reading)?.keys() ?? exampleCommands(reading))];
   if (isClusterHidden(reading)) return [...commands, ...WHILE_HIDDEN];
   const hasSeenExamples =
     revealedParts(reading).some(isRun) || reading.scenes.slice(0, reading.scene).some(({ parts }) => parts.some(isRun));

@@ -218,6 +218,7 @@ export const operations: readonly OperationSpec[] = [
     resolveArguments: parseWorkloadCommand,
     help: 'create a workload and its Service, or update the given fields; retries on a conflict',
     example: 'apply web replicas=2',
+    pattern: 'apply NAME replicas=COUNT',
     buildRequest,
   },
   {
@@ -228,6 +229,7 @@ export const operations: readonly OperationSpec[] = [
     resolveArguments: parseGet,
     help: 'list objects, or show one',
     example: 'get pods',
+    pattern: 'get KIND',
     buildRequest,
   },
   {
@@ -237,6 +239,7 @@ export const operations: readonly OperationSpec[] = [
     resolveArguments: parseWorkloadCommand,
     help: 'set the desired number of pods',
     example: 'scale web replicas=3',
+    pattern: 'scale NAME replicas=COUNT',
     buildRequest,
   },
   {
@@ -256,6 +259,7 @@ export const operations: readonly OperationSpec[] = [
     resolveArguments: parseDelete,
     help: 'delete an object; a scheduled pod stays Terminating until its kubelet confirms that it has stopped',
     example: 'delete pod web-1',
+    pattern: 'delete KIND NAME',
     mayBlock,
     buildRequest,
   },
@@ -268,6 +272,7 @@ export const operations: readonly OperationSpec[] = [
     resolveArguments: parseInPodCommand,
     help: 'send a request to a Service from a pod on the given worker',
     example: 'curl web@n1',
+    pattern: 'curl SERVICE @NODE',
     buildRequest,
   },
   {
@@ -287,6 +292,7 @@ export const operations: readonly OperationSpec[] = [
     resolveArguments: parseNodeCommand,
     help: 'stop scheduling new pods on a worker',
     example: 'cordon n1',
+    pattern: 'cordon NODE',
     buildRequest,
   },
   {
@@ -296,6 +302,7 @@ export const operations: readonly OperationSpec[] = [
     resolveArguments: parseNodeCommand,
     help: 'allow new pods on a cordoned worker again',
     example: 'uncordon n1',
+    pattern: 'uncordon NODE',
     buildRequest,
   },
   {
@@ -305,6 +312,7 @@ export const operations: readonly OperationSpec[] = [
     resolveArguments: parseNodeCommand,
     help: 'cordon a worker and evict its pods, so that they are replaced elsewhere',
     example: 'drain n1',
+    pattern: 'drain NODE',
     mayBlock,
     buildRequest,
   },

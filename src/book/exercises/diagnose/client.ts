@@ -16,6 +16,7 @@ import { runStatement } from '../../run/statements.ts';
 import type { CommandLine, Task } from '../../types.ts';
 import { hasRunAll } from '../hints.ts';
 import type { ClientAccess } from '../interaction.ts';
+import { explainNodeAsKey, withPattern } from '../patterns.ts';
 
 /** A cluster as a real client sees it: requests, their replies and their latencies. */
 export class Client implements ClientAccess {
@@ -50,16 +51,17 @@ export class Client implements ClientAccess {
 
   *run(source: string): Task<{ readonly blocks: readonly Block[]; readonly isRefused: boolean }> {
     const statements = this.healthy.parse(source);
-    if (isProblem(statements)) return { blocks: problemBlocks(statements, source), isRefused: true };
+    if (isProblem(statements)) return { blocks: problemBlocks(withPattern(statements, source, this.healthy, []), source), isRefused: true };
     const refusal = this.findRefusal(statements);
     if (refusal !== undefined) return { blocks: [textBlock([styled(refusal.toString(), 'error')])], isRefused: true };
     const blocks: Block[] = [];
     for (const statement of statements) {
       const reply = yield* runStatement(this.session, statement);
       if (reply.problem === undefined) this.typed.push(statement);
-      if (reply.problem !== undefined) blocks.push(...problemBlocks(reply.problem, source));
+      if (reply.problem !== undefined) blocks.push(...problemBlocks(withPattern(reply.problem, source, this.healthy, []), source));
       else if (reply.isReference === true) blocks.push(...reply.blocks);
       else blocks.push(...this.describeReply(reply, statements.length > 1).map((line) => textBlock(line)));
+      blocks.push(...explainNodeAsKey(reply, this.healthy, []));
     }
     return { blocks, isRefused: false };
   }

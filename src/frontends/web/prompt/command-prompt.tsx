@@ -1,6 +1,7 @@
 import { type ReactElement, useId } from 'react';
 import { commandButtonsFor, isOperation, withReplay } from '../../../reader/wording/command-buttons.ts';
 import { headerSnapshot } from '../../../reader/wording/header.ts';
+import { exerciseSuggestions } from '../../../reader/wording/suggestions.ts';
 import { useBook } from '../book-context.ts';
 import { CommandButtons } from './command-buttons.tsx';
 import { useCommandEditor } from './use-command-editor.ts';
@@ -13,7 +14,9 @@ export function CommandPrompt(): ReactElement {
   const { state, dispatch } = useBook();
   const helpId = useId();
   const editor = useCommandEditor((line) => dispatch({ type: 'run-command', line }));
-  const runSuggestion = (command: string): void => {
+  const runSuggestion = (suggestion: string): void => {
+    // A pattern has placeholders, so its button opens the command's help.
+    const command = exerciseSuggestions(state.reading)?.get(suggestion) ?? suggestion;
     const { snapshot } = headerSnapshot(state);
     editor.run(isOperation(snapshot, command) ? withReplay(state, snapshot, command) : command);
   };

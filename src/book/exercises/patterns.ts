@@ -1,0 +1,77 @@
+// A pattern is a command with placeholders, such as `partition NODE`. Unlike an example, it cannot
+// be part of a solution.
+
+import { commandNamed } from '../../commands/index.ts';
+import { isProblem, Problem } from '../../core/problem.ts';
+import { UnknownNode } from '../../lang/argument-reader.ts';
+import { parseLine } from '../../lang/parse.ts';
+import type { Statement } from '../../lang/statement.ts';
+import { UnavailableCommand, UnknownCommand } from '../../session/command-suggestions.ts';
+import type { CommandReply, SessionApi } from '../../session/types.ts';
+import { findSystem } from '../../systems/index.ts';
+import { type Block, styled, textBlock } from '../../view/block.ts';
+import { statementsOf } from '../command-lines.ts';
+import type { CommandLine } from '../types.ts';
+import { codeSpansOf } from './hints.ts';
+
+const PLACEHOLDER = /\b[A-Z]{3,}\b/;
+
+function statementsIn(source: string): readonly Statement[] {
+  const statements = parseLine(source);
+  return isProblem(statements) ? [] : statements;
+}
+
+/** A command's own pattern. Undefined if it declares none, or takes no arguments. */
+export function commandPattern(verb: string, system: string): string | undefined {
+  const spec = findSystem(system)?.operations.find((operation) => operation.verb === verb);
+  if (spec === undefined) return commandNamed(verb)?.pattern;
+  if (spec.params.length === 0 || spec.params.includes('rest')) return spec.pattern;
+  const placeholders = spec.params.map((name) => name.replace(/\W.*/, '').toUpperCase());
+  return [verb, ...placeholders, ...(spec.kind === 'read' ? ['@NODE'] : [])].join(' ');
+}
+
+/** The patterns that a question quotes. A value in capitals, as in `level=ONE`, may be the solution. */
+export function patternsTaughtBy(question: string, solution: readonly CommandLine[]): readonly Statement[] {
+  const answers = statementsOf(solution).map(({ text }) => text.toLowerCase());
+  const quoted = codeSpansOf(question).flatMap(statementsIn);
+  return quoted.filter(({ text }) => PLACEHOLDER.test(text) && !answers.includes(text.toLowerCase()));
+}
+
+function patternFor({ verb }: Statement, session: SessionApi, taught: readonly Statement[]): string | undefined {
+  const name = findSystem(session.system)?.verbs.includes(verb) === true ? verb : (commandNamed(verb)?.verb ?? verb);
+  return taught.find((pattern) => pattern.verb === name)?.text ?? commandPattern(name, session.system);
+}
+
+/** If `problem` is about a command's arguments, puts the pattern in place of an example or a wrong lead. */
+export function withPattern(problem: Problem, source: string, session: SessionApi, taught: readonly Statement[]): Problem {
+  const isWrongVerb = problem instanceof UnknownCommand || problem instanceof UnavailableCommand;
+  const isAboutArguments = !isWrongVerb && (problem.hasExample || problem instanceof UnknownNode || isProblem(session.parse(source)));
+  const from = problem.at?.from ?? 0;
+  const typed = isAboutArguments ? statementsIn(source).findLast(({ place }) => place.from <= from) : undefined;
+  const text = typed && patternFor(typed, session, taught);
+  const [pattern] = statementsIn(text ?? '');
+  if (typed === undefined || pattern === undefined) return problem;
+  const option = typed.options.findLast(({ name }) => name.from <= from)?.name.text;
+  const isTaughtOption = pattern.options.some(({ name }) => name.text === option);
+  if (option !== undefined && !isTaughtOption && !problem.hasExample) return problem;
+  const surplus = typed.words.slice(pattern.words.length);
+  const lacksAtSign = pattern.at === undefined && commandNamed(typed.verb)?.group === 'data' && isNode(surplus.at(-1)?.text, session);
+  const usage = `usage: ${text}${lacksAtSign ? ' @NODE' : ''}`;
+  const keepsRemedy = problem.remedy !== undefined && !problem.hasExample && !isTaughtOption && surplus.length === 0;
+  return new Problem(problem.what, keepsRemedy ? `${problem.remedy}; ${usage}` : usage, problem.at);
+}
+
+const isNode = (word: string | undefined, session: SessionApi): boolean => session.overview().nodes.some(({ name }) => name === word);
+
+/** `read c` looks like a read at c, but it reads the key c. */
+export function explainNodeAsKey(
+  { rows, n, statement }: CommandReply,
+  session: SessionApi,
+  taught: readonly Statement[],
+): readonly Block[] {
+  const key = rows.find((row) => row.n === n)?.key;
+  if (key === undefined || !isNode(key, session)) return [];
+  const wasWritten = session.operations().some((earlier) => earlier.id !== n && earlier.key === key && earlier.effect !== 'read');
+  const pattern = wasWritten ? undefined : patternFor(statement, session, taught);
+  return pattern === undefined ? [] : [textBlock([`That used ${key} as a key, not as a node; usage: `, styled(pattern, 'command')])];
+}
