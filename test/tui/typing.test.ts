@@ -161,3 +161,31 @@ describe('a written answer', () => {
     expect(describeOutstanding([chapter], (await writeAnswer(...keys)).state.progress)).toBe(outstanding);
   });
 });
+
+describe('a right verb with wrong arguments', () => {
+  async function replyTo(place: string, line: string): Promise<string> {
+    const reader = await questionAt(place);
+    await reader.type(line);
+    return reader.screen.replace(/\s+/g, ' ').split(`> ${line} `)[1] ?? '';
+  }
+
+  it.each([
+    ['levels/stale-read', 'read c', 'That used c as a key, not as a node; usage: read KEY @NODE'],
+    ['levels/last-write-wins', 'append cart milk c', 'usage: append cart ITEM @NODE'],
+    ['levels/lease', 'pause ana for 40 seconds', 'usage: pause NAME DURATION'],
+    ['levels/quorums', 'config level=2', 'usage: config level=LEVEL'],
+    ['levels/partition', 'level 5', 'Try: levels 5'],
+    ['keep-writing', 'set seat ben b', 'usage: set KEY VALUE @NODE'],
+    ['keep-writing', 'crash z', 'the nodes are a b c d e; usage: crash NODE'],
+  ])('in %s, `%s` shows the pattern and no example', async (place, line, expected) => {
+    const reply = await replyTo(place, line);
+    expect(reply).toContain(expected);
+    expect(reply).not.toContain('for example');
+  });
+
+  it('keeps the example outside an exercise', async () => {
+    const reader = await readerAt('1.1', TALL);
+    await reader.type('set x');
+    expect(reader.screen).toContain('for example');
+  });
+});

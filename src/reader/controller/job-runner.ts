@@ -354,7 +354,8 @@ export class JobRunner {
     const choice = line === 'why' && target.kind === 'sandbox' && !this.changedSandboxes.has(session) ? target.choice : undefined;
     const mistake = choice && (yield* explainMistake(session, choice));
     if (mistake?.hasCause === true) return { blocks: mistake.blocks, numbers: [], quit: false, usedCluster: true, changedCluster: false };
-    const result = yield* runReaderLine(session, line, this.chapter, replayed ? 'replayed' : this.filesOf(session));
+    const files = replayed ? 'replayed' : this.filesOf(session);
+    const result = yield* runReaderLine(session, line, this.chapter, files, target.kind === 'exercise' ? target : undefined);
     if (result.changedCluster) this.changedSandboxes.add(session);
     return { ...result, blocks: [...(mistake?.blocks ?? []), ...result.blocks] };
   }
