@@ -3,6 +3,7 @@ import { availableParallelism, cpus } from 'node:os';
 import { join, resolve } from 'node:path';
 import { provideEmbeddedData } from '../harness/embedded-data.ts';
 import { compareCheckouts } from './compare-checkouts.ts';
+import { compareExercises } from './compare-exercises.ts';
 import { compareExplanations } from './compare-explanations.ts';
 import { compareLabs } from './compare-labs.ts';
 import { type Benchmark, formatMetrics } from './measure.ts';
@@ -49,6 +50,7 @@ const benchmarks: readonly Benchmark[] = [
 ];
 
 const COMPARISONS = new Map([
+  ['exercises', compareExercises],
   ['labs', compareLabs],
   ['play', measureEviction],
   ['why', compareExplanations],
@@ -62,6 +64,7 @@ const USAGE = `Usage: npm run bench                        headline ratios
        npm run bench -- --against DIR       compare with another built checkout
        npm run bench -- --against DIR play  the same, for a Kubernetes eviction and its diagram
        npm run bench -- --against DIR why   the same, for \`why\` and \`play\` with 500 keys
+       npm run bench -- --against DIR exercises  the same, for a command in an exercise
        npm run bench -- --against DIR labs  the processor time of grading
 
 Suites:

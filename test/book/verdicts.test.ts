@@ -15,7 +15,6 @@ describe('a built-in exercise', () => {
     ['lying-ok', 'crash b; crash a; ana: set order ana; restart b; promote b'],
     ['not-paid', 'consistency quorum'],
     ['not-paid', 'set receipt paid; wait 10s'],
-    ['answer-first', 'partition c; carl@a: set ask hello; carl@c: read ask'],
     ['settle-it', 'set order pizza @a; resolve order pizza @b'],
     ['one-printer', 'heal; apply print replicas=0'],
     ['pay-once', 'late: set paid late @bank fence=6; late: lock payout'],
@@ -48,6 +47,11 @@ describe('a built-in exercise', () => {
     ['stale-on-purpose', 'delay a c 300ms; set seat ana; read seat @a level=serializable', 'Which kind of read'],
   ])('%s does not answer %s with a remark on another mistake', (slug, commands, remark) => {
     expect(type(slug, commands).feedback).not.toContain(remark);
+  });
+
+  it('answer-first needs the reply, although another attempt also violates causal consistency', () => {
+    const { boxes } = type('answer-first', 'partition c; carl@a: set ask hello; carl@c: read ask');
+    expect(boxes.map(({ isTicked }) => isTicked)).toEqual([false, false, true]);
   });
 
   it('recognises a near miss without its client names', () => {

@@ -2,10 +2,12 @@
 // which slows the simulator by about a quarter.
 import { createHash, randomUUID } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 import { transform, version } from 'esbuild';
 
-const root = new URL('../../', import.meta.url);
+// A benchmark sets CHECKOUT to load the source of another release.
+const { CHECKOUT } = process.env;
+const root = CHECKOUT === undefined ? new URL('../../', import.meta.url) : pathToFileURL(`${CHECKOUT}/`);
 const options = {
   target: 'node20',
   sourcemap: 'inline',
