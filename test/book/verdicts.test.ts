@@ -23,6 +23,7 @@ describe('a built-in exercise', () => {
     ['two-primaries', 'crash a'],
     ['two-primaries', 'promote c; follow a b'],
     ['beat-quorum', 'partition a; set seat ana level=one; powerloss a'],
+    ['double-payout', 'late: set staff late @bank fence=2; early: set staff early @bank fence=1'],
     ['quorums', 'pause a'],
     ['kubernetes', 'crash cp3'],
   ])('%s refuses %s, and says why', (slug, commands) => {

@@ -260,7 +260,7 @@ describe('a question at the prompt', () => {
   it('only names what could answer an open question', () => {
     const { send } = readUntil('1.2', ({ reading }) => runAwaitingAnswer(reading) !== undefined);
     expect(logOf(send(submit('what does c have?')))).toMatch(/^A question is open.*\nTry: state c$/);
-    expect(logOf(send(submit('can a minority serve reads?')))).toContain('glossary minority');
+    expect(logOf(send(submit('can a minority serve reads?')))).toMatch(/^That was not understood.\nAnswer this page's question/);
     expect(send().overlay).toBeUndefined();
     const resumed = openReader(undefined, send(submit('what does c have?')).progress);
     expect(logOf(resumed.store.state)).toMatch(/Try: state c$/);
@@ -270,7 +270,7 @@ describe('a question at the prompt', () => {
     const { send } = readUntil('12.1', ({ reading }) => isClusterHidden(reading));
     for (const line of ['who is the leader?', 'why did that fail?', 'show a', 'revive a'])
       expect(logOf(send(submit(line))), line).toMatch(/^The cluster is hidden.*\nTry: hint$/);
-    expect(logOf(send(submit('why is the price stale?')))).toMatch(/glossary stale read\nProbe the cluster.*\nhint gives/);
+    expect(logOf(send(submit('why is the price stale?')))).toMatch(/^That was not understood.\nProbe the cluster.*\nhint gives/);
     expect(send(submit('what is hinted handoff?')).overlay?.kind).toBe('page');
   });
 

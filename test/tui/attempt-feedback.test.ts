@@ -34,6 +34,9 @@ describe('an open box', () => {
     ['levels/kubernetes', ['crash cp3'], '· no cp node accepts a change (in the test, the scale command at cp1 succeeded)'],
     ['orphan-entry', ['crash a'], '· the seat is still free (in the test, a has seat=ana)'],
     ['gone-without-cut', ['partition a'], '· there is no partition (`partition a` was used)'],
+    ['pay-once', ['late: lock payout', 'late: set paid late @bank'], '(in the test, paid was written twice)'],
+    ['last-ticket', ['ana@a: set seat ana'], "(in the test, Ben's cas succeeded)"],
+    ['ghost-order', ['set dinner ana @b'], "survive if b fails (in the test, carl's read returned no value"],
     ['pay-once', ['late: lock payout', 'set paid late @bank fence=6'], '(your write at bank was not sent by late)'],
   ])('says what was found in %s after %j', async (name, lines, expected) => {
     expect(textOf(await typeAt(name, lines))).toContain(expected);
@@ -42,6 +45,10 @@ describe('an open box', () => {
   it('says nothing before the reader acts, or about the operations of the setup', async () => {
     expect(textOf(await typeAt('fast-and-fresh', ['show']))).not.toMatch(/\(in the test|Test:/);
     expect(textOf(await typeAt('eight-left', ['wait 1s']))).toContain('· the second write is rejected ─');
+  });
+
+  it('does not report an empty read of a key that nobody has written', async () => {
+    expect(textOf(await typeAt('lying-ok', ['partition b']))).not.toContain('returned no value');
   });
 
   it('never gives the value that the reader must work out', async () => {

@@ -13,7 +13,7 @@ import type { CommandContext } from '../../session/command.ts';
 import { pendingOperationRecord } from '../../session/result-records.ts';
 import type { PendingOperation } from '../../session/state.ts';
 import type { Value } from '../../sim/process.ts';
-import { checkTrackedWrites } from '../../view/tracked-writes.ts';
+import { checkTrackedWrites, ONCE } from '../../view/tracked-writes.ts';
 import type { ResultRecord } from '../../view/view-model.ts';
 import { readNameList } from '../arguments.ts';
 import { describeReplica, describeResult } from './findings.ts';
@@ -509,8 +509,11 @@ function evaluateTrackedWrites({ session, state, statement }: CommandContext): A
     );
   const acknowledged = checkTrackedWrites(session.overview(), state.results.map.values(), trackedWrites);
   const lost = acknowledged.find(({ retainedBy }) => retainedBy.length === 0);
-  if (lost !== undefined)
-    return { holds: false, actual: `${lost.text}, and ${lost.instead}`, finding: `${lost.text}, but ${lost.instead}` };
+  if (lost !== undefined) {
+    const wasRepeated = lost.value === ONCE && lost.isBroken;
+    const finding = wasRepeated ? `${lost.key} was written twice` : `${lost.text}, but ${lost.instead}`;
+    return { holds: false, actual: `${lost.text}, and ${lost.instead}`, finding };
+  }
   return {
     holds: acknowledged.length > 0,
     actual: acknowledged.length === 0 ? 'none of the tracked writes has been acknowledged yet' : 'no tracked write has been lost',

@@ -4,9 +4,10 @@ import { isProblem, Problem } from '../../core/problem.ts';
 import type { ArgumentReader } from '../../lang/argument-reader.ts';
 import type { Statement } from '../../lang/statement.ts';
 import type { CommandContext } from '../../session/command.ts';
+import type { ResultRecord } from '../../view/view-model.ts';
 import { findFirstViolation } from '../check/first-violation.ts';
 import { parseSingleModel } from '../check/model-arguments.ts';
-import { checkSessionHistorySync } from '../check/session-history.ts';
+import { checkSessionHistorySync, type SessionVerdict } from '../check/session-history.ts';
 import type { Assertion, AssertionResult } from './assertions.ts';
 import { describeResult } from './findings.ts';
 
@@ -27,14 +28,21 @@ function evaluateModel(context: CommandContext, requested: RequestedModel, viola
   const verdict = checkSessionHistorySync(context.state, requested);
   const { name } = requested.model;
   if (verdict.valid === 'undecided') return { holds: false, actual: `undecided: ${verdict.reason ?? 'the step budget ran out'}` };
-  // A violation shows in a read, so the latest one is what the reader has tried.
-  const record = violated && verdict.valid ? [...context.state.results.map.values()].findLast(({ kind }) => kind === 'read') : undefined;
+  const record = verdict.valid === violated ? findTellingRead(context, verdict) : undefined;
   if (record !== undefined) {
     const finding = describeResult(record, { kind: name === 'linearizable' ? 'stale' : 'value' });
-    return { holds: false, actual: `${name} holds`, record, finding };
+    return { holds: false, actual: `${name} ${verdict.valid ? 'holds' : 'is violated'}`, record, finding };
   }
   if (by === undefined || verdict.valid)
     return { holds: verdict.valid !== violated, actual: `${name} ${verdict.valid ? 'holds' : 'is violated'}` };
   const firstViolation = findFirstViolation(requested.model, verdict.operations);
   return { holds: firstViolation === by, actual: `${name} is violated by command ${firstViolation ?? '?'}` };
+}
+
+/** A violation shows in a read: the last one of its witness or, if there is none, the last read of a key that was written. */
+function findTellingRead({ state }: CommandContext, { valid, witness = [], operations }: SessionVerdict): ResultRecord | undefined {
+  const candidates = valid === true ? operations : witness.flatMap((row) => operations[row] ?? []);
+  const read = candidates.findLast(({ effect }) => effect === 'read');
+  const wasWritten = operations.some(({ effect, key, status }) => effect !== 'read' && key === read?.key && status !== 'fail');
+  return read !== undefined && wasWritten ? state.results.get(read.id) : undefined;
 }

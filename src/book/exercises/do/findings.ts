@@ -6,17 +6,17 @@ import type { ResultRecord } from '../../../view/view-model.ts';
 import { statementsOf } from '../../command-lines.ts';
 import { listGoalItems } from './checklist.ts';
 import { type Condition, findDecidingCommand, isOperation } from './test-run.ts';
-import type { CommandExercise } from './types.ts';
+import type { Attempt, CommandExercise } from './types.ts';
 
 // Tells the reader what an attempt led to. Nothing here states what an expectation asks for.
 
 const NOUNS: Readonly<Record<string, string>> = { set: 'write', read: 'read', get: 'read' };
 
 /**
- * What an unmet condition found, as in "in the test, Carl's read took 400 ms". The operations in
- * `setupResults` are not the reader's doing, so nothing is said of them.
+ * What an unmet condition found, as in "in the test, Carl's read took 400 ms". The results of the
+ * setup are not the reader's doing, so nothing is said of them.
  */
-export function describeFinding(exercise: CommandExercise, condition: Condition, setupResults: ReadonlySet<number>): string | undefined {
+export function describeFinding(exercise: CommandExercise, condition: Condition, { session, setupResults }: Attempt): string | undefined {
   const { evidence, steps, obstacle } = condition;
   if (obstacle !== undefined) return 'the test did not get this far';
   if (evidence?.finding === undefined) return undefined;
@@ -24,7 +24,8 @@ export function describeFinding(exercise: CommandExercise, condition: Condition,
   if (record === undefined) return steps.length === 0 ? finding : `in the test, ${finding}`;
   if (setupResults.has(record.n)) return undefined;
   const isOfTest = steps.some(({ n }) => n === record.n);
-  return `${isOfTest ? 'in the test, ' : ''}${nameOperation(exercise, record, isOfTest)} ${finding}`;
+  const hasEndedInTest = record.pending !== true && !session.runHistory().rows.some(({ n }) => n === record.n);
+  return `${isOfTest || hasEndedInTest ? 'in the test, ' : ''}${nameOperation(exercise, record, isOfTest)} ${finding}`;
 }
 
 function nameOperation(exercise: CommandExercise, { client = 'you', kind, node }: ResultRecord, isOfTest: boolean): string {

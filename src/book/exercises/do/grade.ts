@@ -7,7 +7,7 @@ import { type Box, listGoalItems, listLimitBoxes } from './checklist.ts';
 import { describeFinding } from './findings.ts';
 import { findNearMiss, type NearMissMatch } from './near-miss.ts';
 import { type Condition, isMet, runTest } from './test-run.ts';
-import type { CommandExercise } from './types.ts';
+import type { Attempt, CommandExercise } from './types.ts';
 
 /** The result of checking the reader's cluster against an exercise's goal. */
 export interface ExerciseVerdict extends Partial<NearMissMatch> {
@@ -17,21 +17,13 @@ export interface ExerciseVerdict extends Partial<NearMissMatch> {
   readonly goal: readonly Condition[];
 }
 
-/** What the reader has added to the setup. */
-export interface Attempt {
-  readonly session: SessionApi;
-  readonly commandCount: number;
-  /** The numbers of the operations that ended during the setup. */
-  readonly setupResults: ReadonlySet<number>;
-}
-
 /** Grades an attempt on forks, leaving its session unchanged. */
 export function* gradeCommandExercise(exercise: CommandExercise, attempt: Attempt, open: SessionFactory): Task<ExerciseVerdict> {
-  const { session, commandCount, setupResults } = attempt;
+  const { session, commandCount } = attempt;
   const goal = yield* runTest(exercise, session.fork(), open);
   const goalBoxes = listGoalItems(exercise).map(({ label, indexes }): Box => {
     const unmet = goal.filter((condition, i) => indexes.includes(i) && !isMet(condition));
-    const findings = commandCount === 0 ? [] : unmet.slice(0, 1).map((condition) => describeFinding(exercise, condition, setupResults));
+    const findings = commandCount === 0 ? [] : unmet.slice(0, 1).map((condition) => describeFinding(exercise, condition, attempt));
     return { label, isTicked: unmet.length === 0, finding: findings[0] };
   });
   const boxes = [...goalBoxes, ...listLimitBoxes(exercise, commandCount)];

@@ -1,3 +1,4 @@
+import type { SessionApi } from '../../../session/types.ts';
 import type { CommandLine, Exercise } from '../../types.ts';
 
 /**
@@ -33,4 +34,12 @@ export interface NearMiss {
    */
   readonly when: readonly CommandLine[];
   readonly feedback: string;
+}
+
+/** What the reader has added to the setup. */
+export interface Attempt {
+  readonly session: SessionApi;
+  readonly commandCount: number;
+  /** The numbers of the operations that ended during the setup. */
+  readonly setupResults: ReadonlySet<number>;
 }
