@@ -8,7 +8,7 @@ export interface ResultMessageInput {
 /** The text and style of the short message shown when a command or operation succeeds. */
 export interface ResultMessageFormat<Facts = ResultMessageInput> {
   readonly text: string | ((facts: Facts) => string);
-  readonly style?: 'dim' | 'cut' | 'down';
+  readonly style?: 'dim' | 'fault';
   /** If set, the message also shows the operation's latency, unless it is negligible. */
   readonly showsLatency?: true;
 }

@@ -12,10 +12,10 @@ export type TextStyle =
   | 'unknown'
   | 'stale'
   | 'leader'
-  | 'cut'
+  | 'fault'
+  | 'notice'
   | 'lost'
   | 'struck'
-  | 'down'
   | 'key'
   | 'value'
   | 'node'
@@ -26,7 +26,9 @@ export type TextStyle =
   | 'error'
   | 'added'
   | 'removed'
-  | 'command';
+  | 'command'
+  /** A backtick around a command. It is left out where the command has a look of its own. */
+  | 'quote';
 
 export interface StyledSpan {
   readonly text: string;
@@ -82,6 +84,19 @@ export interface TreeNode {
 
 export function styled(text: string, style: TextStyle): StyledSpan {
   return { text, style };
+}
+
+/** Formats a command for use in a sentence. */
+export function quoteCommand(text: string): Line {
+  return [styled('`', 'quote'), styled(text, 'command'), styled('`', 'quote')];
+}
+
+/** Finds the commands in a generated sentence by their backticks. The rest gets `style`. */
+export function styleCommands(sentence: string, style?: TextStyle): Line {
+  return sentence.split(/`([^`]+)`/).flatMap((text, i): Line => {
+    if (i % 2 === 1) return quoteCommand(text);
+    return [style === undefined ? text : styled(text, style)];
+  });
 }
 
 export function textBlock(...lines: Line[]): Block {

@@ -51,7 +51,8 @@ export function layOutBlock(block: Block, width: number): readonly Line[] {
  * from transcripts.
  */
 export function renderLine(line: Line, options: Pick<RenderOptions, 'colour' | 'ascii'>): string {
-  const pieces = mergeSpans(line).map((piece) => {
+  const shown = options.colour ? line.filter((piece) => typeof piece === 'string' || piece.style !== 'quote') : line;
+  const pieces = mergeSpans(shown).map((piece) => {
     const [text, style]: [string, TextStyle | undefined] = typeof piece === 'string' ? [piece, undefined] : [piece.text, piece.style];
     return { text: options.ascii ? toAscii(text) : text, style };
   });

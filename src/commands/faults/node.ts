@@ -308,7 +308,7 @@ interface PauseArgs {
 export const pauseCommand: Command<PauseArgs> = {
   verb: 'pause',
   pattern: 'pause NAME DURATION',
-  wording: { text: ({ args }) => `${args[0] ?? 'it'} is paused`, style: 'down' },
+  wording: { text: ({ args }) => `${args[0] ?? 'it'} is paused`, style: 'fault' },
   usage: ['pause a 8s', 'pause a'],
   help: 'pause a process for a given time or until `resume`; its clock keeps running, as during garbage collection or a virtual machine stall',
   example: 'pause a 8s',

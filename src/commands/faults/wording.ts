@@ -2,7 +2,7 @@ import type { CommandWording } from '../../view/operation-result.ts';
 import { isDown } from '../../view/view-model.ts';
 
 export const partitionWording: CommandWording = {
-  style: 'cut',
+  style: 'fault',
   text: ({ overview: { sides }, args }) => {
     if (sides.length <= 1) return `link ${args.join(' ')} is down`;
     const isolated = sides.filter((side) => side.length === 1).flat();
@@ -12,7 +12,7 @@ export const partitionWording: CommandWording = {
 
 /** Names the stopped nodes or processes, as in `a and b are down`. */
 export const stoppedWording = (condition: string): CommandWording => ({
-  style: 'down',
+  style: 'fault',
   text: ({ overview: { nodes }, statement: { at }, args }) => {
     const named = args.map((name) => (at === undefined ? name : `${name} on ${at.text}`));
     const down = named.length > 0 ? named : nodes.filter(isDown).map(({ name }) => name);

@@ -20,13 +20,19 @@ const SGR_DECORATIONS: Readonly<Record<number, string>> = { 4: 'underline', 9: '
 const findColour = (codes: readonly number[], base: number): string | undefined =>
   ANSI_COLOURS.find((_, n) => codes.includes(n < 8 ? base + n : base + 60 + (n - 8)));
 
+const CUBE_LEVELS = ['00', '5f', '87', 'af', 'd7', 'ff'];
+
+/** Colours 16 to 231 form a cube with six levels of red, green and blue. */
+const cubeColour = (index: number): string => `#${[36, 6, 1].map((step) => CUBE_LEVELS[Math.floor((index - 16) / step) % 6]).join('')}`;
+
 interface CellStyle {
   readonly attributes: string;
   readonly back: string | undefined;
 }
 
-function styleOf(codes: readonly number[]): CellStyle {
-  const [fore = FOREGROUND, back] = [findColour(codes, 30), findColour(codes, 40)];
+function styleOf({ codes, indexedColour }: AnsiStyleTracker): CellStyle {
+  const fore = indexedColour === undefined ? (findColour(codes, 30) ?? FOREGROUND) : cubeColour(indexedColour);
+  const back = findColour(codes, 40);
   const inverse = codes.includes(SGR_INVERSE);
   const attributes = [`fill="${inverse ? (back ?? BACKGROUND) : fore}"`, ...codes.flatMap((code) => SGR_ATTRIBUTES[code] ?? [])];
   const decorations = codes.flatMap((code) => SGR_DECORATIONS[code] ?? []);
@@ -38,7 +44,7 @@ function* styledCells(row: string): Generator<CellStyle & { readonly text: strin
   const tracker = new AnsiStyleTracker();
   for (const [, sequence, text = ''] of row.matchAll(/(\u001b\[[\d;]*m)|([^\u001b]+)/g)) {
     if (sequence !== undefined) tracker.consume(sequence);
-    const style = styleOf(tracker.codes);
+    const style = styleOf(tracker);
     for (const cell of splitIntoCells(text)) yield { ...cell, ...style };
   }
 }
@@ -50,7 +56,7 @@ const CELL_WIDTH = 8.4;
 const CELL_HEIGHT = 16; // 18 would be more legible, but leaves gaps in vertical lines.
 const MARGIN = 14;
 
-/** Draws a screen as an SVG image. Rows may contain SGR sequences with the 16 basic colours. */
+/** Draws a screen as an SVG image. Rows may contain SGR sequences with the 16 basic colours or the theme's. */
 export function screenToSvg(rows: readonly string[], columns: number, title: string = ''): string {
   const top = title === '' ? MARGIN : 34;
   const texts: string[] = [];

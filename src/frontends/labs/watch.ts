@@ -160,7 +160,7 @@ export class LabWatcher {
       ['s', 'solution'],
       ['q', 'quit'],
     ];
-    const legend = keys.flatMap(([key = '', action], i) => [i === 0 ? '' : '   ', styled(key, 'key'), ` ${action}`]);
+    const legend = keys.flatMap(([key = '', action], i) => [i === 0 ? '' : '   ', styled(key, 'strong'), ` ${action}`]);
     const waiting = [`Edit ${sanitizeForTerminal(workbench.options.path)}; it is graded on every save.`];
     return this.hasKeys ? [textBlock(waiting), textBlock(legend)] : [textBlock(waiting)];
   }

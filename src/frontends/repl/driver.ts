@@ -133,7 +133,7 @@ export class ReplDriver {
         const reply = await runJob(this.session.execute(statement), this.observer);
         if (reply === undefined) {
           const outcome = statement.verb === 'load' ? 'stopped; the commands that had finished remain in effect' : 'cancelled and undone';
-          this.print([textBlock([styled('interrupted', 'unknown'), `  ${outcome}: `, styled(statement.text, 'command')])]);
+          this.print([textBlock([styled('interrupted', 'notice'), `  ${outcome}: `, styled(statement.text, 'command')])]);
           if (this.memory?.problem !== undefined) this.print(problemBlocks(this.memory.problem, source));
           return false;
         }

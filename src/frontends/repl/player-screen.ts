@@ -58,7 +58,7 @@ export class PlayerScreen {
     if (player === undefined) return;
     const options = renderOptionsFor(process.stdout, this.ascii);
     const [width, height] = [options.width - 1, Math.max(1, (process.stdout.rows || 24) - 2)];
-    const help = PLAYER_HELP.map(([key, text]): Line => [' ', styled(key.padEnd(HELP_KEY_WIDTH), 'key'), text]);
+    const help = PLAYER_HELP.map(([key, text]): Line => [' ', styled(key.padEnd(HELP_KEY_WIDTH), 'strong'), text]);
     const body = this.showsHelp
       ? Array.from({ length: height }, (_, i) => help[i] ?? [])
       : drawPlayer(player.play, player.step, width, height);

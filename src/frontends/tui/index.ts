@@ -134,7 +134,7 @@ function progressNotes({ problem, backupPath }: ReturnType<typeof loadProgress>)
 }
 
 const noteEntry = (what: string): CommandLogEntry => ({
-  blocks: [textBlock([styled('note', 'unknown'), `  ${sanitizeForTerminal(what)}`])],
+  blocks: [textBlock([styled('note', 'notice'), `  ${sanitizeForTerminal(what)}`])],
 });
 
 /** Prefixes a problem's message with its file and line. */

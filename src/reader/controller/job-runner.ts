@@ -153,7 +153,7 @@ export class JobRunner {
       type: 'output',
       target: targetOf(current.job),
       entry: {
-        blocks: [textBlock([styled('interrupted', 'unknown'), effect, reason === undefined ? '' : `: ${reason}`])],
+        blocks: [textBlock([styled('interrupted', 'notice'), effect, reason === undefined ? '' : `: ${reason}`])],
       },
     });
     this.dispatch({ type: 'command-finished' });

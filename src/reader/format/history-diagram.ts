@@ -12,7 +12,7 @@ const LONG_US = 900_000;
 /** Draws the latest operations and faults in time order, each indented further than the last. */
 export function renderHistoryDiagram({ rows, faults }: ClusterSnapshot, maxLines: number, width: number): readonly Line[] {
   const faultEvents = faults.flatMap(({ label, fromUs, toUs }) => [
-    { atUs: fromUs, actor: '', line: [{ text: `╳ ${label}`, style: 'lost' }] satisfies Line },
+    { atUs: fromUs, actor: '', line: [{ text: `╳ ${label}`, style: 'fault' }] satisfies Line },
     ...(Number.isFinite(toUs) ? [{ atUs: toUs, actor: '', line: [{ text: `ended: ${label}`, style: 'dim' }] satisfies Line }] : []),
   ]);
   const operations = rows

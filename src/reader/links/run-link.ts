@@ -107,6 +107,6 @@ function* withinBudget<T>(task: Task<T | undefined>, budget: { slices: number })
 }
 
 const describeWorkLimit = (remaining: readonly string[]): readonly Block[] => [
-  textBlock([styled('stopped', 'unknown'), '  the link reached its work limit. To continue, paste the remaining commands at the prompt:']),
+  textBlock([styled('stopped', 'notice'), '  the link reached its work limit. To continue, paste the remaining commands at the prompt:']),
   { kind: 'verbatim', lines: remaining },
 ];

@@ -5,7 +5,7 @@ import { capitalize } from '../../core/text.ts';
 import { parseLine } from '../../lang/parse.ts';
 import type { Statement } from '../../lang/statement.ts';
 import type { SessionApi } from '../../session/types.ts';
-import { type Block, type Line, styled, textBlock } from '../../view/block.ts';
+import { type Block, type Line, styleCommands, styled, textBlock } from '../../view/block.ts';
 import type { LineResult } from './sandbox-command.ts';
 
 /** A `why` or `play` that names no command number, and so may be about an exercise's test. */
@@ -70,7 +70,7 @@ function* explainTest(cluster: ExerciseCluster<unknown>, { verb, wantsMore }: Re
     usedCluster: true,
     changedCluster: false,
   });
-  if (fork.obstacle !== undefined) return answerWith(textBlock([capitalize(fork.obstacle)]));
+  if (fork.obstacle !== undefined) return answerWith(textBlock(styleCommands(capitalize(fork.obstacle))));
   const { session, command, hasStarted } = fork;
   const subject: Line =
     command === undefined ? ['the last command'] : [command.isOfTest ? "the test's " : '', styled(command.text, 'command')];

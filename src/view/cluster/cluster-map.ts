@@ -42,7 +42,7 @@ export function drawClusterMap(overview: ClusterOverview, width: number): readon
   return [
     clusterHeader(overview),
     ...(processColumns(model, partition, width) ?? nodeRows(model, partition, width)),
-    ...faults.map(({ text, command }): Line => ['  ', styled(text, 'cut'), styled(`  command ${command}`, 'dim')]),
+    ...faults.map(({ text, command }): Line => ['  ', styled(text, 'fault'), styled(`  command ${command}`, 'dim')]),
     ...clientLines(overview, width),
   ].map((line) => clipLine(line, width));
 }
@@ -63,7 +63,7 @@ function processColumns(model: StageModel, partition: string, width: number): re
   if (model.nodes.some(({ processes }) => processes.length === 0) || model.nodes.length > width) return undefined;
   const columnOf = (node: StageNode): readonly Line[] => [
     [...nodeTitle(node), ...(node.condition === 'paused' ? [' ', roleSpan(node)] : [])],
-    ...node.processes.map(([, state]): Line => [isDown(node) || state === 'down' ? styled('down', 'down') : styled(state, 'dim')]),
+    ...node.processes.map(([, state]): Line => [isDown(node) || state === 'down' ? styled('down', 'fault') : styled(state, 'dim')]),
     ...(node.pods.length > 0 && node.pods.length <= MAX_NAMED_PODS ? node.pods.map(podLabel) : [storedValues(node, CLIPPED_VALUE_WIDTH)]),
   ];
   const groups = tiersOf(model.nodes);
@@ -81,7 +81,7 @@ function processColumns(model: StageModel, partition: string, width: number): re
   });
   const lines = arrange(model, tiers, { majority: 'beside' });
   if (widthOf(lines) > width) return undefined;
-  return model.sides.length > 1 ? [...lines, ['  ', styled(`╳ ${partition}`, 'cut')]] : lines;
+  return model.sides.length > 1 ? [...lines, ['  ', styled(`╳ ${partition}`, 'fault')]] : lines;
 }
 
 /** Draws a row for each node, with a divider between the sides of a partition. */
@@ -104,7 +104,7 @@ function nodeRows(model: StageModel, partition: string, width: number): readonly
   let remaining = MAX_ROWS;
   grouped.forEach((rows, i) => {
     const majority = model.majoritySide === i ? ' ↓ majority' : model.majoritySide === 0 && i === 1 ? ' ↑ majority' : '';
-    if (i > 0) out.push([styled(`  ╌╌╌ ${partition} ╌╌╌`, 'cut'), styled(majority, 'ok')]);
+    if (i > 0) out.push([styled(`  ╌╌╌ ${partition} ╌╌╌`, 'fault'), styled(majority, 'ok')]);
     for (const row of rows.slice(0, remaining)) out.push(drawRow(row, layout));
     if (rows.length > remaining) out.push([{ text: `  … and ${rows.length - remaining} more rows; state shows each node`, style: 'dim' }]);
     remaining = Math.max(1, remaining - rows.length);
@@ -152,7 +152,7 @@ function rowOf(name: string, node: StageNode | undefined, limit: number | undefi
     role: [roleSpan(shown)],
     metrics: node.metrics,
     values: isDown(node) ? [styled(toPlainText(storedValues(node, limit)), 'dim')] : storedValues(node, limit),
-    note: notes.length === 0 ? [] : [styled(notes.join(', '), node.condition === 'paused' ? 'unknown' : 'dim')],
+    note: notes.length === 0 ? [] : [styled(notes.join(', '), node.condition === 'paused' ? 'fault' : 'dim')],
   };
 }
 

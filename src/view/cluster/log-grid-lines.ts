@@ -50,7 +50,7 @@ const columnWidth = ({ label, cells }: LogColumn): number =>
 function drawNames({ rows }: LogGrid, group: readonly number[]): Line {
   const nodes = group.flatMap((row) => rows[row] ?? []);
   const names = joinLines(
-    nodes.map((node) => [styled(node.name, 'node'), isDown(node) ? styled('✗', 'fail') : '']),
+    nodes.map((node) => [styled(node.name, 'node'), isDown(node) ? styled('✗', 'fault') : '']),
     ' ',
   );
   return lineWidth(names) <= MAX_NAMES_WIDTH || nodes.length === 1 ? clipLine(names, MAX_NAMES_WIDTH) : [`${nodes.length} nodes`];

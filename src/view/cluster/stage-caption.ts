@@ -11,7 +11,7 @@ export function describeNetwork(model: StageModel): readonly StyledSpan[] {
   const names = model.sides.map((side, i) => listNames(side, model) + (i === model.majoritySide ? ' (majority)' : ''));
   const sides = names.length > 1 ? [`partition ${names.join(' | ')}`] : [];
   const cuts = model.cutLinks.map(({ from, to, oneWay }) => `cut ${from} ${oneWay ? '→' : '↔'} ${to}`);
-  return [...sides, ...cuts].map((text) => styled(text, 'cut'));
+  return [...sides, ...cuts].map((text) => styled(text, 'fault'));
 }
 
 /** Lists the slow links whose round-trip time is not in the text of the drawing. */

@@ -85,7 +85,7 @@ export function arrange(model: StageModel, tiers: readonly Tier[], arrangement: 
     ...fitLine(labels[i] ?? [], labelWidth),
     ...blocks.flatMap((lines, side): Line => {
       const line = lines[i] ?? [];
-      return side === blocks.length - 1 ? line : [...fitLine(line, widths[side] ?? 0), space, styled('╳', 'lost'), space];
+      return side === blocks.length - 1 ? line : [...fitLine(line, widths[side] ?? 0), space, styled('╳', 'fault'), space];
     }),
   ]);
 }
@@ -114,7 +114,7 @@ function drawRow(model: StageModel, cells: readonly Cell[], linkLine: number | u
 
 /** On a one-way cut, the arrow points in the direction that is blocked. */
 export function drawLink({ forward, backward, roundTripUs }: LinkState): Line {
-  if (!forward || !backward) return [styled(forward ? '◀╳─' : backward ? '─╳▶' : '─╳─', 'lost')];
+  if (!forward || !backward) return [styled(forward ? '◀╳─' : backward ? '─╳▶' : '─╳─', 'fault')];
   return roundTripUs < SLOW_LINK_US ? ['──'] : ['═', styled(` ${formatRoundedTime(roundTripUs)} `, 'dim'), '═'];
 }
 

@@ -5,7 +5,7 @@ import type { StageModel, StageNode, StageValue } from './stage-model.ts';
 
 /** The symbol after the name of a leader or of a node that is not running. */
 export function nodeMark({ condition, leadership }: StageNode): StyledSpan | undefined {
-  if (condition !== 'up') return condition === 'paused' ? styled('║', 'unknown') : styled('✗', 'fail');
+  if (condition !== 'up') return styled(condition === 'paused' ? '║' : '✗', 'fault');
   return leadership === 'none' ? undefined : styled(leadership === 'leader' ? '★' : '☆', 'leader');
 }
 
@@ -16,7 +16,7 @@ export function nodeTitle(node: StageNode, width: number = Infinity): Line {
 
 /** The node's role, or its condition if it is not running. */
 export function roleSpan({ condition, role, leadership }: StageNode): StyledSpan {
-  if (condition !== 'up') return styled(condition, condition === 'paused' ? 'unknown' : 'fail');
+  if (condition !== 'up') return styled(condition, 'fault');
   return styled(role, leadership === 'none' ? 'dim' : 'leader');
 }
 
@@ -100,7 +100,7 @@ export function keyValueLine(node: StageNode, key: string, width: number): Line 
 /** Draws a node's box around `body`. `note` follows the name, and `footer` is in the lower border. */
 export function drawFrame(node: StageNode, width: number, body: readonly Line[], note: Line = [], footer: Line = []): readonly Line[] {
   const isUp = node.condition === 'up';
-  const style: TextStyle = isUp ? (node.leadership === 'none' ? 'strong' : 'leader') : 'down';
+  const style: TextStyle = isUp ? (node.leadership === 'none' ? 'dim' : 'leader') : 'fault';
   const [horizontal, vertical] = isUp ? ['─', '│'] : ['╌', '╎'];
   const inner = width - 4;
   const border = (left: string, label: Line, right: string): Line => {
@@ -183,7 +183,7 @@ export function drawBox(node: StageNode, model: StageModel, width: number, heigh
   const peers = model.cutLinks.flatMap(({ from, to, oneWay }) => (from === node.name ? [to] : to === node.name && !oneWay ? [from] : []));
   const footer = (cut: string, clock: string): Line =>
     joinLines(
-      [peers.length === 0 ? [] : [styled(cut + peers.join(' '), 'lost')], node.skew === '' ? [] : [styled(clock + node.skew, 'stale')]],
+      [peers.length === 0 ? [] : [styled(cut + peers.join(' '), 'fault')], node.skew === '' ? [] : [styled(clock + node.skew, 'fault')]],
       ' · ',
     );
   return drawFrame(

@@ -62,7 +62,7 @@ function drawNodesAndFaults(model: StageModel, width: number, height: number): r
   const { lines, notes } = drawCluster(model, { width, height: Math.max(1, height - 1), boxHeight: STAGE_BOX_HEIGHT, keyCount: 2 });
   const drawn = lines.map(toPlainText).join('\n');
   const clocks = model.nodes.flatMap(({ name, skew }) => (drawn.includes(skew) ? [] : [`clock of ${name} ${skew}`]));
-  const all = [...describeNetwork(model), ...[...model.faults, ...clocks].map((text) => styled(text, 'cut')), ...notes];
+  const all = [...describeNetwork(model), ...[...model.faults, ...clocks].map((text) => styled(text, 'fault')), ...notes];
   const items = [...new Map(all.map((item) => [item.text, item])).values()];
   if (lines.length === height) return [withNotes(lines[0] ?? [], items, width)];
   const caption = layOutCaption(items, width, lines.length === 0 ? height : Math.min(2, height - lines.length));

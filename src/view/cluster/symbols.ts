@@ -42,7 +42,7 @@ export const PICTURE_SYMBOLS: readonly PictureSymbol[] = [
 const SYMBOL_WIDTH = 18;
 
 export function symbolTable(title: string, symbols: readonly PictureSymbol[]): Block {
-  const lines = symbols.map(({ symbol, meaning }): Line => [styled(symbol.padEnd(SYMBOL_WIDTH), 'key'), meaning]);
+  const lines = symbols.map(({ symbol, meaning }): Line => [styled(symbol.padEnd(SYMBOL_WIDTH), 'strong'), meaning]);
   return { kind: 'text', lines: [[styled(title, 'strong')], ...lines], hangingIndent: SYMBOL_WIDTH };
 }
 

@@ -14,8 +14,8 @@ const MIN_LANE_WIDTH = 9;
 const MAX_LANE_WIDTH = 16;
 const LANE_GLYPHS: Readonly<Record<LaneState, readonly [string, TextStyle | undefined]>> = {
   up: ['│', 'dim'],
-  cut: ['╎', 'cut'],
-  paused: ['┊', 'down'],
+  cut: ['╎', 'fault'],
+  paused: ['┊', 'fault'],
   down: [' ', undefined],
 };
 
@@ -105,12 +105,12 @@ class DiagramRenderer {
     else if (row.kind === 'fault') {
       this.drawTime(row.atUs);
       for (const line of wrapLine(
-        [styled(`╌╌ ${sanitizeForTerminal(row.label)}`, 'cut')],
+        [styled(`╌╌ ${sanitizeForTerminal(row.label)}`, 'fault')],
         Math.max(2, this.canvas.width - TIME_COLUMN_WIDTH + 1),
         3,
       )) {
         const end = this.canvas.put(this.row, TIME_COLUMN_WIDTH - 1, [...line, ' ']);
-        this.canvas.fill(this.row++, end, this.laneColumn(this.laneCount - 1) + 2, '╌', 'cut');
+        this.canvas.fill(this.row++, end, this.laneColumn(this.laneCount - 1) + 2, '╌', 'fault');
       }
     } else if (row.lane < this.laneCount) {
       this.startRow(row.atUs);

@@ -84,10 +84,10 @@ export function drawTimeline(data: TimelineData, width: number): readonly Line[]
     const from = axis.column(Math.max(band.fromUs, shown[0]?.callUs ?? 0));
     const to = Math.max(from + 1, axis.column(Math.min(band.toUs, data.nowUs)));
     if (band.toUs < (shown[0]?.callUs ?? 0)) continue;
-    canvas.put(row, 0, 'fault', 'cut');
+    canvas.put(row, 0, 'fault', 'fault');
     canvas.fill(row, left, right, '·', 'dim');
-    canvas.fill(row, from, to + 1, '░', 'cut');
-    canvas.put(row++, right + 1, clipToWidth(band.label, width - right - 1), 'cut');
+    canvas.fill(row, from, to + 1, '░', 'fault');
+    canvas.put(row++, right + 1, clipToWidth(band.label, width - right - 1), 'fault');
   }
   if (!axis.toScale) canvas.put(row++, 0, clipToWidth('in time order, not to scale', width), 'dim');
   const marks = shown.filter((op) => op.mark !== undefined && op.mark !== '');

@@ -1,6 +1,6 @@
 import { capitalize } from '../../core/text.ts';
 import { formatDuration } from '../../core/units.ts';
-import { type Block, type Line, styled } from '../block.ts';
+import { type Block, type Line, styleCommands, styled } from '../block.ts';
 import { figureBlock, isFigureBlock } from '../diagram/figure.ts';
 import { wrapLine } from '../line-layout.ts';
 import type { Play, PlayStep } from '../view-model.ts';
@@ -33,7 +33,7 @@ export function drawCaptions(play: Play, width: number): readonly Line[] {
     ...steps.flatMap(({ caption }, i) => {
       const time = times[i] === times[i - 1] ? '' : (times[i] ?? '');
       const label = `${String(i + 1).padStart(numberWidth)}. ${time.padStart(timeWidth)}  `;
-      return wrapLine([styled(label, 'dim'), caption], width, label.trimStart().length);
+      return wrapLine([styled(label, 'dim'), ...styleCommands(caption)], width, label.trimStart().length);
     }),
   ];
 }

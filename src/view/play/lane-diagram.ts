@@ -81,7 +81,7 @@ export class LaneDiagram {
     const canvas = new Canvas(this.width);
     const model = this.modelAt(step);
     const bottom = textHeight + 1;
-    for (const column of dividerColumns(this.lanes, model)) for (let row = 0; row <= bottom; row++) canvas.put(row, column, '░', 'cut');
+    for (const column of dividerColumns(this.lanes, model)) for (let row = 0; row <= bottom; row++) canvas.put(row, column, '░', 'fault');
     for (const { name, kind, left, width, column } of this.lanes) {
       const node = kind === 'node' ? model.nodes.find((candidate) => candidate.name === name) : undefined;
       if (node === undefined) {
@@ -125,7 +125,7 @@ export class LaneDiagram {
     const model = this.modelAt(step);
     const stopped = new Set(model.nodes.flatMap(({ name, condition }) => (condition === 'up' ? [] : [name])));
     for (const { name, column } of this.lanes) canvas.put(0, column, stopped.has(name) ? '╎' : '│', 'dim');
-    for (const column of dividerColumns(this.lanes, model)) canvas.put(0, column, '░', 'cut');
+    for (const column of dividerColumns(this.lanes, model)) canvas.put(0, column, '░', 'fault');
     return canvas.lines()[0] ?? [];
   }
 

@@ -33,7 +33,7 @@ function topicsOf(node: StageNode | undefined, keys: readonly string[]): Topics 
     ['timer', [formatTimer(node.election)]],
     ...values.map((line, i): [string, Line] => [`key ${i}`, line]),
     ...keys.map((key, i): [string, Line] => [`lost ${i}`, keyValueLine(lost, key, UNLIMITED)]),
-    ['skew', node.skew === '' ? [] : [styled(`clock ${node.skew}`, 'stale')]],
+    ['skew', node.skew === '' ? [] : [styled(`clock ${node.skew}`, 'fault')]],
   ]);
 }
 

@@ -1,4 +1,4 @@
-import { type Line, styled } from '../block.ts';
+import { type Line, styleCommands, styled } from '../block.ts';
 import { describeNetwork, layOutCaption } from '../cluster/stage-caption.ts';
 import { clipLine, fitLine, lineWidth, wrapLine } from '../line-layout.ts';
 import type { Play } from '../view-model.ts';
@@ -43,10 +43,10 @@ class PlayerLayout {
     const margin = ' '.repeat(width > MAX_CAPTION_WIDTH ? Math.max(1, Math.min(diagram.left, width - MAX_CAPTION_WIDTH)) : 1);
     const indent = (lines: readonly Line[]): readonly Line[] => lines.map((line) => [margin, ...line]);
     const textWidth = Math.max(2, Math.min(MAX_CAPTION_WIDTH, width - 2));
-    this.captions = play.steps.map(({ caption }) => indent(wrapLine(styleCaption(caption), textWidth)));
+    this.captions = play.steps.map(({ caption }) => indent(wrapLine(styleCommands(caption, 'strong'), textWidth)));
     const faults = play.steps.map((_, step) => {
       const model = diagram.modelAt(step);
-      return [...describeNetwork(model), ...model.faults.map((text) => styled(text, 'cut'))];
+      return [...describeNetwork(model), ...model.faults.map((text) => styled(text, 'fault'))];
     });
     const hasFaults = faults.some(({ length }) => length > 0);
     this.faults = faults.map((items) => (hasFaults ? indent(layOutCaption(items, textWidth, 1)) : []));
@@ -114,8 +114,6 @@ class PlayerLayout {
     return [...rows, ...Array<Line>(messageHeight - rows.length).fill(diagram.drawLanes(step))];
   }
 }
-
-const styleCaption = (caption: string): Line => caption.split(/(`[^`]*`)/).map((text, i) => (i % 2 === 1 ? styled(text, 'command') : text));
 
 const layouts = new WeakMap<Play, PlayerLayout>();
 

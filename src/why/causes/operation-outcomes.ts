@@ -218,7 +218,7 @@ function explainBrokenConnection(run: IndexedRun, broken: BrokenConnection | und
   const why = run.explainLosses(run.groupLosses([lostRow]));
   if (loss.why === 'off') return [tree(line(`${name} ${failure} because it had no power after `, run.citeCommand(loss.command)))];
   if (loss.why !== 'down') return [tree(line(`${name} ${failure}: the request was `, why))];
-  return [tree(line(`${name} ${failure} because it was `, styledSpan('down', 'down'), ' after ', run.citeCommand(loss.command)))];
+  return [tree(line(`${name} ${failure} because it was `, styledSpan('down', 'fault'), ' after ', run.citeCommand(loss.command)))];
 }
 
 /**

@@ -1,6 +1,6 @@
 import { capitalize } from '../../../core/text.ts';
 import { formatStatement } from '../../../lang/format.ts';
-import { type Block, styled, textBlock, toPlainText } from '../../../view/block.ts';
+import { type Block, styleCommands, styled, textBlock, toPlainText } from '../../../view/block.ts';
 import { summarizeOutcome } from '../../../view/operation-result.ts';
 import type { ResultRecord } from '../../../view/view-model.ts';
 import { statementsOf } from '../../command-lines.ts';
@@ -41,7 +41,7 @@ function nameOperation(exercise: CommandExercise, { client = 'you', kind, node }
  * unfinished attempt fails the test too, so the result is not styled as an error.
  */
 export function describeFailingTest(exercise: CommandExercise, condition: Condition, system: string): Block | undefined {
-  if (condition.obstacle !== undefined) return textBlock([capitalize(condition.obstacle)]);
+  if (condition.obstacle !== undefined) return textBlock(styleCommands(capitalize(condition.obstacle)));
   const deciding = findDecidingCommand(condition, system);
   const step = condition.steps.find(({ n }) => n === deciding);
   if (step === undefined || !isOperation(step.statement, system)) return undefined;

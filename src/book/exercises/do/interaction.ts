@@ -1,6 +1,6 @@
 import type { ExerciseVerb } from '../../../lang/book-commands.ts';
 import type { Line } from '../../../view/block.ts';
-import { styled, textBlock, toPlainText } from '../../../view/block.ts';
+import { styleCommands, styled, textBlock, toPlainText } from '../../../view/block.ts';
 import { statementsOf } from '../../command-lines.ts';
 import type { Task } from '../../types.ts';
 import type { ClusterReport, ExerciseCluster, ExerciseOutput, Interaction } from '../interaction.ts';
@@ -138,7 +138,7 @@ function listFeedback({ status, failingTest, feedback }: ExerciseRunState): read
 const renderBox = ({ label, isTicked, finding }: Box): Line => [
   statusMark(isTicked ? true : undefined),
   label,
-  ...(finding === undefined ? [] : [styled(` (${finding})`, 'dim')]),
+  ...(finding === undefined ? [] : styleCommands(` (${finding})`, 'dim')),
 ];
 
 function viewCommandExercise(exercise: CommandExercise, { run }: CommandExerciseState): ExerciseView {

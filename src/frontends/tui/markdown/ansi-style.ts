@@ -42,6 +42,12 @@ export class AnsiStyleTracker {
     return [...this.active.keys()].map((parameters) => Number.parseInt(parameters, 10));
   }
 
+  /** The foreground colour, if it is from the 256-colour palette. */
+  get indexedColour(): number | undefined {
+    const parameters = [...this.active.keys()].find((key) => key.startsWith('38;5;'));
+    return parameters === undefined ? undefined : Number(parameters.split(';')[2]);
+  }
+
   /** The sequences that close all active styles, innermost first. */
   get closing(): string {
     return toSequences([...new Set(this.active.values())].reverse());

@@ -1,6 +1,7 @@
 import chalk from 'chalk';
 import TerminalRenderer from 'marked-terminal';
 import { type Inline, imagePlaceholder, isWebAddress } from '../../../book/markdown/model.ts';
+import { styleInlineCommand } from '../../../view/theme.ts';
 
 /** marked-terminal styles emphasis and highlights code. */
 export const terminalRenderer: TerminalRenderer = new TerminalRenderer({ emoji: false, reflowText: false, tab: 0 });
@@ -17,7 +18,7 @@ function renderElement(inline: Inline): string {
     case 'formula':
       return inline.text.replaceAll('\n', ' ');
     case 'code':
-      return chalk.level === 0 ? `\`${inline.text}\`` : chalk.yellow(inline.text);
+      return chalk.level === 0 ? `\`${inline.text}\`` : styleInlineCommand(inline.text);
     case 'strong':
     case 'em':
     case 'del':

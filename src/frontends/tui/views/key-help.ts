@@ -31,7 +31,7 @@ const PRESENTATION_KEYS: typeof KEYS = [
 
 const NAME_WIDTH = 18;
 
-const row = (name: string, help: string): Line => [styled(name.padEnd(NAME_WIDTH), 'key'), help];
+const row = (name: string, help: string): Line => [styled(name.padEnd(NAME_WIDTH), 'strong'), help];
 
 export function playerHelpPage(): readonly Block[] {
   const lines = [[styled('Keys and symbols of the player', 'strong')], ...PLAYER_HELP.map(([key, help]) => row(key, help)), []];

@@ -17,7 +17,7 @@ const CANCEL_HINT = '  Ctrl-C cancels';
 const EMPTY_PROMPT_WIDTH = 7;
 
 export const renderNotice = ({ notice }: TuiState): Line =>
-  notice === undefined ? [] : [{ text: sanitizeForTerminal(notice), style: 'unknown' }];
+  notice === undefined ? [] : [{ text: sanitizeForTerminal(notice), style: 'notice' }];
 
 /** Renders the hint to the right of the prompt that says which key to press next. */
 export function renderKeyHint(state: TuiState): Line {
@@ -27,7 +27,7 @@ export function renderKeyHint(state: TuiState): Line {
     // A long line must not push its progress and the way to cancel it off the screen.
     const room = state.size.columns - EMPTY_PROMPT_WIDTH - progress.length - CANCEL_HINT.length;
     const command = clipToWidth(`… ${sanitizeForTerminal(running.what)}`, Math.max(1, room));
-    return [styled(command + progress, 'unknown'), styled(CANCEL_HINT, 'dim')];
+    return [styled(command + progress, 'notice'), styled(CANCEL_HINT, 'dim')];
   }
   // Notices normally appear in the divider above the prompt, which very short screens omit.
   if (notice !== undefined && state.size.rows < 5) return renderNotice(state);
@@ -38,7 +38,7 @@ export function renderKeyHint(state: TuiState): Line {
         ? [styled('Enter', 'strong'), ' ▼ more   ', styled('Esc', 'strong'), ' back']
         : [styled('Enter', 'strong'), ' back'];
   if (state.player !== undefined) return playerKeyHint(state.player);
-  if (loading !== undefined) return [styled(`… ${formatJobProgress(loading)}`, 'unknown'), styled('  Ctrl-C twice quits', 'dim')];
+  if (loading !== undefined) return [styled(`… ${formatJobProgress(loading)}`, 'notice'), styled('  Ctrl-C twice quits', 'dim')];
   if (playingRun(reading) !== undefined) return [styled('…', 'dim')];
   if (isPresenting(state)) return presentationHint(state, hasMoreBelow(state));
   const hint = hasMoreBelow(state) ? enterHint('▼ more') : nextStepHint(state);

@@ -110,7 +110,7 @@ function renderEntry({ command, blocks, remark }: CommandLogEntry, draw: RowRend
   return [
     ...typed.map((text) => ({ text })),
     ...output,
-    ...remarkRows.map((row, i) => ({ text: i === 0 ? `  ${draw.line([{ text: '▸', style: 'accent' }])}${row.slice(3)}` : row })),
+    ...remarkRows.map((row, i) => ({ text: i === 0 ? `  ${draw.line([{ text: '▸', style: 'notice' }])}${row.slice(3)}` : row })),
   ];
 }
 
