@@ -6,9 +6,9 @@ import { assertDefined } from '../core/unreachable.ts';
 import type { Machine } from '../sim/entities.ts';
 import type { NetworkFaultRule } from '../sim/network/network.ts';
 import type { KeyFilter, NodeState } from '../systems/index.ts';
-import type { ClusterOverview, CutLink, NodeOverview } from '../view/view-model.ts';
+import type { ClientOverview, ClusterOverview, CutLink, NodeOverview } from '../view/view-model.ts';
 import { findStaleValues } from './stale-values.ts';
-import type { SessionState } from './state.ts';
+import type { SessionClient, SessionState } from './state.ts';
 
 /** Summarizes the cluster for display. `texts` maps command numbers to their text. */
 export function buildClusterOverview(
@@ -71,7 +71,7 @@ export function overviewWithoutNodes(state: SessionState, texts: ReadonlyMap<num
     nowUs: state.world.nowUs,
     client: state.currentClient,
     settings: state.options,
-    clients: [...state.clients.values()].map((client) => ({ name: client.name, home: state.name(client.home) })),
+    clients: [...state.clients.values()].map((client) => clientOverview(state, client)),
     waits: [...state.open.values()].flatMap(({ op, client, waitsFor: what, sinceUs }) =>
       what === undefined ? [] : [{ op, client, what, sinceUs }],
     ),
@@ -82,6 +82,10 @@ export function overviewWithoutNodes(state: SessionState, texts: ReadonlyMap<num
     faults: faultsOf(state, texts, cutBy),
     cutLinks: cutLinksOf(state, sides),
   };
+}
+
+function clientOverview(state: SessionState, { name, home, machineId, lock }: SessionClient): ClientOverview {
+  return { name, home: state.name(home), ...(state.world.at(machineId)?.paused && { isPaused: true }), ...(lock && { lock }) };
 }
 
 const isBlockingRule = ({ kind }: NetworkFaultRule): boolean => kind === 'partition' || kind === 'cut';
@@ -255,6 +259,7 @@ function faultsOf(state: SessionState, texts: ReadonlyMap<number, string>, shown
     command,
     text: texts.get(command) ?? '',
     blocksLinks: network.rules.some((rule) => rule.command === command && isBlockingRule(rule)),
+    slowsLink: network.rules.flatMap((rule) => (rule.command === command && rule.kind === 'delay' ? [state.name(rule.from), state.name(rule.to)] : [])),
   }));
   for (const node of machines) {
     const name = state.name(node.self);

@@ -252,6 +252,7 @@ export class ExecutionContext<Session> {
       const row = finishedOperationRecord(state, pending, done, operation, finished.slice(i + 1));
       state.results.set(done.op, row);
       state.lastResult = row;
+      client.lock = lockAfter(row, client.lock);
       if (done.op !== this.n) this.completions.push(row);
     }
     for (const change of systemWrites) this.record(toSystemWrite(change));
@@ -291,4 +292,10 @@ export class ExecutionContext<Session> {
 function newProcess(client: SessionClient): string {
   client.processCount++;
   return client.processCount === 1 ? client.name : `${client.name}#${client.processCount}`;
+}
+
+function lockAfter({ key, fencingToken, kind, outcome }: ResultRecord, lock: SessionClient['lock']): SessionClient['lock'] {
+  if (key !== undefined && fencingToken !== undefined) return { key, token: fencingToken };
+  // A refusal tells the client that the lock has expired.
+  return kind === 'unlock' && key === lock?.key && outcome !== 'unknown' ? undefined : lock;
 }

@@ -185,7 +185,7 @@ export interface ClusterOverview {
   /** Options that were given to `use` and to `config`, with their canonical names. */
   readonly settings: Readonly<Record<string, string>>;
   readonly nodes: readonly NodeOverview[];
-  readonly clients: readonly { readonly name: string; readonly home: string }[];
+  readonly clients: readonly ClientOverview[];
   /**
    * Operations blocked until a later command, such as a commit whose standby is down or a request
    * for a held lock.
@@ -215,6 +215,8 @@ export interface ClusterOverview {
     readonly blocksLinks?: boolean;
     /** True for a skew or drift, whose effect is in a node's `clock`. */
     readonly isClock?: boolean;
+    /** For a delay, whose effect is in `slowLinks`: the ends of the link. */
+    readonly slowsLink?: readonly string[];
   }[];
   /** Blocked links that `sides` does not imply: those within a side, and all one-way cuts. */
   readonly cutLinks?: readonly CutLink[];
@@ -222,6 +224,15 @@ export interface ClusterOverview {
   readonly listedKeys?: ReadonlySet<string>;
   /** The stored values that an acknowledged write has replaced. A read of one would be stale. */
   readonly staleValues?: readonly { readonly node: string; readonly key: string }[];
+}
+
+export interface ClientOverview {
+  readonly name: string;
+  /** The node that the client calls by default. */
+  readonly home: string;
+  readonly isPaused?: boolean;
+  /** The last lock that the client obtained and has not released. It may have expired. */
+  readonly lock?: { readonly key: string; readonly token: number };
 }
 
 /** A link that drops messages from `from` to `to` and, unless it is `oneWay`, also back. */
@@ -240,7 +251,13 @@ export interface NodeOverview {
   readonly term?: number | undefined;
   readonly metrics: readonly (readonly [name: string, value: string, label?: string])[];
   /** The node's stored values. `siblings` is true if a key has unresolved concurrent values. */
-  readonly values: readonly { readonly key: string; readonly value: Value; readonly version?: string; readonly siblings?: boolean }[];
+  readonly values: readonly {
+    readonly key: string;
+    readonly value: Value;
+    readonly version?: string;
+    readonly siblings?: boolean;
+    readonly fencingToken?: number;
+  }[];
   /** Values that are on the node's disk but not yet visible to reads. */
   readonly unread?: readonly { readonly key: string; readonly value: Value }[];
   /** Values that a fallback node holds for an unreachable replica. */

@@ -20,7 +20,7 @@ function renderHeader(script: string, hidden: ReadonlySet<string> = NO_NODES): r
   const rows = runToCompletion(runLines(session, script.trim().split('\n').map(parseGeneratedCommand))).flatMap(({ reply }) => reply.rows);
   expect(rows.filter(({ outcome }) => outcome === 'invalid')).toEqual([]);
   const overview = session.overview();
-  const lines = drawHeaderCluster(overview, { hidden, knownTerms: new Set(['leader']) }, 78);
+  const lines = drawHeaderCluster(overview, { hidden, knownTerms: new Set(['leader']) }, { width: 78, maxHeight: 2 });
   return [...lines, ...renderWriteStatus(takeSnapshot(session), [], hidden.size > 0)].map((line) => toPlainText(line).trimEnd());
 }
 
@@ -32,10 +32,10 @@ describe('the page header', () => {
 
   it('shows the nodes in a row and marks the partition', () => {
     expect(renderHeader('use etcd; set seat free; settle; partition c; set seat ana; wait 1ms')).toEqual([
-      '[a★: seat=ana]──[b: seat=ana] majority  ╳  [c: seat=free (stale)]',
+      '[a★: seat=ana]  [b: seat=ana] majority  ╳  [c: seat=free (stale)]',
     ]);
     expect(renderHeader('use etcd; set seat free; settle; partition c', new Set(['c']))).toEqual([
-      '[a★: seat=free]──[b: seat=free]  ╳  [c: ?]',
+      '[a★: seat=free]  [b: seat=free]  ╳  [c: ?]',
     ]);
   });
 
@@ -46,7 +46,7 @@ describe('the page header', () => {
 
   it('shows the latency of a slow link', () => {
     expect(renderHeader('use etcd; set seat free; settle; delay a c 50ms')).toEqual([
-      '[a★: seat=free]──[b: seat=free]──[c: seat=free]   a ═ 50 ms ═ c',
+      '[a★: seat=free]  [b: seat=free]  [c: seat=free]   a ═ 50 ms ═ c',
     ]);
     expect(renderHeader('use etcd net=wan; set seat free; settle')).toEqual([
       '[a★: seat=free]═ 80 ms ═[b: seat=free]═ 80 ms ═[c: seat=free]',
@@ -66,27 +66,27 @@ describe('the page header', () => {
 
   it('labels unreadable writes', () => {
     expect(renderHeader('use postgresql synchronous_standby_names=b; crash b; ana: set order ana; wait 1h')).toEqual([
-      '[a★: order=ana (pending)]──[b: crashed]──[c: order=ana]',
+      '[a★: order=ana (pending)]  [b: crashed]  [c: order=ana]',
       'ana is waiting for b (1 h so far).',
     ]);
   });
 
   it('groups identical neighbours in a large cluster', () => {
     expect(renderHeader('use etcd a b c d e; set seat free; settle; partition a e; wait 3s; set seat ana @b; settle')).toEqual([
-      '[a e: seat=free (stale)]  ╳  [b d: seat=ana]──[c★: seat=ana] majority',
+      '[a e: seat=free (stale)]  ╳  [b d: seat=ana]  [c★: seat=ana] majority',
     ]);
   });
 
   it('uses one row per node role and one column per partition side', () => {
     const script = 'use kubernetes; apply print replicas=1; wait 10s; partition cp1 n1; wait 80s; you@cp2: get pods';
     const before = [
-      'desired ╭─[cp1: print=1]  ╳  ╭─[cp2: print=1]──[cp3★: print=1] majority',
-      'running ╰─[n1: print ■]   ╳  ╰─[n2: print none]',
+      'desired [cp1: print=1]  ╳  [cp2: print=1]  [cp3★: print=1] majority',
+      'running [n1: print ■]   ╳  [n2: print none]',
       'print: 1 pod desired, 1 running',
     ];
     expect(renderHeader(script)).toEqual(before);
     expect(renderHeader(`${script}; wait 7m`).at(-1)).toBe('print: 1 pod desired, 2 running, one too many');
-    expect(renderHeader(script, new Set(['n1', 'n2'])).slice(1)).toEqual(['running ╰─[n1: ?]         ╳  ╰─[n2: ?]']);
+    expect(renderHeader(script, new Set(['n1', 'n2'])).slice(1)).toEqual(['running [n1: ?]         ╳  [n2: ?]']);
   });
 });
 

@@ -26,10 +26,10 @@ afterEach(() => {
 
 describe('inline text', () => {
   it.each([
-    ['- **Bold** and `code`', '• {1}Bold{22} and {33}code{39}'],
+    ['- **Bold** and `code`', '• {1}Bold{22} and {38;5;33}code{39}'],
     ['a *b* ~~c~~', 'a {3}b{23} {2}{90}{9}c{29}{39}{22}'],
-    ['`a: b::c`', '{33}a: b::c{39}'],
-    ['**bold with `code` in it**', '{1}bold with {33}code{39} in it{22}'],
+    ['`a: b::c`', '{38;5;33}a: b::c{39}'],
+    ['**bold with `code` in it**', '{1}bold with {38;5;33}code{39} in it{22}'],
     ['[words](https://x.org/a+b)', 'words ({4}https://x.org/a+b{24})'],
     ['<https://x.org>', '{4}https://x.org{24}'],
     ['[next](02-raft.md)', '{4}next{24}'],

@@ -322,7 +322,7 @@ show
   it('masks only the key in question, and is graded when its command finishes', () => {
     const show = new HeadlessPresentation(lagTalk(['1', '2']), { size: { columns: 100, rows: 30 } });
     forwardUntil(show, '1-2 guess');
-    expect(show.screen.match(/x = \?|y = 7/g)).toHaveLength(6);
+    expect(show.screen.match(/x=\?|y=7/g)).toHaveLength(6);
     expect(show.screen).not.toContain('wait 100ms');
     enter(show, '2');
     expect(show.screen).toContain('The write is still on its way.');
@@ -334,7 +334,7 @@ show
   it('stays open until the end of the block if it is about the cluster', () => {
     const show = new HeadlessPresentation(lagTalk(['x@c = 1', 'x@c = 2']), { size: { columns: 100, rows: 30 } });
     forwardUntil(show, '▶ show');
-    expect(show.screen).toMatch(/x = \?.*1-2 guess/s);
+    expect(show.screen).toMatch(/x=\?.*1-2 guess/s);
   });
 });
 

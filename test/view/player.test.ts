@@ -43,7 +43,7 @@ describe('the drawing of a step', () => {
       ...rows.flatMap((row, y) => [...row.matchAll(/[┌┘]/g)].map(({ index }) => [y, index])),
       rows.findIndex((row) => row.trimStart().startsWith(election.steps[i]?.caption.slice(0, 15) ?? '')),
     ]);
-    expect(places[0]?.at(-1)).toBeGreaterThan(4);
+    expect(places[0]?.at(-1)).toBeOneOf([1, 2]);
     for (const place of places) expect(place).toEqual(places[0]);
   });
 
@@ -56,10 +56,24 @@ describe('the drawing of a step', () => {
     expect(screens.join('\n')).toContain('✗◀━');
   });
 
+  it.each(['read x@c', 'ben@c: read x', 'ben@a: set x 2; ben: read x@c'])('puts the client of `%s` beside c, behind the wall', (command) => {
+    const rows = screensOf(playOf(`use etcd; set x 1; partition c; ${command}`)).flat();
+    expect(rows.filter((row) => /╳ +(you|ben) +│/.test(row))).not.toEqual([]);
+    expect(rows.filter((row) => row.includes('get x') && !/╳ +●/.test(row))).toEqual([]);
+  });
+
+  it.each([
+    ['use etcd; set x 1; partition c; read x@c', false],
+    ['use etcd; set x 1; set x 2', true],
+    ['use etcd; partition c; set x 1; read x@c', true],
+  ])('shows the logs of %s only if they change or differ', (script, showsLogs) => {
+    expect(screensOf(playOf(script), 120, 40).flat().join().includes('no-op')).toBe(showsLogs);
+  });
+
   it('groups the sides of a partition, and stops lost messages between them', () => {
     const rows = screensOf(splitWrite).flat();
     expect(rows.find((row) => row.includes('┌'))?.match(/[a-e]/g)).toEqual([...'acebd']);
-    const divider = rows.find((row) => row.includes('░'))?.indexOf('░');
+    const divider = rows.find((row) => row.includes('╳'))?.indexOf('╳');
     expect(new Set(rows.filter((row) => row.includes('✗')).map((row) => row.indexOf('✗')))).toEqual(new Set([divider]));
     expect(rows.join('\n')).toMatch(/^ you /m);
   });

@@ -22,16 +22,16 @@ describe('the presentation diagram', () => {
   it('draws the sides of a partition as regions, with one divider and the majority marked', () => {
     const session = run('set x 1; settle; partition a c | b; set x 2; wait 100ms');
     expect(draw(session, 58, 2)).toEqual([
-      ' [a★: x=2]──[c: x=2] majority ╳ [b: x=1 (stale)]'.padStart(52),
-      '               partition a c (majority) | b',
+      ' [a★: x=2]  [c: x=2] majority ╳ [b: x=1 (stale)]'.padStart(52),
+      '',
     ]);
     expect(draw(session, 50, 6)).toEqual([
       'majority                         ╳',
       '┌ a ★ ────────┐  ┌ c ──────────┐ ╳ ┌ b ──────────┐',
-      '│ leader      │──│ follower    │ ╳ │ follower    │',
-      '│ x = 2       │  │ x = 2       │ ╳ │ x=1 (stale) │',
+      '│ leader      │  │ follower    │ ╳ │ follower    │',
+      '│ x=2         │  │ x=2         │ ╳ │ x=1 (stale) │',
       '└─────────────┘  └─────────────┘ ╳ └─────────────┘',
-      '           partition a c (majority) | b',
+      '',
     ]);
   });
 
@@ -45,35 +45,62 @@ describe('the presentation diagram', () => {
     expect(draw(run('use etcd'), 40, 4)[1]).toMatch(/leader.*follower.*follower/);
   });
 
-  it('joins the rows of a healthy cluster', () => {
+  it('draws no healthy link, which would suggest a chain', () => {
     expect(draw(run('use etcd a b c d e; set x 1; settle'), 50, 7).slice(0, 6)).toEqual([
-      '  ┌ a ★ leader ┐  ┌ b follower ┐  ┌ c follower ┐'.padStart(49),
-      '╭─│ x = 1      │──│ x = 1      │──│ x = 1      │'.padStart(49),
-      '│ └────────────┘  └────────────┘  └────────────┘'.padStart(49),
-      ' │ ┌ d follower ┐  ┌ e follower ┐',
-      ' ╰─│ x = 1      │──│ x = 1      │',
-      '   └────────────┘  └────────────┘',
+      '┌ a ★ leader ─┐  ┌ b follower ─┐  ┌ c follower ─┐',
+      '│ x=1         │  │ x=1         │  │ x=1         │',
+      '└─────────────┘  └─────────────┘  └─────────────┘',
+      '┌ d follower ─┐  ┌ e follower ─┐',
+      '│ x=1         │  │ x=1         │',
+      '└─────────────┘  └─────────────┘',
     ]);
+  });
+
+  it.each([
+    ['partition c', 'majority'],
+    ['partition c', '╳ ┌'],
+    ['use kubernetes; partition cp1 n1', 'majority'],
+    ['delay a c 2s', '2 s'],
+    ['delay a c 2ms', 'delay a c 2ms'],
+    ['set x 1; ana: read x; partition ana c', 'partition a b | c ana'],
+  ])('says "%s" once, as %s', (script, fact) => {
+    const picture = draw(run(script), 78, 7).join('\n').replaceAll('╳  ┌', '╳ ┌');
+    expect(picture.split(fact)).toHaveLength(2);
+    expect(picture).not.toMatch(/partition a b (\(majority\) )?\| c$|delay a c 2s/m);
+  });
+
+  it('shows the holder of a lock, a paused client, their tokens and the bank', () => {
+    const script = 'use zookeeper; ana: lock job; pause ana 1m';
+    const picture = (more) => draw(run(script + more), 78, 7).join('\n');
+    expect(picture('')).toMatch(/┌ bank .*ana: paused, holds job, token 1$/s);
+    const takeover = '; ben: lock job; ben: set paid ben @bank fence=3';
+    expect(picture(takeover)).toMatch(/paid=ben.*token 3 .*ana: paused, token 1 · ben: holds job, token 3/s);
+    expect(picture(`${takeover}; ben: unlock job; wait 1m`)).toMatch(/\n +ana: token 1$/);
+  });
+
+  it('keeps the key of a long value', () => {
+    const session = run(`set k 1; set l 2; set m 3; set x ${'long'.repeat(10)}`);
+    expect(draw(session, 78, 7).join('\n')).toMatch(/│ x=long\w*… /);
   });
 
   it('puts the control plane above the workers, and draws each pod', () => {
     const session = run('use kubernetes; apply web replicas=3; settle');
-    expect(draw(session, 118, 12).join('\n')).toMatch(/cp1.*cp2.*cp3.*\n *╭─(.|\n)*n1.*n2.*\n *╰─.*\n.*■ web-1 ■ web-3.*■ web-2/);
-    expect(draw(session, 58, 3).join('\n')).toMatch(/desired ╭─\[cp1.*\n.*running ╰─\[n1: web ■■\]──\[n2: web ■\]/);
+    expect(draw(session, 118, 12).join('\n')).toMatch(/cp1.*cp2.*cp3.*\n(.|\n)*n1.*n2.*\n.*\n.*■ web-1 ■ web-3.*■ web-2/);
+    expect(draw(session, 58, 3).join('\n')).toMatch(/desired \[cp1.*\n.*running \[n1: web ■■\] {2}\[n2: web ■\]/);
   });
 
   it.each([
-    ['cut a -> b', /─╳▶.*cut a → b/s],
-    ['cut b -> a', /◀╳─.*cut b → a/s],
-    ['cut a c', /cut a ↔ c/],
-    ['partition you', /╳ +you.*partition a b c \(majority\) \| you/s],
+    ['cut a -> b', /─╳▶.*(a ─╳▶ b|╳ link to b)/s],
+    ['cut b -> a', /◀╳─.*(b ─╳▶ a|╳ link to a)/s],
+    ['cut a c', /a ─╳─ c|╳ link to c/],
+    ['partition you', /╳ +you/],
     ['pause b; crash c', /paused.*crashed/],
     ['skew c 5s', /clock (of c )?\+5 s/],
     ['use postgresql synchronous_standby_names=b; crash b; set x 1', /1 \(pending\)/],
     ['use dynamo a b c d e; partition d e; ben@e: set x 2', /2 \(hint\)/],
     ['use hbase; set x apple; crash dn3', /apple.*dn3.*crashed/s],
     ['use kubernetes; apply web replicas=3; wait 10s', /■[^│\]]*■.*[│\]].*■/],
-    ['use cassandra nodes=100; partition n7; crash n9', /n9: crashed.*╳.*n7.*n1…n6 n8…n100 \| n7/s],
+    ['use cassandra nodes=100; partition n7; crash n9', /n1…n6 n8 n10…n100.*n9: crashed.*╳.*n7/s],
   ])('shows the effect of "%s" on small and large screens', (script, expected) => {
     const session = run(script);
     expect(draw(session, 58, 2).join('\n')).toMatch(expected);

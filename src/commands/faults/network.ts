@@ -22,7 +22,7 @@ function networkResult(context: CommandContext, ...more: Line[]): CommandResult 
   const line: Line =
     sides.length === 1
       ? ['network healed']
-      : [styled('network partitioned: ', 'dim'), sides.map((side) => `{${side.join(' ')}}`).join(' | ')];
+      : [styled(`network partitioned: ${sides.map((side) => `{${side.join(' ')}}`).join(' | ')}`, 'fault')];
   // After a change to one link, omit the summary if all nodes are still connected, since it would
   // be misleading.
   return { blocks: [textBlock(...(sides.length === 1 && more.length > 0 ? [] : [line]), ...more)], row: { sides } };
@@ -171,7 +171,8 @@ function resolveDirectedLinks(
 function describeLinkChange({ from, to, oneWay }: LinkSelection, cut: boolean): Line {
   const [a, b] = [from.text, to?.text];
   const direction = b === undefined ? `to and from ${a}` : oneWay ? `from ${a} to ${b}` : `between ${a} and ${b}`;
-  return [`${b === undefined ? 'links' : 'link'} ${cut ? 'cut' : 'restored'} ${direction}`];
+  const links = b === undefined ? 'links' : 'link';
+  return [cut ? styled(`${links} cut ${direction}`, 'fault') : `${links} restored ${direction}`];
 }
 
 export const cutCommand: Command<LinkSelection> = {
@@ -235,7 +236,7 @@ interface DelayArgs extends Link {
 export const delayCommand: Command<DelayArgs> = {
   verb: 'delay',
   pattern: 'delay NODE NODE DURATION',
-  wording: { text: 'link delay set', style: 'dim' },
+  wording: { text: 'link delay set', style: 'fault' },
   usage: ['delay a b 50ms', 'delay a -> b 20ms'],
   help: 'set the exact round-trip time between two nodes, or the one-way delay with ->',
   example: 'delay a b 50ms',
@@ -258,7 +259,7 @@ export const delayCommand: Command<DelayArgs> = {
     const description = args.oneWay
       ? `${args.from.text} → ${args.to.text}: ${formatDuration(args.us)} one way`
       : `${args.from.text} – ${args.to.text}: ${formatDuration(args.us)} round trip`;
-    return { blocks: [textBlock([description])] };
+    return { blocks: [textBlock([styled(description, 'fault')])] };
   }),
 };
 
@@ -269,7 +270,7 @@ interface LossArgs extends Link {
 export const lossCommand: Command<LossArgs> = {
   verb: 'loss',
   pattern: 'loss NODE NODE PERCENT',
-  wording: { text: 'packet loss set', style: 'dim' },
+  wording: { text: 'packet loss set', style: 'fault' },
   usage: ['loss a b 20%', 'loss a -> b 20%'],
   help: 'drop a percentage of the messages on a link at random',
   example: 'loss a b 20%',
@@ -290,6 +291,8 @@ export const lossCommand: Command<LossArgs> = {
       directedLinks(ends, args.oneWay).map(([from, to]) => ({ kind: 'loss', command: context.n, from, to, share: args.percent / 100 })),
       ends,
     );
-    return { blocks: [textBlock([`${args.from.text} ${args.oneWay ? '→' : '–'} ${args.to.text}: ${args.percent} % packet loss`])] };
+    return {
+      blocks: [textBlock([styled(`${args.from.text} ${args.oneWay ? '→' : '–'} ${args.to.text}: ${args.percent} % packet loss`, 'fault')])],
+    };
   }),
 };

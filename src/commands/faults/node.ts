@@ -23,7 +23,7 @@ import {
 import type { RestartFlags } from '../../sim/process.ts';
 import type { World } from '../../sim/world.ts';
 import type { DiskLoss, StartFailure } from '../../systems/system.ts';
-import { textBlock } from '../../view/block.ts';
+import { styled, textBlock } from '../../view/block.ts';
 import type { CommandWording } from '../../view/operation-result.ts';
 import { readNameList, rejectExtraArguments, resolveNodes, resolveNodesOrClients } from '../arguments.ts';
 import { refuseStart, reportRefusals } from './disk-loss.ts';
@@ -67,7 +67,8 @@ function validateTargets(
 }
 
 function reportNodes(context: CommandContext, machineIds: readonly MachineId[], description: string): CommandResult {
-  return { blocks: [textBlock([`${machineIds.map((machineId) => context.state.name(machineId)).join(' ')} ${description}`])] };
+  const names = machineIds.map((machineId) => context.state.name(machineId));
+  return { blocks: [textBlock([styled(`${names.join(' ')} ${description}`, 'fault')])] };
 }
 
 /** The targets of a fault: whole machines, or one process on a machine (`crash coredns@n1`). */
@@ -193,7 +194,8 @@ function defineNodeFault(spec: NodeFaultSpec): Command<FaultTargets> {
         processName === undefined ? machines : `${processName} on ${machines}`,
         ...crashedProcesses.map(({ self, kind }) => `${kind.spec.name} on ${context.state.name(self)}`),
       ];
-      const report = textBlock([`${targets.filter((name) => name !== '').join(', ')} ${spec.resultText}`]);
+      const text = `${targets.filter((name) => name !== '').join(', ')} ${spec.resultText}`;
+      const report = textBlock([spec.repairs ? text : styled(text, 'fault')]);
       return refusals.length === 0 ? { blocks: [report] } : reportRefusals([report], refusals);
     },
   };
@@ -357,7 +359,7 @@ function defineNumericFault(
     pattern: `${verb} NODE ${verb === 'drift' ? 'FACTOR' : 'DURATION'}`,
     help,
     example,
-    wording: { text: summary, style: 'dim' },
+    wording: { text: summary, style: 'fault' },
     group: 'faults',
     changes: 'world',
     parse: (statement) => {

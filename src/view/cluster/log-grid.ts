@@ -189,3 +189,7 @@ export function formatLogCell({ kind, term, text }: LogCell): string {
   const entry = term === '' ? text : `${term} ${text}`;
   return { committed: entry, uncommitted: `(${entry})`, lost: `${entry} (lost)`, missing: '–', compacted: '░', blank: '' }[kind];
 }
+
+/** True if some node lacks an entry or has another. */
+export const logsDiffer = (grid: LogGrid | undefined): boolean =>
+  grid?.columns.some(({ cells }) => cells.some(({ kind, isDivergent }) => isDivergent || kind === 'missing')) === true;

@@ -30,8 +30,9 @@ export const formatStoredValue = ({ value, siblings }: NodeOverview['values'][nu
         .join(siblings === true ? ' | ' : ', ')
     : displayValue(value, columns);
 
-/** The nodes that a picture leaves out: those that are unused, and that no fault singles out. */
-export function findIdleNodes({ nodes, sides, slowLinks, cutLinks = [] }: ClusterOverview): readonly string[] {
+/** The unused nodes that a picture leaves out, unless a fault singles them out or a lock is there to protect them. */
+export function findIdleNodes({ nodes, clients, sides, slowLinks, cutLinks = [] }: ClusterOverview): readonly string[] {
+  if (clients.some(({ lock }) => lock !== undefined)) return [];
   const unused = nodes.filter(({ isUnused, condition, clock }) => isUnused && condition === 'up' && clock === undefined);
   const isAffected = (name: string): boolean =>
     cutLinks.some(({ from, to }) => from === name || to === name) ||

@@ -8,17 +8,29 @@ import { valueText } from './stage-node.ts';
 
 /** Describes the partition and the cut links. */
 export function describeNetwork(model: StageModel): readonly StyledSpan[] {
-  const names = model.sides.map((side, i) => listNames(side, model) + (i === model.majoritySide ? ' (majority)' : ''));
-  const sides = names.length > 1 ? [`partition ${names.join(' | ')}`] : [];
-  const cuts = model.cutLinks.map(({ from, to, oneWay }) => `cut ${from} ${oneWay ? '→' : '↔'} ${to}`);
-  return [...sides, ...cuts].map((text) => styled(text, 'fault'));
+  return [...describePartition(model), ...describeCuts(model.cutLinks)];
 }
+
+/** Says nothing if the names in `drawn` show all sides, because the wall between them tells the rest. */
+export function describePartition(model: StageModel, drawn: readonly string[] = []): readonly StyledSpan[] {
+  if (model.sides.length < 2 || model.sides.flat().every((name) => drawn.includes(name))) return [];
+  const names = model.sides.map(
+    (side, i) => listNames(side, model) + (i === model.majoritySide && drawn.length === 0 ? ' (majority)' : ''),
+  );
+  return [styled(`partition ${names.join(' | ')}`, 'fault')];
+}
+
+export const describeCuts = (cutLinks: StageModel['cutLinks']): readonly StyledSpan[] =>
+  cutLinks.map(({ from, to, oneWay }) => styled(`cut ${from} ${oneWay ? '→' : '↔'} ${to}`, 'fault'));
+
+export const describeClients = ({ clients }: StageModel): readonly StyledSpan[] =>
+  clients.map(({ name, isPaused, state }) => styled(`${name}: ${state}`, isPaused ? 'fault' : 'strong'));
 
 /** Lists the slow links whose round-trip time is not in the text of the drawing. */
 export function describeSlowLinks({ slowLinks }: StageModel, drawn: string): readonly StyledSpan[] {
   return slowLinks
     .filter(({ roundTripUs }) => roundTripUs >= SLOW_LINK_US && !drawn.includes(`═ ${formatRoundedTime(roundTripUs)} ═`))
-    .map(({ between: [a, b], roundTripUs }) => styled(`${a} ═ ${formatRoundedTime(roundTripUs)} ═ ${b}`, 'dim'));
+    .map(({ between: [a, b], roundTripUs }) => styled(`${a} ═ ${formatRoundedTime(roundTripUs)} ═ ${b}`, 'fault'));
 }
 
 /** Names the leaders and the nodes that are not running. */

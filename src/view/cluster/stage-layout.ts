@@ -1,5 +1,5 @@
 import { maxOf } from '../../core/arrays.ts';
-import { type Line, styled } from '../block.ts';
+import { type Line, type StyledSpan, styled } from '../block.ts';
 import { fitLine, lineWidth } from '../line-layout.ts';
 import { formatRoundedTime } from '../rounded-time.ts';
 import { SLOW_LINK_US } from './node-state.ts';
@@ -8,8 +8,10 @@ import { type LinkState, linkBetween, type StageModel, type StageNode } from './
 // The arrangement that all levels of detail share: a column for each side of a partition, and
 // within it a tier for each group of nodes.
 //
-//     desired ╭[cp1: web=3]  ╳  ╭[cp2: web=4]──[cp3★: web=4] majority
-//     running ╰[n1: web ■■]  ╳  ╰[n2: web ■■■]
+//     desired [cp1: web=3]  ╳  [cp2: web=4]  [cp3★: web=4] majority
+//     running [n1: web ■■]  ╳  [n2: web ■■■]
+//
+// Healthy links are not drawn, because links between neighbours would suggest a chain.
 
 /** The drawing of one node, or of several that look alike, of which `node` is the first. */
 export interface Cell {
@@ -27,7 +29,7 @@ export interface Tier {
 export interface Arrangement {
   /** The most cells in a row, for each side. Unlimited if absent. */
   readonly columns?: readonly number[];
-  /** The line of a cell at which links attach. Without it, no links are drawn. */
+  /** The line of a cell at which cut and slow links attach. Without it, no links are drawn. */
   readonly linkLine?: number;
   /** Where the majority is marked. */
   readonly majority?: 'above' | 'beside';
@@ -49,12 +51,11 @@ function splitEvenly<T>(items: readonly T[], limit: number): readonly (readonly 
 }
 
 const MAJORITY = styled('majority', 'ok');
+export const WALL: StyledSpan = styled('╳', 'fault');
 
 export function arrange(model: StageModel, tiers: readonly Tier[], arrangement: Arrangement): readonly Line[] {
   const { columns, linkLine, majority, tight } = arrangement;
   const regions: Line[][] = model.sides.map(() => []);
-  // For each side, the lines at which a row of cells begins its links.
-  const joints: number[][] = model.sides.map(() => []);
   const labels: Line[] = [];
   let top = majority === 'above' && model.majoritySide !== undefined ? 1 : 0;
   for (const tier of tiers) {
@@ -64,7 +65,6 @@ export function arrange(model: StageModel, tiers: readonly Tier[], arrangement: 
       const cells = tier.cells.filter(({ node }) => node.side === side);
       const rows = splitEvenly(cells, columns?.[side] ?? Infinity);
       for (const [r, row] of rows.entries()) {
-        if (linkLine !== undefined) joints[side]?.push(top + r * height + linkLine);
         for (const [i, line] of drawRow(model, row, linkLine).entries()) region[top + r * height + i] = line;
       }
       return rows.length;
@@ -74,7 +74,7 @@ export function arrange(model: StageModel, tiers: readonly Tier[], arrangement: 
   const blocks = regions.map((region, side): readonly Line[] => {
     // A side without nodes holds clients that can reach none.
     if (region.length === 0) region[Math.floor((top - 1) / 2)] = [styled(model.sides[side]?.join(' ') ?? '', 'strong')];
-    const lines = Array.from({ length: top }, (_, i): Line => [railAt(i, joints[side] ?? []), ...(region[i] ?? [])]);
+    const lines = Array.from({ length: top }, (_, i): Line => region[i] ?? []);
     if (side !== model.majoritySide || majority === undefined) return lines;
     return lines.with(0, [...(lines[0] ?? []), majority === 'beside' ? ' ' : '', MAJORITY]);
   });
@@ -85,17 +85,9 @@ export function arrange(model: StageModel, tiers: readonly Tier[], arrangement: 
     ...fitLine(labels[i] ?? [], labelWidth),
     ...blocks.flatMap((lines, side): Line => {
       const line = lines[i] ?? [];
-      return side === blocks.length - 1 ? line : [...fitLine(line, widths[side] ?? 0), space, styled('╳', 'fault'), space];
+      return side === blocks.length - 1 ? line : [...fitLine(line, widths[side] ?? 0), space, WALL, space];
     }),
   ]);
-}
-
-/** A rail on the left joins the rows of one side, so that they do not look partitioned. */
-function railAt(line: number, joints: readonly number[]): string {
-  const [first = 0, last = 0] = [joints[0], joints.at(-1)];
-  if (joints.length < 2) return '';
-  if (!joints.includes(line)) return line > first && line < last ? '│ ' : '  ';
-  return line === first ? '╭─' : line === last ? '╰─' : '├─';
 }
 
 function drawRow(model: StageModel, cells: readonly Cell[], linkLine: number | undefined): readonly Line[] {
@@ -115,7 +107,7 @@ function drawRow(model: StageModel, cells: readonly Cell[], linkLine: number | u
 /** On a one-way cut, the arrow points in the direction that is blocked. */
 export function drawLink({ forward, backward, roundTripUs }: LinkState): Line {
   if (!forward || !backward) return [styled(forward ? '◀╳─' : backward ? '─╳▶' : '─╳─', 'fault')];
-  return roundTripUs < SLOW_LINK_US ? ['──'] : ['═', styled(` ${formatRoundedTime(roundTripUs)} `, 'dim'), '═'];
+  return roundTripUs < SLOW_LINK_US ? ['  '] : [styled(`═ ${formatRoundedTime(roundTripUs)} ═`, 'fault')];
 }
 
 /**

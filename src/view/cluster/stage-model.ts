@@ -1,8 +1,10 @@
+import { maxOf } from '../../core/arrays.ts';
 import { formatDuration } from '../../core/units.ts';
 import { displayValue } from '../operation-result.ts';
 import { type ClusterOverview, type CutLink, type Election, isDown, type NodeOverview, type Pod } from '../view-model.ts';
 import { buildLogGrid, hasLog, type LogGrid, type LogSelection } from './log-grid.ts';
-import { findIdleNodes, formatStoredValue, hasMajority, isDeposedLeader, isMinorityLeader } from './node-state.ts';
+import { findIdleNodes, formatStoredValue, hasMajority, isDeposedLeader, isMinorityLeader, SLOW_LINK_US } from './node-state.ts';
+import { listStageClients, type StageClient } from './stage-clients.ts';
 
 // What every picture of the cluster shows, as plain data without any layout.
 
@@ -29,8 +31,8 @@ export interface StageValue {
   readonly text: string;
   /**
    * A `pending` value is not yet readable. A `hint` is held on behalf of another replica. A
-   * `masked` value has the text `?`, whether or not the node stores the key. Only a replay has
-   * `lost` values, which a node shows even while it is down.
+   * `masked` value has the text `?`, whether or not the node stores the key. A node shows its
+   * `lost` values even while it is down.
    */
   readonly kind: 'stored' | 'pending' | 'hint' | 'desired' | 'pods' | 'masked' | 'lost';
   /** True if an acknowledged write has replaced the value. */
@@ -85,7 +87,8 @@ export interface StageModel extends Pick<ClusterOverview, 'sides' | 'slowLinks' 
   /** The keys of all visible values, most relevant first. */
   readonly keys: readonly string[];
   readonly cutLinks: readonly CutLink[];
-  /** Descriptions of the faults other than partitions, cuts and wrong clocks. */
+  readonly clients: readonly StageClient[];
+  /** Descriptions of the faults other than partitions, cuts, slow links and wrong clocks. */
   readonly faults: readonly string[];
   /** Undefined unless several nodes have replicas of a log, and while a question is open. */
   readonly logs: LogGrid | undefined;
@@ -110,11 +113,17 @@ export function buildStageModel(overview: ClusterOverview, content: StageContent
     sides,
     majoritySide: isQuestionOpen(content) ? undefined : findMajoritySide(overview),
     cutLinks,
+    clients: listStageClients(overview, isQuestionOpen(content)),
     slowLinks,
     roundTripUs,
-    faults: overview.faults.filter(({ blocksLinks, isClock }) => !blocksLinks && !isClock).map(({ text }) => text),
+    faults: overview.faults.filter((fault) => !isDrawn(fault, overview)).map(({ text }) => text),
     logs: showsLogs(overview, content) ? buildLogGrid(overview.nodes, content) : undefined,
   };
+}
+
+function isDrawn({ blocksLinks, isClock, slowsLink = [] }: ClusterOverview['faults'][number], { slowLinks }: ClusterOverview): boolean {
+  const isLabelled = slowLinks.some(({ between, roundTripUs }) => roundTripUs >= SLOW_LINK_US && between.every((name) => slowsLink.includes(name)));
+  return blocksLinks === true || isClock === true || isLabelled;
 }
 
 const isExplained = ({ explainedTerms }: StageContent, topic = ''): boolean => explainedTerms?.has(topic) ?? true;
@@ -162,6 +171,8 @@ function buildNode(node: NodeOverview, overview: ClusterOverview, content: Stage
     programs = [],
     note = '',
   }: Partial<NodeOverview> = isQuestionOpen(content) ? {} : node;
+  const tokens = node.values.filter(isVisible).flatMap(({ fencingToken }) => fencingToken ?? []);
+  const tokenLines = tokens.length === 0 || isDown(node) ? [] : [`token ${maxOf(tokens)}`];
   return {
     name,
     group: node.auxiliary === true ? 'auxiliary' : node.part === 'running' ? 'worker' : 'member',
@@ -176,8 +187,7 @@ function buildNode(node: NodeOverview, overview: ClusterOverview, content: Stage
     hasUnlistedKeys: overview.listedKeys !== undefined && node.values.length > 0 && node.part === undefined,
     pods: (node.pods ?? []).filter(isVisible),
     skew: formatSkew(node),
-    protocolLines:
-      internals !== undefined && isExplained(content, internals.topic) ? [...internals.lines, ...protocolLines] : protocolLines,
+    protocolLines: [...(isExplained(content, internals?.topic) ? (internals?.lines ?? []) : []), ...protocolLines, ...tokenLines],
     election: !isQuestionOpen(content) && isExplained(content, 'election timeout') ? electionOf(node, overview) : {},
     metrics: metrics.map(([name, value, label = name]) => `${label} ${value}`),
     processes: programs,

@@ -31,6 +31,7 @@ export const formatElection = ({ election }: StageNode): string =>
 
 const MASK = styled('?', 'unknown');
 const MAX_POD_SYMBOLS = 8;
+const MIN_KEY_WIDTH = 3;
 
 const podSymbol = ({ status }: Pod): StyledSpan => (status === 'running' ? styled('■', 'ok') : styled('□', 'unknown'));
 export const podLabel = (pod: Pod): Line => [podSymbol(pod), ` ${pod.name}`];
@@ -85,16 +86,20 @@ export function keyValueLine(node: StageNode, key: string, width: number): Line 
   const label = styled(key, 'key');
   const spacious: readonly Line[] =
     kind !== 'pods'
-      ? [[label, kind === 'desired' ? ': desired ' : node.group === 'worker' ? ' ' : ' = ', ...value]]
+      ? [[label, kind === 'desired' ? ': desired ' : node.group === 'worker' ? ' ' : '=', ...value]]
       : pods.length === 0
         ? [[label, ': ', styled('no pods', 'dim')]]
         : [joinLines(named, ' '), [label, ' ', ...pods.map(podSymbol), ` ${countPods(String(pods.length))}`]];
   const whole = firstThatFits([...spacious, labelledValue(node, key)], width);
   if (whole !== undefined) return whole;
-  // The value matters more than the key, and its qualifier more than its last characters.
-  const room = width - lineWidth(value) - 1;
-  if (room >= 3) return [styled(clipToWidth(key, room), 'key'), node.group === 'worker' ? ' ' : '=', ...value];
-  return firstThatFits([value, ...[16, 8, 4, 2].map((limit) => valueLine(node, key, limit))], width) ?? valueLine(node, key, 2);
+  // A value means nothing without its key, and its qualifier matters more than its last characters.
+  const name: Line = [
+    styled(clipToWidth(key, Math.max(MIN_KEY_WIDTH, width - lineWidth(value) - 1, Math.floor(width / 3))), 'key'),
+    node.group === 'worker' ? ' ' : '=',
+  ];
+  const limits = Array.from({ length: Math.max(1, width - 1) }, (_, i) => Math.max(2, width - i));
+  const shortened = limits.map((limit): Line => [...name, ...valueLine(node, key, limit)]);
+  return firstThatFits([...shortened, value, valueLine(node, key, 4)], width) ?? valueLine(node, key, 2);
 }
 
 /** Draws a node's box around `body`. `note` follows the name, and `footer` is in the lower border. */
@@ -132,7 +137,8 @@ export function keysInBox({ nodes, keys }: StageModel, { group }: StageNode): re
 
 /** The most detailed form of a node's role and values that fits in `height` lines of `width` columns. */
 export function boxBody(node: StageNode, keys: readonly string[], width: number, height: number): readonly Line[] {
-  const role: readonly Line[] = roleSpan(node).text === '' || isRoleInTitle(node, keys, height) ? [] : [[roleSpan(node)]];
+  const role: readonly Line[] =
+    ['', node.name].includes(roleSpan(node).text) || isRoleInTitle(node, keys, height) ? [] : [[roleSpan(node)]];
   if (isDown(node)) return role;
   if (node.hidden) return [...role, [MASK]];
   // Sorting keeps a key on the same line in every box.
@@ -157,8 +163,9 @@ function wrapValue(node: StageNode, key: string, width: number): readonly Line[]
   const lines = node.values
     .filter((value) => value.key === key)
     .flatMap((value, i) => {
-      const [text, label] = [drawValue(value), i === 0 ? [styled(key, 'key'), ' = '] : []];
-      return wrapLine([...label, ...text], width);
+      const [text, label] = [drawValue(value), i === 0 ? [styled(`${key}=`, 'key')] : []];
+      // A value starts a line of its own rather than break within a word.
+      return lineWidth([...label, ...text]) <= width || i > 0 ? wrapLine([...label, ...text], width) : [label, ...wrapLine(text, width)];
     });
   return lines.length <= MAX_LINES_PER_VALUE + 1 ? lines : [line];
 }
@@ -180,17 +187,22 @@ export function drawBox(node: StageNode, model: StageModel, width: number, heigh
     ...boxBody(node, keysInBox(model, node), width - 4, height - 2),
     ...node.protocolLines.map((text) => [styled(text, 'dim')]),
   ];
-  const peers = model.cutLinks.flatMap(({ from, to, oneWay }) => (from === node.name ? [to] : to === node.name && !oneWay ? [from] : []));
-  const footer = (cut: string, clock: string): Line =>
-    joinLines(
-      [peers.length === 0 ? [] : [styled(cut + peers.join(' '), 'fault')], node.skew === '' ? [] : [styled(clock + node.skew, 'fault')]],
-      ' · ',
-    );
   return drawFrame(
     node,
     width,
     Array.from({ length: height - 2 }, (_, i) => body[i] ?? []),
     isRoleInTitle(node, model.keys, height - 2) && node.role !== node.name ? [roleSpan(node)] : [],
-    firstThatFits([footer('╳ link to ', 'clock '), footer('╳ to ', 'clock ')], width - 4) ?? footer('╳ ', ''),
+    footerOf(node, model, width),
   );
+}
+
+/** The node's cut links and clock skew, in the longest form that fits a box of this width, or else the shortest. */
+export function footerOf({ name, skew }: StageNode, { cutLinks }: StageModel, width: number): Line {
+  const peers = cutLinks.flatMap(({ from, to, oneWay }) => (from === name ? [to] : to === name && !oneWay ? [from] : []));
+  const footer = (cut: string, clock: string): Line =>
+    joinLines(
+      [peers.length === 0 ? [] : [styled(cut + peers.join(' '), 'fault')], skew === '' ? [] : [styled(clock + skew, 'fault')]],
+      ' · ',
+    );
+  return firstThatFits([footer('╳ link to ', 'clock '), footer('╳ to ', 'clock ')], width - 4) ?? footer('╳ ', '');
 }

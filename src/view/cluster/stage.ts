@@ -1,11 +1,14 @@
 import { maxOf } from '../../core/arrays.ts';
 import { type Line, type StyledSpan, styled, toPlainText } from '../block.ts';
 import { clipToWidth, joinLines, lineWidth } from '../line-layout.ts';
-import { describeConflict } from './log-grid.ts';
+import { describeConflict, logsDiffer } from './log-grid.ts';
 import { layOutLogGrids } from './log-grid-lines.ts';
 import {
+  describeClients,
+  describeCuts,
   describeLeadersAndOutages,
   describeNetwork,
+  describePartition,
   describeSlowLinks,
   describeValues,
   layOutCaption,
@@ -13,7 +16,7 @@ import {
 } from './stage-caption.ts';
 import { type Arrangement, arrange, type Cell, drawLink, fitColumns, type Tier, tiersOf, widthOf } from './stage-layout.ts';
 import type { StageModel, StageNode } from './stage-model.ts';
-import { boxBody, drawBox, formatElection, keysInBox, labelledValue, nodeMark, roleSpan, valueLine } from './stage-node.ts';
+import { boxBody, drawBox, footerOf, formatElection, keysInBox, labelledValue, nodeMark, roleSpan, valueLine } from './stage-node.ts';
 
 export interface PictureOptions {
   readonly width: number;
@@ -51,8 +54,7 @@ const MIN_STAGE_HEIGHT = 5;
 
 /** Draws the cluster of a presentation. The logs follow if some node lacks an entry or has another, and if they fit. */
 export function drawStage(model: StageModel, width: number, height: number): readonly Line[] {
-  const differs = model.logs?.columns.some(({ cells }) => cells.some(({ kind, isDivergent }) => isDivergent || kind === 'missing'));
-  const logs = differs === true ? layOutLogGrids([model.logs], width, height - MIN_STAGE_HEIGHT)(0) : [];
+  const logs = logsDiffer(model.logs) ? layOutLogGrids([model.logs], width, height - MIN_STAGE_HEIGHT)(0) : [];
   const faults = logs.length > 0 ? model.faults : [...describeConflict(model.logs), ...model.faults];
   return [...drawNodesAndFaults({ ...model, faults }, width, height - logs.length), ...centre(logs, width)];
 }
@@ -62,10 +64,10 @@ function drawNodesAndFaults(model: StageModel, width: number, height: number): r
   const { lines, notes } = drawCluster(model, { width, height: Math.max(1, height - 1), boxHeight: STAGE_BOX_HEIGHT, keyCount: 2 });
   const drawn = lines.map(toPlainText).join('\n');
   const clocks = model.nodes.flatMap(({ name, skew }) => (drawn.includes(skew) ? [] : [`clock of ${name} ${skew}`]));
-  const all = [...describeNetwork(model), ...[...model.faults, ...clocks].map((text) => styled(text, 'fault')), ...notes];
-  const items = [...new Map(all.map((item) => [item.text, item])).values()];
+  const faults = [...model.faults, ...clocks].map((text) => styled(text, 'fault'));
+  const items = [...describeClients(model), ...notes, ...faults];
   if (lines.length === height) return [withNotes(lines[0] ?? [], items, width)];
-  const caption = layOutCaption(items, width, lines.length === 0 ? height : Math.min(2, height - lines.length));
+  const caption = layOutCaption(items, width, lines.length === 0 ? height : Math.min(items.length < 2 ? 1 : 2, height - lines.length));
   return [...centre(lines, width), ...caption.flatMap((line) => centre([line], width))];
 }
 
@@ -95,10 +97,17 @@ const MAX_BOX_WIDTH = 34;
 const MAX_BOX_HEIGHT = 9;
 const MAX_NAME_WIDTH = 12;
 
+/** A lone auxiliary machine, such as the bank, shares the row above it, which leaves the boxes room for their values. */
+function boxTiersOf(nodes: readonly StageNode[]): readonly (readonly StageNode[])[] {
+  const tiers = tiersOf(nodes);
+  const [members = [], others = []] = tiers;
+  return tiers.length === 2 && others.length === 1 && others[0]?.group === 'auxiliary' ? [[...members, ...others]] : tiers;
+}
+
 function drawBoxes(model: StageModel, options: PictureOptions): Picture | undefined {
   if (options.height < 3 || model.nodes.length > MAX_BOXES) return undefined;
   const name = Math.min(MAX_NAME_WIDTH, widthOf(model.nodes.map((node) => [node.name])));
-  const [all = [], ...fewer] = nodeSets(model).map(tiersOf);
+  const [all = [], ...fewer] = nodeSets(model).map(boxTiersOf);
   const narrowest = (groups: readonly (readonly StageNode[])[]): number => Math.max(groups.flat().length > 3 ? 13 : 11, name + 7);
   // Narrow boxes in one row are better than several rows, which are better with wide boxes.
   let picture = drawBoxRows(model, all, narrowest(all), all.length, options);
@@ -149,7 +158,29 @@ function drawBoxRows(
     return { cells: nodes.map((node) => ({ node, lines: drawBox(node, model, boxWidth, tierHeight) })) };
   });
   const lines = arrange(model, tiers, { ...probe, columns, linkLine: 1, ...(hasHeading ? { majority: 'above' } : {}) });
-  return { lines, notes: describeNetwork({ ...model, sides: [] }) };
+  const told = groups.flat().filter((node) => lineWidth(footerOf(node, model, boxWidth)) <= boxWidth - 4);
+  const untoldCuts = model.cutLinks.filter(({ from }) => !told.some(({ name }) => name === from));
+  return { lines, notes: [...describeUndrawnSides(model, groups.flat(), hasHeading), ...describeCuts(untoldCuts)] };
+}
+
+/** What the walls between the drawn nodes leave unsaid about a partition. A side without nodes is drawn as its clients. */
+function describeUndrawnSides(model: StageModel, drawn: readonly StageNode[], marksMajority: boolean): readonly StyledSpan[] {
+  const bareSides = model.sides.filter((_, i) => !drawn.some(({ side }) => side === i));
+  const majority = marksMajority ? [] : drawn.filter(({ side, group }) => side === model.majoritySide && group === 'member');
+  return [
+    ...describePartition(model, [...drawn.map(({ name }) => name), ...bareSides.flat()]),
+    ...(majority.length === 0
+      ? []
+      : [
+          styled(
+            `majority side: ${listNames(
+              majority.map(({ name }) => name),
+              model,
+            )}`,
+            'ok',
+          ),
+        ]),
+  ];
 }
 
 /** A level of detail for nodes in brackets. */
@@ -193,7 +224,7 @@ function drawBrackets(model: StageModel, { width, height, roles = true, keyCount
     const lines = arrange(model, tiers, columns === undefined ? arrangement : { ...arrangement, columns });
     if (lines.length > height || widthOf(lines) > room) continue;
     const unlabelled = detail.limit === 0 ? [...describeValues(model), ...describeLeadersAndOutages(model)] : [];
-    const notes = [...(drawsCuts ? [] : describeNetwork({ ...model, sides: [] })), ...unlabelled];
+    const notes = [...describeUndrawnSides(model, model.nodes, true), ...(drawsCuts ? [] : describeCuts(model.cutLinks)), ...unlabelled];
     return { lines: lines.with(0, [...(lines[0] ?? []), ...cuts]), notes };
   }
   return undefined;

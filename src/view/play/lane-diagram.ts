@@ -1,8 +1,10 @@
 import { deepEqual } from '../../core/copy.ts';
-import { type Line, styled, toPlainText } from '../block.ts';
+import { type Line, type StyledSpan, styled, toPlainText } from '../block.ts';
 import { Canvas } from '../canvas.ts';
-import { logEndOf } from '../cluster/log-grid.ts';
+import { logEndOf, logsDiffer } from '../cluster/log-grid.ts';
 import { layOutLogGrids } from '../cluster/log-grid-lines.ts';
+import { describeClients, describeCuts, describePartition, describeSlowLinks } from '../cluster/stage-caption.ts';
+import { WALL } from '../cluster/stage-layout.ts';
 import { buildStageModel, type StageModel } from '../cluster/stage-model.ts';
 import { drawFrame } from '../cluster/stage-node.ts';
 import { clipLine, clipToWidth, lineWidth } from '../line-layout.ts';
@@ -70,6 +72,22 @@ export class LaneDiagram {
     return (step) => draw(step + 1);
   }
 
+  /** True if a log changes during the play, or differs from another. */
+  get hasTellingLogs(): boolean {
+    const grids = this.models.map(({ logs }) => logs);
+    return grids.some((grid) => logsDiffer(grid) || !deepEqual(grid?.columns, grids[0]?.columns));
+  }
+
+  /** The faults at a step that the boxes and walls do not show. */
+  faultsAt(step: number): readonly StyledSpan[] {
+    const model = this.modelAt(step);
+    const partition = describePartition(
+      model,
+      this.lanes.map(({ name }) => name),
+    );
+    return [...describeClients(model), ...partition, ...describeCuts(model.cutLinks), ...describeSlowLinks(model, ''), ...model.faults.map((text) => styled(text, 'fault'))];
+  }
+
   /** The most rows that the messages of one step need. */
   maxMessageHeight(merge: boolean): number {
     const heightOf = (step: number): number => this.arrowsAt(step, merge).reduce((sum, arrow) => sum + arrowHeight(arrow, this.width), 0);
@@ -81,7 +99,7 @@ export class LaneDiagram {
     const canvas = new Canvas(this.width);
     const model = this.modelAt(step);
     const bottom = textHeight + 1;
-    for (const column of dividerColumns(this.lanes, model)) for (let row = 0; row <= bottom; row++) canvas.put(row, column, '░', 'fault');
+    for (const column of dividerColumns(this.lanes, model)) for (let row = 0; row <= bottom; row++) canvas.put(row, column, [WALL]);
     for (const { name, kind, left, width, column } of this.lanes) {
       const node = kind === 'node' ? model.nodes.find((candidate) => candidate.name === name) : undefined;
       if (node === undefined) {
@@ -125,7 +143,7 @@ export class LaneDiagram {
     const model = this.modelAt(step);
     const stopped = new Set(model.nodes.flatMap(({ name, condition }) => (condition === 'up' ? [] : [name])));
     for (const { name, column } of this.lanes) canvas.put(0, column, stopped.has(name) ? '╎' : '│', 'dim');
-    for (const column of dividerColumns(this.lanes, model)) canvas.put(0, column, '░', 'fault');
+    for (const column of dividerColumns(this.lanes, model)) canvas.put(0, column, [WALL]);
     return canvas.lines()[0] ?? [];
   }
 

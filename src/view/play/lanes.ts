@@ -52,12 +52,14 @@ export function layOutLanes(
   return place(headsFor(count), width);
 }
 
-/** Keeps each side of a partition together, and puts each client directly before its node. */
-function orderBySide(heads: readonly Head[], { before, steps }: Play, models: readonly StageModel[]): readonly Head[] {
+/** Keeps each side of a partition together, and puts each client directly before the node that it calls first. */
+function orderBySide(heads: readonly Head[], { steps }: Play, models: readonly StageModel[]): readonly Head[] {
   const { sides } = models.reduce((most, model) => (model.sides.length > most.sides.length ? model : most));
-  // A client exists only from its first command on.
-  const clients = [...steps.map(({ cluster }) => cluster), before].flatMap((cluster) => cluster.clients);
-  const homeOf = (name: string): string => clients.find((client) => client.name === name)?.home ?? name;
+  const messages = steps.flatMap((step) => step.messages);
+  const homeOf = (name: string): string => {
+    if (!heads.some((head) => head.name === name && head.kind === 'client')) return name;
+    return messages.find(({ from }) => from === name)?.to ?? messages.find(({ to }) => to === name)?.from ?? name;
+  };
   const sideOf = ({ name }: Head): number => {
     const member = sides.some((side) => side.includes(name)) ? name : homeOf(name);
     return sides.findIndex((side) => side.includes(member));

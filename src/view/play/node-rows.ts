@@ -27,7 +27,7 @@ function topicsOf(node: StageNode | undefined, keys: readonly string[]): Topics 
   const values =
     pods.length > 0 && pods.length <= MAX_POD_ROWS ? pods.map(podLabel) : keys.map((key) => keyValueLine(held, key, UNLIMITED));
   return new Map<string, Line>([
-    ['role', [roleSpan(node)]],
+    ['role', roleSpan(node).text === node.name ? [] : [roleSpan(node)]],
     ...node.protocolLines.map((text, i): [string, Line] => [`protocol ${i}`, [text]]),
     ['votes', [formatVotes(node.election)]],
     ['timer', [formatTimer(node.election)]],

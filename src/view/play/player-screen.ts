@@ -1,5 +1,5 @@
 import { type Line, styleCommands, styled } from '../block.ts';
-import { describeNetwork, layOutCaption } from '../cluster/stage-caption.ts';
+import { layOutCaption } from '../cluster/stage-caption.ts';
 import { clipLine, fitLine, lineWidth, wrapLine } from '../line-layout.ts';
 import type { Play } from '../view-model.ts';
 import { formatStepTime, titleAt } from './captions.ts';
@@ -22,6 +22,7 @@ class PlayerLayout {
   private readonly play: Play;
   private readonly diagram: LaneDiagram;
   private readonly captions: readonly (readonly Line[])[];
+  private readonly captionHeight: number;
   /** For each step, one row that lists the faults. Empty if no step has any. */
   private readonly faults: readonly (readonly Line[])[];
   private readonly drawLogs: (step: number) => readonly Line[];
@@ -44,15 +45,13 @@ class PlayerLayout {
     const indent = (lines: readonly Line[]): readonly Line[] => lines.map((line) => [margin, ...line]);
     const textWidth = Math.max(2, Math.min(MAX_CAPTION_WIDTH, width - 2));
     this.captions = play.steps.map(({ caption }) => indent(wrapLine(styleCommands(caption, 'strong'), textWidth)));
-    const faults = play.steps.map((_, step) => {
-      const model = diagram.modelAt(step);
-      return [...describeNetwork(model), ...model.faults.map((text) => styled(text, 'fault'))];
-    });
+    const faults = play.steps.map((_, step) => diagram.faultsAt(step));
     const hasFaults = faults.some(({ length }) => length > 0);
     this.faults = faults.map((items) => (hasFaults ? indent(layOutCaption(items, textWidth, 1)) : []));
-    const available = height - 1 - Number(hasFaults) - Math.max(...this.captions.map(({ length }) => length));
+    this.captionHeight = Math.max(...this.captions.map(({ length }) => length));
+    const available = height - 1 - Number(hasFaults) - this.captionHeight;
     const logHeight = Math.min(Math.floor(available * MAX_LOG_SHARE), available - MIN_HEIGHT_ABOVE_LOGS);
-    const drawLogs = diagram.layOutLogs(textWidth, logHeight);
+    const drawLogs = diagram.layOutLogs(textWidth, diagram.hasTellingLogs ? logHeight : 0);
     this.drawLogs = (step) => indent(drawLogs(step));
     const free = available - drawLogs(0).length;
     const wanted = diagram.textHeight + 2 + diagram.maxMessageHeight(false);
@@ -75,15 +74,15 @@ class PlayerLayout {
     const blank = (count: number): readonly Line[] => Array(Math.max(0, count)).fill([]);
     const caption = this.captions[step] ?? [];
     const picture = [
-      ...blank(this.spacing - 1),
-      ...(this.faults[step] ?? []),
+      ...blank(this.captionHeight - caption.length + Math.min(1, this.spacing)),
       ...this.diagram.drawHeads(step, this.textHeight),
       ...this.drawMessages(step),
+      ...(this.faults[step] ?? []),
       ...this.drawLogs(step),
-      ...blank(Math.min(1, this.spacing)),
     ];
+    const top = [this.drawTitle(step), ...blank(this.spacing - 1), ...caption];
     // The caption matters most, so a tiny screen has no picture.
-    const lines = [this.drawTitle(step), ...(picture.length + 2 < this.height ? picture : []), ...caption];
+    const lines = top.length + picture.length <= this.height ? [...top, ...picture] : top;
     return [...lines, ...blank(this.height - lines.length)].slice(0, this.height).map((line) => clipLine(line, this.width));
   }
 

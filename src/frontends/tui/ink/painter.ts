@@ -69,7 +69,7 @@ export class Painter extends Writable {
     this.schedule();
   }
 
-  /** Declares that subsequent frames contain only these rows, leaving the others unchanged. */
+  /** Declares that subsequent frames contain only these rows, leaving the others unchanged. The last one ends the frame. */
   setRows(rowIndexes: readonly number[]): void {
     this.rowIndexes = rowIndexes;
   }
@@ -95,8 +95,8 @@ export class Painter extends Writable {
     if (text !== '' && text !== HIDE_CURSOR && text !== SHOW_CURSOR) {
       const lines = text.split('\n');
       const rowIndexes = this.rowIndexes;
-      this.frame =
-        rowIndexes === undefined ? lines : Array.from({ length: this.rows }, (_, i) => lines[rowIndexes.indexOf(i)] ?? this.frame[i] ?? '');
+      const length = (rowIndexes?.at(-1) ?? 0) + 1;
+      this.frame = rowIndexes === undefined ? lines : Array.from({ length }, (_, i) => lines[rowIndexes.indexOf(i)] ?? this.frame[i] ?? '');
       this.schedule();
     }
     done();

@@ -3,11 +3,12 @@ import TextInput from 'ink-text-input';
 import type { ReactElement } from 'react';
 import { visibleInputOf } from '../../terminal/visible-input.ts';
 import type { FieldState } from './field-controller.ts';
+import type { CursorPosition } from './painter.ts';
 import { useTerminalCursor } from './use-terminal-cursor.ts';
 
 export interface TextFieldProps {
   readonly field: FieldState;
-  readonly row: number;
+  readonly start: CursorPosition;
   readonly width: number;
   readonly onChange: (text: string) => void;
   readonly onSubmit: (text: string) => void;
@@ -21,13 +22,13 @@ const PLACEHOLDERS = { answer: 'type your answer, then Enter', search: 'type wor
  * draws is invisible without colour and misplaced after an emoji, so the row shows the text around
  * the terminal's cursor instead.
  */
-export function TextField({ field, row, width, onChange, onSubmit }: TextFieldProps): ReactElement {
+export function TextField({ field, start, width, onChange, onSubmit }: TextFieldProps): ReactElement {
   const { line } = field.editor;
   const label = LABELS[field.kind].slice(0, Math.max(0, width - 2));
   const visible = visibleInputOf(line, width - label.length);
-  useTerminalCursor(row, label.length + visible.column);
+  useTerminalCursor(start.row, start.column + label.length + visible.column);
   return (
-    <Box width={width} height={1} flexDirection="column">
+    <Box marginLeft={start.column} width={width} height={1} flexDirection="column">
       <Text wrap="truncate">
         {label}
         <Transform transform={(output) => (line.text === '' ? output : visible.text)}>

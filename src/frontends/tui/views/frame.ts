@@ -1,6 +1,7 @@
-import { renderHistoryDiagram } from '../../../reader/format/history-diagram.ts';
 import { SENTENCE_GAP } from '../../../reader/format/write-status.ts';
 import { isPresenting, type Presenting } from '../../../reader/presentation/state.ts';
+import { takesCommands } from '../../../reader/state/page-parts.ts';
+import { revealedParts } from '../../../reader/state/reader-state.ts';
 import {
   clusterLabel,
   explainedTermsOf,
@@ -18,7 +19,7 @@ import { promptLabelOf, visibleInputOf } from '../../terminal/visible-input.ts';
 import { fitToWidth, styledWidth } from '../markdown/ansi-width.ts';
 import { firstUnreadRow, firstVisibleRow, hasMoreBelow, pageHeight, visibleRowsEnd } from '../state/scroll.ts';
 import type { TuiState } from '../state/tui-state.ts';
-import { renderCompactCluster, renderLargeCluster, renderSidebarCluster, renderTitleRow } from './header.ts';
+import { renderCompactCluster, renderLargeCluster, renderTitleRow } from './header.ts';
 import { renderKeyHint, renderNotice } from './key-hint.ts';
 import { computeLayout, type ScreenLayout, wrapSaveWarning } from './layout.ts';
 import { renderOverlay } from './overlay.ts';
@@ -26,16 +27,17 @@ import { renderPage } from './page.ts';
 import { renderPresentationHeader } from './presentation-header.ts';
 import { renderPresentationPage } from './presentation-page.ts';
 import { createRowRenderer } from './renderer.ts';
-import { renderSandboxPanel, sandboxPanelHeight } from './sandbox-panel.ts';
+import { renderSandboxPanel, rowsAbovePanel, sandboxPanelHeight } from './sandbox-panel.ts';
 
-/** The rendered rows above the prompt, and the layout of the prompt row. */
+/** The rendered rows above the prompt, and the layout of the prompt row. Any rows below it are blank. */
 export interface ScreenFrame {
   readonly rows: readonly string[];
-  readonly prompt: { readonly label: string; readonly row: number; readonly width: number; readonly hint: string };
+  /** `width` is that of the label and the field, which start after `margin` cells. */
+  readonly prompt: { readonly label: string; readonly margin: number; readonly width: number; readonly hint: string };
 }
 
 export function renderFrame(state: TuiState): ScreenFrame {
-  const { columns, rows } = state.size;
+  const { columns, margin } = computeLayout(state);
   const label = promptLabelOf(state.editor, ' > ');
   // Hide the key hint while the reader is typing.
   const hint = state.editor.line.text === '' ? clipLine(renderKeyHint(state), Math.max(0, columns - label.length - 3)) : [];
@@ -45,7 +47,7 @@ export function renderFrame(state: TuiState): ScreenFrame {
     rows: cachedRows(state),
     prompt: {
       label,
-      row: rows - 1,
+      margin,
       width: Math.max(2, fieldWidth + label.length),
       hint: state.look.ascii ? toAsciiLine(hintText) : hintText,
     },
@@ -65,14 +67,14 @@ function cachedRows(state: TuiState): readonly string[] {
 
 function renderRows(state: TuiState): readonly string[] {
   const layout = computeLayout(state);
-  const { columns, rows } = layout;
+  const { columns, margin, rows } = layout;
   const above = renderAboveDivider(state, layout);
   const divider =
-    rows >= 5 ? [renderDivider(state, renderNotice(state), hasMoreBelow(state) && state.overlay === undefined ? MORE : [], columns)] : [];
+    rows >= 5 ? [renderDivider(state, renderNotice(state), hasMoreBelow(state) && state.overlay === undefined ? MORE : [])] : [];
   const warning = wrapSaveWarning(state).map((text) => renderLine([' ', { text, style: 'error' }], state.look));
   return [...above, ...warning, ...divider]
     .slice(0, Math.max(0, rows - 1))
-    .map((row) => fitToWidth(state.look.ascii ? toAsciiLine(row) : row, columns));
+    .map((row) => ' '.repeat(margin) + fitToWidth(state.look.ascii ? toAsciiLine(row) : row, columns));
 }
 
 function renderAboveDivider(state: TuiState, layout: ScreenLayout): readonly string[] {
@@ -82,50 +84,48 @@ function renderAboveDivider(state: TuiState, layout: ScreenLayout): readonly str
     return drawPlayer(player.play, player.step, columns, headerHeight + bodyHeight, explainedTermsOf(state)).map((line) =>
       renderLine(line, look),
     );
-  if (isPresenting(state)) return renderPresentation(state, layout);
-  if (layout.wide) return renderTwoColumns(state, layout);
-  return [...renderHeader(state, layout), ...renderBody(state, columns - 2).map((row) => ` ${row}`)];
+  const header = isPresenting(state) ? renderPresentationTop(state, layout) : renderHeader(state, layout);
+  return [...header, ...renderBody(state).map((row) => ` ${row}`)];
 }
 
 /** Renders the whole screen as a string, for the first frame before Ink has loaded. */
 export function renderScreenText(state: TuiState): string {
   const { rows, prompt } = renderFrame(state);
   const field = visibleInputOf(state.editor.line, Math.max(1, prompt.width - prompt.label.length));
-  return [...rows, `${fitToWidth(prompt.label + field.text, prompt.width)}${prompt.hint}`].join('\n');
+  const promptRow = `${' '.repeat(prompt.margin)}${fitToWidth(prompt.label + field.text, prompt.width)}${prompt.hint}`;
+  return [...rows, promptRow, ...Array<string>(Math.max(0, state.size.rows - rows.length - 1)).fill('')].join('\n');
 }
 
-/** Renders the diagram across the screen, and the page centred below it. */
-function renderPresentation(state: Presenting<TuiState>, { headerHeight, columns, width }: ScreenLayout): readonly string[] {
-  const margin = ' '.repeat(Math.max(0, Math.floor((columns - width) / 2)));
-  const body = renderBody(state, width).map((row) => margin + row);
-  if (headerHeight === 0) return body;
+function renderPresentationTop(state: Presenting<TuiState>, { headerHeight, columns }: ScreenLayout): readonly string[] {
+  if (headerHeight === 0) return [];
   const [writes, verdict] = [acknowledgedWritesLine(state), headerVerdictLine(state)];
-  const fitsBoth = writes.length === 0 || lineWidth(writes) + lineWidth(verdict) + 8 <= columns;
-  return [...renderPresentationHeader(state, headerHeight - 1), renderDivider(state, writes, fitsBoth ? verdict : [], columns), ...body];
+  const fitsBoth = writes.length === 0 || lineWidth(writes) + lineWidth(verdict) + 10 <= columns;
+  return [...renderPresentationHeader(state, columns, headerHeight - 1), renderDivider(state, writes, fitsBoth ? verdict : [])];
 }
 
-function renderLargeHeader(state: TuiState, { headerHeight, stageHeight, columns }: ScreenLayout): readonly string[] {
+function renderLargeHeader(state: TuiState, { headerHeight, stageHeight, columns, isRoomy }: ScreenLayout): readonly string[] {
   const { snapshot } = headerSnapshot(state);
   const writes = fitToWidth(renderLine([' ', ...acknowledgedWritesLine(state)], state.look), columns, '…');
+  const divider = renderDivider(state, snapshot === undefined ? [] : clusterLabel(state, snapshot), headerVerdictLine(state));
+  const bottom = isRoomy ? [divider, ''] : [divider];
   // The levels track no writes, so their header has no row for them.
-  const top = [renderTitleRow(state, columns), ...renderLargeCluster(state, columns, stageHeight), writes].slice(0, headerHeight - 1);
-  return [...top, renderDivider(state, snapshot === undefined ? [] : clusterLabel(state, snapshot), headerVerdictLine(state), columns)];
+  const top = [renderTitleRow(state, columns), ...renderLargeCluster(state, columns, stageHeight), writes];
+  return [...top.slice(0, headerHeight - bottom.length), ...bottom];
 }
 
 function renderHeader(state: TuiState, layout: ScreenLayout): readonly string[] {
   const { headerHeight, stageHeight, columns } = layout;
   if (headerHeight === 0) return [];
   if (stageHeight > 0) return renderLargeHeader(state, layout);
-  const [cluster = '', ...more] = renderCompactCluster(state, columns);
+  const [cluster = '', ...more] = renderCompactCluster(state, columns, headerHeight < 4 ? 1 : 2);
   const top = [renderTitleRow(state, columns), cluster];
   if (headerHeight < 4) return top.slice(0, headerHeight);
   // Acknowledged writes share a row with the second row of nodes, if there is one.
   const writes = acknowledgedWritesLine(state);
   const row = [...more, renderLine([more.length > 0 ? '   ' : ' ', ...writes], state.look)].join('').trimEnd();
   // If they do not fit there, move them into the divider.
-  if (more.length > 0 && styledWidth(row) > columns)
-    return [...top, more.join(''), renderDivider(state, writes, headerVerdictLine(state), columns)];
-  return [...top, fitToWidth(row, columns, '…'), renderDivider(state, [], headerVerdictLine(state), columns)];
+  if (more.length > 0 && styledWidth(row) > columns) return [...top, more.join(''), renderDivider(state, writes, headerVerdictLine(state))];
+  return [...top, fitToWidth(row, columns, '…'), renderDivider(state, [], headerVerdictLine(state))];
 }
 
 const acknowledgedWritesLine = (state: TuiState): Line =>
@@ -134,22 +134,32 @@ const acknowledgedWritesLine = (state: TuiState): Line =>
 const READ_ON: Line = [{ text: 'read on', style: 'accent' }];
 const MORE: Line = [{ text: '▼ more', style: 'strong' }];
 
-/** Renders a horizontal rule with a label near each end. The right label is clipped first. */
-function renderDivider({ look }: TuiState, left: Line, right: Line, width: number): string {
+/** Renders a horizontal rule across the column, with a label near each end. The right label is clipped first. */
+function renderRule(state: TuiState, left: Line, right: Line = []): string {
+  const width = computeLayout(state).columns - 2;
   const dashes = (length: number): Line[number] => ({ text: '─'.repeat(Math.max(0, length)), style: 'dim' });
   const [begin, end] = [left.length === 0 ? [] : [dashes(2), ' ', ...left, ' '], right.length === 0 ? [] : [' ', ...right, ' ', dashes(2)]];
-  return renderLine(clipLine([...begin, dashes(width - lineWidth(begin) - lineWidth(end)), ...end], width), look);
+  return renderLine(clipLine([...begin, dashes(width - lineWidth(begin) - lineWidth(end)), ...end], width), state.look);
 }
 
+/** A rule outside the body, which has to add the margin itself. */
+const renderDivider = (state: TuiState, left: Line, right: Line): string => ` ${renderRule(state, left, right)}`;
+
 /** Renders the page with the sandbox panel below it, or the overlay that covers both. */
-function renderBody(state: TuiState, width: number): readonly string[] {
+function renderBody(state: TuiState): readonly string[] {
   const { bodyHeight, width: text } = computeLayout(state);
   const fill = (rows: readonly string[], height: number): readonly string[] => Array.from({ length: height }, (_, i) => rows[i] ?? '');
   if (state.overlay !== undefined) return fill(renderOverlay(state, state.overlay, text, bodyHeight), bodyHeight);
   const height = pageHeight(state);
-  const page = fill(visiblePageRows(state, text, height), height);
-  return sandboxPanelHeight(state) === 0 ? page : [...page, ...renderPanel(state, width)];
+  const page = visiblePageRows(state, text, height);
+  if (sandboxPanelHeight(state) === 0) return fill(page, height);
+  // In a tall window, the commands and the prompt would otherwise be far from an exercise's goal.
+  const staysNearGoal = bodyHeight > MAX_ANCHORED_BODY_HEIGHT && takesCommands(revealedParts(state.reading).at(-1));
+  return [...fill(page, staysNearGoal ? page.length : height), ...renderPanel(state)];
 }
+
+/** Up to this height, the prompt is always on the last row. */
+const MAX_ANCHORED_BODY_HEIGHT = 18;
 
 function visiblePageRows(state: TuiState, width: number, height: number): readonly string[] {
   if (isPresenting(state)) return renderPresentationPage(state).rows.slice(-height);
@@ -160,45 +170,14 @@ function visiblePageRows(state: TuiState, width: number, height: number): readon
   // Not every terminal dims text, so a rule also marks where to resume. It takes a blank row's place.
   const gap = firstUnreadRow(state) - 1 - top;
   const hasRule = gap > 0 && gap < shown.length - 1 && shown[gap] === '' && state.reading.selectedRun === undefined;
-  return hasRule ? rows.with(gap, renderDivider(state, READ_ON, [], width)) : rows;
+  return hasRule ? rows.with(gap, renderRule(state, READ_ON)) : rows;
 }
 
-function renderPanel(state: TuiState, width: number): readonly string[] {
+function renderPanel(state: TuiState): readonly string[] {
   const { rows, top, height } = renderSandboxPanel(state);
   const text = isPresenting(state) && state.panel.sandbox !== undefined ? LABELS.detourPanel : LABELS.sandboxPanel;
-  return [renderDivider(state, [{ text, style: 'dim' }], [], width), ...rows.slice(top, top + height)];
-}
-
-/**
- * Renders the page on the left, and the cluster, acknowledged writes, history and sandbox panel on
- * the right.
- */
-function renderTwoColumns(state: TuiState, { columns, bodyHeight, sidebarWidth, headerHeight }: ScreenLayout): readonly string[] {
-  const left = [
-    renderTitleRow(state, columns - sidebarWidth - 3),
-    '',
-    ...renderBody(state, columns - sidebarWidth - 5).map((row) => ` ${row}`),
-  ];
-  const { look } = state;
-  const { snapshot } = headerSnapshot(state);
-  const group = (lines: readonly Line[]): readonly string[] =>
-    lines.length === 0
-      ? []
-      : ['', ...createRowRenderer(sidebarWidth, look).indent(1, (draw) => lines.flatMap((line) => draw.wrap(line, 2)))];
-  const panel = state.panel.open ? ['', ...renderPanel(state, sidebarWidth - 1).map((row) => ` ${row}`)] : [];
-  const sidebarHeight = headerHeight + bodyHeight - panel.length;
-  const cluster = [
-    ...renderSidebarCluster(state, sidebarWidth),
-    ...group([...headerWriteStatusLines(state), headerVerdictLine(state)].filter((line) => line.length > 0)),
-  ];
-  const maxHistoryRows = sidebarHeight - cluster.length - 1;
-  const history = snapshot === undefined || maxHistoryRows < 1 ? [] : renderHistoryDiagram(snapshot, maxHistoryRows, sidebarWidth - 1);
-  const right = [...[...cluster, ...group(history)].slice(0, sidebarHeight), ...panel];
-  const line = renderLine([{ text: ' │', style: 'dim' }], look);
-  return Array.from(
-    { length: headerHeight + bodyHeight },
-    (_, i) => `${fitToWidth(left[i] ?? '', columns - sidebarWidth - 3)}${line} ${fitToWidth(right[i] ?? '', sidebarWidth)}`,
-  );
+  const divider = renderRule(state, [{ text, style: 'dim' }]);
+  return [...['', divider].slice(-rowsAbovePanel(state)), ...rows.slice(top, top + height)];
 }
 
 /** Converts a line to ASCII, including chapter text, and preserves its ANSI styles. */

@@ -3,8 +3,7 @@ import { currentChapter } from '../../../reader/controller/book-state.ts';
 import { buildBookClusterModel, drawHeaderCluster } from '../../../reader/format/cluster-model.ts';
 import { clusterLabel, diagramOptions, formatChapterProgress, headerSnapshot, hiddenClusterNote } from '../../../reader/wording/header.ts';
 import { type Line, styled } from '../../../view/block.ts';
-import { drawCluster, drawStage } from '../../../view/cluster/stage.ts';
-import { layOutCaption } from '../../../view/cluster/stage-caption.ts';
+import { drawStage } from '../../../view/cluster/stage.ts';
 import { lineWidth } from '../../../view/line-layout.ts';
 import { renderLine } from '../../../view/render.ts';
 import { fitToWidth } from '../markdown/ansi-width.ts';
@@ -19,15 +18,13 @@ export function renderTitleRow(state: TuiState, width: number): string {
   return justifyRow(title, [{ text: formatChapterProgress(state), style: 'dim' }], width, look);
 }
 
-/**
- * Renders the labelled cluster diagram, in one row, or two if it has workers. Shows the chapter summary until
- * a cluster exists.
- */
-export function renderCompactCluster(state: TuiState, width: number): readonly string[] {
+/** Renders the labelled cluster diagram in at most `height` rows. Shows the chapter summary until a cluster exists. */
+export function renderCompactCluster(state: TuiState, width: number, height: number): readonly string[] {
   const { snapshot } = headerSnapshot(state);
   if (snapshot === undefined) return renderPlaceholder(state, width);
   const label = clusterLabel(state, snapshot);
-  const [cluster = [], ...more] = drawHeaderCluster(snapshot.overview, diagramOptions(state, snapshot), width - 3, lineWidth(label) + 1);
+  const space = { width: width - 3, maxHeight: height, reserved: lineWidth(label) + 1 };
+  const [cluster = [], ...more] = drawHeaderCluster(snapshot.overview, diagramOptions(state, snapshot), space);
   const first = justifyRow(cluster, lineWidth(cluster) + lineWidth(label) + 4 > width ? [] : label, width, state.look);
   return [first, ...more.map((line) => renderLine([' ', ...line], state.look))];
 }
@@ -45,22 +42,6 @@ export function renderLargeCluster(state: TuiState, width: number, height: numbe
 export function centreVertically(rows: readonly string[], height: number): readonly string[] {
   const top = Math.max(0, Math.ceil((height - rows.length) / 2));
   return Array.from({ length: height }, (_, i) => rows[i - top] ?? '');
-}
-
-const MAX_NOTE_LINES = 4;
-
-/** Renders the larger cluster diagram for the sidebar of a wide screen. */
-export function renderSidebarCluster(state: TuiState, width: number): readonly string[] {
-  const { snapshot } = headerSnapshot(state);
-  if (snapshot === undefined) return renderPlaceholder(state, width);
-  const model = buildBookClusterModel(snapshot.overview, diagramOptions(state, snapshot));
-  const { lines, notes } = drawCluster(model, { width: width - 1, height: Math.floor(state.size.rows * 0.4) });
-  const caption = layOutCaption(notes, width - 1, MAX_NOTE_LINES).filter((line) => lineWidth(line) > 0);
-  return createRowRenderer(width, state.look).indent(1, (draw) =>
-    [clusterLabel(state, snapshot), [], ...lines, ...caption].flatMap((line) =>
-      lineWidth(line) <= draw.width ? [draw.line(line)] : draw.wrap(line, 2),
-    ),
-  );
 }
 
 function renderPlaceholder(state: TuiState, width: number): readonly string[] {

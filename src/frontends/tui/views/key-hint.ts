@@ -10,6 +10,7 @@ import { clipToWidth } from '../../../view/line-layout.ts';
 import { playerKeyHint } from '../../terminal/player-keys.ts';
 import { hasMoreBelow } from '../state/scroll.ts';
 import type { TuiState } from '../state/tui-state.ts';
+import { computeLayout } from './layout.ts';
 import { maxOverlayScroll } from './overlay.ts';
 
 const CANCEL_HINT = '  Ctrl-C cancels';
@@ -25,7 +26,7 @@ export function renderKeyHint(state: TuiState): Line {
   if (running !== undefined) {
     const progress = running.progress === undefined ? '' : `  ${formatJobProgress(running.progress)}`;
     // A long line must not push its progress and the way to cancel it off the screen.
-    const room = state.size.columns - EMPTY_PROMPT_WIDTH - progress.length - CANCEL_HINT.length;
+    const room = computeLayout(state).columns - EMPTY_PROMPT_WIDTH - progress.length - CANCEL_HINT.length;
     const command = clipToWidth(`… ${sanitizeForTerminal(running.what)}`, Math.max(1, room));
     return [styled(command + progress, 'notice'), styled(CANCEL_HINT, 'dim')];
   }

@@ -6,21 +6,22 @@ import { textWidth } from '../../../view/text-width.ts';
 import type { RowRenderer } from './renderer.ts';
 
 /**
- * Renders a level without blank rows, so that the picture, the goal and some output fit on 24
- * rows. Once the level is solved or skipped, its lesson replaces the goal.
+ * Renders a level. Unless the window `isRoomy`, it has no blank rows, so that the picture, the goal
+ * and some output fit on 24 rows. Once the level is solved or skipped, its lesson replaces the goal.
  */
-export function renderLevel({ question, parts }: ExerciseView, number: string, draw: RowRenderer): readonly string[] {
-  const prose = (markdown: string): readonly string[] => draw.markdown(markdown).filter((row) => row !== '');
+export function renderLevel({ question, parts }: ExerciseView, number: string, isRoomy: boolean, draw: RowRenderer): readonly string[] {
+  const gap = isRoomy ? [''] : [];
+  const prose = (markdown: string): readonly string[] => draw.markdown(markdown).filter((row) => isRoomy || row !== '');
   const lesson = parts.find((part) => part.kind === 'text');
   if (lesson === undefined) {
     const goals = parts.flatMap((part) => (part.kind === 'checklist' ? part.lines : []));
-    return [...prose(question), ...goals.flatMap((line) => draw.wrap(line, 2))];
+    return [...prose(question), ...gap, ...goals.flatMap((line) => draw.wrap(line, 2))];
   }
   const isSolved = parts.some((part) => part.kind === 'commands' && part.isSolved);
-  if (!isSolved) return [draw.line([styled(`${number} skipped.`, 'dim')]), ...prose(lesson.markdown)];
+  if (!isSolved) return [draw.line([styled(`${number} skipped.`, 'dim')]), ...gap, ...prose(lesson.markdown)];
   const banner = ` ✓ ${number.toUpperCase()} SOLVED `;
   const rule = '━'.repeat(Math.max(0, Math.floor((draw.width - textWidth(banner)) / 2)));
-  return [draw.line([styled(`${rule}${banner}${rule}`, 'ok')]), ...prose(lesson.markdown)];
+  return [draw.line([styled(`${rule}${banner}${rule}`, 'ok')]), ...gap, ...prose(lesson.markdown)];
 }
 
 /**

@@ -108,7 +108,12 @@ export function renderPart(state: TuiState, part: PagePart, draw: RowRenderer): 
       return renderExampleRun(reading, part, draw, computeLayout(state).bodyHeight);
     case 'exercise': {
       if (isInLevels(state))
-        return renderLevel(exerciseViewOf(reading, part, 'keyboard'), reading.scenes[reading.scene]?.number ?? '', draw);
+        return renderLevel(
+          exerciseViewOf(reading, part, 'keyboard'),
+          reading.scenes[reading.scene]?.number ?? '',
+          computeLayout(state).isRoomy,
+          draw,
+        );
       const draft = state.presentation === undefined && revealedParts(reading).at(-1) === part ? editor.line.text : '';
       return renderExercise(exerciseViewOf(reading, part, 'keyboard'), draft, computeLayout(state).bodyHeight, draw);
     }

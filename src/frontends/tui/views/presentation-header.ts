@@ -12,15 +12,15 @@ import type { TuiState } from '../state/tui-state.ts';
 import { centreVertically, justifyRow } from './header.ts';
 
 /** Renders the title row and the cluster diagram in exactly `height` rows. */
-export function renderPresentationHeader(state: Presenting<TuiState>, height: number): readonly string[] {
-  const { presentation, look, size } = state;
+export function renderPresentationHeader(state: Presenting<TuiState>, width: number, height: number): readonly string[] {
+  const { presentation, look } = state;
   const title: Line = [
     styled(`${presentation.scene + 1}/${presentation.scenes.length} `, 'dim'),
     styled(currentScene(presentation).title, 'strong'),
   ];
-  const stage = stageLines(state, Math.max(2, size.columns - 2), height - 1);
+  const stage = stageLines(state, Math.max(2, width - 2), height - 1);
   return [
-    justifyRow(title, positionLabel(state), size.columns, look),
+    justifyRow(title, positionLabel(state), width, look),
     ...centreVertically(
       stage.map((line) => ` ${renderLine(line, look)}`),
       height - 1,

@@ -15,13 +15,11 @@ import { listEarlierCommands } from './level.ts';
 import { renderPage } from './page.ts';
 import { createRowRenderer, type RowRenderer } from './renderer.ts';
 
-/** Rows that the page keeps when the panel opens below it in the single-column layout. */
+/** Rows that the page keeps when the panel opens below it. */
 const MIN_PAGE_ROWS = 7;
 const MIN_PANEL_ROWS = 7;
 /** Rows that the page keeps above a long output, such as that of `why`. They hold a level's goal. */
 const PAGE_ROWS_ABOVE_LONG_OUTPUT = 2;
-/** Rows that the sidebar keeps for the cluster. */
-const SIDEBAR_ROWS_ABOVE_LONG_OUTPUT = 8;
 
 export interface RenderedPanel {
   readonly rows: readonly string[];
@@ -31,18 +29,20 @@ export interface RenderedPanel {
   readonly top: number;
 }
 
-/** Rows that the panel and its divider take from the page. Zero in the two-column layout. */
+/** The divider, and in a tall window a blank row before it. */
+export const rowsAbovePanel = (state: TuiState): number => (computeLayout(state).isRoomy ? 2 : 1);
+
+/** Rows that the panel and its divider take from the page. */
 export function sandboxPanelHeight(state: TuiState): number {
-  const { wide } = computeLayout(state);
-  return wide || !state.panel.open ? 0 : renderSandboxPanel(state).height + 1;
+  return state.panel.open ? renderSandboxPanel(state).height + rowsAbovePanel(state) : 0;
 }
 
 /** Renders the command log, scrolled so that the start of the latest output is visible. */
 export function renderSandboxPanel(state: TuiState): RenderedPanel {
   const { panel, look } = state;
-  const { wide, sidebarWidth, width, bodyHeight } = computeLayout(state);
-  const draw = createRowRenderer(wide ? sidebarWidth - 1 : width, look);
-  const maxHeight = Math.max(1, wide ? Math.floor(bodyHeight / 2) : bodyHeight - 1 - reservedPageRows(state, bodyHeight));
+  const { width, bodyHeight } = computeLayout(state);
+  const draw = createRowRenderer(width, look);
+  const maxHeight = Math.max(1, bodyHeight - rowsAbovePanel(state) - reservedPageRows(state, bodyHeight));
   if (panel.log.length === 0) {
     const rows = renderSuggestions(state, draw);
     return { rows, height: Math.min(maxHeight, rows.length), top: 0 };
@@ -63,7 +63,7 @@ const isHelpAtQuestion = (state: TuiState): boolean => state.panel.log.at(-1)?.u
 
 /** The output of a typed command may push the page away. Feedback and tests refer to it, and do not. */
 function roomForLongOutput(state: TuiState): number {
-  const { wide, bodyHeight } = computeLayout(state);
+  const { bodyHeight } = computeLayout(state);
   const { numbers = [], usedCluster = false } = state.panel.log.at(-1) ?? {};
   if (
     state.presentation !== undefined ||
@@ -71,7 +71,7 @@ function roomForLongOutput(state: TuiState): number {
     (numbers.length === 0 && !usedCluster)
   )
     return 0;
-  return bodyHeight - 1 - (wide ? SIDEBAR_ROWS_ABOVE_LONG_OUTPUT : PAGE_ROWS_ABOVE_LONG_OUTPUT);
+  return bodyHeight - rowsAbovePanel(state) - PAGE_ROWS_ABOVE_LONG_OUTPUT;
 }
 
 /** Keeps a whole exercise, or a question under help, visible, provided that a command and its output still fit below it. */

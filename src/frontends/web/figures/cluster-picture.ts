@@ -34,7 +34,7 @@ const NO_MESSAGES: readonly PlayMessage[] = [];
 
 export const stillPicture = (model: StageModel, overview: ClusterOverview): ClusterPicture => ({
   model,
-  clients: clientsOf(overview, new Set(), NO_MESSAGES),
+  clients: clientsOf(overview, model, new Set(), NO_MESSAGES),
   cardHeights: cardHeightsFor([model]),
   textWidths: { cardWidth: cardWidthFor([model], measureText) },
   logSteps: model.logs === undefined ? [] : [model.logs],
@@ -61,7 +61,7 @@ export function playedPicture(player: PlayerState, progress: number, explainedTe
     model: { ...after, nodes, logs: after.logs && buildLogGrid(overviews, { logEnd }) },
     logSteps,
     before,
-    clients: clientsOf(cluster, participants, sent),
+    clients: clientsOf(cluster, after, participants, sent),
     cardHeights,
     textWidths,
     nowUs: earlier.nowUs + elapsedUs,
@@ -75,21 +75,25 @@ function countDown({ election: { timer, votes } }: StageNode, elapsedUs: number)
   return timer && { election: { votes, timer: { ...timer, leftUs: Math.max(0, timer.leftUs - elapsedUs) } } };
 }
 
-/** A client is drawn if it sends or receives a message, waits, or is cut off from a node. */
+/** A client is drawn if it sends or receives a message, waits, is paused, has a lock, or is cut off from a node. */
 function clientsOf(
   { nodes, sides, waits, cutLinks = [] }: ClusterOverview,
+  { clients }: StageModel,
   participants: ReadonlySet<string>,
   sent: readonly PlayMessage[],
 ): ClusterPicture['clients'] {
   const names = new Set([
     ...participants,
+    ...clients.map(({ name }) => name),
     ...waits.map(({ client }) => client),
     ...sides.flat(),
     ...cutLinks.flatMap(({ from, to }) => [from, to]),
   ]);
   for (const { name } of nodes) names.delete(name);
   const noteOn = (name: string): string =>
-    sent.findLast(({ from }) => from === name)?.label ?? (waits.some(({ client }) => client === name) ? 'waiting' : 'client');
+    sent.findLast(({ from }) => from === name)?.label ??
+    clients.find((client) => client.name === name)?.state ??
+    (waits.some(({ client }) => client === name) ? 'waiting' : 'client');
   return [...names].map((name) => ({ name, note: noteOn(name) }));
 }
 
