@@ -6,6 +6,7 @@ import { type Block, styled, textBlock } from '../../view/block.ts';
 import { formatErrorMessage } from '../diagnostics.ts';
 import { EXIT_CODE } from '../exit-codes.ts';
 import { canRedraw } from '../io/output.ts';
+import { setTerminalOwner, suspend } from '../io/suspend.ts';
 import { describeTask, GAP, type ReportLimits } from './describe-lab.ts';
 import type { GradedCode, Workbench } from './workbench.ts';
 
@@ -20,7 +21,7 @@ const REPORT_SIZES: readonly ReportLimits[] = [
   ...[Infinity, 12, 9].map((commands) => ({ commands, changes: 1, logs: 1 })),
   ...[12, 9, 6, 3].map((commands) => ({ commands, changes: 0, logs: 0 })),
 ];
-const [CTRL_C, CTRL_D] = ['\u0003', '\u0004'];
+const [CTRL_C, CTRL_D, CTRL_Z] = ['\u0003', '\u0004', '\u001a'];
 
 /** `lab --watch`: grades on every save, and answers keys in between. */
 export class LabWatcher {
@@ -60,6 +61,7 @@ export class LabWatcher {
   private listen(isOn: boolean): void {
     if (!this.hasKeys) return;
     process.stdin.setRawMode(isOn);
+    setTerminalOwner(isOn ? { leave: () => process.stdin.setRawMode(false), resume: () => process.stdin.setRawMode(true) } : undefined);
     if (isOn) process.stdin.on('data', this.onKeys).resume();
     else process.stdin.off('data', this.onKeys).pause();
   }
@@ -68,6 +70,7 @@ export class LabWatcher {
     const keys = String(chunk);
     if (keys.includes(CTRL_C)) this.exit(EXIT_CODE.interrupted);
     else if (keys === 'q' || keys === CTRL_D) this.exit(this.graded?.grade.passed ? EXIT_CODE.ok : EXIT_CODE.checkFailed);
+    else if (keys === CTRL_Z) suspend();
     else if (keys === '\r') this.onSave();
     else if (this.grading === undefined) this.answer(keys);
   };

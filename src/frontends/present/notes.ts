@@ -4,6 +4,7 @@ import { isProblem } from '../../core/problem.ts';
 import { loadSystems } from '../../systems/index.ts';
 import { isFile } from '../io/lesson-file.ts';
 import { errorCodeOf, renderOptionsFor } from '../io/output.ts';
+import { suspend } from '../io/suspend.ts';
 import { printAnswerAt } from './exercise-answer.ts';
 import { FileWatcher } from './file-watcher.ts';
 import { loadPresentation } from './load.ts';
@@ -55,6 +56,7 @@ export async function showNotes(name: string, path: string, file: PresentationSt
   await new Promise<void>((quit) => {
     process.stdin.on('keypress', (_: string, key: Key) => {
       if (key.name === 'q' || (key.ctrl === true && (key.name === 'c' || key.name === 'd'))) quit();
+      if (key.ctrl === true && key.name === 'z') suspend();
       if (key.name === 'down') scroll++;
       if (key.name === 'up') scroll--;
       refresh();

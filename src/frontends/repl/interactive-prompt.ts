@@ -1,5 +1,7 @@
+import { openPlayer, type PlayerState } from '../../reader/playback/player.ts';
 import { EXIT_CODE } from '../exit-codes.ts';
 import { keyboardDecoder } from '../io/locale.ts';
+import { setTerminalOwner, suspend } from '../io/suspend.ts';
 import { InputDecoder } from '../terminal/input-decoder.ts';
 import { type InputEvent, keyId } from '../terminal/keys.ts';
 import { createEditor, handleEditorInput, type LineEditor } from '../terminal/line-editor.ts';
@@ -16,7 +18,7 @@ const SETTLE_MS = 300;
 
 /**
  * The REPL prompt with line editing, in raw mode. Keys pressed while a command runs are queued,
- * except Ctrl-C, which cancels the command and clears the queue.
+ * except Ctrl-Z, and Ctrl-C, which cancels the command and clears the queue.
  */
 export class InteractivePrompt {
   private readonly driver: ReplDriver;
@@ -28,6 +30,7 @@ export class InteractivePrompt {
   /** True while the window's size is uncertain: a picture drawn then could not be erased exactly. */
   private withholdsPicture = false;
   private settleTimer: NodeJS.Timeout | undefined;
+  private playerToResume: PlayerState | undefined;
   private editor: LineEditor;
   private queue: InputEvent[] = [];
   private timer: NodeJS.Timeout | undefined;
@@ -55,12 +58,14 @@ export class InteractivePrompt {
     });
     const listeners = this.listeners();
     for (const [emitter, event, listener] of listeners) emitter.on(event, listener);
+    setTerminalOwner({ leave: () => this.onSuspend(), resume: () => this.onResume() });
     this.enterRawMode();
     this.draw();
     try {
       return await ended;
     } finally {
       for (const [emitter, event, listener] of listeners) emitter.off(event, listener);
+      setTerminalOwner(undefined);
       clearTimeout(this.timer);
       clearTimeout(this.settleTimer);
       this.leaveRawMode();
@@ -81,7 +86,6 @@ export class InteractivePrompt {
       [process, 'SIGINT', () => this.enqueue([{ type: 'key', name: 'c', ctrl: true, meta: false, shift: false }])],
       [process, 'SIGTERM', exitWith(EXIT_CODE.terminated)],
       [process, 'SIGHUP', exitWith(EXIT_CODE.hangUp)],
-      [process, 'SIGCONT', () => this.onResume()],
       // Restore the terminal however the program exits.
       [process, 'exit', () => this.leaveRawMode()],
     ];
@@ -105,11 +109,18 @@ export class InteractivePrompt {
     this.enqueue(this.pasteDetector.mark(this.decoder.push(text)));
   }
 
+  private onSuspend(): void {
+    this.playerToResume = this.player.state;
+    this.leaveRawMode();
+    clearTimeout(this.settleTimer);
+    process.stdout.write('\n');
+  }
+
   private onResume(): void {
     this.area.forget();
     this.enterRawMode();
-    // A suspended process is not told of a new size. This signal makes Node.js read it again.
-    process.kill(process.pid, 'SIGWINCH');
+    if (this.playerToResume !== undefined) this.player.open(this.playerToResume);
+    this.playerToResume = undefined;
     this.onResize();
   }
 
@@ -132,7 +143,8 @@ export class InteractivePrompt {
       if (this.busy && event.type === 'key' && keyId(event) === 'C-c') {
         this.driver.interrupted = true;
         this.queue = [];
-      } else this.queue.push(event);
+      } else if (event.type === 'key' && keyId(event) === 'C-z') suspend();
+      else this.queue.push(event);
     }
     if (!this.busy) this.processQueue().catch(this.reject);
   }
@@ -176,9 +188,6 @@ export class InteractivePrompt {
         return;
       case 'clear':
         stdout.write('\u001b[H\u001b[2J');
-        return;
-      case 'pass':
-        if (event.type === 'key' && keyId(event) === 'C-z') this.suspend();
     }
   }
 
@@ -194,17 +203,7 @@ export class InteractivePrompt {
       }
       if (this.driver.interrupted) return;
     }
-    if (this.driver.play !== undefined && this.exit !== undefined) this.player.open(this.driver.play);
-  }
-
-  /** Handles Ctrl-Z: restores the terminal and suspends the process until `fg`. */
-  private suspend(): void {
-    if (process.platform === 'win32') return;
-    this.leaveRawMode();
-    this.withholdsPicture = true;
-    clearTimeout(this.settleTimer);
-    process.stdout.write('\n');
-    process.kill(process.pid, 'SIGTSTP');
+    if (this.driver.play !== undefined && this.exit !== undefined) this.player.open(openPlayer(this.driver.play));
   }
 
   private get columns(): number {

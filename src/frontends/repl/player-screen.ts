@@ -1,9 +1,8 @@
-import { openPlayer, type PlayerState, reducePlayer, stepDurationMs, tickPlayer } from '../../reader/playback/player.ts';
+import { type PlayerState, reducePlayer, stepDurationMs, tickPlayer } from '../../reader/playback/player.ts';
 import { type Line, styled } from '../../view/block.ts';
 import { clipLine } from '../../view/line-layout.ts';
 import { drawPlayer } from '../../view/play/player-screen.ts';
 import { renderLine } from '../../view/render.ts';
-import type { Play } from '../../view/view-model.ts';
 import { renderOptionsFor } from '../io/output.ts';
 import { type InputEvent, keyId } from '../terminal/keys.ts';
 import { PLAYER_HELP, playerActionForKey, playerKeyHint } from '../terminal/player-keys.ts';
@@ -27,10 +26,14 @@ export class PlayerScreen {
     return this.player !== undefined;
   }
 
-  open(play: Play): void {
+  get state(): PlayerState | undefined {
+    return this.player;
+  }
+
+  open(player: PlayerState): void {
     if (!this.isOpen) process.stdout.write(ENTER_SCREEN);
     this.showsHelp = false;
-    this.show(openPlayer(play));
+    this.show(player);
   }
 
   close(): void {

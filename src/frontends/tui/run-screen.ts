@@ -1,5 +1,6 @@
 import type { JobRunner } from '../../reader/controller/job-runner.ts';
 import { loadSystems } from '../../systems/index.ts';
+import { suspend } from '../io/suspend.ts';
 import { openScreen } from './ink/screen.ts';
 import type { ProgressSaver } from './progress-saver.ts';
 import type { TuiEffect, TuiState, TuiStore } from './state/tui-state.ts';
@@ -31,8 +32,7 @@ export function performEffect(effect: TuiEffect, state: TuiState, jobs: JobRunne
       saver?.addToHistory(effect.lines);
       return;
     case 'suspend':
-      // Windows has no SIGTSTP.
-      if (process.platform !== 'win32') process.kill(process.pid, 'SIGTSTP');
+      suspend();
       return;
     default:
       jobs.perform(effect, state);

@@ -62,7 +62,7 @@ function handleFieldKey(store: TuiStore, field: FieldController, event: KeyEvent
     sendToBook(store, event);
   } else if (id === 'C-c' && store.state.running !== undefined) sendToBook(store, event);
   else if (id === 'escape' || id === 'C-c' || (id === 'C-d' && text === '')) field.close();
-  else if (id === 'pageup' || id === 'pagedown' || id === 'C-z') sendToBook(store, event);
+  else if (id === 'pageup' || id === 'pagedown') sendToBook(store, event);
   else if (id === 'return' && isAnswer && isBareFind(text)) field.open('search');
   else if (event.meta && !isAnswer && !EDIT_KEY_BINDINGS.has(id)) {
     // Escape followed quickly by a key looks like Alt+key.

@@ -2,6 +2,7 @@ import { writeSync } from 'node:fs';
 import { EXIT_CODE } from '../../exit-codes.ts';
 import { sleepSync } from '../../io/job-runner.ts';
 import { errorCodeOf } from '../../io/output.ts';
+import { setTerminalOwner } from '../../io/suspend.ts';
 import { Painter } from './painter.ts';
 
 /** A terminal in full-screen mode. */
@@ -56,6 +57,7 @@ export function openScreen(io: ScreenIo): Screen {
     const results: unknown[] = [];
     for (const action of actions) ignoreErrors(() => results.push(action()));
     painter.close();
+    setTerminalOwner(undefined);
     for (const cleanup of cleanups) cleanup();
     ignoreErrors(() => io.stdin.setRawMode(false));
     io.stdin.pause();
@@ -63,14 +65,25 @@ export function openScreen(io: ScreenIo): Screen {
     for (const result of results) if (typeof result === 'string') writeFully(io.stderr.fd, result);
     return isConnected;
   };
-  const cleanups = installExitHandlers(io, painter, close);
+  const cleanups = installExitHandlers(io, close);
+  setTerminalOwner({
+    leave: () => {
+      ignoreErrors(() => io.stdin.setRawMode(false));
+      writeFully(io.stdout.fd, RESTORE_TERMINAL);
+    },
+    resume: () => {
+      ignoreErrors(() => io.stdin.setRawMode(true));
+      io.stdout.write(ENTER_FULL_SCREEN);
+      painter.invalidate();
+    },
+  });
   io.stdin.setRawMode(true);
   io.stdout.write(ENTER_FULL_SCREEN);
   return { painter, close, onClose: (action) => actions.push(action) };
 }
 
 /** Returns functions that remove the installed listeners. */
-function installExitHandlers(io: ScreenIo, painter: Painter, close: () => boolean | undefined): (() => void)[] {
+function installExitHandlers(io: ScreenIo, close: () => boolean | undefined): (() => void)[] {
   const cleanups: (() => void)[] = [];
   const on = (emitter: NodeJS.EventEmitter, event: string, listener: (...args: unknown[]) => void): void => {
     emitter.on(event, listener);
@@ -84,18 +97,6 @@ function installExitHandlers(io: ScreenIo, painter: Painter, close: () => boolea
     process.exit(code);
   };
   for (const [signal, code] of EXIT_SIGNALS) on(process, signal, () => end(code));
-  // On suspend, restore the terminal for the shell. Catching SIGTSTP cancels its default action, so
-  // stop with SIGSTOP.
-  on(process, 'SIGTSTP', () => {
-    ignoreErrors(() => io.stdin.setRawMode(false));
-    writeFully(io.stdout.fd, RESTORE_TERMINAL);
-    process.kill(process.pid, 'SIGSTOP');
-  });
-  on(process, 'SIGCONT', () => {
-    ignoreErrors(() => io.stdin.setRawMode(true));
-    io.stdout.write(ENTER_FULL_SCREEN);
-    painter.invalidate();
-  });
   on(process, 'exit', () => close());
   on(process, 'uncaughtException', (error) => {
     close();
