@@ -28,6 +28,13 @@ export function canRedraw(stream: NodeJS.WriteStream): boolean {
 }
 
 /**
+ * Switch to the alternate screen and back. There, mode 1007 would send the mouse wheel as arrow keys,
+ * which recall commands. A terminal that cannot save the mode gets it back on, the usual default.
+ */
+export const ENTER_ALTERNATE_SCREEN = '\u001b[?1049h\u001b[?1007s\u001b[?1007l';
+export const LEAVE_ALTERNATE_SCREEN = '\u001b[?1007h\u001b[?1007r\u001b[?1049l';
+
+/**
  * Exits silently with the current `process.exitCode` when an output pipe is closed (`| head`). Any
  * other write error is reported once and exits with code 2.
  */

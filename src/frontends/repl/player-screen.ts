@@ -3,12 +3,12 @@ import { type Line, styled } from '../../view/block.ts';
 import { clipLine } from '../../view/line-layout.ts';
 import { drawPlayer } from '../../view/play/player-screen.ts';
 import { renderLine } from '../../view/render.ts';
-import { renderOptionsFor } from '../io/output.ts';
+import { ENTER_ALTERNATE_SCREEN, LEAVE_ALTERNATE_SCREEN, renderOptionsFor } from '../io/output.ts';
 import { type InputEvent, keyId } from '../terminal/keys.ts';
 import { PLAYER_HELP, playerActionForKey, playerKeyHint } from '../terminal/player-keys.ts';
 
-const ENTER_SCREEN = '\u001b[?1049h\u001b[?25l';
-const LEAVE_SCREEN = '\u001b[?25h\u001b[?1049l';
+const ENTER_SCREEN = `${ENTER_ALTERNATE_SCREEN}\u001b[?25l`;
+const LEAVE_SCREEN = `\u001b[?25h${LEAVE_ALTERNATE_SCREEN}`;
 const HELP_KEY_WIDTH = 14;
 
 /** The REPL's player. It uses the alternate screen, so the scrollback keeps only the captions. */

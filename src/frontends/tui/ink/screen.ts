@@ -1,7 +1,7 @@
 import { writeSync } from 'node:fs';
 import { EXIT_CODE } from '../../exit-codes.ts';
 import { sleepSync } from '../../io/job-runner.ts';
-import { errorCodeOf } from '../../io/output.ts';
+import { ENTER_ALTERNATE_SCREEN, errorCodeOf, LEAVE_ALTERNATE_SCREEN } from '../../io/output.ts';
 import { setTerminalOwner } from '../../io/suspend.ts';
 import { Painter } from './painter.ts';
 
@@ -26,10 +26,10 @@ export interface ScreenIo {
 
 // Enables the alternate screen and bracketed paste, disables the application keypad, and hides the
 // cursor.
-const ENTER_FULL_SCREEN = '\u001b[?1049h\u001b[?2004h\u001b[?1l\u001b>\u001b[?25l\u001b[H\u001b[2J';
+const ENTER_FULL_SCREEN = `${ENTER_ALTERNATE_SCREEN}\u001b[?2004h\u001b[?1l\u001b>\u001b[?25l\u001b[H\u001b[2J`;
 // Also resets the modes that a crash in mid-frame could leave: synchronized update, no auto-wrap,
 // and colours.
-const RESTORE_TERMINAL = '\u001b[?2026l\u001b[?7h\u001b[0m\u001b[?2004l\u001b[?25h\u001b[?1049l';
+const RESTORE_TERMINAL = `\u001b[?2026l\u001b[?7h\u001b[0m\u001b[?2004l\u001b[?25h${LEAVE_ALTERNATE_SCREEN}`;
 
 const EXIT_SIGNALS = [
   ['SIGINT', EXIT_CODE.interrupted],
