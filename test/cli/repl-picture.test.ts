@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { applyStyle } from '../../src/view/theme.ts';
 import { lacksPosix } from '../harness/platform.ts';
 import { CLI_PATH, keys, startCapTutor, TemporaryHome, TestTerminal } from '../harness/terminal.ts';
 
@@ -37,6 +38,16 @@ describe('the picture above the prompt', () => {
     term.send('\r');
     await term.waitUntil((screen) => /x = apple.*x = apple.*╳.*x = apple/.test(screen));
     expect(term.scrollback().match(/┌ a/g)).toHaveLength(1);
+  });
+
+  it('follows a blank row, and commands stand out from their output', async () => {
+    const term = await startRepl();
+    term.send('set x apple\rread');
+    await term.waitUntil((screen) => /✓ ok.*\n\n *┌ a[^>]*> read/.test(screen));
+    // ConPTY rewrites escape sequences.
+    if (lacksPosix) return;
+    expect(term.raw).toContain(`${applyStyle('etcd 0 s> ', 'strong')}${applyStyle('set x apple', 'command')}\r\n`);
+    expect(term.raw).toContain(applyStyle('read', 'command'));
   });
 
   it('leaves the same scrollback as --no-picture', async () => {

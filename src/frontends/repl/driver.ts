@@ -67,8 +67,10 @@ export class ReplDriver {
     return `${system}${client === 'you' ? '' : ` ${client}`} ${formatDuration(nowUs)}> `;
   }
 
+  /** Starts with a blank row, which separates the picture from the last output. */
   drawPicture(): readonly Line[] {
-    return this.picture === 'on' ? drawLivePicture(this.session, process.stdout.columns || 80, process.stdout.rows || 24) : [];
+    const lines = this.picture === 'on' ? drawLivePicture(this.session, process.stdout.columns || 80, process.stdout.rows || 24) : [];
+    return lines.length === 0 ? [] : [[], ...lines];
   }
 
   /** Prints the banner. `note` is an optional warning about the command history file. */
@@ -90,7 +92,7 @@ export class ReplDriver {
   async runOpening({ lines, advice }: Opening, note?: string): Promise<void> {
     if (note !== undefined) this.warn(note);
     for (const line of lines) {
-      this.print([textBlock([this.prompt, styled(line, 'command')])]);
+      this.print([textBlock([styled(this.prompt, 'strong'), styled(line, 'command')])]);
       await this.runLine(line, false);
     }
     this.print(advice);

@@ -1,4 +1,7 @@
+import type { TextStyle } from '../../view/block.ts';
 import { textWidth } from '../../view/text-width.ts';
+import { applyStyle } from '../../view/theme.ts';
+import { supportsColour } from '../io/output.ts';
 import type { CompletionCandidate } from '../terminal/completion.ts';
 import { splitGraphemes } from '../terminal/input-line.ts';
 import type { LineEditor } from '../terminal/line-editor.ts';
@@ -15,6 +18,12 @@ export interface PromptRow {
   readonly cursorColumn: number;
 }
 
+/** `renderLine` would remove trailing spaces, and with `--ascii` change what was typed. */
+function styleInput(prompt: string, command: string): string {
+  const style = (text: string, role: TextStyle): string => (text !== '' && supportsColour(process.stdout) ? applyStyle(text, role) : text);
+  return style(prompt, 'strong') + style(command, 'command');
+}
+
 /**
  * Renders the prompt row, which is redrawn in place after each key. Earlier rows are left to the
  * terminal's scrollback.
@@ -23,12 +32,12 @@ export function renderPromptRow(editor: LineEditor, prompt: string, columns: num
   const label = truncateStart(promptLabelOf(editor, prompt), Math.max(1, columns - 10));
   const field = visibleInputOf(editor.line, Math.max(2, columns - textWidth(label)));
   const cursorColumn = textWidth(label) + field.column;
-  return { text: `\r${label}${field.text}\u001b[J\r${cursorColumn === 0 ? '' : `\u001b[${cursorColumn}C`}`, cursorColumn };
+  return { text: `\r${styleInput(label, field.text)}\u001b[J\r${cursorColumn === 0 ? '' : `\u001b[${cursorColumn}C`}`, cursorColumn };
 }
 
 /** Renders a submitted line in full, so that the scrollback shows the whole command. */
 export function renderSubmittedLine(prompt: string, line: string): string {
-  return `${ERASE_DOWN}${prompt}${line}\n`;
+  return `${ERASE_DOWN}${styleInput(prompt, line)}\n`;
 }
 
 /** Lays out completion candidates in columns of equal width. */
