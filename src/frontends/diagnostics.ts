@@ -46,3 +46,12 @@ export function formatChapterProblem({ what, remedy, at }: Problem): string {
   const place = at?.file === undefined ? 'cap-tutor' : `${at.file}:${at.line ?? 1}:${at.from + 1}`;
   return `${sanitizeForTerminal(`${place}: ${what}`)}\n${remedy === undefined ? '' : `  ${sanitizeForTerminal(remedy)}\n`}`;
 }
+
+export const quoteForShell = (path: string): string => (/^[\w./\\:-]+$/.test(path) ? path : `"${path}"`);
+
+/** The alternative to a full screen, for a lesson or by default the built-in book. */
+export function suggestWebPage(lesson: string | undefined): string {
+  const output = lesson === undefined ? 'book' : lesson === 'levels' ? lesson : 'lesson';
+  const input = lesson === undefined ? '' : ` ${quoteForShell(lesson)}`;
+  return `\`cap-tutor export${input} -o ${output}.html\` writes the same as a web page`;
+}

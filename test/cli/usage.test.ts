@@ -93,6 +93,17 @@ describe('without a terminal', () => {
     expect(stderr).toMatch(/^cap-tutor: the textbook needs an interactive terminal; [^\n]*\n$/);
     expect([stdout, code]).toEqual(['', 2]);
   });
+
+  it.each([
+    ['levels 3', 'export levels -o levels.html'],
+    ['learn 1.3', 'export -o book.html'],
+    ['learn talk.md', 'export talk.md -o lesson.html'],
+    ['learn cap-60', 'export cap-60 -o lesson.html'],
+    ['--book course', 'export course -o lesson.html'],
+    ['present split', 'export split -o lesson.html'],
+  ])('`%s` names the same as a web page', (line, command) => {
+    expect(workspace.run(line.split(' '))).toEqual({ code: 2, stdout: '', stderr: expect.stringContaining(`\`cap-tutor ${command}\``) });
+  });
 });
 
 describe('cap-tutor systems', () => {

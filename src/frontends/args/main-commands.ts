@@ -4,7 +4,7 @@ import { parseDuration, US_PER_MS } from '../../core/units.ts';
 import type { SessionOptions } from '../../session/types.ts';
 import { LEARNER_SYSTEM } from '../../systems/index.ts';
 import { type ClusterArgs, parseClusterArgs } from '../cluster-options.ts';
-import { formatErrorMessage } from '../diagnostics.ts';
+import { formatErrorMessage, suggestWebPage } from '../diagnostics.ts';
 import { EXIT_CODE } from '../exit-codes.ts';
 import { expandPatterns } from '../io/file-patterns.ts';
 import { REPORT_FORMATS, runScriptFiles } from '../run/run.ts';
@@ -16,15 +16,17 @@ import { type GlobalOptions, HELP_GROUP, loadLazyCommands, reportUsageError } fr
 type Entrance = Pick<BookOptions, 'practice' | 'level'>;
 
 export async function openTextbook(chapter: string | undefined, options: GlobalOptions, entrance: Entrance = {}): Promise<void> {
+  const { findLessonFile, openBook } = await import('../tui/index.ts');
   if (!process.stdin.isTTY || !process.stdout.isTTY || process.env['TERM'] === 'dumb') {
+    const file = chapter !== undefined && findLessonFile(chapter) !== undefined ? chapter : undefined;
+    const page = suggestWebPage(entrance.level === undefined ? (options.book ?? file) : 'levels');
     reportUsageError(
       entrance.practice === undefined
-        ? 'the textbook needs an interactive terminal; `cap-tutor repl` and `cap-tutor run` work without one'
+        ? `the textbook needs an interactive terminal; ${page}, and \`cap-tutor repl\` and \`cap-tutor run\` work without one`
         : 'practice needs an interactive terminal; `cap-tutor practice --json` prints questions without one',
     );
     return;
   }
-  const { openBook } = await import('../tui/index.ts');
   process.exitCode = await openBook({
     ...(chapter === undefined ? {} : { chapter }),
     ...(options.book === undefined ? {} : { book: options.book }),

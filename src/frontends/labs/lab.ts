@@ -6,7 +6,7 @@ import { labTable } from '../../reader/progress/labs.ts';
 import { textBlock } from '../../view/block.ts';
 import { render } from '../../view/render.ts';
 import { parseSeed } from '../cluster-options.ts';
-import { formatErrorMessage, reportProblem } from '../diagnostics.ts';
+import { formatErrorMessage, quoteForShell, reportProblem } from '../diagnostics.ts';
 import { EXIT_CODE } from '../exit-codes.ts';
 import { createFile, explainWriteError } from '../io/atomic-write.ts';
 import { renderOptionsFor } from '../io/output.ts';
@@ -109,5 +109,3 @@ async function gradeOnce(workbench: Workbench, args: LabArgs): Promise<number> {
   }
   return EXIT_CODE.checkFailed;
 }
-
-const quoteForShell = (path: string): string => (/^[\w./\\:-]+$/.test(path) ? path : `"${path}"`);

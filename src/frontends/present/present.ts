@@ -3,7 +3,7 @@ import type { Chapter } from '../../book/types.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
 import { type Block, styled, textBlock } from '../../view/block.ts';
 import { render } from '../../view/render.ts';
-import { formatChapterProblem } from '../diagnostics.ts';
+import { formatChapterProblem, suggestWebPage } from '../diagnostics.ts';
 import { EXIT_CODE } from '../exit-codes.ts';
 import { listWorkshops, loadLesson, resolveLessonPath } from '../io/lesson-file.ts';
 import { canRedraw, renderOptionsFor } from '../io/output.ts';
@@ -24,7 +24,7 @@ export interface PresentOptions {
 
 const NO_TERMINAL = new Problem(
   'present needs an interactive terminal',
-  'without one, `cap-tutor run --echo FILE` prints a script and `cap-tutor verify FILE` checks a lesson',
+  'without a terminal, `cap-tutor run --echo FILE` prints a script and `cap-tutor verify FILE` checks a lesson',
 );
 
 /** `cap-tutor present`. Reports bad input before the screen opens, and returns the exit code. */
@@ -50,7 +50,7 @@ export async function runPresentCommand({ file, scene, resume, notes, ascii }: P
   if (isProblem(saved)) return report(saved);
   const position = scene === undefined ? saved?.position : findScene(chapter, scene);
   if (isProblem(position)) return report(position);
-  if (!hasTerminal) return report(NO_TERMINAL);
+  if (!hasTerminal) return report(new Problem(NO_TERMINAL.what, `${suggestWebPage(file)}; ${NO_TERMINAL.remedy}`));
   const notice = resume && saved === undefined ? 'No saved position, so starting from the beginning.' : undefined;
   return runPresentation({ chapter, position, ascii, notice, path, watcher, stateFile, elapsedMs: saved?.elapsedMs ?? 0 });
 }

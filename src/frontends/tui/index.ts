@@ -32,6 +32,7 @@ import { createTuiState, reduce } from './state/reducer.ts';
 import type { TuiAction, TuiState, TuiStore } from './state/tui-state.ts';
 
 // One entry point for every screen, because each extra one splits the bundle and slows start-up.
+export { findLessonFile } from '../io/book-folder.ts';
 export { openScreen } from './ink/screen.ts';
 export { openPresentation } from './presentation.ts';
 
