@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { TemporaryHome, TestTerminal } from '../harness/terminal.ts';
 import { formatNumber, type Metric, median, ratios } from './measure.ts';
 import { timeKeystroke } from './suites/input-latency.ts';
@@ -13,6 +14,7 @@ const HUNTS = [
   ['zookeeper', 'two leaders'],
 ] as const;
 const HUNT_RUNS = 150;
+const PAGE_TURN_PAUSE_MS = 100;
 
 interface Checkout {
   readonly cli: string;
@@ -62,8 +64,8 @@ function measureEventRate({ cli }: Checkout, system: string, violation: string):
 }
 
 /** Opens the book and waits for its prompt, which does not depend on a version's chapter text. */
-async function openBook({ cli, home }: Checkout): Promise<TestTerminal> {
-  const term = new TestTerminal(process.execPath, [cli], { cols: 120, rows: 40, cwd: home.path, env: home.env });
+async function openBook({ cli, home }: Checkout, cols: number = 120, rows: number = 40): Promise<TestTerminal> {
+  const term = new TestTerminal(process.execPath, [cli], { cols, rows, cwd: home.path, env: home.env });
   await term.waitUntil((screen) => /^ ?> .*Enter/m.test(screen), `the prompt of ${cli}`);
   return term;
 }
@@ -84,6 +86,22 @@ async function compareKeyLatency(checkouts: Pair<Checkout>): Promise<Metric> {
     await term.waitForText('> #');
   }
   return compare({ label: 'key latency', unit: 'ms', rounds: 100, warmupRounds: 20 }, terminals, timeKeystroke);
+}
+
+/** Opens or closes the `?` page. Returns the milliseconds until the terminal has the whole frame. */
+async function timePageTurn(term: TestTerminal): Promise<number> {
+  await sleep(PAGE_TURN_PAUSE_MS);
+  const before = term.screen();
+  const start = performance.now();
+  term.send('?');
+  await term.waitUntil((screen) => screen !== before && !term.xterm.modes.synchronizedOutputMode, 'another page');
+  return performance.now() - start;
+}
+
+async function comparePageTurn(checkouts: Pair<Checkout>): Promise<Metric> {
+  const terminals = { new: await openBook(checkouts.new, 200, 55), old: await openBook(checkouts.old, 200, 55) };
+  const metric = await compare({ label: 'page turn at 200x55', unit: 'ms', rounds: 40, warmupRounds: 10 }, terminals, timePageTurn);
+  return { ...metric, target: { atMost: 0.7 } };
 }
 
 /** Compares two built checkouts through their CLIs, so their internals may differ freely. */
@@ -107,7 +125,7 @@ export async function compareCheckouts(newRoot: string, oldRoot: string): Promis
       const comparison: Comparison = { label: `events per second: ${system}`, unit: 'events/s', rounds: 3, warmupRounds: 0 };
       metrics.push(await compare(comparison, checkouts, (checkout) => measureEventRate(checkout, system, violation)));
     }
-    return [...metrics, await compareKeyLatency(checkouts)];
+    return [...metrics, await compareKeyLatency(checkouts), await comparePageTurn(checkouts)];
   } finally {
     TestTerminal.killAll();
     checkouts.new.home.remove();
