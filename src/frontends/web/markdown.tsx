@@ -15,6 +15,7 @@ import {
 import { currentChapter } from '../../reader/controller/book-state.ts';
 import { resolveBookLink } from '../../reader/links/headings.ts';
 import { useBook } from './book-context.ts';
+import { TextWithLiterals } from './literals.tsx';
 import { embeddedImage } from './page-data.ts';
 import './styles/markdown.css';
 
@@ -31,7 +32,8 @@ export function Markdown({ source, inline = false }: MarkdownProps): ReactNode {
     [source, inline],
   );
   if (source === '') return null;
-  return inline ? <span className="markdown">{content}</span> : <div className="markdown">{content}</div>;
+  // A browser's translation replaces text nodes, so new text needs a new element.
+  return createElement(inline ? 'span' : 'div', { key: source, className: 'markdown' }, content);
 }
 
 export function Prose({ nodes }: { readonly nodes: readonly ProseNode[] }): ReactNode {
@@ -55,8 +57,12 @@ function renderNode(node: ProseNode): ReactNode {
       return <blockquote>{renderNodes(node.nodes)}</blockquote>;
     case 'code-block':
     case 'formula-block':
-      // biome-ignore lint/a11y/noNoninteractiveTabindex: long lines must scroll with the keyboard
-      return <pre tabIndex={0}>{node.text}</pre>;
+      return (
+        // biome-ignore lint/a11y/noNoninteractiveTabindex: long lines must scroll with the keyboard
+        <pre tabIndex={0} translate="no">
+          {node.text}
+        </pre>
+      );
     case 'list':
       return renderList(node);
     case 'table':
@@ -104,10 +110,11 @@ const renderInline = (content: readonly Inline[]): ReactNode =>
 function renderElement(inline: Inline): ReactNode {
   switch (inline.kind) {
     case 'text':
+      return <TextWithLiterals text={inline.text} />;
     case 'formula':
       return inline.text;
     case 'code':
-      return <code>{inline.text}</code>;
+      return <code translate="no">{inline.text}</code>;
     case 'strong':
     case 'em':
     case 'del':

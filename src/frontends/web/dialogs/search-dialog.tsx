@@ -36,7 +36,7 @@ export function SearchDialog({ initialQuery }: { readonly initialQuery: string }
       }
     >
       {entry !== undefined && (
-        <p className="search-definition">
+        <p key={entry.term} className="search-definition">
           <strong>{entry.term}:</strong> {entry.definition}
         </p>
       )}

@@ -42,7 +42,7 @@ export function ClusterFigure({ isPlain = false }: Pick<ClusterViewProps, 'isPla
       </p>
     );
   return (
-    <figure className="cluster-figure" aria-label="Cluster">
+    <figure className="cluster-figure" translate="no" aria-label="Cluster">
       <ClusterView state={state} snapshot={snapshot} isPlain={isPlain} onCommand={(line) => dispatch({ type: 'run-command', line })} />
       {snapshot !== undefined && state.player === undefined && <RecentHistory snapshot={snapshot} />}
     </figure>

@@ -32,7 +32,7 @@ export function ExampleFigure({ run }: { readonly run: RunPart }): ReactElement 
     dispatch({ type: 'run-command', line });
   };
   return (
-    <figure ref={figure} className="cluster-figure example-figure" aria-label="Cluster of this example">
+    <figure ref={figure} className="cluster-figure example-figure" translate="no" aria-label="Cluster of this example">
       <ClusterView state={own} snapshot={snapshot} onCommand={runFromHere} />
     </figure>
   );

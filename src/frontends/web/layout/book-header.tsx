@@ -35,7 +35,7 @@ export function BookHeader({ title, hasLanding, hasSidebar }: Props): ReactEleme
         {hasLanding ? <a href="#">{title}</a> : title}
       </span>
       {isReading && (
-        <span className="book-progress">
+        <span className="book-progress" translate="no">
           {formatChapterProgress(state)}
           {state.chapters.length > 1 && state.activity.kind === 'chapter' && !isInLevels(state) && ' in this chapter'}
         </span>

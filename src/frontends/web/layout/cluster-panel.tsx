@@ -47,6 +47,7 @@ export function ClusterPanel(): ReactElement {
       <div
         ref={body}
         id={bodyId}
+        translate="no"
         className={isPlayground ? 'cluster-panel-body playground' : 'cluster-panel-body'}
         data-columns={hasColumns}
       >

@@ -8,7 +8,7 @@ export function EmbeddedPlayer(): ReactElement {
   const { state } = useBook();
   const output = state.link?.log.at(-1);
   return (
-    <main className="embedded-player">
+    <main className="embedded-player" translate="no">
       {state.player !== undefined ? (
         <figure className="cluster-figure" aria-label="Cluster">
           <ClusterView state={state} snapshot={undefined} onCommand={() => undefined} />

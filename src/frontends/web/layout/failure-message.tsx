@@ -6,7 +6,7 @@ export function FailureMessage({ error }: { readonly error: string }): ReactElem
       <strong>Part of this page has stopped working.</strong>
       <p>Reloading keeps your saved progress. If it happens again, try a newer browser or report this error:</p>
       <p>
-        <code>{error}</code>
+        <code translate="no">{error}</code>
       </p>
       <button type="button" className="button" onClick={() => location.reload()}>
         Reload

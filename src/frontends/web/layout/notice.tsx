@@ -10,7 +10,10 @@ export function Notice(): ReactElement {
     <div className="book-notice" role="status">
       {state.loading && !state.notice && (
         <span>
-          Simulating<span aria-hidden="true">: {formatJobProgress(state.loading)}</span>
+          Simulating
+          <span aria-hidden="true" translate="no">
+            : {formatJobProgress(state.loading)}
+          </span>
         </span>
       )}
       {state.notice && (

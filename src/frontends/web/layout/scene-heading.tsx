@@ -28,7 +28,7 @@ export function SceneHeading(): ReactElement {
   return (
     <hgroup className="scene-heading">
       <p className="scene-context">{isPractice ? formatChapterProgress(state) : context.join(' · ')}</p>
-      <h1 ref={heading} tabIndex={-1}>
+      <h1 key={scene?.title} ref={heading} tabIndex={-1}>
         {!isOpening && <span>{scene?.number} </span>}
         {scene?.title}
       </h1>

@@ -17,7 +17,7 @@ const DRAWING_COLUMNS = 64;
 /** A command's output as HTML. */
 export const Blocks = memo(function Blocks({ blocks }: { readonly blocks: readonly Block[] }): ReactElement {
   return (
-    <div className="output">
+    <div className="output" translate="no">
       {blocks.map((block, i) => (
         <Fragment key={i}>{hasFigure(block) ? <BlockFigure block={block} /> : renderBlock(block)}</Fragment>
       ))}

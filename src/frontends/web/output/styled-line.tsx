@@ -2,21 +2,24 @@
 
 import type { ReactElement } from 'react';
 import { sanitizeForTerminal } from '../../../core/text.ts';
-import type { Line } from '../../../view/block.ts';
+import type { Line, TextStyle } from '../../../view/block.ts';
+import { TextWithLiterals } from '../literals.tsx';
 import '../styles/output.css';
+
+const LITERAL_STYLES: readonly TextStyle[] = ['command', 'key', 'value', 'node'];
 
 /** A line as inline content. The parent decides the font and how white space wraps. */
 export function StyledLine({ line }: { readonly line: Line }): ReactElement {
   return (
     <>
       {line.map((piece, i) =>
-        typeof piece === 'string'
-          ? sanitizeForTerminal(piece)
-          : piece.style !== 'quote' && (
-              <span key={i} className={`text-${piece.style}`}>
-                {sanitizeForTerminal(piece.text)}
-              </span>
-            ),
+        typeof piece === 'string' ? (
+          <TextWithLiterals key={i} text={sanitizeForTerminal(piece)} />
+        ) : piece.style === 'quote' ? null : (
+          <span key={i} className={`text-${piece.style}`} translate={LITERAL_STYLES.includes(piece.style) ? 'no' : undefined}>
+            <TextWithLiterals text={sanitizeForTerminal(piece.text)} />
+          </span>
+        ),
       )}
     </>
   );

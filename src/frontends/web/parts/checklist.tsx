@@ -13,7 +13,7 @@ export function Checklist({ title, lines }: { readonly title: string; readonly l
       </div>
       <ul className="checklist" aria-labelledby={id}>
         {lines.map((line, i) => (
-          <li key={i}>
+          <li key={`${i} ${toPlainText(line)}`}>
             <span>
               {toPlainText(line.slice(0, 1)) === statusMark(undefined).text ? (
                 <span className="checklist-open" role="img" aria-label="Not met yet" />

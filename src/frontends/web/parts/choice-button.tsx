@@ -24,7 +24,9 @@ export function ChoiceButton({ index, enabled, picked, text }: ChoiceButtonProps
       <span className="choice-number" aria-hidden="true">
         {index + 1}
       </span>
-      <StyledLine line={[text]} />
+      <span key={text}>
+        <StyledLine line={[text]} />
+      </span>
     </button>
   );
 }

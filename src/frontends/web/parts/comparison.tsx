@@ -14,7 +14,7 @@ export function Comparison({ part }: { readonly part: ComparisonPart }): ReactNo
       <figcaption className="part-label">{title}</figcaption>
       <strong>Node {nodeName}</strong>
       {comparison?.cards[i]?.holds.map((value) => (
-        <code key={value}>
+        <code key={value} translate="no">
           <StyledLine line={[value]} />
         </code>
       ))}

@@ -30,7 +30,7 @@ export function ExampleRun({ run, isOpen }: { readonly run: RunPart; readonly is
     <div className="part-stack">
       {run.title !== undefined && <h2 className="part-title">{run.title}</h2>}
       <div className="example" data-state={state} data-active={isOpen || isSelected}>
-        <ol aria-label="Commands and results">
+        <ol aria-label="Commands and results" translate="no">
           {commandRows(withoutUnplayedResults(book), run).map((row, i) => (
             <ExampleCommand key={i} row={row} />
           ))}

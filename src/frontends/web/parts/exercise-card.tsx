@@ -6,11 +6,18 @@ import type { ExercisePart } from '../../../reader/state/page-parts.ts';
 import { takesCommands } from '../../../reader/state/page-parts.ts';
 import { currentInteractivePart, exerciseViewOf, revealedParts } from '../../../reader/state/reader-state.ts';
 import { useBook } from '../book-context.ts';
+import { LiteralWords } from '../literals.tsx';
 import { Markdown } from '../markdown.tsx';
 import { ActionButton } from './action-button.tsx';
 import { ExercisePartView } from './exercise-part-view.tsx';
 import { Feedback } from './feedback.tsx';
 import { focusPrompt } from './focus-prompt.ts';
+
+/** Only for an exercise with a goal: the words of a diagnosis would give its answer away. */
+function wordsToType({ exercise, interaction: { cluster } }: ExercisePart): readonly string[] {
+  const lines = cluster?.goal === undefined ? [] : cluster.demonstration(exercise).lines;
+  return lines.flatMap(({ statements }) => statements).flatMap(({ words }) => words.map(({ text }) => text));
+}
 
 /** Draws the view of any exercise. */
 export function ExerciseCard({ part, isOpen }: { readonly part: ExercisePart; readonly isOpen: boolean }): ReactNode {
@@ -21,10 +28,12 @@ export function ExerciseCard({ part, isOpen }: { readonly part: ExercisePart; re
   return (
     <section className="card exercise-card part-stack">
       {title !== undefined && !isInLevels(state) && <h2 className="part-title">{title}</h2>}
-      <Markdown source={question} />
-      {parts.map((shown, i) => (
-        <ExercisePartView key={i} part={shown} {...status} />
-      ))}
+      <LiteralWords value={wordsToType(part)}>
+        <Markdown source={question} />
+        {parts.map((shown, i) => (
+          <ExercisePartView key={i} part={shown} {...status} />
+        ))}
+      </LiteralWords>
       {problem !== undefined && <Feedback correct={false}>✗ {problem.toString()}</Feedback>}
       {isOpen && actions.length > 0 && (
         <div className="part-actions">

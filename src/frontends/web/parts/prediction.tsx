@@ -2,6 +2,7 @@
 import { type ReactNode, useId } from 'react';
 import type { QuestionView } from '../../../reader/state/selectors.ts';
 import { predictionVerdict } from '../../../reader/wording/labels.ts';
+import { toPlainText } from '../../../view/block.ts';
 import { Markdown } from '../markdown.tsx';
 import { StyledLine } from '../output/styled-line.tsx';
 import { ChoiceButton } from './choice-button.tsx';
@@ -29,7 +30,7 @@ export function Prediction({ view, hints, isOpen }: PredictionProps): ReactNode 
       ) : (
         <Feedback correct={view.kind === 'graded' && view.text !== '' ? view.isCorrect : undefined}>
           {predictionVerdict(view).map((line, i) => (
-            <div className="feedback-verdict" key={i}>
+            <div className="feedback-verdict" key={`${i} ${toPlainText(line)}`}>
               <StyledLine line={line} />
             </div>
           ))}

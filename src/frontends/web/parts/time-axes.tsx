@@ -18,7 +18,7 @@ export function TimeAxes({ part, isOpen }: { readonly part: PartOf<'time-axes'>;
         return (
           <fieldset className="choices" key={i}>
             <legend className="part-label">
-              <code>{label}</code>
+              <code translate="no">{label}</code>
               {answer !== undefined && ` takes ${formatRoundedTime(answer.ackUs)}`}
             </legend>
             <Axis {...axis} />

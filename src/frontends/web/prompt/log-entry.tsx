@@ -26,7 +26,7 @@ export const LogEntry = memo(function LogEntry({ entry, isHeld }: LogEntryProps)
       )}
       <Blocks blocks={isHeld ? blocks.filter((block) => findPlay([block]) !== undefined) : blocks} />
       {remark !== undefined && (
-        <div className="log-remark">
+        <div className="log-remark" translate="yes">
           <Markdown source={remark} />
         </div>
       )}
