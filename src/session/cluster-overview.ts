@@ -259,7 +259,9 @@ function faultsOf(state: SessionState, texts: ReadonlyMap<number, string>, shown
     command,
     text: texts.get(command) ?? '',
     blocksLinks: network.rules.some((rule) => rule.command === command && isBlockingRule(rule)),
-    slowsLink: network.rules.flatMap((rule) => (rule.command === command && rule.kind === 'delay' ? [state.name(rule.from), state.name(rule.to)] : [])),
+    slowsLink: network.rules.flatMap((rule) =>
+      rule.command === command && rule.kind === 'delay' ? [state.name(rule.from), state.name(rule.to)] : [],
+    ),
   }));
   for (const node of machines) {
     const name = state.name(node.self);

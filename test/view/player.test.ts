@@ -56,11 +56,14 @@ describe('the drawing of a step', () => {
     expect(screens.join('\n')).toContain('✗◀━');
   });
 
-  it.each(['read x@c', 'ben@c: read x', 'ben@a: set x 2; ben: read x@c'])('puts the client of `%s` beside c, behind the wall', (command) => {
-    const rows = screensOf(playOf(`use etcd; set x 1; partition c; ${command}`)).flat();
-    expect(rows.filter((row) => /╳ +(you|ben) +│/.test(row))).not.toEqual([]);
-    expect(rows.filter((row) => row.includes('get x') && !/╳ +●/.test(row))).toEqual([]);
-  });
+  it.each(['read x@c', 'ben@c: read x', 'ben@a: set x 2; ben: read x@c'])(
+    'puts the client of `%s` beside c, behind the wall',
+    (command) => {
+      const rows = screensOf(playOf(`use etcd; set x 1; partition c; ${command}`)).flat();
+      expect(rows.filter((row) => /╳ +(you|ben) +│/.test(row))).not.toEqual([]);
+      expect(rows.filter((row) => row.includes('get x') && !/╳ +●/.test(row))).toEqual([]);
+    },
+  );
 
   it.each([
     ['use etcd; set x 1; partition c; read x@c', false],

@@ -21,10 +21,7 @@ const draw = (session: Session, width: number, height: number, ascii = false): s
 describe('the presentation diagram', () => {
   it('draws the sides of a partition as regions, with one divider and the majority marked', () => {
     const session = run('set x 1; settle; partition a c | b; set x 2; wait 100ms');
-    expect(draw(session, 58, 2)).toEqual([
-      ' [a★: x=2]  [c: x=2] majority ╳ [b: x=1 (stale)]'.padStart(52),
-      '',
-    ]);
+    expect(draw(session, 58, 2)).toEqual([' [a★: x=2]  [c: x=2] majority ╳ [b: x=1 (stale)]'.padStart(52), '']);
     expect(draw(session, 50, 6)).toEqual([
       'majority                         ╳',
       '┌ a ★ ────────┐  ┌ c ──────────┐ ╳ ┌ b ──────────┐',

@@ -1,7 +1,7 @@
 import { type PlayerState, reducePlayer, stepDurationMs, tickPlayer } from '../../reader/playback/player.ts';
 import { type Line, styled } from '../../view/block.ts';
 import { clipLine } from '../../view/line-layout.ts';
-import { drawPlayer } from '../../view/play/player-screen.ts';
+import { drawPlayer, MAX_PLAYER_WIDTH } from '../../view/play/player-screen.ts';
 import { renderLine } from '../../view/render.ts';
 import { ENTER_ALTERNATE_SCREEN, LEAVE_ALTERNATE_SCREEN, renderOptionsFor } from '../io/output.ts';
 import { type InputEvent, keyId } from '../terminal/keys.ts';
@@ -60,13 +60,15 @@ export class PlayerScreen {
     const { player } = this;
     if (player === undefined) return;
     const options = renderOptionsFor(process.stdout, this.ascii);
-    const [width, height] = [options.width - 1, Math.max(1, (process.stdout.rows || 24) - 2)];
+    const [width, height] = [Math.min(MAX_PLAYER_WIDTH, options.width - 1), Math.max(1, (process.stdout.rows || 24) - 2)];
     const help = PLAYER_HELP.map(([key, text]): Line => [' ', styled(key.padEnd(HELP_KEY_WIDTH), 'strong'), text]);
     const body = this.showsHelp
       ? Array.from({ length: height }, (_, i) => help[i] ?? [])
       : drawPlayer(player.play, player.step, width, height);
     const hint: Line = this.showsHelp ? [styled('Enter', 'strong'), ' back'] : playerKeyHint(player);
-    const rows = [...body, [styled('─'.repeat(width), 'dim')], [' ', ...hint]].map((line) => renderLine(clipLine(line, width), options));
+    const margin = ' '.repeat(Math.floor((options.width - width) / 2));
+    const lines = [...body, [' ', styled('─'.repeat(Math.max(0, width - 2)), 'dim')], [' ', ...hint]];
+    const rows = lines.map((line) => renderLine([margin, ...clipLine(line, width)], options));
     process.stdout.write(rows.map((row, i) => `\u001b[${i + 1};1H${row}\u001b[K`).join(''));
   }
 

@@ -122,7 +122,9 @@ export function buildStageModel(overview: ClusterOverview, content: StageContent
 }
 
 function isDrawn({ blocksLinks, isClock, slowsLink = [] }: ClusterOverview['faults'][number], { slowLinks }: ClusterOverview): boolean {
-  const isLabelled = slowLinks.some(({ between, roundTripUs }) => roundTripUs >= SLOW_LINK_US && between.every((name) => slowsLink.includes(name)));
+  const isLabelled = slowLinks.some(
+    ({ between, roundTripUs }) => roundTripUs >= SLOW_LINK_US && between.every((name) => slowsLink.includes(name)),
+  );
   return blocksLinks === true || isClock === true || isLabelled;
 }
 

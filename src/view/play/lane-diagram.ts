@@ -85,7 +85,13 @@ export class LaneDiagram {
       model,
       this.lanes.map(({ name }) => name),
     );
-    return [...describeClients(model), ...partition, ...describeCuts(model.cutLinks), ...describeSlowLinks(model, ''), ...model.faults.map((text) => styled(text, 'fault'))];
+    return [
+      ...describeClients(model),
+      ...partition,
+      ...describeCuts(model.cutLinks),
+      ...describeSlowLinks(model, ''),
+      ...model.faults.map((text) => styled(text, 'fault')),
+    ];
   }
 
   /** The most rows that the messages of one step need. */

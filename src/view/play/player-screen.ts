@@ -5,7 +5,8 @@ import type { Play } from '../view-model.ts';
 import { formatStepTime, titleAt } from './captions.ts';
 import { LaneDiagram } from './lane-diagram.ts';
 
-const MAX_CAPTION_WIDTH = 100;
+/** A front end centres the player in a wider window. */
+export const MAX_PLAYER_WIDTH = 102;
 /** Two borders, one row of text and one of messages. */
 const MIN_DIAGRAM_HEIGHT = 4;
 /** On a short screen, the boxes get this many rows of text before the messages get more than two. */
@@ -22,6 +23,7 @@ class PlayerLayout {
   private readonly play: Play;
   private readonly diagram: LaneDiagram;
   private readonly captions: readonly (readonly Line[])[];
+  private readonly margin: string;
   private readonly captionHeight: number;
   /** For each step, one row that lists the faults. Empty if no step has any. */
   private readonly faults: readonly (readonly Line[])[];
@@ -39,11 +41,12 @@ class PlayerLayout {
     this.play = play;
     this.width = width;
     this.height = height;
-    const diagram = new LaneDiagram(play, width, explainedTerms);
+    // On a narrow screen, the boxes need the margins too.
+    this.margin = width < MAX_PLAYER_WIDTH ? '' : ' ';
+    const diagram = new LaneDiagram(play, width - 2 * this.margin.length, explainedTerms);
     this.diagram = diagram;
-    const margin = ' '.repeat(width > MAX_CAPTION_WIDTH ? Math.max(1, Math.min(diagram.left, width - MAX_CAPTION_WIDTH)) : 1);
-    const indent = (lines: readonly Line[]): readonly Line[] => lines.map((line) => [margin, ...line]);
-    const textWidth = Math.max(2, Math.min(MAX_CAPTION_WIDTH, width - 2));
+    const indent = (lines: readonly Line[]): readonly Line[] => lines.map((line) => [' ', ...line]);
+    const textWidth = Math.max(2, width - 2);
     this.captions = play.steps.map(({ caption }) => indent(wrapLine(styleCommands(caption, 'strong'), textWidth)));
     const faults = play.steps.map((_, step) => diagram.faultsAt(step));
     const hasFaults = faults.some(({ length }) => length > 0);
@@ -75,8 +78,7 @@ class PlayerLayout {
     const caption = this.captions[step] ?? [];
     const picture = [
       ...blank(this.captionHeight - caption.length + Math.min(1, this.spacing)),
-      ...this.diagram.drawHeads(step, this.textHeight),
-      ...this.drawMessages(step),
+      ...[...this.diagram.drawHeads(step, this.textHeight), ...this.drawMessages(step)].map((line) => [this.margin, ...line]),
       ...(this.faults[step] ?? []),
       ...this.drawLogs(step),
     ];

@@ -2,6 +2,7 @@ import { sanitizeForTerminal } from '../../../core/text.ts';
 import { LEVELS } from '../../../reader/controller/levels.ts';
 import { currentScene, type PresentationState } from '../../../reader/presentation/state.ts';
 import { textBlock } from '../../../view/block.ts';
+import { MAX_PLAYER_WIDTH } from '../../../view/play/player-screen.ts';
 import { render } from '../../../view/render.ts';
 import type { TuiState } from '../state/tui-state.ts';
 
@@ -28,7 +29,7 @@ export interface ScreenLayout {
 const MAX_TEXT_WIDTH = 74;
 const BOOK_COLUMNS = 80;
 /** Levels, presentations and the player have little prose, and most results then fit beside their commands. */
-const WIDE_COLUMNS = 102;
+const WIDE_COLUMNS = MAX_PLAYER_WIDTH;
 
 type LayoutState = Pick<TuiState, 'size'> & Partial<TuiState>;
 
