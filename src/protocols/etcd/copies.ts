@@ -19,6 +19,8 @@ interface EntryOutcome {
 type InitialKeys = EtcdConfig['restored'];
 
 const outcomes = new WeakMap<RaftEntry, EntryOutcome>();
+/** Each node's data after the last entry whose outcome was predicted from its log. */
+const predictions = new WeakMap<Disk<RaftRecord>, { readonly entry: RaftEntry; readonly store: EtcdStore }>();
 const recoveredStores = new WeakMap<StoredLog, EtcdStore>();
 
 /** A write's version is its log entry. */
@@ -36,7 +38,7 @@ export function probeCopy(
   const { log, commit } = stored;
   const isCompacted = entry.index <= log.base;
   if (!isCompacted && entryAt(log, entry.index)?.op !== entry.op) return undefined;
-  const outcome = outcomes.get(entry) ?? predictOutcome(readLog(disk), entry, key, restored);
+  const outcome = outcomes.get(entry) ?? predictOutcome(disk, log, entry, key, restored);
   if (!isCompacted) outcome?.terms.add(lastTerm(log));
   if (entry.index > commit) return 'stored';
   if (outcome?.revision === undefined || (isCompacted && !outcome.isCommitted && !outcome.terms.has(log.baseTerm))) return undefined;
@@ -45,9 +47,21 @@ export function probeCopy(
 }
 
 /** The entries before an entry are the same in every log, so any log that has it gives its outcome. */
-function predictOutcome(stored: StoredLog, entry: RaftEntry, key: string, restored: InitialKeys): EntryOutcome | undefined {
-  if (entry.index <= stored.log.base) return undefined;
-  const store = storeAt(stored, entry.index - 1, restored);
+function predictOutcome(
+  disk: Disk<RaftRecord>,
+  log: StoredLog['log'],
+  entry: RaftEntry,
+  key: string,
+  restored: InitialKeys,
+): EntryOutcome | undefined {
+  const last = predictions.get(disk);
+  const continues =
+    last !== undefined && last.entry.index > log.base && last.entry.index < entry.index && entryAt(log, last.entry.index) === last.entry;
+  if (!continues && entry.index <= readLog(disk).log.base) return undefined;
+  const store = continues
+    ? applyEntries(last.store, log, last.entry.index, entry.index - 1)
+    : storeAt(readLog(disk), entry.index - 1, restored);
+  predictions.set(disk, { entry, store });
   const succeeds = applyToStore(store, entry.command as EtcdWriteCommand) >= 0;
   const outcome = { revision: succeeds ? revisionOf(store, key) : undefined, isCommitted: false, terms: new Set([entry.term]) };
   outcomes.set(entry, outcome);
@@ -72,7 +86,12 @@ export function recoverStore(stored: StoredLog, restored?: InitialKeys): EtcdSto
 
 function storeAt({ snapshot, log }: StoredLog, lastApplied: number, restored: InitialKeys): EtcdStore {
   const store = snapshot === undefined ? createEtcdStore(restored) : restoreStore(snapshot.state);
-  for (const { index, command } of log.entries.items)
-    if (index <= lastApplied && command !== null && !isMemberChange(command)) applyToStore(store, command as EtcdWriteCommand);
+  return applyEntries(store, log, log.base, lastApplied);
+}
+
+/** Applies the entries after the index `after`, up to and including `last`. */
+function applyEntries(store: EtcdStore, log: StoredLog['log'], after: number, last: number): EtcdStore {
+  for (const { command } of log.entries.slice(after - log.base, last - log.base))
+    if (command !== null && !isMemberChange(command)) applyToStore(store, command as EtcdWriteCommand);
   return store;
 }
