@@ -7,8 +7,6 @@ export interface LogEntry {
   readonly term: string | number;
   /** May contain a `nodeReference`. */
   readonly text: string;
-  /** The keys that the entry may change. */
-  readonly keys?: readonly string[];
   /** Routine entries, such as lease renewals, appear only where logs differ. */
   readonly isRoutine?: boolean;
 }

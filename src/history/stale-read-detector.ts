@@ -54,12 +54,16 @@ export class StaleReadDetector implements Copyable {
     return { stale, latest: latest.value, agoUs: read.returnUs - latest.returnUs, latestOp: latest.id };
   }
 
-  /** True if a read that began now and returned this value would be stale. */
-  isStale(held: KeyValue, open: readonly Operation[]): boolean {
+  /** True if a read that began now and returned this value would be stale, leaving out the latest writes if they are lost. */
+  isStale(held: KeyValue, open: readonly Operation[], isLost: (write: Operation) => boolean = () => false): boolean {
     const key = this.keys.get(held.key);
-    const latest = key?.register === true ? key.returned?.item : undefined;
-    if (key === undefined || latest === undefined || latest.write.value === held.value) return false;
-    return this.isOverwritten(key, held, open, latest.newestCall);
+    if (key?.register !== true) return false;
+    for (let returned = key.returned; returned !== undefined; returned = returned.previous) {
+      const { write, newestCall } = returned.item;
+      if (write.value === held.value || !this.isOverwritten({ ...key, returned }, held, open, newestCall)) return false;
+      if (!isLost(write)) return true;
+    }
+    return false;
   }
 
   /**

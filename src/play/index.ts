@@ -22,7 +22,7 @@ import {
 } from '../why/index.ts';
 import { clipWords, describeRequest, describeResult, isRead, requestsOf } from './client-captions.ts';
 import { type Focus, focusMoments, markBackground } from './focus.ts';
-import { markLosses } from './losses.ts';
+import { markLostEntries } from './lost-entries.ts';
 import { describeRetry, MessageCaptions } from './message-captions.ts';
 import type { Moment } from './moment.ts';
 import { describeChanges, describeSurplusPods } from './picture-changes.ts';
@@ -109,7 +109,7 @@ export function buildPlay(replay: Replay): Play | undefined {
   if (drafts.length === 0) return undefined;
   const withUsedNodes = revealUsedNodes(recorder.before, drafts);
   const before = withUsedNodes(recorder.before);
-  const steps = markLosses(before, drafts, state.results).map(({ sentences, ...draft }) => {
+  const steps = markLostEntries(before, drafts).map(({ sentences, ...draft }) => {
     const step = { ...draft, cluster: withUsedNodes(draft.cluster), caption: formatCaption(sentences, context) };
     clausesByStep.set(step, sentences);
     return step;

@@ -1,6 +1,6 @@
 import { type MachineId, NO_OP, type OpId } from '../core/ids.ts';
-import { buildClusterOverview, nodeOverview } from '../session/cluster-overview.ts';
-import { findStaleValues } from '../session/stale-values.ts';
+import { buildClusterOverview, markValues, nodeOverview } from '../session/cluster-overview.ts';
+import { sampleCopies } from '../session/lost-writes.ts';
 import type { SessionState } from '../session/state.ts';
 import type { ProcessSpec } from '../sim/program.ts';
 import {
@@ -243,10 +243,11 @@ export class Recorder {
       const mayDiffer = old === undefined || isComplete || (isSmall && !(isDown(old) && state.world.machines[i]?.up === false));
       return mayDiffer ? nodeOverview(state, name, i) : old;
     });
+    sampleCopies(state);
     this.cluster =
       isComplete || isSmall
         ? { ...buildClusterOverview(state, this.texts, nodes), nowUs }
-        : { ...cluster, nowUs, nodes, staleValues: findStaleValues(state, nodes) };
+        : { ...cluster, nowUs, ...markValues(state, nodes) };
     this.pictures = nodes.map((node, i) => (node === cluster.nodes[i] ? (pictures[i] as string) : pictureOf(node)));
   }
 }

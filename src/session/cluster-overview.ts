@@ -7,6 +7,7 @@ import type { Machine } from '../sim/entities.ts';
 import type { NetworkFaultRule } from '../sim/network/network.ts';
 import type { KeyFilter, NodeState } from '../systems/index.ts';
 import type { ClientOverview, ClusterOverview, CutLink, NodeOverview } from '../view/view-model.ts';
+import { markLostValues } from './lost-writes.ts';
 import { findStaleValues } from './stale-values.ts';
 import type { SessionClient, SessionState } from './state.ts';
 
@@ -18,7 +19,7 @@ export function buildClusterOverview(
 ): ClusterOverview {
   return {
     ...overviewWithoutNodes(state, texts),
-    ...(nodes === undefined ? listNodes(state) : { nodes, staleValues: findStaleValues(state, nodes) }),
+    ...(nodes === undefined ? listNodes(state) : markValues(state, nodes)),
   };
 }
 
@@ -35,7 +36,12 @@ function filterFor(keys: ReadonlySet<string>): KeyFilter {
 export function listNodes(state: SessionState, keys?: ReadonlySet<string>): NodeListing {
   const filter = keys === undefined ? ALL_KEYS : filterFor(keys);
   const nodes = state.nodes.map((name, i) => nodeOverview(state, name, i, filter));
-  return { nodes, staleValues: findStaleValues(state, nodes) };
+  return markValues(state, nodes, keys);
+}
+
+/** Finds the lost and the stale values. If the nodes list only some keys, `keys` names them. */
+export function markValues(state: SessionState, nodes: readonly NodeOverview[], keys?: ReadonlySet<string>): NodeListing {
+  return { nodes: markLostValues(state, nodes, keys), staleValues: findStaleValues(state, nodes) };
 }
 
 /** About how many values a brief overview lists on all nodes together, besides the wanted keys. */
@@ -59,7 +65,8 @@ export function buildBriefOverview(state: SessionState, texts: ReadonlyMap<numbe
     return listed;
   };
   const nodes = state.nodes.map((name, i) => nodeOverview(state, name, i, filter));
-  return { ...buildClusterOverview(state, texts, nodes), ...(omitsKeys ? { listedKeys: keys } : {}) };
+  if (!omitsKeys) return buildClusterOverview(state, texts, nodes);
+  return { ...overviewWithoutNodes(state, texts), ...markValues(state, nodes, keys), listedKeys: keys };
 }
 
 export function overviewWithoutNodes(state: SessionState, texts: ReadonlyMap<number, string>): Omit<ClusterOverview, keyof NodeListing> {
@@ -208,7 +215,6 @@ export function nodeOverview(state: SessionState, name: string, machineId: Machi
     ...(!node.removed && state.system.isVoter?.(machineId, state.world.config as object) === true ? { votes: true } : {}),
     ...(nodeState.note === undefined ? {} : { note: nodeState.note }),
     ...(nodeState.isUnused ? { isUnused: true } : {}),
-    ...(nodeState.isView ? { isView: true } : {}),
     ...(machineId >= state.servers.length ? { auxiliary: true } : {}),
   };
 }

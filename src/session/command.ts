@@ -8,6 +8,7 @@ import type { ResultRecord } from '../view/view-model.ts';
 import type { Branches } from './branches.ts';
 import type { ExecutionContext } from './execution-context.ts';
 import { updateFaultLog } from './fault-intervals.ts';
+import { followWrites, sampleBeforeCommand } from './lost-writes.ts';
 import type { ClusterSetup, SessionState } from './state.ts';
 import type { LoadedReply, ParseScope, SessionApi, SessionCapabilities } from './types.ts';
 
@@ -205,6 +206,7 @@ export interface TracedRun {
 
 /** Runs a command, either for the first time or in a replay. */
 export function* runCommand<A>(context: CommandContext, command: Command<A>, args: A): Generator<void, CommandResult | Problem> {
+  if (command.changes === 'world') followWrites(context.state, context.needsOutput);
   // Deliver in-flight messages first, so that a just-unblocked operation finishes before the next
   // one begins.
   if (command.group === 'faults' || (command.group === 'data' && context.state.open.size > 0)) yield* context.drainInFlight();
@@ -212,6 +214,8 @@ export function* runCommand<A>(context: CommandContext, command: Command<A>, arg
   if (context.state.world.nowUs >= context.timeLimitUs) return { blocks: [] };
   const { state, n } = context;
   const startUs = state.world.nowUs;
+  if (context.needsOutput && command.changes === 'world' && command.group !== 'data')
+    sampleBeforeCommand(state, command.group === 'faults');
   const result = yield* command.run(context, args);
   // A hunt's trials draw no history.
   if (context.needsOutput && command.changes === 'world' && state.world.changedUs >= startUs) {

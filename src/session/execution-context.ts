@@ -12,6 +12,7 @@ import type { RunStopReason } from '../sim/world.ts';
 import type { OperationCall } from '../systems/index.ts';
 import type { ResultRecord } from '../view/view-model.ts';
 import { toHistoryOperation, toSystemWrite } from './history-operations.ts';
+import { sampleBeforeOperation } from './lost-writes.ts';
 import { finishedOperationRecord, pendingOperationRecord } from './result-records.ts';
 import type { SessionClient, SessionState } from './state.ts';
 import { assignTransaction, recordTransactionStep } from './transactions.ts';
@@ -110,6 +111,7 @@ export class ExecutionContext<Session> {
     const { background } = this.statement;
     const process = background || client.process === undefined ? newProcess(client) : client.process;
     if (!background) client.process = process;
+    if (this.needsOutput) sampleBeforeOperation(state, call);
     const txn = assignTransaction(state, client, call, this.n);
     state.open.set(this.n, {
       op: this.n,

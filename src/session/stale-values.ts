@@ -3,12 +3,14 @@ import type { FinishedOp } from '../sim/operations.ts';
 import type { Value } from '../sim/process.ts';
 import type { ClusterOverview, NodeOverview } from '../view/view-model.ts';
 import { toHistoryOperation, toSystemWrite } from './history-operations.ts';
+import { createLossCheck } from './lost-writes.ts';
 import type { SessionState } from './state.ts';
 import { roleOf } from './transactions.ts';
 
 /**
  * Finds the stored values that would make a read stale. Siblings are stale only if all of them are.
- * Counters and sets have no single latest value, so they never are.
+ * Counters and sets have no single latest value, so they never are. A lost write makes nothing stale,
+ * because no node will catch up with it.
  */
 export function findStaleValues(state: SessionState, nodes: readonly NodeOverview[]): NonNullable<ClusterOverview['staleValues']> {
   // In the middle of a command, finished operations have not reached the history yet.
@@ -20,13 +22,15 @@ export function findStaleValues(state: SessionState, nodes: readonly NodeOvervie
     ...[...state.open.values()].flatMap((pending) => toHistoryOperation(state, pending, undefined) ?? []),
     ...[...state.transactions.map.values()].flatMap(({ parts = [] }) => parts),
   ];
+  const isLost = createLossCheck(state);
   // A worker's values count pods, which no client writes.
   return nodes
     .filter(({ pods }) => pods === undefined)
     .flatMap(({ name, values, auxiliary }) =>
       values.flatMap(({ key, value, siblings }) => {
         const versions = siblings === true ? (value as readonly Value[]) : [value];
-        const isStale = (version: Value): boolean => detector.isStale({ key: auxiliary ? `${key}@${name}` : key, value: version }, open);
+        const isStale = (version: Value): boolean =>
+          detector.isStale({ key: auxiliary ? `${key}@${name}` : key, value: version }, open, isLost);
         return versions.every(isStale) ? [{ node: name, key }] : [];
       }),
     );

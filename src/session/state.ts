@@ -65,6 +65,24 @@ export interface PendingOperation {
   readonly waitsFor?: string;
 }
 
+/** A client's write to one key, from the time that a node gave it a version. */
+export interface FollowedWrite {
+  /** The command whose result acknowledges the write: in a transaction, the commit. */
+  readonly op: OpId;
+  readonly operation: Operation;
+  /** The node that first accepted the write, and when. It need not be a replica. */
+  readonly origin: MachineId;
+  readonly sinceUs: number;
+  /** One for each attempt. */
+  readonly versions: readonly unknown[];
+  /** The nodes on which the write has been seen. */
+  readonly holders: readonly MachineId[];
+  /** The first sample in which no node had the write, unless one has had it since. */
+  readonly goneUs?: number | undefined;
+  /** The earlier writes that this one overwrites in the ordinary way, or that were gone when it began. */
+  readonly replaces: readonly OpId[];
+}
+
 /**
  * The state copied by undo, rewind and branching: the simulated cluster, its clients and their
  * history. It holds everything that a later command can observe, but not replies or the timeline.
@@ -94,6 +112,8 @@ export class SessionState {
   results = new SharedMap<OpId, ResultRecord>();
   /** The most recently printed client result, which `expect` checks by default. */
   lastResult: ResultRecord | undefined;
+  /** The latest writes, oldest first, so that pictures can mark those that are lost. */
+  followedWrites: readonly FollowedWrite[] = [];
   faultLog: FaultLog = { active: [], ended: undefined };
 
   private constructor(setup: ClusterSetup, world: World, options: Options) {
@@ -184,6 +204,7 @@ export class SessionState {
     clone.results = this.results.copy();
     clone.transactions = this.transactions.copy();
     clone.lastResult = this.lastResult;
+    clone.followedWrites = this.followedWrites;
     clone.faultLog = this.faultLog;
     return clone;
   }

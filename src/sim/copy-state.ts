@@ -1,4 +1,4 @@
-import type { MachineId } from '../core/ids.ts';
+import type { MachineId, OpId } from '../core/ids.ts';
 
 /**
  * What a node has of one write.
@@ -9,6 +9,9 @@ import type { MachineId } from '../core/ids.ts';
  * - `hinted`: the node keeps it only on behalf of another replica.
  */
 export type CopyState = 'stored' | 'visible' | 'superseded' | 'hinted';
+
+/** Receives the arguments of `effects.wrote`, and the node that called it. */
+export type WriteListener = (op: OpId, node: MachineId, version: unknown) => void;
 
 /** The data from which a read was answered. By default, it is the answering node's current data. */
 export interface ReadSource {

@@ -1,6 +1,6 @@
 import { FIRST_CALL_ID, type MachineId, NO_MACHINE, NO_OP, type OpId } from '../core/ids.ts';
 import { assertDefined } from '../core/unreachable.ts';
-import type { ReadSource } from './copy-state.ts';
+import type { ReadSource, WriteListener } from './copy-state.ts';
 import {
   DeferredEffect,
   EFFECT_CANCEL_TIMER,
@@ -50,6 +50,7 @@ export class HandlerContext implements Env<unknown, unknown>, Effects<unknown> {
   private flushing = false;
   private first: DeferredEffect | undefined = undefined;
   private last: DeferredEffect | undefined = undefined;
+  private writeListener: WriteListener | undefined = undefined;
   private free: DeferredEffect | undefined = undefined;
 
   constructor(world: Kernel) {
@@ -59,9 +60,19 @@ export class HandlerContext implements Env<unknown, unknown>, Effects<unknown> {
   setTracing(on: boolean): void {
     this.because = on ? (rule, facts) => this.addReason({ rule, facts }) : undefined;
     this.awaits = on ? (op, need) => this.addTraceRow(TRACE_AWAITS, op, need) : undefined;
-    this.wrote = on ? (op, version) => this.world.trace?.addWrite(op, this.self, this.row, version) : undefined;
+    this.setWriteListener(this.writeListener);
     this.read = on ? (op, source = {}) => this.world.trace?.readObserver?.(op, this.self, source) : undefined;
   }
+
+  setWriteListener(listener: WriteListener | undefined): void {
+    this.writeListener = listener;
+    this.wrote = listener === undefined && this.world.trace === undefined ? undefined : this.recordWrite;
+  }
+
+  private readonly recordWrite = (op: OpId, version: unknown): void => {
+    this.world.trace?.addWrite(op, this.self, this.row, version);
+    this.writeListener?.(op, this.self, version);
+  };
 
   setListener(listener: ((milestone: Milestone) => void) | undefined): void {
     this.announce =

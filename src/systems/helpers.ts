@@ -231,9 +231,6 @@ export function inspectQuorumNode<K>(machine: Machine, process: string, filter: 
   };
 }
 
-/** The key of a logged change, if it has one. */
-export const keysOf = (change: unknown): readonly string[] => [(change as { readonly key?: string } | null)?.key ?? []].flat();
-
 /** A snapshot of a Raft log. `describe` is not asked about the no-op of a new leader. */
 export function snapshotRaftLog(
   entries: SharedList<RaftEntry> | readonly RaftEntry[],
@@ -243,7 +240,6 @@ export function snapshotRaftLog(
   return ReplicatedLog.of(entries, { labels: ['index', 'term'], ...description }, (entry) => ({
     id: entry.term,
     term: entry.term,
-    keys: keysOf(entry.command),
     ...(entry.command === null ? { text: 'no-op' } : describe(entry)),
   }));
 }

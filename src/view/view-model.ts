@@ -288,10 +288,9 @@ export interface NodeOverview {
   readonly auxiliary?: true;
   /** See `NodeState`. */
   readonly isUnused?: boolean;
-  readonly isView?: boolean;
-  /** In a step of `play`, the values that the node has lost since the replay began. */
+  /** The values, elements and increments that the node stored, and that the cluster has lost. A key may have several. */
   readonly lostValues?: NodeOverview['values'];
-  /** Likewise its earlier log, and the position from which it has lost that. */
+  /** In a step of `play`, the node's earlier log, and the position from which it has discarded that. */
   readonly lostEntries?: { readonly log: ReplicatedLog; readonly from: number } | undefined;
 }
 

@@ -40,22 +40,30 @@ const FAILOVER = 'use postgresql; set x 1; settle; partition a; set x 2; crash a
 
 describe('lost data', () => {
   it.each([
-    [REDIS_RESTART, ['b lock=w1', 'c lock=w1'], true],
-    ['use redis; set x 1; settle; crash a', ['a x=1'], true],
+    [REDIS_RESTART, ['a lock=w1', 'b lock=w1', 'c lock=w1'], true],
+    ['use redis; partition a; set x 1; settle; crash a', ['a x=1'], true],
     ['use redis sentinel=true; set x 1; settle; partition a; set x 2; wait 1m; heal; wait 1m', ['a x=2'], true],
     ['use etcd; set x 1; partition a; set x 2; set x@b 3; heal; wait 3s', ['a x=2'], true],
-    ['use etcd; set x 1; settle; wipe c', ['c x=1'], true],
     ['use zookeeper; set x 1; settle; partition a; set x 2; wait 30s; heal; wait 30s', ['a x=2'], true],
     ['use kafka acks=1; set x 1; settle; partition a; set x@a 2; wait 15s; set x@b 3; heal; wait 15s', ['a x=2'], true],
     ['use mongodb; set x 1; settle; partition a; set x 2 w=1; wait 30s; heal; wait 30s', ['a x=2'], true],
     [`${FAILOVER}; heal; restart a; follow a b`, ['a x=2'], true],
-    ['use cassandra level=ALL; set x 1; powerloss a', ['a x=1'], false],
+    ['use cassandra level=ALL; set x 1; powerloss a b c', ['a x=1', 'b x=1', 'c x=1'], false],
     ['use cassandra level=ALL; skew a +5s; set x 1 @a; set x 2 @b', ['a x=2', 'b x=2', 'c x=2'], false],
   ])('stays visible after %s', (script, losses, hasLog) => {
     expect(lossesOf(script)).toEqual(losses);
     const screen = screensOf(script).at(-1);
     expect(screen).toMatch(/= \w+(?: |.*\n │ )\(lost\)/);
     expect(/\w=\w+ \(lost\)/.test(screen ?? '')).toBe(hasLog);
+  });
+
+  it.each([
+    ['use redis; set x 1; settle; crash a', true],
+    ['use etcd; set x 1; settle; wipe c', true],
+    ['use cassandra level=ALL; set x 1; powerloss a', false],
+  ])('is at most a log entry while other nodes have the value, after %s', (script, hasLog) => {
+    expect(lossesOf(script)).toEqual([]);
+    expect(/\w=\w+ \(lost\)/.test(screensOf(script).at(-1) ?? '')).toBe(hasLog);
   });
 
   it('is struck through', () => {

@@ -21,7 +21,6 @@ export function inspect(machine: Machine, config: object, _all: readonly Machine
   return {
     ...first,
     logTopic: undefined,
-    isView: true,
     entries: all.flatMap(({ entries }) => entries).sort((a, b) => compareCodeUnits(a.key, b.key)),
     details: all.flatMap(({ details }, i) => details.map(([name, value]) => [`partition ${i + 1}: ${name}`, value] as const)),
     json: { ...first.json, partitions: all.map(({ json }) => json) },

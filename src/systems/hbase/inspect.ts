@@ -57,7 +57,6 @@ function buildRegionState(role: string, facts: Record<string, string>, filter: K
     ...state,
     stats: [['edits', String(edits.length)]],
     entries: sortedByKey(filter(rows.map)).map(([key, value]) => ({ key, value })),
-    isView: true,
     json: { role, edits: edits.length },
     log: () => ({
       columns: [

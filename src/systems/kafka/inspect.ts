@@ -64,7 +64,6 @@ export function inspect(machine: Machine, config: object, _all: readonly Machine
         },
         ({ term, change }) => ({
           id: term,
-          keys: [change.key],
           term,
           text: isDetailed || change.verb !== 'set' ? formatRecord(change) : `${change.key}=${change.value}`,
         }),

@@ -55,7 +55,6 @@ function snapshotLog({ log, commit }: MemberState, isDetailed: boolean): Replica
   const note = commit === 0 ? 'majority commit point unknown' : `majority-committed up to entry ${commit}`;
   return ReplicatedLog.of(log, { labels: ['entry', 'term'], committed: commit, note }, ({ term, change }) => ({
     id: term,
-    keys: 'noop' in change ? [] : [change.key],
     term,
     text: isDetailed || !('noop' in change) ? formatOplogOperation(change) : 'no-op',
   }));

@@ -113,7 +113,6 @@ function snapshotLog(state: MysqlState, up: boolean, { self }: Machine, { names 
       id: term,
       term: formatOrigin(change),
       text: formatBinlogTransaction(change),
-      keys: change.events.map(({ key }) => key),
     }),
   );
 }

@@ -180,7 +180,6 @@ function snapshotLog(state: PgState, up: boolean, { self }: Machine, isDetailed:
     id: term,
     term: termNumberOf(term),
     text: formatCommitRecord(change),
-    keys: change.writes.map(([key]) => key),
   }));
 }
 

@@ -72,7 +72,6 @@ export function inspect(machine: Machine, config: object, all: readonly Machine[
         { labels: ['offset', 'replication id'], shard: cluster ? shardOfNode(machine.self) : undefined },
         ({ term, change }) => ({
           id: term,
-          keys: [change.key],
           term: replicationIdEpoch(term),
           text: isDetailed || change.value === null ? formatWrite(change) : `${change.key}=${change.value}`,
         }),

@@ -183,7 +183,7 @@ function buildNode(node: NodeOverview, overview: ClusterOverview, content: Stage
     leadership: showsRole && node.leads ? (isMinorityLeader(node, overview) ? 'minority' : 'leader') : 'none',
     side: overview.sides.findIndex((side) => side.includes(name)),
     hidden: isMasked && holdsData && hiddenKey === undefined,
-    values: [...mask, ...valuesOf(node, stale, complete).filter(isVisible)].filter(
+    values: [...mask, ...valuesOf(node, stale, content).filter(isVisible)].filter(
       ({ kind }) => !isDown(node) || complete || kind === 'lost',
     ),
     hasUnlistedKeys: overview.listedKeys !== undefined && node.values.length > 0 && node.part === undefined,
@@ -204,8 +204,11 @@ const MAX_COMPLETE_VALUE_WIDTH = 1000;
 function valuesOf(
   { name, values, unread = [], hints = [], lostValues = [], part }: NodeOverview,
   stale: ReadonlySet<string>,
-  complete: boolean,
+  content: StageContent,
 ): readonly StageValue[] {
+  const { complete = false, hiddenKey } = content;
+  // A complete model lists what is stored. A lost mark on one replica would say something about the masked ones.
+  const lost = complete ? [] : lostValues.filter(({ key }) => !isQuestionOpen(content) || (hiddenKey !== undefined && key !== hiddenKey));
   const convert = (entries: NodeOverview['values'], kind: StageValue['kind']): readonly StageValue[] =>
     entries.map((entry) => ({
       key: entry.key,
@@ -218,7 +221,7 @@ function valuesOf(
     ...convert(values, part === 'running' ? 'pods' : part === 'desired' ? 'desired' : 'stored'),
     ...convert(latestUnread, 'pending'),
     ...convert(hints, 'hint'),
-    ...convert(lostValues, 'lost'),
+    ...convert(lost, 'lost'),
   ];
 }
 

@@ -4,21 +4,27 @@ import { isProblem } from '../../../src/core/problem.ts';
 import { SeededRandom } from '../../../src/core/random.ts';
 import type { Session } from '../../../src/session/session.ts';
 import { executeVerbatim } from '../../harness/session-scripts.ts';
-import { drawFeature, drawIncident } from '../scenes/incidents.ts';
+import { drawFeature, drawIncident, type Incident } from '../scenes/incidents.ts';
+
+export interface IncidentStep {
+  readonly session: Session;
+  readonly script: string;
+  readonly isLast: boolean;
+}
 
 /**
  * Runs a random incident, and yields the same session after each command that was not refused.
  * `script` reproduces it with the same command numbers. With `repeatsValues`, every `set` writes the same value.
  */
-export function* runRandomIncident(
-  system: string,
-  seed: number,
-  repeatsValues = false,
-): Generator<{ readonly session: Session; readonly script: string; readonly isLast: boolean }> {
+export function* runRandomIncident(system: string, seed: number, repeatsValues = false): Generator<IncidentStep> {
   const random = new SeededRandom(seed, 'hunt');
   const { setup, commands } = drawIncident(system, drawFeature(system, random), random);
+  yield* runIncident({ setup, commands: repeatsValues ? commands.map((command) => command.replace(/\bset x \w+/, 'set x 1')) : commands });
+}
+
+export function* runIncident({ setup, commands }: Incident): Generator<IncidentStep> {
   const use = `use ${setup}`;
-  const accepted = acceptedCommands(use, repeatsValues ? commands.map((command) => command.replace(/\bset x \w+/, 'set x 1')) : commands);
+  const accepted = acceptedCommands(use, commands);
   const session = runScript(use);
   for (const [index, command] of accepted.entries()) {
     executeVerbatim(session, command);

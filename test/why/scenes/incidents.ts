@@ -90,7 +90,7 @@ function drawTransactions({ writes, reads }: Workload, fault: readonly string[],
   return [...statements.slice(0, faultAt), ...fault, ...statements.slice(faultAt), ...clients.map((client) => `${client}: commit`)];
 }
 
-function fillPlaceholders(templates: readonly string[], nodes: readonly string[], random: SeededRandom): readonly string[] {
+export function fillPlaceholders(templates: readonly string[], nodes: readonly string[], random: SeededRandom): readonly string[] {
   // The first node is usually the leader.
   const hit = random.chance(0.7) ? (nodes[0] as string) : random.pick(nodes);
   let value = 0;
