@@ -66,7 +66,7 @@ function measureEventRate({ cli }: Checkout, system: string, violation: string):
 /** Opens the book and waits for its prompt, which does not depend on a version's chapter text. */
 async function openBook({ cli, home }: Checkout, cols: number = 120, rows: number = 40): Promise<TestTerminal> {
   const term = new TestTerminal(process.execPath, [cli], { cols, rows, cwd: home.path, env: home.env });
-  await term.waitUntil((screen) => /^ ?> .*Enter/m.test(screen), `the prompt of ${cli}`);
+  await term.waitUntil((screen) => /^ *> .*Enter/m.test(screen), `the prompt of ${cli}`);
   return term;
 }
 

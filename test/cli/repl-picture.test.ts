@@ -30,13 +30,13 @@ describe('the picture above the prompt', () => {
   it('follows each command, and is not redrawn by typing', async () => {
     const term = await startRepl();
     term.send('set x apple; partition c; set x pear\r');
-    await term.waitUntil((screen) => /x = pear.*x = pear.*╳.*x = apple \(stale\).*ms> /s.test(screen));
+    await term.waitUntil((screen) => /x=pear.*x=pear.*╳.*x=apple \(stale\).*ms> /s.test(screen));
     term.raw = '';
     term.send('undo');
     await term.waitForText('> undo');
     expect(term.raw).not.toMatch(PICTURE);
     term.send('\r');
-    await term.waitUntil((screen) => /x = apple.*x = apple.*╳.*x = apple/.test(screen));
+    await term.waitUntil((screen) => /x=apple.*x=apple.*╳.*x=apple/.test(screen));
     expect(term.scrollback().match(/┌ a/g)).toHaveLength(1);
   });
 
@@ -72,13 +72,13 @@ describe('the picture above the prompt', () => {
   it('fits a resized window, and loses no output', async () => {
     const term = await startRepl();
     term.send('set x apple\r');
-    await term.waitForText('x = apple');
+    await term.waitForText('x=apple');
     term.send(`# ${'z'.repeat(55)}`);
     await term.waitForText('z'.repeat(55));
     term.resize(40, 24);
     await term.waitForText('[a★');
     term.resize(160, 50);
-    await term.waitForText('x = apple');
+    await term.waitForText('x=apple');
     term.send(keys.ctrl('u'));
     await term.waitForTextGone('zzz');
     expect((await quit(term)).split('\n').slice(1, 4)).toEqual([
@@ -108,7 +108,7 @@ describe('the picture above the prompt', () => {
     term.send('fg\r');
     await term.waitUntil((screen) => /Stopped.*┌ a.*etcd 0 s> /s.test(screen));
     term.send('set x 1\r');
-    await term.waitForText('x = 1');
+    await term.waitForText('x=1');
     expect(term.scrollback().match(/┌ a|Stopped/g)).toEqual(['Stopped', '┌ a']);
   });
 
@@ -126,14 +126,14 @@ describe('the picture above the prompt', () => {
   it('shows the latest key among many', async () => {
     const term = await startRepl();
     term.send(`${Array.from({ length: 150 }, (_, i) => `set k${i} v${i}`).join(';')}\r`);
-    await term.waitUntil((screen) => /(k149 = v149.*){3}/.test(screen));
+    await term.waitUntil((screen) => /(k149=v149.*){3}/.test(screen));
     expect(term.screen()).toContain('+ more');
   });
 
   it('respects NO_COLOR and --ascii, and keeps control characters as text', async () => {
     const term = await startRepl({ env: { NO_COLOR: '1' } }, ['--ascii']);
     term.send('set x "\\u001b[31m"\r');
-    await term.waitUntil((screen) => /(x = .*31m.*){3}/.test(screen));
+    await term.waitUntil((screen) => /(x=.*31m.*){3}/.test(screen));
     expect(term.raw).not.toMatch(/\u001b\[[\d;]*m|[^\0-\x7f]/);
   });
 });

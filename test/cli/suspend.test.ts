@@ -63,7 +63,7 @@ describe.skipIf(lacksPosix)('Ctrl-Z and fg under a parent process', () => {
     await suspendAndResize(term);
     await term.waitUntil((screen) => /in the shell.*┌ a.*etcd 0 s> set x/s.test(screen));
     term.send('1\r');
-    await term.waitForText('x = 1');
+    await term.waitForText('x=1');
   });
 
   it("return to the same step of `repl`'s player", async () => {
@@ -73,7 +73,7 @@ describe.skipIf(lacksPosix)('Ctrl-Z and fg under a parent process', () => {
     term.send(keys.right);
     await term.waitForText('step 2 of');
     await suspendAndResize(term);
-    await term.waitUntil((screen) => screen.includes('step 2 of') && term.rows()[22] === '─'.repeat(79));
+    await term.waitUntil((screen) => screen.includes('step 2 of') && term.rows()[22] === ` ${'─'.repeat(77)}`);
     term.send('read x\r');
     await term.waitUntil((screen) => !term.isAlternateScreen && screen.includes('x=1'));
   });

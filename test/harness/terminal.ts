@@ -224,7 +224,8 @@ export class TemporaryHome {
   }
 
   remove(): void {
-    rmSync(this.path, { recursive: true, force: true });
+    // A program that has just lost its terminal may still be saving its state.
+    rmSync(this.path, { recursive: true, force: true, maxRetries: 10 });
   }
 }
 

@@ -126,7 +126,7 @@ describe('why', () => {
 
   it("draws the test's cluster, cites no number of its commands, and leaves the attempt alone", async () => {
     const reader = await typeAt('levels/quorums', ['config level=two', 'why']);
-    expect(textOf(reader)).toMatch(/partition a b \| c d e.*after the test/);
+    expect(textOf(reader)).toMatch(/┌ b .*╳ ┌ c .*after the test/);
     expect(textOf(reader)).toContain('by `partition a b`.');
     await reader.type('read x');
     expect(textOf(reader)).not.toContain('after the test');

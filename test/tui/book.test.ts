@@ -31,7 +31,7 @@ async function open(args: readonly string[] = [], options: TestTerminalOptions =
 /** Waits until the prompt row, the last of the frame, has been painted. */
 async function waitForFirstFrame(term: TestTerminal): Promise<TestTerminal> {
   await term.waitUntil(
-    () => /^ >.* {3}\? keys$|^ > .*(leaves|command|Welcome|versions up to|cannot be)/.test(term.rows().at(-1) ?? ''),
+    () => /^ +>.* {3}\? keys$|^ +> .*(leaves|command|Welcome|versions up to|cannot be)/.test(term.rows().at(-1) ?? ''),
     'a whole first frame',
   );
   return term;
@@ -108,7 +108,7 @@ describe('the prompt', () => {
     await term.waitForText('sandbox');
     term.send(`part${keys.tab}a b | c${keys.enter}`);
     await term.waitForText('c is isolated');
-    expect(term.rows()[1]).toMatch(/\[a: x=pear\]──\[b: x=pear\] +╳ +\[c: x=pear\]/);
+    expect(term.rows()[1]).toMatch(/\[a: x=pear\] {2}\[b: x=pear\] +╳ +\[c: x=pear\]/);
     term.send(`nonsense${keys.ctrl('c')}${keys.up}`);
     await term.waitForText('> partition a b | c', 5000);
     term.send(`${keys.ctrl('u')}nonsense${keys.enter}`);
@@ -158,7 +158,7 @@ describe('the screen', () => {
     ] as const) {
       term.resize(cols, rows);
       const isRedrawn = (): boolean =>
-        term.rows()[rows - 1]?.startsWith(' > set x pe') === true && term.rows().every((row) => textWidth(row) <= cols);
+        term.rows()[rows - 1]?.trimStart().startsWith('> set x pe') === true && term.rows().every((row) => textWidth(row) <= cols);
       await term.waitUntil(isRedrawn, `a screen of ${cols} x ${rows}`);
     }
     term.send(`ar${keys.enter}`);
@@ -234,7 +234,7 @@ describe('startup errors', () => {
     expect(term.screen()).toMatch(/✗ chapter {2}02-bad\.md:2: /);
     term.send(`chapters${keys.enter}`);
     await term.waitForText('▸ 1 Small');
-    expect(term.rows().some((row) => row.startsWith(' ✗ 02-bad.md:2'))).toBe(true);
+    expect(term.rows().some((row) => row.trimStart().startsWith('✗ 02-bad.md:2'))).toBe(true);
     term.send(`${keys.down}${keys.enter}`);
     await term.waitForText('Who answers?');
   });

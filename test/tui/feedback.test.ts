@@ -104,7 +104,7 @@ it('recognises a near miss after the reader has looked around', async () => {
 
 it("suggests the commands of the exercise's system, not those of the run before it", async () => {
   const { screen } = await readerAt('last-ticket');
-  expect(screen).toMatch(/Commands to try:.*help cas/s);
+  expect(screen).toMatch(/Commands to try:.*cas KEY/s);
   expect(screen).not.toMatch(/Commands to try:.*add left/s);
 });
 

@@ -116,8 +116,7 @@ export class HeadlessReader {
     const { state, effects } = reduce(this.state, action, () => undefined);
     this.state = state;
     for (const effect of effects)
-      if (effect.type !== 'save-history' && effect.type !== 'suspend' && effect.type !== 'cancel')
-        this.jobs.enqueue(effect, currentChapter(state));
+      if (effect.type !== 'save-history' && effect.type !== 'cancel') this.jobs.enqueue(effect, currentChapter(state));
   }
 
   /** Sends each argument as a named key, or else as typed text. */

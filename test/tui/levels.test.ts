@@ -129,7 +129,7 @@ describe('an exercise', () => {
   it('shows what the bank stores beside the keys of the cluster', async () => {
     const reader = await readerAt('levels/10');
     await reader.type('pause ana 1m');
-    expect(reader.screen).toMatch(/job = ben[\s\S]*┌ bank ─.*\n.*paid = ana/);
+    expect(reader.screen).toMatch(/┌ bank ─.*\n.*paid=ana.*\n.*job=ben/);
   });
 
   it('shows the read that misses the item', async () => {
@@ -153,7 +153,7 @@ it('plays in a terminal, resumes at the first unsolved level, and lists the leve
   const home = new TemporaryHome();
   onTestFinished(() => home.remove());
   const terminal = startCapTutor(['levels'], home);
-  await terminal.waitForText('x = apple');
+  await terminal.waitForText('x=apple');
   terminal.send(`set x pear${keys.enter}`);
   await terminal.waitForText('LEVEL 1 SOLVED');
   terminal.send(`quit${keys.enter}`);

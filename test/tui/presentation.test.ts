@@ -326,7 +326,7 @@ show
     expect(show.screen).not.toContain('wait 100ms');
     enter(show, '2');
     expect(show.screen).toContain('The write is still on its way.');
-    expect(show.screen).toContain('x = 1 (stale)');
+    expect(show.screen).toContain('x=1 (stale)');
     expect(show.screen).toContain('▶ wait 100ms');
     expect(show.screen).not.toMatch(/1-2 guess|= \?|▌ show/);
   });

@@ -76,7 +76,7 @@ describe('the presentation diagram', () => {
   });
 
   it('keeps the key of a long value', () => {
-    const session = run(`set k 1; set l 2; set m 3; set x ${'long'.repeat(10)}`);
+    const session = run(`set k 1; set l 2; set x ${'long'.repeat(10)}`);
     expect(draw(session, 78, 7).join('\n')).toMatch(/│ x=long\w*… /);
   });
 

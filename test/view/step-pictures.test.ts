@@ -4,6 +4,7 @@ import { buildStageModel } from '../../src/view/cluster/stage-model.ts';
 import { drawPlayer } from '../../src/view/play/player-screen.ts';
 import { renderLine } from '../../src/view/render.ts';
 import { clusterToJson, resultToJson } from '../../src/view/result-json.ts';
+import { applyStyle } from '../../src/view/theme.ts';
 import { executeLine, openSeededSession } from '../harness/session-scripts.ts';
 import { systems } from '../harness/systems.ts';
 
@@ -53,8 +54,8 @@ describe('lost data', () => {
   ])('stays visible after %s', (script, losses, hasLog) => {
     expect(lossesOf(script)).toEqual(losses);
     const screen = screensOf(script).at(-1);
-    expect(screen).toMatch(/= \w+(?: |.*\n │ )\(lost\)/);
-    expect(/\w=\w+ \(lost\)/.test(screen ?? '')).toBe(hasLog);
+    expect(screen).toMatch(/[│╎▶] ?\w+=\w+(?: |.*\n.*)\(lost\)/);
+    expect(/^ \w[^│╎]*\w=\w+\)? \(lost\)/m.test(screen ?? '')).toBe(hasLog);
   });
 
   it.each([
@@ -67,7 +68,7 @@ describe('lost data', () => {
   });
 
   it('is struck through', () => {
-    expect(screensOf(REDIS_RESTART, '', true).at(-1)).toContain('\u001b[9;31mw1');
+    expect(screensOf(REDIS_RESTART, '', true).at(-1)).toContain(applyStyle('w1', 'struck'));
   });
 
   const stores = systems.map(({ name }) => name).filter((name) => name !== 'kubernetes');
@@ -103,9 +104,9 @@ describe('the last step', () => {
 
 describe('lanes', () => {
   it.each([
-    ['use cassandra; set seat free; settle; partition c; ben@c: read seat', /│ *░ +ben +│/],
+    ['use cassandra; set seat free; settle; partition c; ben@c: read seat', /│ *╳ +ben +│/],
     ['use cassandra; set seat free; settle; ben@b: read seat', /^ *│[^│]*│ +ben +│[^│]*│ +│[^│]*│ *$/m],
-    ['use rdbms; partition you | a; set x 1', /░/],
+    ['use rdbms; partition you | a; set x 1', /╳/],
   ])('put a client beside its node in %s', (script, pattern) => {
     expect(screensOf(script)[0]).toMatch(pattern);
   });

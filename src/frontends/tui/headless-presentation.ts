@@ -62,6 +62,6 @@ export class HeadlessPresentation {
   private apply(action: TuiAction): void {
     const { state, effects } = reduce(this.currentState, action);
     this.currentState = { ...this.currentState, ...state };
-    for (const effect of effects) if (effect.type !== 'save-history' && effect.type !== 'suspend') this.jobs.perform(effect, state);
+    for (const effect of effects) if (effect.type !== 'save-history') this.jobs.perform(effect, state);
   }
 }

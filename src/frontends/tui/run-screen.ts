@@ -1,6 +1,5 @@
 import type { JobRunner } from '../../reader/controller/job-runner.ts';
 import { loadSystems } from '../../systems/index.ts';
-import { suspend } from '../io/suspend.ts';
 import { openScreen } from './ink/screen.ts';
 import type { ProgressSaver } from './progress-saver.ts';
 import type { TuiEffect, TuiState, TuiStore } from './state/tui-state.ts';
@@ -27,14 +26,6 @@ export async function runScreen(store: TuiStore, begin: () => void, save: () => 
 
 /** Without a `saver`, typed commands are not stored. */
 export function performEffect(effect: TuiEffect, state: TuiState, jobs: JobRunner, saver?: ProgressSaver): void {
-  switch (effect.type) {
-    case 'save-history':
-      saver?.addToHistory(effect.lines);
-      return;
-    case 'suspend':
-      suspend();
-      return;
-    default:
-      jobs.perform(effect, state);
-  }
+  if (effect.type === 'save-history') saver?.addToHistory(effect.lines);
+  else jobs.perform(effect, state);
 }

@@ -62,7 +62,7 @@ function measureCommands(folder: string): readonly Metric[] {
  * key hint.
  */
 function isFirstFrameComplete(screen: string): boolean {
-  return /Network partitions/.test(screen) && /You are on call/.test(screen) && /^ ?> .*Enter →/m.test(screen);
+  return /Network partitions/.test(screen) && /You are on call/.test(screen) && /^ *> .*Enter →/m.test(screen);
 }
 
 async function measureFirstFrame(folder: string): Promise<readonly Metric[]> {

@@ -10,7 +10,6 @@ import { useKeys } from '../../../src/frontends/tui/ink/use-keys.ts';
 import { useTerminalSize } from '../../../src/frontends/tui/ink/use-terminal-size.ts';
 import { fitToWidth } from '../../../src/frontends/tui/markdown/ansi-width.ts';
 import { layOutProse } from '../../../src/frontends/tui/markdown/render.ts';
-import { computeLayout } from '../../../src/frontends/tui/views/layout.ts';
 
 /**
  * A minimal app built from the real TUI components. `exit`, `quit`, `reject`, `throw` and Ctrl-X
@@ -42,15 +41,14 @@ function Demo(): ReactElement {
   if (status === 'said reject') void Promise.reject(new Error('rejected'));
   if (status === 'said throw') throw new Error('thrown while drawing');
   if (status === 'said quit') process.exit(7);
-  const { wide } = computeLayout({ size: { columns, rows } });
   const text = layOutProse(parseFragment(page), columns, false).rows;
   const lines = Array.from({ length: Math.max(0, rows - 3) }, (_, i) => text[i] ?? '');
   return (
     <Box flexDirection="column">
       <Text>{lines.map((line) => fitToWidth(line, columns)).join('\n')}</Text>
       <Text>{fitToWidth(status, columns)}</Text>
-      <Text>{fitToWidth(`${columns} x ${rows} ${wide ? 'wide' : 'stacked'}`, columns)}</Text>
-      <Prompt editor={editor} prompt="> " width={columns} row={rows - 1} />
+      <Text>{fitToWidth(`${columns} x ${rows}`, columns)}</Text>
+      <Prompt editor={editor} prompt="> " width={columns} start={{ row: rows - 1, column: 0 }} />
     </Box>
   );
 }

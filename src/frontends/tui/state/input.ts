@@ -99,7 +99,7 @@ function handleInterrupt(state: TuiState, isSecondPress: boolean): TuiResult {
 
 /** Returns undefined if the key should go to the prompt instead. */
 function handlePageKey(state: TuiState, id: string): TuiResult | undefined {
-  if (state.player !== undefined && id !== 'C-z') return handlePlayerKey(state, state.player, id);
+  if (state.player !== undefined) return handlePlayerKey(state, state.player, id);
   const presented = isPresenting(state) ? handlePresentationKey(state, id) : undefined;
   if (presented !== undefined) return presented;
   switch (id) {
@@ -131,8 +131,6 @@ function handlePageKey(state: TuiState, id: string): TuiResult | undefined {
         type: 'open-overlay',
         overlay: { kind: 'page', content: keyHelpPage(isPresenting(state)), scrollOffset: 0 },
       });
-    case 'C-z':
-      return { state, effects: [{ type: 'suspend' }] };
     default:
       return /^[1-9]$/.test(id) && !awaitsText(state.reading) ? handleDigit(state, Number(id) - 1) : undefined;
   }

@@ -32,7 +32,7 @@ export type TuiAction =
   | { readonly type: 'save-status'; readonly warning: string | undefined }
   | { readonly type: 'resized'; readonly size: TerminalSize };
 
-export type TuiEffect = BookEffect | { readonly type: 'save-history'; readonly lines: readonly string[] } | { readonly type: 'suspend' };
+export type TuiEffect = BookEffect | { readonly type: 'save-history'; readonly lines: readonly string[] };
 
 export type TuiResult = ReducerResult<TuiState, TuiEffect>;
 export type TuiStore = BookStore<TuiState, TuiAction, TuiEffect>;
