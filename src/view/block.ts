@@ -86,15 +86,10 @@ export function styled(text: string, style: TextStyle): StyledSpan {
   return { text, style };
 }
 
-/** Formats a command for use in a sentence. */
-export function quoteCommand(text: string): Line {
-  return [styled('`', 'quote'), styled(text, 'command'), styled('`', 'quote')];
-}
-
 /** Finds the commands in a generated sentence by their backticks. The rest gets `style`. */
 export function styleCommands(sentence: string, style?: TextStyle): Line {
   return sentence.split(/`([^`]+)`/).flatMap((text, i): Line => {
-    if (i % 2 === 1) return quoteCommand(text);
+    if (i % 2 === 1) return [styled('`', 'quote'), styled(text, 'command'), styled('`', 'quote')];
     return [style === undefined ? text : styled(text, style)];
   });
 }

@@ -23,7 +23,7 @@ describe('the presentation diagram', () => {
     const session = run('set x 1; settle; partition a c | b; set x 2; wait 100ms');
     expect(draw(session, 58, 2)).toEqual([' [a★: x=2]  [c: x=2] majority ╳ [b: x=1 (stale)]'.padStart(52), '']);
     expect(draw(session, 50, 6)).toEqual([
-      'majority                         ╳',
+      '╭────────── majority ──────────╮ ╳',
       '┌ a ★ ────────┐  ┌ c ──────────┐ ╳ ┌ b ──────────┐',
       '│ leader      │  │ follower    │ ╳ │ follower    │',
       '│ x=2         │  │ x=2         │ ╳ │ x=1 (stale) │',

@@ -76,7 +76,7 @@ export function arrange(model: StageModel, tiers: readonly Tier[], arrangement: 
     if (region.length === 0) region[Math.floor((top - 1) / 2)] = [styled(model.sides[side]?.join(' ') ?? '', 'strong')];
     const lines = Array.from({ length: top }, (_, i): Line => region[i] ?? []);
     if (side !== model.majoritySide || majority === undefined) return lines;
-    return lines.with(0, [...(lines[0] ?? []), majority === 'beside' ? ' ' : '', MAJORITY]);
+    return lines.with(0, majority === 'beside' ? [...(lines[0] ?? []), ' ', MAJORITY] : drawMajorityBracket(widthOf(lines)));
   });
   const space = tight === true ? ' ' : '  ';
   const widths = blocks.map(widthOf);
@@ -88,6 +88,14 @@ export function arrange(model: StageModel, tiers: readonly Tier[], arrangement: 
       return side === blocks.length - 1 ? line : [...fitLine(line, widths[side] ?? 0), space, WALL, space];
     }),
   ]);
+}
+
+/** Spans its side, so that it does not seem to label the first node alone. */
+function drawMajorityBracket(width: number): Line {
+  const spare = width - MAJORITY.text.length - 4;
+  if (spare < 0) return [MAJORITY];
+  const [left, right] = ['─'.repeat(Math.floor(spare / 2)), '─'.repeat(Math.ceil(spare / 2))];
+  return [styled(`╭${left} ${MAJORITY.text} ${right}╮`, MAJORITY.style)];
 }
 
 function drawRow(model: StageModel, cells: readonly Cell[], linkLine: number | undefined): readonly Line[] {

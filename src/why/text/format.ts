@@ -1,10 +1,9 @@
 import { pushAll } from '../../core/arrays.ts';
 import { formatDuration } from '../../core/units.ts';
 import type { Outcome, Value } from '../../sim/process.ts';
-import { type Line, quoteCommand, type StyledSpan, type TextStyle, type TreeNode } from '../../view/block.ts';
+import type { Line, StyledSpan, TextStyle, TreeNode } from '../../view/block.ts';
 
 export { formatCount as count } from '../../core/text.ts';
-export { quoteCommand } from '../../view/block.ts';
 
 export function styledSpan(text: string, style: TextStyle): StyledSpan {
   return { text, style };
@@ -12,6 +11,11 @@ export function styledSpan(text: string, style: TextStyle): StyledSpan {
 
 export function formatInlineValue(value: NonNullable<Value>): string {
   return typeof value === 'object' ? `[${value.join(', ')}]` : String(value) || 'an empty value';
+}
+
+/** Formats a command for use in a sentence. The backticks delimit it when colour is off. */
+export function quoteCommand(text: string): Line {
+  return [styledSpan('`', 'quote'), styledSpan(text, 'command'), styledSpan('`', 'quote')];
 }
 
 const OUTCOME_VERBS: Readonly<Record<Outcome['status'], string>> = {
