@@ -1,5 +1,6 @@
 import type { DataName } from '../core/shipped-data.ts';
 import { prepareBook } from './exercises/prepare.ts';
+import { withBookPointers } from './levels.ts';
 import { parseChapterLazily } from './parse/chapter.ts';
 import { parseLesson } from './parse/lesson.ts';
 import type { Chapter, SessionFactory } from './types.ts';
@@ -34,5 +35,7 @@ export function parseEmbeddedChapters(
   const chapters = sources.flatMap(
     ({ file, text, number }) => (builtIn ? parseChapterLazily(text, file) : parseLesson(text, file, number, onLine)).chapter ?? [],
   );
-  return builtIn ? chapters : prepareBook({ chapters, problems: [] }, open).chapters;
+  return builtIn
+    ? chapters
+    : prepareBook({ chapters: chapters.length > 1 ? chapters.map(withBookPointers) : chapters, problems: [] }, open).chapters;
 }

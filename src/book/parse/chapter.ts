@@ -10,7 +10,7 @@ import { buildSections, scanForTerms } from './sections.ts';
 import { parseWithUnusualSpaces } from './unusual-spaces.ts';
 import { parseYamlMap } from './yaml.ts';
 
-const FRONT_MATTER_KEYS = ['title', 'slug', 'minutes', 'summary', 'promises'];
+const FRONT_MATTER_KEYS = ['title', 'slug', 'minutes', 'summary', 'promises', 'layout'];
 const CHAPTER_FILE_NAME = /^(?:.*[\\/])?(\d{1,4})-[^\\/]*\.md$/i;
 /** File size limit, far above any real chapter. */
 export const MAX_CHARACTERS = 1024 * 1024;
@@ -67,6 +67,7 @@ function parse(text: string, file: string, defaults: ChapterDefaults | undefined
       minutes,
       summary,
       trackedWrites,
+      ...(front.hasLevelLayout && { layout: 'levels' }),
       terms,
       number: Number(number),
       file,
@@ -129,6 +130,7 @@ interface FrontMatter {
   readonly minutes?: number | undefined;
   readonly summary?: string | undefined;
   readonly trackedWrites?: readonly TrackedWrite[];
+  readonly hasLevelLayout?: boolean;
   readonly problems: readonly Problem[];
   /** Length of the front matter in lines, including both `---` delimiters. */
   readonly lineCount: number;
@@ -163,6 +165,8 @@ function parseFrontMatterYaml(body: readonly string[], optional: boolean): Front
   // A lesson may carry keys for other tools, such as `author:`.
   const entries = yaml.entries.filter(({ key }) => !optional || FRONT_MATTER_KEYS.includes(key.text));
   const fields = new YamlFieldReader({ ...yaml, entries }, 'the front matter', FRONT_MATTER_KEYS);
+  // Site generators use this key too, so any other layout is theirs.
+  const layout = fields.get('layout');
   const isOmitted = (key: string): boolean => optional && !fields.has(key);
   return {
     title: isOmitted('title') ? undefined : fields.text('title', 'The CAP theorem'),
@@ -170,6 +174,7 @@ function parseFrontMatterYaml(body: readonly string[], optional: boolean): Front
     minutes: isOmitted('minutes') ? undefined : fields.integer('minutes', 1, 600, '25'),
     summary: isOmitted('summary') ? undefined : fields.text('summary', 'What the theorem says, and what it does not.'),
     trackedWrites: parseTrackedWrites(fields),
+    hasLevelLayout: layout?.kind === 'text' && layout.text === 'levels',
     problems: fields.problems,
     lineCount,
   };

@@ -37,7 +37,8 @@ export function parseLesson(text: string, file: string, number = 1, onLine?: () 
     return { problems: problems.length > 0 ? problems : [empty] };
   }
   const isBookChapter = /^\d+-/.test(name) && chapter.summary !== '';
-  const technical = !isBookChapter && chapter.terms.length === 0;
+  // Levels are for newcomers, so their pictures leave out protocol state.
+  const technical = !isBookChapter && chapter.terms.length === 0 && chapter.layout !== 'levels';
   const minutes = chapter.minutes || Math.ceil(estimateReadingMinutes(chapter));
   return { chapter: { ...chapter, minutes, hasEstimatedMinutes: chapter.minutes === 0, technical }, problems };
 }

@@ -1,8 +1,10 @@
 import { isProblem, Problem, type SourceSpan } from '../../core/problem.ts';
 import { runToCompletion } from '../../core/run-to-completion.ts';
+import { clipInput } from '../../core/text.ts';
 import type { SessionApi } from '../../session/types.ts';
 import { claimedBlock, expandBackground } from '../background.ts';
 import { hasExpectation } from '../command-lines.ts';
+import { progressKeysOf } from '../exercises/progress-keys.ts';
 import { kindOf } from '../exercises/registry.ts';
 import { playBlockCommand } from '../run/play.ts';
 import { chapterSessionFactory } from '../run/section-setup.ts';
@@ -21,6 +23,7 @@ export function validateChapter(chapter: Chapter, baseFactory: SessionFactory, s
   const problems = chapter.sections.flatMap((section) => {
     if (session === undefined || !section.continues) session = open({});
     return [
+      ...(chapter.layout === 'levels' ? validateLevel(section, chapter) : []),
       ...validateRunBlocks(section, session, strict),
       ...(strict ? validateClaims(section) : []),
       ...expandBackground(section.blocks).flatMap((block) => validateStandaloneBlock(block, open, strict)),
@@ -38,6 +41,18 @@ export function findExerciseAdvice(chapter: Chapter, baseFactory: SessionFactory
       (what) => new Problem(`exercise ${exercise.slug}: ${what}`, undefined, { ...exercise.at, file: chapter.file }),
     ),
   );
+}
+
+/** Only an opening and a finish may be without an exercise. */
+function validateLevel(section: Section, { sections }: Chapter): readonly Problem[] {
+  const tasks = progressKeysOf(section);
+  const exercises = section.blocks.flatMap((block) => (block.kind === 'exercise' ? [block.exercise] : []));
+  const content = sections.filter(({ slug }) => slug !== 'sources');
+  const isAtEdge = section === content[0] || section === content.at(-1) || !content.includes(section);
+  if (tasks.length === 0 ? isAtEdge : tasks.length === 1 && exercises[0]?.kind === 'do') return [];
+  const what = `the section "${clipInput(section.title)}" cannot be a level`;
+  const remedy = 'give it exactly one exercise of kind do, break or repair, and no other question';
+  return [new Problem(what, remedy, section.at)];
 }
 
 /** Validates a block that runs in its own sessions rather than the section's. */

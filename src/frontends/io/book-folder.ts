@@ -1,6 +1,7 @@
 import { readdirSync, realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { type Book, listChapters, parseBook } from '../../book/contents.ts';
+import { withBookPointers } from '../../book/levels.ts';
 import { parseChapterLazily } from '../../book/parse/chapter.ts';
 import { parseLesson } from '../../book/parse/lesson.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
@@ -56,7 +57,7 @@ export function loadBookFolder(folder: string | undefined): LoadedBook | Problem
     folder === undefined ? parseChapterLazily : (text, file) => parseLesson(text, file, chapterFiles.indexOf(file) + 1, exitIfMemoryIsFull),
   );
   return {
-    chapters: book.chapters,
+    chapters: folder !== undefined && book.chapters.length > 1 ? book.chapters.map(withBookPointers) : book.chapters,
     problems: [...unreadable, ...book.problems],
     texts: new Map(files.map(({ file, text }) => [file, text])),
     orderWarning: warnOfNameOrder(names),

@@ -1,14 +1,16 @@
 import { needsPreparation } from '../../book/exercises/prepare.ts';
-import { type ReaderProgress, withBookmark } from '../../book/progress.ts';
+import { LEVELS_SLUG } from '../../book/levels.ts';
+import { chapterProgress, type ReaderProgress, withBookmark } from '../../book/progress.ts';
 import { openSession } from '../../commands/index.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
 import { sanitizeForTerminal } from '../../core/text.ts';
 import { type BookState, type CommandLogEntry, currentChapter, isInLevels } from '../../reader/controller/book-state.ts';
 import { createBookmark } from '../../reader/controller/bookmark.ts';
 import { JobRunner } from '../../reader/controller/job-runner.ts';
-import { goBack } from '../../reader/controller/navigation.ts';
+import { hasLevels } from '../../reader/controller/levels.ts';
+import { goBack, isVisitingFromLevel } from '../../reader/controller/navigation.ts';
 import { isLookingUp, showRound } from '../../reader/controller/practice.ts';
-import { describePosition, findStartingLevel, findStartingPoint } from '../../reader/controller/start.ts';
+import { describePosition, findStartingLevel, findStartingPoint, type StartingPoint } from '../../reader/controller/start.ts';
 import { BookStore } from '../../reader/controller/store.ts';
 import type { RoundOptions } from '../../reader/practice/round.ts';
 import { createRound } from '../../reader/practice/round.ts';
@@ -92,7 +94,7 @@ export async function openBook(options: BookOptions): Promise<number> {
     problems,
     history: lines,
     notes: [...progressNotes(saved), ...warnings.map(noteEntry), ...problems.map(chapterNote)],
-    notice: saved.problem?.what ?? position.notice,
+    notice: saved.problem?.what ?? position.notice ?? offerLevels(position),
   });
   const state = round === undefined ? atBookmark : { ...atBookmark, ...showRound(atBookmark, round), notice: saved.problem?.what, top: 0 };
   store = new BookStore(state, {
@@ -117,10 +119,17 @@ export async function openBook(options: BookOptions): Promise<number> {
   return store.state.exitCode ?? EXIT_CODE.ok;
 }
 
+/** Only on the book's first page, and only to a reader who has not tried them. */
+function offerLevels({ chapters, chapter, reading, progress }: Omit<StartingPoint, 'resumeAt'>): string | undefined {
+  const isNew = chapter === 0 && reading.scene === 0 && chapterProgress(progress, LEVELS_SLUG).exercises.size === 0;
+  return isNew && hasLevels(chapters) ? 'For hands-on puzzles, type levels.' : undefined;
+}
+
 function exitMessage(state: TuiState, opening: ReaderProgress): string {
   // A review, a round of practice and a section opened from one do not move the bookmark.
   let page: BookState = state;
-  while ((page.activity.kind !== 'chapter' || isLookingUp(page)) && page.backStack.length > 0) page = goBack(page);
+  while ((page.activity.kind !== 'chapter' || isLookingUp(page) || isVisitingFromLevel(page)) && page.backStack.length > 0)
+    page = goBack(page);
   if (isInLevels(page))
     return `Levels: ${formatSolvedLevels(listLevelResults(state.progress))}. \`cap-tutor levels\` continues, and \`cap-tutor\` opens the book.\n`;
   if (page.activity.kind !== 'practice') return `Bookmark saved at: ${sanitizeForTerminal(describePosition(page.reading))}\n`;

@@ -21,12 +21,12 @@ import { lastVisibleStep } from '../state/selectors.ts';
 import { advancePage } from './advance.ts';
 import { openBackground } from './background.ts';
 import type { BookState, CommandTarget, ReducerResult, SandboxOrigin } from './book-state.ts';
-import { isInLevels, practiceRoundOf, resetSandboxPanel, withoutEffects } from './book-state.ts';
+import { hasLevelLayout, practiceRoundOf, resetSandboxPanel, withoutEffects } from './book-state.ts';
 import { choiceNamedBy, choose } from './choices.ts';
 import { currentContentsIndex } from './contents.ts';
 import { disclosureOf, isClusterHidden } from './disclosure.ts';
 import { sendToExercise } from './exercises.ts';
-import { findLevel, hasLevels } from './levels.ts';
+import { findLevel, hasLevels, LEVELS } from './levels.ts';
 import { closeLink } from './link-sandbox.ts';
 import { findLocation } from './locations.ts';
 import { goBack, goToLocation, moveByChapter, moveBySection } from './navigation.ts';
@@ -148,11 +148,13 @@ function openPlace(state: BookState, name: string): BookState {
 
 /** Within the levels, no name or an unknown one shows the map. */
 function openLevel(state: BookState, name: string): BookState {
-  if (!hasLevels(state.chapters) || state.presentation !== undefined)
+  const isAmongLevels = hasLevelLayout(state);
+  if (state.presentation !== undefined && isAmongLevels) return openPlace(state, '');
+  if (!isAmongLevels && (!hasLevels(state.chapters) || state.presentation !== undefined))
     return { ...state, notice: 'The levels are part of the built-in book. Run cap-tutor levels.' };
-  const place = findLevel(name, state.progress);
+  const place = findLevel(name, state.progress, state.chapters, isAmongLevels ? state.chapter : LEVELS);
   const notice = isProblem(place) ? place.toString() : undefined;
-  if (isInLevels(state) && (name === '' || isProblem(place))) return { ...openPlace(state, ''), notice };
+  if (isAmongLevels && (name === '' || isProblem(place))) return { ...openPlace(state, ''), notice };
   return isProblem(place) ? { ...state, notice } : goToLocation(state, place);
 }
 

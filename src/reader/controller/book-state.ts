@@ -61,8 +61,13 @@ export type Activity = { readonly kind: 'chapter' | 'review' } | { readonly kind
 export const practiceRoundOf = ({ activity }: Pick<BookState, 'activity'>): PracticeRound | undefined =>
   activity.kind === 'practice' ? activity.round : undefined;
 
+/** True in the built-in levels, as part of the book. They have no bookmark, and end in the book. */
 export const isInLevels = ({ chapter, activity }: Pick<BookState, 'chapter' | 'activity'>): boolean =>
   chapter === LEVELS && activity.kind === 'chapter';
+
+/** True in any lesson that has `layout: levels`, including the built-in levels. */
+export const hasLevelLayout = ({ chapters, chapter, activity }: Pick<BookState, 'chapters' | 'chapter' | 'activity'>): boolean =>
+  activity.kind === 'chapter' && chapterAt(chapters, chapter)?.layout === 'levels';
 
 /** A page as the reader left it. */
 export type VisitedPage = Pick<BookState, 'chapter' | 'reading' | 'panel' | 'activity'>;
@@ -70,6 +75,10 @@ export type VisitedPage = Pick<BookState, 'chapter' | 'reading' | 'panel' | 'act
 export interface NavigationEntry extends VisitedPage {
   /** The scene that a search jumped to. While the reader is in it, Esc returns like `back`. */
   readonly searchTarget: Scene | undefined;
+  /** The scene that was opened. */
+  readonly target: Scene | undefined;
+  /** The bookmark before the jump. */
+  readonly bookmark: Bookmark | undefined;
   /** The search result that was opened, for the front end to scroll to. */
   readonly searchHit: Pick<SearchHit, 'part' | 'paragraph'> | undefined;
 }

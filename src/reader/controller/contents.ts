@@ -1,11 +1,9 @@
 import { backgroundsOf } from '../../book/background.ts';
 import { progressKeysOf } from '../../book/exercises/progress-keys.ts';
-import { builtInLevels } from '../../book/levels.ts';
 import { chapterProgress } from '../../book/progress.ts';
 import { contentSectionsOf } from '../reference/back-matter.ts';
 import type { BookState } from './book-state.ts';
-import { isInLevels } from './book-state.ts';
-import { LEVELS } from './levels.ts';
+import { hasLevelLayout, isInLevels } from './book-state.ts';
 import type { BookLocation } from './locations.ts';
 
 interface ContentsEntry extends BookLocation {
@@ -14,13 +12,17 @@ interface ContentsEntry extends BookLocation {
   readonly tasks: readonly string[];
 }
 
+/** A folder's contents must also list its other chapters, and a presentation keeps no results. */
+export const showsLevelMap = (state: BookState): boolean =>
+  isInLevels(state) || (hasLevelLayout(state) && state.chapters.length === 1 && state.presentation === undefined);
+
 /**
  * Lists every section in reading order, each followed by its optional background (with `part`).
  * Within the levels, it lists those instead.
  */
 export function listContentsEntries(state: BookState): readonly ContentsEntry[] {
-  if (isInLevels(state))
-    return builtInLevels().sections.map(({ number, title }, scene) => ({ chapter: LEVELS, scene, number, title, tasks: [] }));
+  if (showsLevelMap(state))
+    return state.reading.scenes.map(({ number, title }, scene) => ({ chapter: state.chapter, scene, number, title, tasks: [] }));
   return state.chapters.flatMap((chapter, c) =>
     contentSectionsOf(chapter).flatMap((section, scene): readonly ContentsEntry[] => {
       const place = { chapter: c, scene, number: section.number };

@@ -1,9 +1,10 @@
-import { builtInLevels, isLevel } from '../../book/levels.ts';
+import { builtInLevels } from '../../book/levels.ts';
 import type { ReaderProgress } from '../../book/progress.ts';
 import type { Chapter } from '../../book/types.ts';
 import { Problem } from '../../core/problem.ts';
 import { clipInput } from '../../core/text.ts';
 import { listLevelResults } from '../progress/levels.ts';
+import { contentSectionsOf } from '../reference/back-matter.ts';
 import { isBuiltInChapter } from '../reference/glossary.ts';
 
 /**
@@ -18,25 +19,32 @@ export const chapterAt = (chapters: readonly Chapter[], index: number): Chapter 
   index === LEVELS ? builtInLevels() : chapters[index];
 
 interface LevelLocation {
-  readonly chapter: typeof LEVELS;
+  readonly chapter: number;
   readonly scene: number;
 }
 
-/** The first unsolved level, or else the finish. */
-export function nextLevel(progress: ReaderProgress): LevelLocation {
-  const levels = listLevelResults(progress);
-  const unsolved = levels.findIndex(({ status }) => status !== 'solved');
-  return { chapter: LEVELS, scene: unsolved < 0 ? levels.length : unsolved };
+/** The first unsolved level of a chapter, or else its last section. */
+export function nextLevel(progress: ReaderProgress, chapters: readonly Chapter[] = [], index: number = LEVELS): LevelLocation {
+  const chapter = chapterAt(chapters, index) ?? builtInLevels();
+  const unsolved = listLevelResults(progress, chapter).find(({ status }) => status !== 'solved');
+  const slugs = contentSectionsOf(chapter).map(({ slug }) => slug);
+  return { chapter: index, scene: unsolved === undefined ? slugs.length - 1 : slugs.indexOf(unsolved.slug) };
 }
 
-/** Finds a level by number or slug. An empty name means the next level. */
-export function findLevel(name: string, progress: ReaderProgress): LevelLocation | Problem {
+/** Finds a level of a chapter by number or slug. An empty name means the next level. */
+export function findLevel(
+  name: string,
+  progress: ReaderProgress,
+  chapters: readonly Chapter[] = [],
+  index: number = LEVELS,
+): LevelLocation | Problem {
   const wanted = name.trim().toLowerCase();
-  if (wanted === '') return nextLevel(progress);
-  const scene = builtInLevels().sections.findIndex(
-    (section, i) => section.slug === wanted || (isLevel(section) && String(i + 1) === wanted),
-  );
-  if (scene >= 0) return { chapter: LEVELS, scene };
-  const names = listLevelResults(progress).map(({ level, slug }) => `${level} ${slug}`);
+  if (wanted === '') return nextLevel(progress, chapters, index);
+  const chapter = chapterAt(chapters, index) ?? builtInLevels();
+  const levels = listLevelResults(progress, chapter);
+  const slug = levels.find(({ level }) => String(level) === wanted)?.slug ?? wanted;
+  const scene = contentSectionsOf(chapter).findIndex((section) => section.slug === slug);
+  if (scene >= 0) return { chapter: index, scene };
+  const names = levels.map(({ level, slug }) => `${level} ${slug}`);
   return new Problem(`there is no level "${clipInput(name)}"`, `give a number or a name: ${names.join(', ')}`);
 }

@@ -21,7 +21,7 @@ import {
   returnToUnread,
   showBackground,
 } from '../state/reader-state.ts';
-import { chapterAt, findLevel, hasLevels, LEVELS } from './levels.ts';
+import { chapterAt, findLevel, hasLevels } from './levels.ts';
 
 export interface BookLocation {
   readonly chapter: number;
@@ -41,8 +41,7 @@ const MAX_REPEATED_QUESTIONS = 3;
 export function buildScenesForReader(chapters: readonly Chapter[], index: number, progress: ReaderProgress): readonly Scene[] {
   const chapter = chapterAt(chapters, index);
   if (chapter === undefined) return [];
-  // The levels define no terms, but their pictures must show which node leads.
-  if (index === LEVELS) return buildScenes(chapter, ['leader']);
+  if (chapter.layout === 'levels') return buildScenes(chapter);
   const terms = chapters.slice(0, index).flatMap((earlier) => earlier.terms);
   // A question that can be drawn anew waits for `review`, which has a simulator to draw it.
   const missed = missedQuestions(chapters[index - 1], progress).filter((item) => generatorOf(item) === undefined);

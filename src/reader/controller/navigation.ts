@@ -1,4 +1,4 @@
-import { chapterProgress } from '../../book/progress.ts';
+import { type Bookmark, chapterProgress, withBookmark } from '../../book/progress.ts';
 import { returnToReadingPosition } from '../state/navigation.ts';
 import type { RunPart } from '../state/page-parts.ts';
 import { goToScene, type ReaderState, recallAnswers, revealedParts, runStateOf, skipAnimation } from '../state/reader-state.ts';
@@ -33,12 +33,13 @@ export function jump(
   const { chapter, reading, panel, activity } = state;
   const searchTarget = lookup && target.scenes[target.scene];
   const entry = { chapter, reading: skipAnimation(reading), panel, activity, searchTarget, searchHit: lookup?.hit };
+  const visit = { target: target.scenes[target.scene], bookmark: state.progress.at };
   const origin = { chapter: reading.scenes[reading.scene]?.number || 'the levels', review: 'the review', practice: 'your practice' }[
     activity.kind
   ];
   return {
     ...showReading(state, to, target),
-    backStack: [...state.backStack, entry].slice(-MAX_BACK_STACK),
+    backStack: [...state.backStack, { ...entry, ...visit }].slice(-MAX_BACK_STACK),
     notice: `Type back to return to ${origin}.`,
   };
 }
@@ -67,9 +68,12 @@ export function followLink(state: BookState, place: BookLocation, visited: Visit
 export function goBack(state: BookState): BookState {
   const last = state.backStack.at(-1);
   if (last === undefined) return { ...state, notice: 'There is no jump to return from. ↑ shows earlier examples and sections.' };
-  const { chapter, reading, panel, activity } = last;
+  const { chapter, reading, panel, activity, bookmark } = last;
+  const { progress } = state;
   return withSavedAnswers({
     ...state,
+    // The levels have no bookmark to replace that of the visit. No bookmark means the book's start.
+    progress: isInLevels(last) && progress.at !== bookmark ? withBookmark(progress, bookmark ?? startOf(state.chapters)) : progress,
     chapter,
     reading,
     panel,
@@ -77,6 +81,14 @@ export function goBack(state: BookState): BookState {
     overlay: undefined,
     backStack: state.backStack.slice(0, -1),
   });
+}
+
+const startOf = ([first]: BookState['chapters']): Bookmark => ({ chapter: first?.slug ?? '', section: first?.sections[0]?.slug ?? '' });
+
+/** True on the page of the book that a level has pointed to. Only reading on from there moves the bookmark. */
+export function isVisitingFromLevel({ backStack, reading }: BookState): boolean {
+  const origin = backStack.at(-1);
+  return origin !== undefined && isInLevels(origin) && origin.target === reading.scenes[reading.scene];
 }
 
 /** Points may have been ticked in a review since the reader left the page. */
@@ -101,7 +113,8 @@ export function moveByChapter(state: BookState, by: 1 | -1): BookState {
 /** Advances past the last part of a chapter or a review. */
 export function leaveChapter(state: BookState): BookState {
   if (state.activity.kind !== 'chapter') return goBack(state);
-  if (isInLevels(state)) return followLink(state, bookmarkedLocation(state.chapters, state.progress.at), undefined);
+  // Going on to the book is no visit, so there is no way back.
+  if (isInLevels(state)) return { ...followLink(state, bookmarkedLocation(state.chapters, state.progress.at), undefined), backStack: [] };
   const chapter = state.chapter + 1;
   if (state.chapters[chapter] === undefined)
     return { ...state, notice: 'That was the last page. Type practice, review, contents or quit.' };

@@ -23,7 +23,7 @@ import { appendToLinkLog, appendToLog } from './command-log.ts';
 import { applyClusterUpdate, applyExerciseUpdate, sendToExercise } from './exercises.ts';
 import { closeLink, closeLinkOnReturn, openLink } from './link-sandbox.ts';
 import { effectsForNewParts } from './load-parts.ts';
-import { dismiss, followLink, tryExample } from './navigation.ts';
+import { dismiss, followLink, isVisitingFromLevel, tryExample } from './navigation.ts';
 import { moveOverlaySelection, openOverlayItem } from './overlays.ts';
 import { applyPlayerAction, closePlayerFor, openPlayerOnOutput, playExample, redirectToPlayer, showExamplePlay } from './player.ts';
 import { announceDueSkills, gradePractice, isLookingUp, showQuestion, startPractice } from './practice.ts';
@@ -185,6 +185,6 @@ function applyUserAction(state: BookState, action: UserAction): ReducerResult {
 /** Records predictions and the bookmark after every step, so quitting loses nothing. */
 function recordProgress(current: BookState, before: ReaderState): BookState {
   const state = recordPredictions(markSpoiledPrediction(current), before);
-  if (state.activity.kind !== 'chapter' || isLookingUp(state) || isInLevels(state)) return state;
+  if (state.activity.kind !== 'chapter' || isLookingUp(state) || isInLevels(state) || isVisitingFromLevel(state)) return state;
   return { ...state, progress: withBookmark(state.progress, createBookmark(state)) };
 }

@@ -16,7 +16,7 @@ export function startPresentation(
   // A list of sources is normally left out, but a presentation needs at least one scene.
   const sections =
     contentSectionsOf(source).length > 0 ? source.sections : source.sections.map((section) => ({ ...section, slug: 'start' }));
-  const lesson = { ...source, sections, technical: true };
+  const lesson = { ...source, sections, technical: source.layout !== 'levels' };
   // The glossary refers to the book's sections by their numbers.
   const [chapter = lesson] = isBuiltInChapter(source) ? [] : numberWorkshopScenes([lesson]);
   const presentation = createPresentation(chapter, position);

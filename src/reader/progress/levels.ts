@@ -1,6 +1,7 @@
 import { progressKeysOf } from '../../book/exercises/progress-keys.ts';
-import { builtInLevels, isLevel, LEVELS_SLUG } from '../../book/levels.ts';
+import { builtInLevels, isLevel } from '../../book/levels.ts';
 import { exerciseProgress, type ReaderProgress } from '../../book/progress.ts';
+import type { Chapter } from '../../book/types.ts';
 import { joinWithAnd } from '../../core/text.ts';
 
 export interface LevelResult {
@@ -10,13 +11,11 @@ export interface LevelResult {
   readonly status: 'solved' | 'skipped' | 'open';
 }
 
-export function listLevelResults(progress: ReaderProgress): readonly LevelResult[] {
-  return builtInLevels()
-    .sections.filter(isLevel)
-    .map((section, i) => {
-      const { state } = exerciseProgress(progress, LEVELS_SLUG, progressKeysOf(section)[0] ?? '');
-      return { level: i + 1, slug: section.slug, title: section.title, status: state === 'solved' || state === 'skipped' ? state : 'open' };
-    });
+export function listLevelResults(progress: ReaderProgress, chapter: Chapter = builtInLevels()): readonly LevelResult[] {
+  return chapter.sections.filter(isLevel).map((section, i) => {
+    const { state } = exerciseProgress(progress, chapter.slug, progressKeysOf(section)[0] ?? '');
+    return { level: i + 1, slug: section.slug, title: section.title, status: state === 'solved' || state === 'skipped' ? state : 'open' };
+  });
 }
 
 /** The mark of a level on the map. */
@@ -29,6 +28,7 @@ export const formatSolvedLevels = (levels: readonly LevelResult[]): string => `$
 /** The result on the last page of the levels, as Markdown. */
 export function formatLevelsScore(levels: readonly LevelResult[]): string {
   const open = levels.filter(({ status }) => status !== 'solved').map(({ level }) => String(level));
-  if (open.length === 0) return `**✓ You have solved all ${levels.length} levels.**`;
+  if (open.length === 0)
+    return `**✓ Congratulations! You have solved ${levels.length === 1 ? 'the level' : `all ${levels.length} levels`}.**`;
   return `**Levels: ${formatSolvedLevels(levels)}.** Still open: ${joinWithAnd(open)}. \`levels ${open[0]}\` goes back.`;
 }

@@ -2,6 +2,7 @@ import { runLinesOf, statementsOf } from '../../book/command-lines.ts';
 import type { Interaction } from '../../book/exercises/interaction.ts';
 import type { Scoring } from '../../book/exercises/kind.ts';
 import { kindOf } from '../../book/exercises/registry.ts';
+import { displayNumberOf } from '../../book/levels.ts';
 import type { ProseNode } from '../../book/markdown/model.ts';
 import type { ExerciseProgress } from '../../book/progress.ts';
 import { inheritedCommandLists } from '../../book/run/section-setup.ts';
@@ -155,15 +156,17 @@ export interface ReviewItem {
 
 /** Builds a chapter's scenes. `repeated` parts are appended to the last one, before the score. */
 export function buildScenes(chapter: Chapter, earlierTerms: Iterable<string> = [], repeated: readonly PagePart[] = []): readonly Scene[] {
-  const knownTerms = new Set([...earlierTerms, ...(chapter.technical === true ? ASSUMED_TERMS : [])]);
+  const hasLevels = chapter.layout === 'levels';
+  // Levels define no terms, but their pictures must show which node leads.
+  const knownTerms = new Set([...earlierTerms, ...(chapter.technical === true ? ASSUMED_TERMS : hasLevels ? ['leader'] : [])]);
   const setups = inheritedCommandLists(chapter);
   const scenes = contentSectionsOf(chapter).map((section): Scene => {
     for (const term of section.terms) knownTerms.add(term);
-    const { slug, number, title } = section;
+    const { slug, title } = section;
     const setup = setups.get(section);
     return {
       slug,
-      number,
+      number: displayNumberOf(chapter, section),
       title,
       knownTerms: new Set(knownTerms),
       newTerms: section.terms,
@@ -174,7 +177,9 @@ export function buildScenes(chapter: Chapter, earlierTerms: Iterable<string> = [
   });
   const last = scenes.at(-1);
   if (last === undefined) return scenes;
-  const parts: readonly PagePart[] = [...last.parts, ...repeated, { kind: 'score' }];
+  const score: PagePart = { kind: 'score' };
+  // The finish of the levels congratulates first.
+  const parts = hasLevels && !last.parts.some(isInteractivePart) ? [score, ...last.parts] : [...last.parts, ...repeated, score];
   return [...scenes.slice(0, -1), { ...last, parts }];
 }
 

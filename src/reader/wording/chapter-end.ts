@@ -1,7 +1,7 @@
 import type { InputDevice } from '../../book/exercises/view.ts';
 import type { Block } from '../../view/block.ts';
 import type { BookState } from '../controller/book-state.ts';
-import { currentChapter, isInLevels } from '../controller/book-state.ts';
+import { currentChapter, hasLevelLayout } from '../controller/book-state.ts';
 import { listSkills } from '../practice/skills.ts';
 import { formatLevelsScore, listLevelResults } from '../progress/levels.ts';
 import { describeBookResult } from '../progress/overview.ts';
@@ -23,8 +23,13 @@ export interface ChapterEnd {
 
 export function chapterEndOf(state: BookState, device: InputDevice): ChapterEnd {
   const { chapters, chapter, activity, reading, progress } = state;
-  if (isInLevels(state))
-    return { score: formatLevelsScore(listLevelResults(progress)), reviewCommand: undefined, practiceTopic: undefined, overview: [] };
+  if (hasLevelLayout(state))
+    return {
+      score: formatLevelsScore(listLevelResults(progress, currentChapter(state))),
+      reviewCommand: undefined,
+      practiceTopic: undefined,
+      overview: [],
+    };
   const reviewing = activity.kind === 'review';
   const current = currentChapter(state);
   const command = reviewing || chapters.length === 1 ? 'review' : `review ${current.number}`;

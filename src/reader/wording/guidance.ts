@@ -1,7 +1,7 @@
 import { codeSpansOf, hintsOf } from '../../book/exercises/hints.ts';
 import { commandNamed } from '../../commands/index.ts';
 import { FREE_PROMPT_GUIDANCE } from '../../commands/prompt/interpret.ts';
-import { type BookState, isInLevels } from '../controller/book-state.ts';
+import { type BookState, hasLevelLayout } from '../controller/book-state.ts';
 import { isClusterHidden, openQuestionOf } from '../controller/disclosure.ts';
 import { nextEnterAction } from '../state/navigation.ts';
 import { type ExercisePart, type InteractivePart, takesCommands } from '../state/page-parts.ts';
@@ -12,7 +12,7 @@ import { requestsFor } from './suggestions.ts';
 export function describeActions(state: BookState): readonly string[] {
   if (state.link !== undefined || state.presentation !== undefined) return FREE_PROMPT_GUIDANCE;
   const question = openQuestionOf(state);
-  const overview = isInLevels(state) ? '`levels` shows the map' : '`contents` lists the sections';
+  const overview = hasLevelLayout(state) ? '`levels` shows the map' : '`contents` lists the sections';
   const ways = `${state.backStack.length > 0 ? '`back` returns' : overview} · \`quit\` saves and leaves`;
   if (question !== undefined) return [...describeAnswering(state, question), `\`skip\` moves on · ${ways}`];
   const step =

@@ -3,7 +3,7 @@ import { chapterProgress } from '../../book/progress.ts';
 import type { Line } from '../../view/block.ts';
 import type { TrackedWrite } from '../../view/tracked-writes.ts';
 import type { BookState } from '../controller/book-state.ts';
-import { currentChapter, isInLevels } from '../controller/book-state.ts';
+import { currentChapter, hasLevelLayout } from '../controller/book-state.ts';
 import { disclosureOf, isClusterHidden } from '../controller/disclosure.ts';
 import type { DiagramOptions } from '../format/cluster-model.ts';
 import { AVAILABILITY_TERMS, checkedModelOf, renderVerdictLine, type VerdictTopic } from '../format/consistency-verdict.ts';
@@ -141,7 +141,7 @@ export function formatChapterProgress(state: BookState): string {
     const note = isContrast ? contrast : describeUnread(state, skill);
     return `${note === undefined ? '' : `${note} · `}${current.number} of ${plan.length}`;
   }
-  if (isInLevels(state)) return formatSolvedLevels(listLevelResults(state.progress));
+  if (hasLevelLayout(state)) return formatSolvedLevels(listLevelResults(state.progress, currentChapter(state)));
   const { sections, slug, number } = currentChapter(state);
   if (state.activity.kind === 'review') return `chapter ${number}`;
   const { done, total } = countTasks(sections, chapterProgress(state.progress, slug));

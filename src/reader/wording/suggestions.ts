@@ -1,4 +1,5 @@
 import { statementsOf } from '../../book/command-lines.ts';
+import { codeSpansOf } from '../../book/exercises/hints.ts';
 import { commandPattern } from '../../book/exercises/patterns.ts';
 import { formatValue } from '../../lang/format.ts';
 import { findSystem } from '../../systems/index.ts';
@@ -38,6 +39,33 @@ export function exerciseSuggestions(reading: ReaderState): ReadonlyMap<string, s
   const verbs = part?.interaction.cluster?.usefulVerbs(part.exercise).filter((verb) => !NEVER_SUGGESTED.has(verb));
   const system = (part && reading.exerciseClusters.get(part)?.overview.system) ?? '';
   return verbs && new Map(verbs.sort().map((verb) => [commandPattern(verb, system) ?? `help ${verb}`, `help ${verb}`]));
+}
+
+const taughtCommands = new WeakMap<PagePart, readonly string[]>();
+
+/** The code spans of a level's question that are commands. Parsing Markdown is too slow for every frame. */
+function commandsTaughtBy(part: PagePart): readonly string[] {
+  const commands = taughtCommands.get(part) ?? (part.kind === 'exercise' ? codeSpansOf(part.exercise.question) : []);
+  taughtCommands.set(part, commands);
+  return commands;
+}
+
+/**
+ * For each verb of a level's solutions and near misses, the command as the latest level so far
+ * teaches it, and else its pattern. Those of the level itself come first.
+ */
+export function levelCommands(reading: ReaderState): readonly string[] {
+  const part = currentExercise(reading);
+  const verbs = new Set(part?.interaction.cluster?.usefulVerbs(part.exercise).toSorted());
+  const system = (part && reading.exerciseClusters.get(part)?.overview.system) ?? '';
+  const commands = new Map<string, string>();
+  for (const { parts } of reading.scenes.slice(0, reading.scene + 1).toReversed())
+    for (const command of parts.flatMap(commandsTaughtBy)) {
+      const verb = /^(?:\S+: )?(\S+)/.exec(command)?.[1] ?? '';
+      if (verbs.has(verb) && !commands.has(verb)) commands.set(verb, command);
+    }
+  const untaught = [...verbs].filter((verb) => !commands.has(verb)).flatMap((verb) => commandPattern(verb, system) ?? []);
+  return [...commands.values(), ...untaught];
 }
 
 export function commandsToTry(reading: ReaderState): readonly string[] {

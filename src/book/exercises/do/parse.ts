@@ -6,7 +6,7 @@ import type { YamlMap } from '../../parse/yaml.ts';
 import { COMMON_EXERCISE_KEYS, parseCommonFields } from '../fields.ts';
 import type { CommandExercise, NearMiss } from './types.ts';
 
-const DO_KEYS = [...COMMON_EXERCISE_KEYS, 'again', 'goal', 'solution', 'also', 'near'];
+const DO_KEYS = [...COMMON_EXERCISE_KEYS, 'again', 'goal', 'solution', 'also', 'near', 'more'];
 const BREAK_KEYS = [...DO_KEYS, 'most'];
 const NEAR_MISS: MappingShape = { what: 'a near miss', keys: ['commands', 'when', 'feedback'], remedy: 'give it commands: and feedback:' };
 
@@ -21,8 +21,9 @@ export function parseCommandExercise(map: YamlMap, kind: 'do' | 'break' | 'repai
   const also = fields.items('also').map((alternative) => fields.commandsOf(alternative, 'also'));
   const near = fields.mappings('near', NEAR_MISS, parseNearMiss);
   const most = kind === 'break' && fields.has('most') ? fields.integer('most', 1, 99, '5') : undefined;
+  const more = fields.has('more') ? fields.text('more', 'For more, type `learn 2.1`.') : undefined;
   if (common === undefined || fields.problems.length > 0) return fields.problems;
-  return { kind: 'do', ...common, again, goal, solution, also, near, ...(most === undefined ? {} : { most }) };
+  return { kind: 'do', ...common, again, goal, solution, also, near, ...(most === undefined ? {} : { most }), ...(more && { more }) };
 }
 
 function parseNearMiss(fields: YamlFieldReader): NearMiss | undefined {

@@ -1,7 +1,7 @@
 import { maxOf } from '../../../core/arrays.ts';
 import { sanitizeForTerminal } from '../../../core/text.ts';
-import { isInLevels } from '../../../reader/controller/book-state.ts';
-import { formatSectionProgress, listContentsEntries } from '../../../reader/controller/contents.ts';
+import { currentChapter } from '../../../reader/controller/book-state.ts';
+import { formatSectionProgress, listContentsEntries, showsLevelMap } from '../../../reader/controller/contents.ts';
 import { LEVEL_MARKS, listLevelResults } from '../../../reader/progress/levels.ts';
 import { type Line, styled } from '../../../view/block.ts';
 import { renderLine } from '../../../view/render.ts';
@@ -16,7 +16,7 @@ export function renderContents(
   selected: number,
   width: number,
 ): { readonly rows: readonly string[]; readonly selectedRow: number } {
-  if (isInLevels(state)) return { rows: renderLevelMap(state, selected, width), selectedRow: selected };
+  if (showsLevelMap(state)) return { rows: renderLevelMap(state, selected, width), selectedRow: selected };
   const rows: string[] = [];
   let selectedRow = 0;
   const addRow = (line: Line): void => void rows.push(clipStyled(renderLine(line, state.look), width));
@@ -38,11 +38,11 @@ export function renderContents(
 }
 
 function renderLevelMap(state: TuiState, selected: number, width: number): readonly string[] {
-  const results = listLevelResults(state.progress);
+  const results = listLevelResults(state.progress, currentChapter(state));
   const entries = listContentsEntries(state);
   const titleWidth = maxOf(entries.map(({ title }) => title.length));
   return entries.map(({ number, title }, i) => {
-    const status = results[i]?.status ?? 'open';
+    const status = results.find(({ slug }) => slug === state.reading.scenes[i]?.slug)?.status ?? 'open';
     const line: Line = [
       i === selected ? styled('▸ ', 'accent') : '  ',
       styled(`${number.padEnd(10)}${title.padEnd(titleWidth)}  `, i === selected ? 'accent' : 'strong'),

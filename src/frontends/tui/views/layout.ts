@@ -1,6 +1,7 @@
 import { sanitizeForTerminal } from '../../../core/text.ts';
-import { LEVELS } from '../../../reader/controller/levels.ts';
+import { chapterAt } from '../../../reader/controller/levels.ts';
 import { currentScene, type PresentationState } from '../../../reader/presentation/state.ts';
+import { isInteractivePart } from '../../../reader/state/page-parts.ts';
 import { textBlock } from '../../../view/block.ts';
 import { MAX_PLAYER_WIDTH } from '../../../view/play/player-screen.ts';
 import { render } from '../../../view/render.ts';
@@ -44,12 +45,12 @@ export function computeLayout(state: LayoutState): ScreenLayout {
   const { size, presentation, overlay, panel, player } = state;
   const { rows } = size;
   const isRoomy = rows >= MIN_ROOMY_ROWS;
-  const isLevel = presentation === undefined && state.chapter === LEVELS;
+  const isLevel = state.activity?.kind === 'chapter' && chapterAt(state.chapters ?? [], state.chapter ?? 0)?.layout === 'levels';
   const isBook = presentation === undefined && !isLevel;
   const columns = Math.min(size.columns, isBook && (player === undefined || overlay !== undefined) ? BOOK_COLUMNS : WIDE_COLUMNS);
   const { headerHeight, stageHeight } =
     presentation === undefined
-      ? readerHeader(size, isLevel)
+      ? readerHeader(size, isLevel, !isLevel || panel?.open === true || isLevelScene(state))
       : presentationHeader(rows, overlay === undefined && (panel?.open === true || hasCluster(presentation)));
   const width = Math.max(8, isBook ? Math.min(MAX_TEXT_WIDTH, columns - 3) : columns - 2);
   const bodyHeight = Math.max(1, rows - headerHeight - (rows >= 5 ? 2 : 1)) - wrapSaveWarning(state).length;
@@ -67,13 +68,16 @@ const MIN_ROWS_FOR_BOOK_STAGE = 30;
 const MIN_ROWS_FOR_LEVEL_STAGE = 22;
 const MIN_ROOMY_ROWS = 36;
 
-function readerHeader({ columns, rows }: TuiState['size'], isLevel: boolean): HeaderShape {
-  if (columns < MIN_STAGE_WIDTH || rows < (isLevel ? MIN_ROWS_FOR_LEVEL_STAGE : MIN_ROWS_FOR_BOOK_STAGE))
+function readerHeader({ columns, rows }: TuiState['size'], isLevel: boolean, hasStage: boolean): HeaderShape {
+  if (!hasStage || columns < MIN_STAGE_WIDTH || rows < (isLevel ? MIN_ROWS_FOR_LEVEL_STAGE : MIN_ROWS_FOR_BOOK_STAGE))
     return { headerHeight: rows >= 14 ? 4 : rows >= 9 ? 2 : 0, stageHeight: 0 };
   const [stageHeight, blankRows] = rows >= MIN_ROOMY_ROWS ? [ROOMY_STAGE_HEIGHT, 1] : [STAGE_HEIGHT, 0];
   // Besides the title and the divider, the book has a row for the writes that it tracks.
   return { headerHeight: stageHeight + (isLevel ? 2 : 3) + blankRows, stageHeight };
 }
+
+/** An opening or a finish that is only text needs its rows more than a picture. */
+const isLevelScene = ({ reading }: LayoutState): boolean => reading?.scenes[reading.scene]?.parts.some(isInteractivePart) === true;
 
 const MAX_STAGE_HEIGHT = 14;
 

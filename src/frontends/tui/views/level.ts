@@ -1,6 +1,4 @@
-import { codeSpansOf } from '../../../book/exercises/hints.ts';
 import type { ExerciseView } from '../../../book/exercises/view.ts';
-import { currentExercise, type ReaderState } from '../../../reader/state/reader-state.ts';
 import { styled } from '../../../view/block.ts';
 import { textWidth } from '../../../view/text-width.ts';
 import type { RowRenderer } from './renderer.ts';
@@ -22,18 +20,4 @@ export function renderLevel({ question, parts }: ExerciseView, number: string, i
   const banner = ` ✓ ${number.toUpperCase()} SOLVED `;
   const rule = '━'.repeat(Math.max(0, Math.floor((draw.width - textWidth(banner)) / 2)));
   return [draw.line([styled(`${rule}${banner}${rule}`, 'ok')]), ...gap, ...prose(lesson.markdown)];
-}
-
-/**
- * The commands of earlier levels that this level's solutions and near misses use. Each level
- * introduces one, in the first code span of its question.
- */
-export function listEarlierCommands(reading: ReaderState): readonly string[] {
-  const part = currentExercise(reading);
-  const verbs = part?.interaction.cluster?.usefulVerbs(part.exercise) ?? [];
-  const introduced = reading.scenes
-    .slice(0, reading.scene)
-    .flatMap(({ parts }) => parts)
-    .flatMap((earlier) => (earlier.kind === 'exercise' ? codeSpansOf(earlier.exercise.question).slice(0, 1) : []));
-  return [...new Set(introduced)].filter((command) => verbs.some((verb) => command.startsWith(`${verb} `)));
 }

@@ -1,6 +1,6 @@
 import type { ReaderProgress } from '../../../book/progress.ts';
 import { maxOf, pushAll } from '../../../core/arrays.ts';
-import { isInLevels } from '../../../reader/controller/book-state.ts';
+import { hasLevelLayout } from '../../../reader/controller/book-state.ts';
 import { type BackgroundPart, isInteractivePart, type PagePart, type RunPart } from '../../../reader/state/page-parts.ts';
 import { exerciseStateOf, exerciseViewOf, revealedParts, runStateOf, takesText } from '../../../reader/state/reader-state.ts';
 import { feedbackFor, questionViewOf } from '../../../reader/state/selectors.ts';
@@ -107,7 +107,7 @@ export function renderPart(state: TuiState, part: PagePart, draw: RowRenderer): 
     case 'run':
       return renderExampleRun(reading, part, draw, computeLayout(state).bodyHeight);
     case 'exercise': {
-      if (isInLevels(state))
+      if (hasLevelLayout(state) && part.exercise.kind === 'do')
         return renderLevel(
           exerciseViewOf(reading, part, 'keyboard'),
           reading.scenes[reading.scene]?.number ?? '',

@@ -1,17 +1,16 @@
 import type { CommandLogEntry } from '../../../reader/controller/book-state.ts';
-import { isInLevels } from '../../../reader/controller/book-state.ts';
+import { hasLevelLayout } from '../../../reader/controller/book-state.ts';
 import { openQuestionOf } from '../../../reader/controller/disclosure.ts';
 import { scoreWarningOf } from '../../../reader/controller/predictions.ts';
 import { takesCommands } from '../../../reader/state/page-parts.ts';
 import { revealedParts } from '../../../reader/state/reader-state.ts';
 import { LABELS } from '../../../reader/wording/labels.ts';
-import { commandsToTry } from '../../../reader/wording/suggestions.ts';
+import { commandsToTry, levelCommands } from '../../../reader/wording/suggestions.ts';
 import { type Line, styled } from '../../../view/block.ts';
 import { hasLaneHeadings } from '../../../view/diagram/figure.ts';
 import { render } from '../../../view/render.ts';
 import type { TuiState } from '../state/tui-state.ts';
 import { computeLayout } from './layout.ts';
-import { listEarlierCommands } from './level.ts';
 import { renderPage } from './page.ts';
 import { createRowRenderer, type RowRenderer } from './renderer.ts';
 
@@ -117,7 +116,7 @@ function renderEntry({ command, blocks, remark }: CommandLogEntry, draw: RowRend
 /** Suggestions for a reader who has not typed anything yet. */
 function renderSuggestions(state: TuiState, draw: RowRenderer): readonly string[] {
   const { reading } = state;
-  const commands = isInLevels(state) ? [...listEarlierCommands(reading), 'why', 'undo', 'levels'] : commandsToTry(reading);
+  const commands = hasLevelLayout(state) ? [...levelCommands(reading), 'why', 'undo'] : commandsToTry(reading);
   const words = commands.flatMap((text, i): Line => [i === 0 ? '' : '    ', { text: text.replaceAll(' ', '\u00a0'), style: 'command' }]);
   return [
     draw.line([{ text: scoreWarningOf(state) ?? LABELS.suggestions, style: 'dim' }]),

@@ -44,7 +44,7 @@ export function LandingPage(): ReactElement {
             </button>
           </div>
           <p>
-            New to this? <a href={sceneHash(state.chapters, nextLevel(state.progress))}>Play twelve short levels</a> first.
+            New to this? <a href={sceneHash(state.chapters, nextLevel(state.progress))}>Play fifteen short levels</a> first.
           </p>
         </div>
         <div className="card landing-cluster">
