@@ -31,7 +31,7 @@ Without a command the textbook opens where you left off.
 
 Examples:
   cap-tutor                        open the textbook
-  cap-tutor levels                 learn by doing, in half an hour
+  cap-tutor levels                 learn by doing, in 45 minutes
   cap-tutor practice               answer a round of new questions
   cap-tutor lab durable --watch    write your own store
   cap-tutor repl                   start an interactive prompt

@@ -28,7 +28,7 @@ export function builtInLevels(): Chapter {
 /** Adds each exercise's `more` to its lesson. Without the rest of its book, it would point nowhere. */
 export function withBookPointers(chapter: Chapter): Chapter {
   const withPointer = (block: PageBlock): PageBlock => {
-    if (block.kind !== 'exercise' || block.exercise.kind !== 'do' || block.exercise.more === undefined) return block;
+    if (block.kind !== 'exercise' || block.exercise.more === undefined) return block;
     const { lesson = '', more } = block.exercise;
     return { ...block, exercise: { ...block.exercise, lesson: `${lesson.trim()}\n\n${more}` } };
   };

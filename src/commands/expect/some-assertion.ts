@@ -3,16 +3,25 @@ import { clipInput } from '../../core/text.ts';
 import { type ArgumentReader, sourceSpanOf } from '../../lang/argument-reader.ts';
 import type { Statement, WordToken } from '../../lang/statement.ts';
 import type { CommandContext } from '../../session/command.ts';
+import { createLossCheck } from '../../session/lost-writes.ts';
 import { pendingOperationRecord } from '../../session/result-records.ts';
+import type { Value } from '../../sim/process.ts';
+import { displayValue } from '../../view/operation-result.ts';
 import type { ResultRecord } from '../../view/view-model.ts';
 import { type Assertion, type AssertionResult, evaluateAssertion, parseResultAssertion, type ResultAssertion } from './assertions.ts';
+import { describeResult } from './findings.ts';
 
 /** `some read of x by ben at c stale and old`: an earlier command, and what must hold of its result. */
 interface CommandQuery {
   readonly verb: WordToken;
   readonly filters: Partial<Record<'of' | 'by' | 'at' | 'after' | 'level', WordToken>>;
-  readonly tests: readonly ResultAssertion[];
+  readonly tests: readonly Test[];
+  /** How many operations must pass. */
+  readonly count: number;
 }
+
+/** The words are tests that need more than the result. `fenced` means sent with the client's own fencing token. */
+type Test = ResultAssertion | 'lost' | 'waiting' | 'fenced';
 
 /** Stands for every operation that changes a key, such as `set`, `cas` and `append`. */
 const ANY_WRITE = 'write';
@@ -31,50 +40,77 @@ export function parseSomeAssertion(reader: ArgumentReader, { at, options }: Stat
     if (name === undefined || value === undefined) break;
     filters[name] = value;
   }
-  const tests: ResultAssertion[] = [];
+  const tests: Test[] = [];
   while (tests.length === 0 ? reader.remaining > 0 : reader.keyword('and') !== undefined) {
-    const test = parseResultAssertion(reader, undefined);
+    const test = reader.keyword('lost', 'waiting', 'fenced') ?? parseResultAssertion(reader, undefined);
     if (isProblem(test)) return test;
     tests.push(test);
   }
-  return reader.rejectOptions(['level']) ?? { kind: 'some', evaluate: (context) => evaluateQuery(context, { verb, filters, tests }) };
+  const countWord = options.find(({ name }) => name.text === 'count')?.value;
+  if (countWord !== undefined && !/^[1-9]\d{0,5}$/.test(countWord.text))
+    return new Problem('count= must be a positive whole number', 'for example: expect some cas ok count=2', sourceSpanOf(countWord));
+  const query = { verb, filters, tests, count: Number(countWord?.text ?? 1) };
+  return reader.rejectOptions(['level', 'count']) ?? { kind: 'some', evaluate: (context) => evaluateQuery(context, query) };
 }
 
 function evaluateQuery(context: CommandContext, query: CommandQuery): AssertionResult | Problem {
-  const { verb, filters, tests } = query;
-  const isBare = tests.length + Object.keys(filters).length === 0;
+  const { verb, filters, tests, count } = query;
+  const isBare = tests.length + Object.keys(filters).length === 0 && count === 1;
   const numbers = findCommands(context, verb, !isBare);
   if (isProblem(numbers)) return numbers;
   const last = numbers.at(-1);
   if (isBare && last !== undefined) return reportCommand(context, last);
-  const earlier = filters.after === undefined ? [] : findCommands(context, filters.after, true);
+  const earlier = filters.after === undefined ? [] : findCommands(context, filters.after, false);
   if (isProblem(earlier)) return earlier;
-  const node = filters.at && context.resolveNode(filters.at);
-  if (isProblem(node)) return node;
-  return evaluateOperations(context, query, findRecords(context, numbers), findRecords(context, earlier));
+  const nodes = filters.at && findNodes(context, filters.at);
+  if (isProblem(nodes)) return nodes;
+  return evaluateOperations(context, query, findRecords(context, numbers), { nodes, earlier });
 }
 
-/** Reports the latest operation that passes, or else the one that comes closest. `earlier` are those that `after` names. */
+/** Unless a node has that name, `leader` stands for every node that now acts as one. */
+function findNodes(context: CommandContext, name: WordToken): readonly string[] | Problem {
+  const node = context.resolveNode(name);
+  if (!isProblem(node)) return [context.state.name(node)];
+  return name.text === 'leader' ? context.session.overview().nodes.flatMap(({ name, leads }) => (leads ? [name] : [])) : node;
+}
+
+interface ResolvedFilters {
+  readonly nodes: readonly string[] | undefined;
+  /** The numbers of the commands that `after` names. */
+  readonly earlier: readonly number[];
+}
+
+/** An operation counts only if it was the same client's, and had succeeded. Any other command counts for all clients. */
+function follows({ state }: CommandContext, { n, client, call = 0 }: ResultRecord, earlier: number): boolean {
+  const other = state.results.get(earlier);
+  if (other === undefined) return !state.open.has(earlier) && earlier < n;
+  return other.client === client && other.outcome === 'ok' && (other.return ?? call) < call;
+}
+
+/** Reports the latest operation that passes, or else the one that comes closest. */
 function evaluateOperations(
   context: CommandContext,
-  { verb, filters, tests }: CommandQuery,
+  { verb, filters, tests, count }: CommandQuery,
   records: readonly ResultRecord[],
-  earlier: readonly ResultRecord[],
+  { nodes, earlier }: ResolvedFilters,
 ): AssertionResult {
   const matches = (wanted: WordToken | undefined, found: string | undefined): boolean => wanted === undefined || wanted.text === found;
   const hasLevel = ({ level }: ResultRecord): boolean =>
     filters.level === undefined || filters.level.text.toLowerCase() === level?.toLowerCase();
-  const findMismatch = ({ client, node, call = 0 }: ResultRecord): string | undefined => {
-    if (!matches(filters.at, node)) return 'went to another node';
-    if (!matches(filters.by, client)) return `was not sent by ${filters.by?.text}`;
-    const hasPredecessor = earlier.some((other) => other.client === client && other.outcome === 'ok' && (other.return ?? call) < call);
-    return filters.after === undefined || hasPredecessor ? undefined : `did not follow a successful ${filters.after.text}`;
+  const findMismatch = (record: ResultRecord): string | undefined => {
+    if (nodes?.includes(record.node ?? '') === false) return 'went to another node';
+    if (!matches(filters.by, record.client)) return `was not sent by ${filters.by?.text}`;
+    const isInOrder = filters.after === undefined || earlier.some((n) => follows(context, record, n));
+    return isInOrder ? undefined : `did not follow a successful ${filters.after?.text}`;
   };
   const candidates = records
     .filter((record) => matches(filters.of, record.key) && hasLevel(record))
     .map((record) => ({ record, mismatch: findMismatch(record), result: applyTests(context, record, tests) }));
   const eligible = candidates.filter(({ mismatch }) => mismatch === undefined);
-  const closest = eligible.findLast(({ result }) => result?.holds === true) ?? eligible.at(-1);
+  const passing = eligible.filter(({ result }) => result?.holds !== false);
+  const hasTooFew = passing.length > 0 && passing.length < count;
+  if (hasTooFew && passing.at(-1) === eligible.at(-1)) return { holds: false, actual: `there were only ${passing.length}` };
+  const closest = (hasTooFew ? undefined : passing.at(-1)) ?? eligible.at(-1);
   if (closest !== undefined) {
     const { record, result } = closest;
     if (result === undefined) return reportCommand(context, record.n);
@@ -113,10 +149,41 @@ function findRecords({ state }: CommandContext, numbers: readonly number[]): rea
 }
 
 /** The result of the first test that fails, or else of the last. Undefined if there is none. */
-function applyTests(context: CommandContext, { n }: ResultRecord, tests: readonly ResultAssertion[]): AssertionResult | undefined {
+function applyTests(context: CommandContext, record: ResultRecord, tests: readonly Test[]): AssertionResult | undefined {
   const results = tests.flatMap((test) => {
-    const result = evaluateAssertion(context, { ...test, op: n });
+    if (typeof test !== 'string' && test.kind === 'value' && record.answered !== true && record.value !== undefined)
+      return [testWrittenValue(record.value, test.value)];
+    const result = typeof test === 'string' ? applyNamedTest(context, record, test) : evaluateAssertion(context, { ...test, op: record.n });
     return isProblem(result) ? [] : [result];
   });
   return results.find(({ holds }) => !holds) ?? results.at(-1);
+}
+
+function applyNamedTest({ session, state }: CommandContext, record: ResultRecord, test: Extract<Test, string>): AssertionResult {
+  const { n, client } = record;
+  if (test === 'lost') {
+    const holds = session.operations().some((operation) => operation.id === n && createLossCheck(state)(operation));
+    return { holds, actual: holds ? 'it was lost' : 'it was not lost' };
+  }
+  if (test === 'waiting') {
+    const holds = state.open.get(n)?.waitsFor !== undefined;
+    return {
+      holds,
+      actual: holds ? 'it is waiting' : 'it is not waiting',
+      finding: holds ? undefined : describeResult(record, { kind: 'outcome' }),
+    };
+  }
+  const sent = session
+    .path()
+    .find((command) => command.n === n)
+    ?.statement.options.find(({ name }) => name.text === 'fence')?.value.text;
+  const own = [...state.results.map.values()].findLast((row) => row.client === client && row.n < n && row.fencingToken !== undefined);
+  const finding = sent === undefined ? 'carried no token' : `carried token ${sent}`;
+  return { holds: sent !== undefined && Number(sent) === own?.fencingToken, actual: `it ${finding}`, finding };
+}
+
+/** A write returns no value, so the one that it sent is tested. */
+function testWrittenValue(written: Value, expected: string | null): AssertionResult {
+  const finding = `wrote ${displayValue(written)}`;
+  return { holds: (written === null ? null : String(written)) === expected, actual: `it ${finding}`, finding };
 }

@@ -112,7 +112,7 @@ export function addMainCommands(program: Command): void {
   program
     .command('levels')
     .helpGroup(HELP_GROUP.learners)
-    .description('break and fix a cluster in twelve short levels')
+    .description('break and fix a cluster in fifteen short levels')
     .argument('[level]', 'a number or a name; by default the first unsolved level')
     .action((level: string | undefined, _: object, command: Command) => openLevels(level ?? '', command.optsWithGlobals()));
   addClusterOptions(program.command('repl'))

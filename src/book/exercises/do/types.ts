@@ -23,8 +23,6 @@ export interface CommandExercise extends Exercise {
    * (`kind: break`).
    */
   readonly most?: number;
-  /** Markdown that points to another chapter. It follows the lesson if the book has one. */
-  readonly more?: string;
 }
 
 /** A likely wrong attempt at a command exercise, with feedback on the misconception behind it. */
