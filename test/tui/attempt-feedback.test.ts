@@ -52,8 +52,8 @@ describe('an open box', () => {
   });
 
   it('never gives the value that the reader must work out', async () => {
-    const reader = await typeAt('levels/siblings', ['read stock', 'set stock 4', 'why test']);
-    expect(textOf(reader)).toContain('the read at a returned 4');
+    const reader = await typeAt('levels/siblings', ['read stock', 'set stock 4', 'read stock', 'why']);
+    expect(textOf(reader)).toContain('your read at a returned 4');
     expect(textOf(reader).split('Type ')[0]).not.toMatch(/\b5\b/);
   });
 
@@ -94,12 +94,7 @@ describe('why', () => {
       ['crash cp3; why'],
       /About the test's scale.*cp1 and cp2 still formed a majority/,
     ],
-    [
-      'the last box after a win',
-      'levels/last-write-wins',
-      ['partition c', 'append cart milk', 'append cart eggs @c', 'why'],
-      /About the test's read cart r=3:.*milk/,
-    ],
+    ['the last box after a win', 'levels/quorums', ['config level=three', 'why'], /About the test's read x @a:/],
     ['the test by name', 'cart-again', ['delete parking', 'why test'], /About the test's ana: read parking level=all:/],
     ['the test again with more', 'cart-again', ['delete parking', 'why test', 'why more'], /> why more About the test's/],
     ['an older operation that the test decides', 'orphan-entry', ['wait 1ms', 'why'], /About ana@a: set seat ana, in the test:/],

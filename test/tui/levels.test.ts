@@ -4,6 +4,7 @@ import { builtInLevels, isLevel } from '../../src/book/levels.ts';
 import { parseGeneratedCommand } from '../../src/book/parse/fields.ts';
 import { parseLesson } from '../../src/book/parse/lesson.ts';
 import { EMPTY_PROGRESS } from '../../src/book/progress.ts';
+import { validateChapter } from '../../src/book/validate/chapter.ts';
 import { openSession } from '../../src/commands/index.ts';
 import { findLocation } from '../../src/reader/controller/locations.ts';
 import { summarizeProgress } from '../../src/reader/progress/summary.ts';
@@ -61,8 +62,15 @@ it.each([
   ['election', 'set x pear; powerloss a'],
   ['split-brain', 'promote b; set seat ana; set seat ben @b'],
   ['lease', 'ana: unlock job'],
-  ['fencing', 'set job ben; set paid ben @bank fence=6'],
-  ['fencing', 'lock job; set paid ben @bank fence=99'],
+  ['lease', 'pause ana 1m; ana: set paid ana @bank; ben: lock job; ben: set paid ben @bank'],
+  ['fencing', 'ben: set paid ben @bank fence=3; ana: set paid ana @bank fence=1'],
+  ['fencing', 'ben: lock job; ben: set paid ben @bank fence=99; ana: set paid ana @bank fence=1'],
+  ['failover', 'partition c; set order paid; promote b; read order @c'],
+  ['split-brain', 'cas seat free ana; cas seat ana ben'],
+  ['last-write-wins', 'partition c; append cart milk; append cart eggs @c; heal'],
+  ['synchronous', 'config wal_sender_timeout=5s; set order paid; pause a; set order refunded'],
+  ['cap', 'set seat ana; read seat @c; crash c; read seat @c'],
+  ['pacelc', 'read price @c level=all; set price 55; read price @c'],
   ['kubernetes', 'crash cp1 cp2 n1 n2'],
 ])('does not solve the level %s with %s', (slug, line) => {
   const { exercise } = levels.find((level) => level.slug === slug);
@@ -76,7 +84,7 @@ describe('the results of the levels', () => {
     const { at } = reader.state.progress;
     const before = summarizeProgress(reader.state);
     await typeAll(reader, ['levels', 'set x pear', 'next', 'skip', 'levels']);
-    expect(reader.screen).toMatch(/1 of 12 solved[\s\S]*Replicas +✓ solved *\n.*A broken network +skipped *\n.*An old answer *\n/);
+    expect(reader.screen).toMatch(/1 of 15 solved[\s\S]*Replicas +✓ solved *\n.*A broken network +skipped *\n.*An old answer *\n/);
     expect(reader.state.progress.at).toEqual(at);
     const named = { title: 'cap-tutor', chapters: book };
     const progress = importProgress(EMPTY_PROGRESS, formatExport(reader.state.progress, named), named, 'writer');
@@ -85,16 +93,61 @@ describe('the results of the levels', () => {
     expect([after.totals, after.chapters]).toEqual([before.totals, before.chapters]);
   });
 
-  it('lead to the book and back, and from the finish to the bookmark', async () => {
+  it.each([
+    [[], '1 Network partitions'],
+    [['learn 1.1', 'learn 1.2', 'levels 3'], '1.2 A network partition'],
+  ])('keep the bookmark after %j and a visit to the book, and the finish leads to it', async (before, title) => {
     const reader = await readerAt('levels/3');
-    await typeAll(reader, ['learn 3.3', 'back']);
+    await typeAll(reader, before);
+    await typeAll(reader, ['learn 3.3', 'back', 'learn 6.2', 'learn 6.3', 'back', 'back']);
     expect(reader.screen).toContain('Level 3 An old answer');
-    await typeAll(reader, ['levels finish', 'next']);
-    await reader.finishPlayback();
-    await reader.advanceToQuestion();
-    expect(reader.screen).toContain('Levels: 0 of 12 solved');
+    await reader.type('levels finish');
+    expect(reader.screen).toContain('Levels: 0 of 15 solved');
     await reader.press('return');
-    expect(reader.screen).toContain('3.3 Read and write quorums');
+    expect(reader.screen).toContain(title);
+  });
+
+  it('end on one screen, which congratulates first', async () => {
+    const reader = await readerAt('levels/1');
+    for (const { exercise } of levels) await typeAll(reader, [...exercise.solution, 'next']);
+    expect(oneLine(reader.screen)).toMatch(
+      /─ ✓ Congratulations! You have solved all 15 levels\. The ideas.*PACELC.*Next, read the book.*Enter → the book/,
+    );
+  });
+});
+
+it.each([
+  ['replicas', 'set KEY VALUE'],
+  ['last-write-wins', 'append cart ITEM @NODE heal settle partition NODE'],
+  ['lease', 'pause NAME DURATION NAME: lock job NAME: set paid NAME @bank'],
+])('the level %s suggests %s first', async (slug, commands) => {
+  expect(oneLine((await readerAt(`levels/${slug}`)).screen)).toContain(`Commands to try: ${commands}`);
+});
+
+describe("a host's levels", () => {
+  const level = (slug, kind = 'do') =>
+    `## ${slug}\n\n~~~exercise\nkind: ${kind}\nslug: ${slug}\ntitle: T\nquestion: Write it.\ngoal: "expect x@a = 1  # a has it"\nsolution: set x 1\nlesson: Well done.\nmore: Read 2.1.\n~~~\n\n`;
+  const parse = (body, layout = 'levels') => parseLesson(`---\nlayout: ${layout}\n---\n\n${body}`, 'own.md').chapter;
+
+  it('get the layout, the map and the finish, without a pointer into an absent book', async () => {
+    const reader = new HeadlessReader([parse(`${level('one')}${level('two')}## End\n\nThat is all.\n`)]);
+    await reader.waitUntilIdle();
+    await reader.type('set x 1');
+    expect(oneLine(reader.screen)).toMatch(/Level 1 one 1 of 2 solved ┌ a .*LEVEL 1 SOLVED.*Well done\./);
+    expect(reader.screen).not.toContain('Read 2.1');
+    await reader.type('levels');
+    expect(oneLine(reader.screen)).toContain('Level 1 one ✓ solved Level 2 two');
+    await typeAll(reader, ['levels 2', 'set x 1', 'next']);
+    expect(oneLine(reader.screen)).toContain('solved all 2 levels. That is all.');
+  });
+
+  it('name the section that cannot be a level', () => {
+    const chapter = parse(`${level('one')}## Talk\n\nText.\n\n${level('two')}`);
+    expect(validateChapter(chapter, openSession, false).map(({ what }) => what)).toEqual(['the section "Talk" cannot be a level']);
+  });
+
+  it("leave a site generator's layout alone", () => {
+    expect(parse(level('one'), 'post').layout).toBeUndefined();
   });
 });
 
@@ -128,14 +181,14 @@ describe('an exercise', () => {
 
   it('shows what the bank stores beside the keys of the cluster', async () => {
     const reader = await readerAt('levels/10');
-    await reader.type('pause ana 1m');
-    expect(reader.screen).toMatch(/┌ bank ─.*\n.*paid=ana.*\n.*job=ben/);
+    await typeAll(reader, levels[9].exercise.solution);
+    expect(reader.screen).toMatch(/┌ bank ─.*\n.*paid=ana.*\n.*job=ben.*ana: token 1 · ben: holds job, token 3/s);
   });
 
-  it('shows the read that misses the item', async () => {
+  it('strikes out the item that has vanished', async () => {
     const reader = await readerAt('levels/5');
-    await typeAll(reader, ['partition c', 'append cart milk @a', 'append cart eggs @c']);
-    expect(reader.screen).toMatch(/read cart r=3 +\W?eggs, tea/);
+    await typeAll(reader, ['partition c', 'append cart milk @a', 'append cart eggs @c', 'heal', 'settle']);
+    expect(reader.screen.match(/milk \(lost\)/g)).toHaveLength(2);
   });
 });
 
@@ -161,7 +214,7 @@ it('plays in a terminal, resumes at the first unsolved level, and lists the leve
   const resumed = startCapTutor(['levels'], home);
   onTestFinished(() => resumed.kill());
   await resumed.waitForText('Level 2 A broken network');
-  const unknown = startCapTutor(['levels', '13'], home);
-  await unknown.waitForText('12 kubernetes');
+  const unknown = startCapTutor(['levels', '16'], home);
+  await unknown.waitForText('15 pacelc');
   expect(await unknown.waitForExit()).toMatchObject({ code: 2 });
 });

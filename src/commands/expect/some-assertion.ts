@@ -98,7 +98,7 @@ function evaluateOperations(
   const hasLevel = ({ level }: ResultRecord): boolean =>
     filters.level === undefined || filters.level.text.toLowerCase() === level?.toLowerCase();
   const findMismatch = (record: ResultRecord): string | undefined => {
-    if (nodes?.includes(record.node ?? '') === false) return 'went to another node';
+    if (nodes?.includes(record.node ?? '') === false) return 'went to the wrong node';
     if (!matches(filters.by, record.client)) return `was not sent by ${filters.by?.text}`;
     const isInOrder = filters.after === undefined || earlier.some((n) => follows(context, record, n));
     return isInOrder ? undefined : `did not follow a successful ${filters.after?.text}`;
@@ -109,8 +109,9 @@ function evaluateOperations(
   const eligible = candidates.filter(({ mismatch }) => mismatch === undefined);
   const passing = eligible.filter(({ result }) => result?.holds !== false);
   const hasTooFew = passing.length > 0 && passing.length < count;
-  if (hasTooFew && passing.at(-1) === eligible.at(-1)) return { holds: false, actual: `there were only ${passing.length}` };
-  const closest = (hasTooFew ? undefined : passing.at(-1)) ?? eligible.at(-1);
+  const failing = eligible.findLast(({ result }) => result?.holds === false);
+  if (hasTooFew && failing === undefined) return { holds: false, actual: `there were only ${passing.length}` };
+  const closest = hasTooFew ? failing : (passing.at(-1) ?? failing);
   if (closest !== undefined) {
     const { record, result } = closest;
     if (result === undefined) return reportCommand(context, record.n);
