@@ -124,7 +124,7 @@ describe('glyphs and colours', () => {
 
   it('colours redirected output only if FORCE_COLOR enables it', () => {
     expect(workspace.run(['run', '-'], 'set x 1\n').stdout).not.toContain('\u001b');
-    expect(workspace.run(['run', '-'], 'set x 1\n', { FORCE_COLOR: '1' }).stdout).toContain('\u001b[32m');
+    expect(workspace.run(['run', '-'], 'set x 1\n', { FORCE_COLOR: '1' }).stdout).toContain('\u001b[38;5;64m');
     expect(workspace.run(['run', '-'], 'set x 1\n', { FORCE_COLOR: '0' }).stdout).not.toContain('\u001b');
   });
 });

@@ -103,7 +103,7 @@ describe('a design question', () => {
       /✗ Not met: writes succeed with one node down\..*needs\s+every\s+replica.*Correct answer: `write level=.*Cost:/s,
     );
     expect(resultsOf(reader)).toMatchObject({ right: 0, wrong: 1 });
-    await reader.press('return');
+    await reader.press('return', 'return');
     expect(reader.screen).toContain('(new)');
     expect(isFast(reader)).toBe(!wasFast);
   });
@@ -181,9 +181,9 @@ describe.each(findSkills(book, 'design').map((skill) => [skill.id, skill]))('the
       const opening = reader.screen.split('\n').slice(4, 6).join('\n');
       await reader.press(...template.choose.map(({ options }) => String(1 + (n % options.length))));
       expect(reader.screen).toContain(opening);
-      expect(reader.screen).toMatch(/Cost:.*Enter →/s);
+      expect(reader.screen).toMatch(/Cost:.*Enter twice →/s);
       expect(reader.screen).not.toMatch(/\$|&#|more below/);
-      await reader.press('return');
+      await reader.press('return', 'return');
     }
   });
 });

@@ -58,6 +58,7 @@ describe('the presentation diagram', () => {
     ['partition c', '╳ ┌'],
     ['use kubernetes; partition cp1 n1', 'majority'],
     ['delay a c 2s', '2 s'],
+    ['delay a c 2s; delay b c 2s', 'a ═ 2 s ═ c'],
     ['delay a c 2ms', 'delay a c 2ms'],
     ['set x 1; ana: read x; partition ana c', 'partition a b | c ana'],
   ])('says "%s" once, as %s', (script, fact) => {

@@ -26,10 +26,15 @@ export const describeCuts = (cutLinks: StageModel['cutLinks']): readonly StyledS
 export const describeClients = ({ clients }: StageModel): readonly StyledSpan[] =>
   clients.map(({ name, isPaused, state }) => styled(`${name}: ${state}`, isPaused ? 'fault' : 'strong'));
 
-/** Lists the slow links whose round-trip time is not in the text of the drawing. */
-export function describeSlowLinks({ slowLinks }: StageModel, drawn: string): readonly StyledSpan[] {
+/** Lists the slow links that are not in the text of the drawing, which has only those between neighbours. */
+export function describeSlowLinks({ slowLinks, nodes }: StageModel, drawn: string): readonly StyledSpan[] {
+  const isDrawn = ({ between: [a, b], roundTripUs }: StageModel['slowLinks'][number]): boolean => {
+    const side = nodes.find(({ name }) => name === a)?.side;
+    const row = nodes.flatMap((node) => (node.side === side ? [node.name] : []));
+    return row[row.indexOf(a) + 1] === b && drawn.includes(`═ ${formatRoundedTime(roundTripUs)} ═`);
+  };
   return slowLinks
-    .filter(({ roundTripUs }) => roundTripUs >= SLOW_LINK_US && !drawn.includes(`═ ${formatRoundedTime(roundTripUs)} ═`))
+    .filter((link) => link.roundTripUs >= SLOW_LINK_US && !isDrawn(link))
     .map(({ between: [a, b], roundTripUs }) => styled(`${a} ═ ${formatRoundedTime(roundTripUs)} ═ ${b}`, 'fault'));
 }
 

@@ -67,7 +67,8 @@ function drawNodesAndFaults(model: StageModel, width: number, height: number): r
   const faults = [...model.faults, ...clocks].map((text) => styled(text, 'fault'));
   const items = [...describeClients(model), ...notes, ...faults];
   if (lines.length === height) return [withNotes(lines[0] ?? [], items, width)];
-  const caption = layOutCaption(items, width, lines.length === 0 ? height : Math.min(items.length < 2 ? 1 : 2, height - lines.length));
+  const captionWidth = lineWidth([items.map(({ text }) => text).join(' · ')]);
+  const caption = layOutCaption(items, width, lines.length === 0 ? height : Math.min(captionWidth <= width ? 1 : 2, height - lines.length));
   return [...centre(lines, width), ...caption.flatMap((line) => centre([line], width))];
 }
 
