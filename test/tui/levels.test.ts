@@ -1,4 +1,5 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { listOpenBoxes } from '../../src/book/exercises/do/checklist.ts';
 import { runFromSetup } from '../../src/book/exercises/do/validate.ts';
 import { builtInLevels, isLevel } from '../../src/book/levels.ts';
 import { parseGeneratedCommand } from '../../src/book/parse/fields.ts';
@@ -32,6 +33,7 @@ describe.each(levels)('level $number, $slug', ({ number, slug, exercise }) => {
       expect(reader.screen).toContain('┌ ');
       expect(oneLine(reader.screen)).toContain(oneLine(exercise.question).trim());
       expect(oneLine(reader.screen)).toContain(oneLine(feedback));
+      for (const { label } of listOpenBoxes(exercise)) expect(oneLine(reader.screen)).toContain(label);
       await reader.type('why');
       expect(oneLine(reader.screen)).toContain(goal);
     }
@@ -119,6 +121,7 @@ describe('the results of the levels', () => {
 it.each([
   ['replicas', 'set KEY VALUE'],
   ['last-write-wins', 'append cart ITEM @NODE heal settle partition NODE'],
+  ['cap', 'read KEY @NODE level=LEVEL set KEY VALUE'],
   ['lease', 'pause NAME DURATION NAME: lock job NAME: set paid NAME @bank'],
 ])('the level %s suggests %s first', async (slug, commands) => {
   expect(oneLine((await readerAt(`levels/${slug}`)).screen)).toContain(`Commands to try: ${commands}`);

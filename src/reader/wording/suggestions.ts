@@ -51,15 +51,16 @@ function commandsTaughtBy(part: PagePart): readonly string[] {
 }
 
 /**
- * For each verb of a level's solutions and near misses, the command as the latest level so far
- * teaches it, and else its pattern. Those of the level itself come first.
+ * For each verb of a level's solutions and near misses, the command as the level itself teaches it,
+ * or else as the first level that did, or else its pattern.
  */
 export function levelCommands(reading: ReaderState): readonly string[] {
   const part = currentExercise(reading);
   const verbs = new Set(part?.interaction.cluster?.usefulVerbs(part.exercise).toSorted());
   const system = (part && reading.exerciseClusters.get(part)?.overview.system) ?? '';
   const commands = new Map<string, string>();
-  for (const { parts } of reading.scenes.slice(0, reading.scene + 1).toReversed())
+  const { scenes, scene } = reading;
+  for (const { parts } of [...scenes.slice(scene, scene + 1), ...scenes.slice(0, scene)])
     for (const command of parts.flatMap(commandsTaughtBy)) {
       const verb = /^(?:\S+: )?(\S+)/.exec(command)?.[1] ?? '';
       if (verbs.has(verb) && !commands.has(verb)) commands.set(verb, command);

@@ -17,6 +17,8 @@ import { createRowRenderer, type RowRenderer } from './renderer.ts';
 /** Rows that the page keeps when the panel opens below it. */
 const MIN_PAGE_ROWS = 7;
 const MIN_PANEL_ROWS = 7;
+/** The divider, a command, its result and a remark. A level's open boxes matter more than older output. */
+const MIN_LEVEL_PANEL_ROWS = 5;
 /** Rows that the page keeps above a long output, such as that of `why`. They hold a level's goal. */
 const PAGE_ROWS_ABOVE_LONG_OUTPUT = 2;
 
@@ -79,7 +81,8 @@ function reservedPageRows(state: TuiState, body: number): number {
   const minimum = Math.min(MIN_PAGE_ROWS, Math.floor(body / 2));
   if (!isHelpAtQuestion(state) && !takesCommands(revealedParts(state.reading).at(-1))) return minimum;
   const { rows, partStarts } = renderPage(state);
-  return Math.max(minimum, Math.min(rows.length - (partStarts.at(-1) ?? 0), body - MIN_PANEL_ROWS));
+  const minPanelRows = hasLevelLayout(state) ? MIN_LEVEL_PANEL_ROWS : MIN_PANEL_ROWS;
+  return Math.max(minimum, Math.min(rows.length - (partStarts.at(-1) ?? 0), body - minPanelRows));
 }
 
 interface LogRow {
