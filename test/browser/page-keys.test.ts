@@ -45,7 +45,9 @@ test("a pattern's button opens the help of its command", async () => {
   const task = exercise(
     'kind: do\nslug: t\nsetup: use etcd\nquestion: Isolate a.\ngoal: expect leader in b c\nsolution: partition a; wait 5s',
   );
-  const page = await openPage(await exportChapter(`# Typed\n\n## Task\n\n${task}\n`));
+  // An exercise suggests patterns only after an example.
+  const example = '```cap\nuse etcd; set x 1\n```';
+  const page = await openPage(`${await exportChapter(`# Typed\n\n## Example\n\n${example}\n\n## Task\n\n${task}\n`)}#task`);
   await page.getByRole('button', { name: 'partition NODE' }).click();
   await page.locator('.sandbox').getByText('partition a | b c').waitFor();
 });

@@ -13,6 +13,8 @@ test('a digit answers a prediction, the result is announced, and Enter runs the 
   expect(await feedback(page, false)).toContain("Correct answer: the seat is Ana's");
   expect(await page.locator('.scene-page [aria-live]').textContent()).toContain('Your answer: the seat is free');
   await button(page.getByRole('main'), 'Run').scrollIntoViewIfNeeded();
+  // The first Enter only ends the answer.
+  await page.keyboard.press('Enter');
   await page.keyboard.press('Enter');
   await page.locator('[data-next=scene]').waitFor();
   expect(await page.locator('.example-result').last().innerText()).toContain('ana');
