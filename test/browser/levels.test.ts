@@ -1,23 +1,114 @@
+import { readFileSync } from 'node:fs';
+import type { Locator, Page } from 'playwright-core';
 import { expect, it } from 'vitest';
+import { parseLesson } from '../../src/book/parse/lesson.ts';
 import { seriousFindings } from './accessibility.ts';
-import { exportPage, LAPTOP, openPage, PHONE, waitUntilReady } from './harness.ts';
+import { exportChapter, exportPage, LAPTOP, openPage, PHONE, pickFromNodeMenu, waitUntilReady } from './harness.ts';
+
+const WIDE = { width: 1366, height: 768 };
+
+const source = readFileSync(new URL('../../chapters/workshops/levels.md', import.meta.url), 'utf8');
+const SOLUTIONS = (parseLesson(source, 'levels.md').chapter?.sections ?? [])
+  .flatMap(({ blocks }) => blocks)
+  .flatMap((block) => (block.kind === 'exercise' && block.exercise.kind === 'do' ? [block.exercise.solution] : []))
+  .map((lines) => lines.flatMap(({ statements }) => statements.map(({ text }) => text)));
+
+const level = (title: string, value: string): string => `## ${title}
+
+~~~exercise
+kind: do
+slug: ${value}
+title: ${title}
+setup: use cassandra; set x apple; settle
+question: Write ${value} with ~set KEY VALUE~.
+goal: expect x@a = ${value}
+solution: set x ${value}
+hints: [The key is x.]
+lesson: A write replaces the value.
+~~~
+`;
+const HOSTED =
+  `---\ntitle: Fruit\nlayout: levels\n---\n\n${level('Pear', 'pear')}\n${level('Plum', 'plum')}\n## Finish\n\nWell done.\n`.replaceAll(
+    '~',
+    '`',
+  );
+
+const title = (page: Page, name: string | RegExp): Locator => page.getByRole('heading', { level: 1, name });
+const prompt = (page: Page): Locator => page.getByRole('textbox', { name: 'Command' });
+
+/** The parts of a level that would need scrolling. */
+const clippedParts = (page: Page): Promise<string[]> =>
+  page.evaluate(`[document.documentElement, ...document.querySelectorAll('.level-goal, .level .cluster-panel-figure')]
+    .filter((part) => part.scrollHeight > part.clientHeight + 1 || part.scrollWidth > part.clientWidth + 1)
+    .map((part) => part.className || 'page')`);
+
+it.each([WIDE, PHONE])('solves every level by keyboard alone at $width px', { timeout: 600_000 }, async (viewport) => {
+  const page = await openPage(`${await exportPage()}#levels`, { viewport });
+  await page.evaluate('document.getElementById("static").remove()');
+  expect(SOLUTIONS.length).toBeGreaterThanOrEqual(12);
+  for (const [i, commands] of SOLUTIONS.entries()) {
+    const name = `Level ${i + 1} `;
+    await title(page, new RegExp(`^${name}`)).waitFor();
+    await page.locator('.cluster-node').first().waitFor();
+    expect(await page.locator('textarea:focus').count(), name).toBe(1);
+    expect.soft(await clippedParts(page), name).toEqual([]);
+    if (i === 0) expect(await seriousFindings(page), name).toEqual([]);
+    for (const command of commands) await page.keyboard.type(`${command}\n`);
+    await page.getByText('✓ Solved.').waitFor();
+    for (const part of ['.cluster-stage', '.next-step button']) expect(await page.locator(part).isVisible(), name + part).toBe(true);
+    expect.soft(await clippedParts(page), `${name}solved`).toEqual([]);
+    expect(await seriousFindings(page), name).toEqual([]);
+    await page.keyboard.press('Enter');
+  }
+  await page.getByText('Congratulations').waitFor();
+  expect(await page.locator('.level').count()).toBe(0);
+});
 
 it.each([LAPTOP, PHONE])('plays a level from the landing page at $width px, and keeps the result', async (viewport) => {
   const page = await openPage(await exportPage(), { viewport });
-  await page.getByRole('link', { name: 'Play twelve short levels' }).click();
-  await page.getByRole('heading', { level: 1, name: 'Level 1 Replicas' }).waitFor();
-  const prompt = page.locator('.cluster-panel textarea');
-  await prompt.fill('set x pear');
-  await prompt.press('Enter');
+  await page.getByRole('link', { name: /^Play \w+ short levels/ }).click();
+  await title(page, 'Level 1 Replicas').waitFor();
+  await page.locator('textarea:focus').waitFor();
+  await page.keyboard.type('set x pear\n');
   await page.getByText('✓ Solved.').waitFor();
-  await page.evaluate('document.getElementById("static").remove()');
-  expect(await seriousFindings(page)).toEqual([]);
   await page.getByRole('link', { name: 'A healthy cluster' }).click();
-  await page.getByRole('heading', { level: 1, name: '1.1 A healthy cluster' }).waitFor();
+  await title(page, '1.1 A healthy cluster').waitFor();
   await page.goBack();
   await page.reload();
   await waitUntilReady(page);
-  await page.getByRole('heading', { level: 1, name: 'Level 1 Replicas' }).waitFor();
-  if (viewport === PHONE) await page.getByRole('button', { name: 'Contents' }).click();
+  await title(page, 'Level 1 Replicas').waitFor();
+  await page.getByRole('button', { name: 'Contents' }).click();
   expect(await page.getByRole('navigation', { name: 'Levels' }).innerText()).toMatch(/Replicas\s+✓ solved/);
+});
+
+it("gives a host's file the layout, in which only Skip leaves an open level", async () => {
+  const page = await openPage(await exportChapter(HOSTED));
+  await title(page, 'Level 1 Pear').waitFor();
+  await page.keyboard.type('\n\nset x pear\nset x pear\n');
+  await page.locator('.log-command').nth(1).waitFor();
+  await page.getByRole('button', { name: 'Continue to Level 2' }).click();
+  await title(page, 'Level 2 Plum').waitFor();
+  await page.locator('textarea:focus').waitFor();
+  await page.getByRole('button', { name: 'Hint' }).click();
+  await page.getByRole('log').getByText('The key is x.').waitFor();
+  await page.keyboard.type('why');
+  expect(await prompt(page).inputValue()).toBe('why');
+  await page.getByRole('button', { name: 'Skip', exact: true }).click();
+  await title(page, 'Finish').waitFor();
+  const map = await page.getByRole('navigation', { name: 'Levels' }).innerText();
+  expect(map).toMatch(/Pear\s+✓ solved/);
+  expect(map).not.toContain('Open the book');
+});
+
+it("a pattern's button and a node's menu fill the prompt, and select the placeholder", async () => {
+  const page = await openPage(await exportChapter(HOSTED));
+  await page.getByRole('button', { name: 'set KEY VALUE' }).click();
+  await page.keyboard.type('x');
+  await page.keyboard.press('Tab');
+  await page.keyboard.type('fig');
+  expect(await prompt(page).inputValue()).toBe('set x fig');
+  await pickFromNodeMenu(page, 'b', 'Write here');
+  await page.keyboard.type('pear\n');
+  await page.getByText('✓ Solved.').waitFor();
+  expect(await page.locator('.log-command').allTextContents()).toEqual([expect.stringContaining('set x pear @b')]);
 });

@@ -18,7 +18,7 @@ const TRANSLATE = `{
 
 async function translateAndRun(page: Page, line: string): Promise<void> {
   await page.evaluate(TRANSLATE);
-  const prompt = page.locator('.cluster-panel textarea');
+  const prompt = page.locator('.sandbox textarea');
   await prompt.fill(line);
   await prompt.press('Enter');
 }

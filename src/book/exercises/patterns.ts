@@ -14,7 +14,7 @@ import { statementsOf } from '../command-lines.ts';
 import type { CommandLine } from '../types.ts';
 import { codeSpansOf } from './hints.ts';
 
-const PLACEHOLDER = /\b[A-Z]{3,}\b/;
+export const PLACEHOLDER: RegExp = /\b[A-Z]{3,}\b/;
 
 function statementsIn(source: string): readonly Statement[] {
   const statements = parseLine(source);

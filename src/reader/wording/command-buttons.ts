@@ -1,12 +1,16 @@
+import { commandPattern } from '../../book/exercises/patterns.ts';
 import { parseGeneratedCommand } from '../../book/parse/fields.ts';
+import { formatValue } from '../../lang/format.ts';
 import { findSystem } from '../../systems/index.ts';
+import type { Requests } from '../../view/cluster/stage-actions.ts';
 import { isDown } from '../../view/view-model.ts';
 import { activeCommandExercise } from '../controller/book-commands.ts';
 import type { BookState } from '../controller/book-state.ts';
 import { disclosureOf } from '../controller/disclosure.ts';
 import type { ClusterSnapshot } from '../playback/record-run.ts';
+import type { ReaderState } from '../state/reader-state.ts';
 import { headerSnapshot } from './header.ts';
-import { commandsToTry, exampleCommands, requestsFor } from './suggestions.ts';
+import { commandsToTry, exampleCommands, levelCommands, requestsFor } from './suggestions.ts';
 
 const WITHOUT_CLUSTER: readonly string[] = ['use etcd', 'use cassandra', 'use postgresql', 'help'];
 
@@ -46,6 +50,20 @@ export function withReplay(state: BookState, snapshot: ClusterSnapshot | undefin
 export function isOperation(snapshot: ClusterSnapshot | undefined, command: string): boolean {
   const specs = (snapshot && findSystem(snapshot.overview.system)?.operations) ?? [];
   return parseGeneratedCommand(command).statements.some(({ verb, background }) => !background && specs.some((spec) => spec.verb === verb));
+}
+
+/** The requests of a node's menu in a level. The value decides the level, so the write is a pattern. */
+export function levelRequests(reading: ReaderState, snapshot: ClusterSnapshot): Requests | undefined {
+  const { system } = snapshot.overview;
+  const requests = requestsFor(snapshot);
+  const writes = findSystem(system)?.operations.filter(({ kind }) => kind !== 'read') ?? [];
+  const taught = levelCommands(reading).find(
+    (command) => command.endsWith(' @NODE') && writes.some(({ verb }) => command.startsWith(`${verb} `)),
+  );
+  const write = writes.find(({ verb }) => verb === 'set') ?? writes[0];
+  const pattern = taught?.replace(' @NODE', '') ?? (write && commandPattern(write.verb, system));
+  const key = formatValue(snapshot.operations.at(-1)?.key ?? 'x');
+  return requests && { ...requests, write: pattern?.replace('KEY', () => key) ?? requests.write };
 }
 
 function requestButtons(snapshot: ClusterSnapshot): readonly string[] {

@@ -5,7 +5,7 @@ import { buildBookClusterModel } from '../../../reader/format/cluster-model.ts';
 import { renderPodCounts } from '../../../reader/format/write-status.ts';
 import { playerStep, travelProgress } from '../../../reader/playback/player.ts';
 import type { ClusterSnapshot } from '../../../reader/playback/record-run.ts';
-import { withReplay } from '../../../reader/wording/command-buttons.ts';
+import { levelRequests, withReplay } from '../../../reader/wording/command-buttons.ts';
 import {
   clusterLabel,
   diagramOptions,
@@ -31,10 +31,17 @@ import { PlayerControls } from './player-controls.tsx';
 import { RecentHistory } from './recent-history.tsx';
 import '../styles/cluster.css';
 
+interface ClusterFigureProps extends Pick<ClusterViewProps, 'isPlain'> {
+  /** Set in a level, whose prompt takes the clicked commands. */
+  readonly onPick?: (command: string) => void;
+}
+
 /** The live cluster with its player and recent operations. It fills its container. */
-export function ClusterFigure({ isPlain = false }: Pick<ClusterViewProps, 'isPlain'>): ReactElement {
+export function ClusterFigure({ isPlain = false, onPick }: ClusterFigureProps): ReactElement {
   const { state, dispatch } = useBook();
   const { snapshot } = headerSnapshot(state);
+  const isLevel = onPick !== undefined;
+  const run = (line: string): void => dispatch({ type: 'run-command', line });
   if (snapshot === undefined && state.player === undefined)
     return (
       <p className="cluster-placeholder">
@@ -43,8 +50,8 @@ export function ClusterFigure({ isPlain = false }: Pick<ClusterViewProps, 'isPla
     );
   return (
     <figure className="cluster-figure" translate="no" aria-label="Cluster">
-      <ClusterView state={state} snapshot={snapshot} isPlain={isPlain} onCommand={(line) => dispatch({ type: 'run-command', line })} />
-      {snapshot !== undefined && state.player === undefined && <RecentHistory snapshot={snapshot} />}
+      <ClusterView state={state} snapshot={snapshot} isPlain={isPlain} isLevel={isLevel} onCommand={onPick ?? run} />
+      {snapshot !== undefined && state.player === undefined && !isLevel && <RecentHistory snapshot={snapshot} />}
     </figure>
   );
 }
@@ -55,11 +62,13 @@ interface ClusterViewProps {
   readonly snapshot: ClusterSnapshot | undefined;
   /** True to leave out the clock, logs, terms, elections and other internals. */
   readonly isPlain?: boolean;
+  /** True to leave out the clock, and to offer a write as a pattern. */
+  readonly isLevel?: boolean;
   readonly onCommand: (line: string) => void;
 }
 
 /** The title and clock, the diagram, the faults and verdicts, and the player. */
-export function ClusterView({ state, snapshot, isPlain = false, onCommand }: ClusterViewProps): ReactElement | null {
+export function ClusterView({ state, snapshot, isPlain = false, isLevel = false, onCommand }: ClusterViewProps): ReactElement | null {
   const { player } = state;
   const reducedMotion = useReducedMotion();
   const plain = isPlain ? { explainedTerms: new Set<string>() } : undefined;
@@ -70,6 +79,7 @@ export function ClusterView({ state, snapshot, isPlain = false, onCommand }: Clu
   if (picture === undefined) return null;
   const cuts = describeNetwork({ ...picture.model, sides: [] }).map(({ text }) => text);
   const faults = [...cuts, ...picture.model.faults];
+  const requests = snapshot && (isLevel ? levelRequests(state.reading, snapshot) : requestsFor(snapshot));
   const run = (command: string): void => onCommand(withReplay(state, snapshot, command));
   return (
     <>
@@ -82,14 +92,14 @@ export function ClusterView({ state, snapshot, isPlain = false, onCommand }: Clu
             Heal network
           </button>
         )}
-        {!isPlain && (
+        {!isPlain && !isLevel && (
           <span className="cluster-clock" role="timer" aria-label="Virtual time" title="Virtual time, which passes only during a command">
             <Icon name="clock" />
             {formatClock(picture.nowUs)}
           </span>
         )}
       </div>
-      <ClusterGraph picture={picture} target={target} requests={snapshot && requestsFor(snapshot)} onCommand={run} />
+      <ClusterGraph picture={picture} target={target} requests={requests} onCommand={run} />
       {picture.model.logs && <LogGridFigure grid={picture.model.logs} before={picture.before?.logs} steps={picture.logSteps} />}
       {faults.length > 0 && <p className="cluster-faults">{faults.join(' · ')}</p>}
       {statusLines(state, snapshot).map((line, i) => (

@@ -1,9 +1,10 @@
 import type { ReactElement } from 'react';
 import type { Overlay } from '../../../reader/controller/book-state.ts';
-import { isInLevels } from '../../../reader/controller/book-state.ts';
+import { hasLevelLayout } from '../../../reader/controller/book-state.ts';
 import { hasSkills } from '../../../reader/practice/skills.ts';
 import { formatChapterProgress } from '../../../reader/wording/header.ts';
 import { useBook } from '../book-context.ts';
+import { showsLevel } from '../state/page-state.ts';
 import { currentHash } from '../state/scene-links.ts';
 import { IconButton } from './icon-button.tsx';
 import { ThemeButton } from './theme-button.tsx';
@@ -37,7 +38,7 @@ export function BookHeader({ title, hasLanding, hasSidebar }: Props): ReactEleme
       {isReading && (
         <span className="book-progress" translate="no">
           {formatChapterProgress(state)}
-          {state.chapters.length > 1 && state.activity.kind === 'chapter' && !isInLevels(state) && ' in this chapter'}
+          {state.chapters.length > 1 && state.activity.kind === 'chapter' && !hasLevelLayout(state) && ' in this chapter'}
         </span>
       )}
       <button
@@ -57,7 +58,7 @@ export function BookHeader({ title, hasLanding, hasSidebar }: Props): ReactEleme
       )}
       <IconButton icon="search" label="Search" showLabel onClick={open({ kind: 'search', query: '', hits: [], selected: 0 })} />
       <IconButton icon="book" label="Glossary" showLabel onClick={open({ kind: 'glossary', selected: 0 })} />
-      {isReading && <IconButton icon="link" label="Copy section link" onClick={() => void copyLink()} />}
+      {isReading && !showsLevel(state) && <IconButton icon="link" label="Copy section link" onClick={() => void copyLink()} />}
       <ThemeButton />
     </header>
   );

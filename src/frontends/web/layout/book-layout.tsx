@@ -2,6 +2,7 @@ import { type MouseEvent, type ReactElement, useEffect, useRef } from 'react';
 import { useBook } from '../book-context.ts';
 import { OverlayDialog } from '../dialogs/overlay-dialog.tsx';
 import { ScenePage } from '../parts/scene-page.tsx';
+import { showsLevel } from '../state/page-state.ts';
 import { DAMAGED } from '../state/progress-storage.ts';
 import { useMediaQuery } from '../state/use-media-query.ts';
 import { useUncaughtError } from '../state/use-uncaught-error.ts';
@@ -11,6 +12,7 @@ import { Contents } from './contents.tsx';
 import { ErrorBoundary } from './error-boundary.tsx';
 import { FailureMessage } from './failure-message.tsx';
 import { LandingPage } from './landing-page.tsx';
+import { LevelPage } from './level-page.tsx';
 import { Notice } from './notice.tsx';
 import { SceneHeading } from './scene-heading.tsx';
 import { useSearchTarget } from './use-search-target.ts';
@@ -24,14 +26,16 @@ interface Props {
 }
 
 export function BookLayout({ title, hasLanding, storageWarning }: Props): ReactElement {
-  const { reading, overlay, view, player } = useBook().state;
+  const { state } = useBook();
+  const { reading, overlay, view, player } = state;
+  const isLevel = showsLevel(state);
   const scene = reading.scenes[reading.scene];
-  // A replay takes the sidebar's width. The header then has a button for the contents.
-  const hasSidebar = useMediaQuery('(min-width: 80rem)') && player === undefined;
+  // A replay or a level takes the sidebar's width. The header then has a button for the contents.
+  const hasSidebar = useMediaQuery('(min-width: 80rem)') && player === undefined && !isLevel;
   const main = useRef<HTMLElement>(null);
   const error = useUncaughtError();
   useSearchTarget(main);
-  useViewFocus(view);
+  useViewFocus(isLevel ? 'level' : view);
   const subject = { landing: title, text: scene?.title ?? title, playground: 'Playground', player: title }[view];
   useEffect(() => {
     document.title = subject === title ? title : `${subject} · ${title}`;
@@ -42,6 +46,11 @@ export function BookLayout({ title, hasLanding, storageWarning }: Props): ReactE
     main.current?.focus();
   };
   const failure = error !== undefined && <FailureMessage error={error} />;
+  const warning = storageWarning !== undefined && (
+    <p className="storage-warning" role="alert" data-ongoing={storageWarning !== DAMAGED}>
+      {storageWarning}
+    </p>
+  );
   return (
     <div className="book" data-view={view} data-playing={player !== undefined}>
       {view !== 'playground' && (
@@ -56,6 +65,14 @@ export function BookLayout({ title, hasLanding, storageWarning }: Props): ReactE
           {failure}
           <LandingPage />
         </main>
+      ) : isLevel ? (
+        <main ref={main} id="book-text" className="level-main" tabIndex={-1}>
+          {warning}
+          {failure}
+          <ErrorBoundary resetKey={scene}>
+            <LevelPage />
+          </ErrorBoundary>
+        </main>
       ) : (
         <div className="book-columns">
           {hasSidebar && (
@@ -64,11 +81,7 @@ export function BookLayout({ title, hasLanding, storageWarning }: Props): ReactE
             </div>
           )}
           <main ref={main} id="book-text" className="book-text" tabIndex={-1}>
-            {storageWarning !== undefined && (
-              <p className="storage-warning" role="alert" data-ongoing={storageWarning !== DAMAGED}>
-                {storageWarning}
-              </p>
-            )}
+            {warning}
             {failure}
             <SceneHeading />
             <ErrorBoundary resetKey={scene}>

@@ -1,6 +1,4 @@
 import { type ReactElement, type RefObject, useEffect, useId, useLayoutEffect, useRef, useState } from 'react';
-import { activeCommandExercise } from '../../../reader/controller/book-commands.ts';
-import { isInLevels } from '../../../reader/controller/book-state.ts';
 import { useBook } from '../book-context.ts';
 import { ClusterFigure } from '../figures/cluster-figure.tsx';
 import { SandboxPanel } from '../prompt/sandbox-panel.tsx';
@@ -27,8 +25,8 @@ export function ClusterPanel(): ReactElement {
   const [expanded, setExpanded] = useState(false);
   const bodyId = useId();
   const body = useRef<HTMLDivElement>(null);
-  // New output, trying an example or a level opens the panel. Reading on closes it, unless it is in use.
-  const activity = panel.log.at(-1) ?? reading.selectedRun ?? (isInLevels(state) ? activeCommandExercise(state) : undefined);
+  // New output or trying an example opens the panel. Reading on closes it, unless it is in use.
+  const activity = panel.log.at(-1) ?? reading.selectedRun;
   useEffect(() => setExpanded(activity !== undefined || body.current?.contains(document.activeElement) === true), [activity]);
   const hasColumns = useMediaQuery(isPlayground ? `(width >= 60rem), ${SMALL_LANDSCAPE}` : SMALL_LANDSCAPE);
   const [isFolded, unfold] = useFoldedDiagram(body, expanded, hasColumns);

@@ -1,5 +1,6 @@
 import { type ReactElement, useMemo } from 'react';
-import { currentChapter, isInLevels } from '../../../reader/controller/book-state.ts';
+import { currentChapter } from '../../../reader/controller/book-state.ts';
+import { showsLevelMap } from '../../../reader/controller/contents.ts';
 import { hasLevels } from '../../../reader/controller/levels.ts';
 import { buildCheatSheet, extractSources } from '../../../reader/reference/back-matter.ts';
 import { useBook } from '../book-context.ts';
@@ -23,7 +24,7 @@ export function Contents(): ReactElement {
   const hasTakeaways = useMemo(() => state.chapters.some((each) => buildCheatSheet([each]).length > 0), [state.chapters]);
   const isEmpty = (line: string): boolean =>
     (line === 'sources' && extractSources(chapter).length === 0) || (line === 'keep' && !hasTakeaways);
-  if (isInLevels(state)) return <LevelMap />;
+  if (showsLevelMap(state)) return <LevelMap />;
   return (
     <nav className="contents" aria-label="Contents">
       <ol>

@@ -1,6 +1,5 @@
 import type { ReactElement } from 'react';
-import { builtInLevels } from '../../../book/levels.ts';
-import { LEVELS } from '../../../reader/controller/levels.ts';
+import { currentChapter, isInLevels } from '../../../reader/controller/book-state.ts';
 import { bookmarkedLocation } from '../../../reader/controller/locations.ts';
 import { LEVEL_MARKS, listLevelResults } from '../../../reader/progress/levels.ts';
 import { useBook } from '../book-context.ts';
@@ -9,27 +8,30 @@ import { SceneLink } from './scene-link.tsx';
 
 /** The levels with their results, in place of the book's contents. */
 export function LevelMap(): ReactElement {
-  const { chapters, progress } = useBook().state;
-  const results = listLevelResults(progress);
+  const { state } = useBook();
+  const { chapters, chapter, progress, reading } = state;
+  const results = new Map(listLevelResults(progress, currentChapter(state)).map((result) => [result.slug, result]));
   return (
     <nav className="contents" aria-label="Levels">
       <ol>
-        {builtInLevels().sections.map(({ slug, title }, scene) => (
+        {reading.scenes.map(({ slug, title }, scene) => (
           <li key={slug}>
-            <SceneLink className="contents-row" hash={sceneHash(chapters, { chapter: LEVELS, scene })}>
-              <span className="contents-number">{results[scene]?.level}</span> <span className="contents-title">{title}</span>{' '}
-              <span className="level-mark" data-status={results[scene]?.status}>
-                {LEVEL_MARKS[results[scene]?.status ?? 'open']}
+            <SceneLink className="contents-row" hash={sceneHash(chapters, { chapter, scene })}>
+              <span className="contents-number">{results.get(slug)?.level}</span> <span className="contents-title">{title}</span>{' '}
+              <span className="level-mark" data-status={results.get(slug)?.status}>
+                {LEVEL_MARKS[results.get(slug)?.status ?? 'open']}
               </span>
             </SceneLink>
           </li>
         ))}
       </ol>
-      <div className="contents-back-matter">
-        <SceneLink className="contents-row" hash={sceneHash(chapters, bookmarkedLocation(chapters, progress.at))}>
-          Open the book
-        </SceneLink>
-      </div>
+      {isInLevels(state) && (
+        <div className="contents-back-matter">
+          <SceneLink className="contents-row" hash={sceneHash(chapters, bookmarkedLocation(chapters, progress.at))}>
+            Open the book
+          </SceneLink>
+        </div>
+      )}
     </nav>
   );
 }

@@ -3,6 +3,7 @@ import { currentChapter, isInLevels } from '../../../reader/controller/book-stat
 import { formatChapterProgress } from '../../../reader/wording/header.ts';
 import { useBook } from '../book-context.ts';
 import { Markdown } from '../markdown.tsx';
+import { showsLevel } from '../state/page-state.ts';
 
 /** The title of the open scene. A change of scene scrolls to it and gives it the focus. */
 export function SceneHeading(): ReactElement {
@@ -20,7 +21,7 @@ export function SceneHeading(): ReactElement {
     shown.current = scene;
   }, [scene]);
   const isPractice = state.activity.kind === 'practice';
-  const isOpening = !isPractice && scene?.title === chapter.title;
+  const isOpening = !isPractice && !showsLevel(state) && scene?.title === chapter.title;
   const context = [
     ...(state.chapters.length > 1 && !isInLevels(state) ? [`Chapter ${chapter.number}`] : []),
     ...(isOpening ? [] : [chapter.title]),

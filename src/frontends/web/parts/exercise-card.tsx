@@ -1,13 +1,14 @@
 // biome-ignore-all lint/suspicious/noArrayIndexKey: these lists are never reordered
 
 import type { ReactNode } from 'react';
-import { isInLevels } from '../../../reader/controller/book-state.ts';
+import { hasLevelLayout } from '../../../reader/controller/book-state.ts';
 import type { ExercisePart } from '../../../reader/state/page-parts.ts';
 import { takesCommands } from '../../../reader/state/page-parts.ts';
 import { currentInteractivePart, exerciseViewOf, revealedParts } from '../../../reader/state/reader-state.ts';
 import { useBook } from '../book-context.ts';
 import { LiteralWords } from '../literals.tsx';
 import { Markdown } from '../markdown.tsx';
+import { showsLevel } from '../state/page-state.ts';
 import { ActionButton } from './action-button.tsx';
 import { ExercisePartView } from './exercise-part-view.tsx';
 import { Feedback } from './feedback.tsx';
@@ -24,10 +25,11 @@ export function ExerciseCard({ part, isOpen }: { readonly part: ExercisePart; re
   const { state } = useBook();
   const { reading } = state;
   const { title, question, parts, problem, actions } = exerciseViewOf(reading, part, 'pointer');
+  const isLevel = showsLevel(state);
   const status = { isOpen, isCurrent: currentInteractivePart(reading) === part, isLast: revealedParts(reading).at(-1) === part };
   return (
     <section className="card exercise-card part-stack">
-      {title !== undefined && !isInLevels(state) && <h2 className="part-title">{title}</h2>}
+      {title !== undefined && !hasLevelLayout(state) && <h2 className="part-title">{title}</h2>}
       <LiteralWords value={wordsToType(part)}>
         <Markdown source={question} />
         {parts.map((shown, i) => (
@@ -35,9 +37,9 @@ export function ExerciseCard({ part, isOpen }: { readonly part: ExercisePart; re
         ))}
       </LiteralWords>
       {problem !== undefined && <Feedback correct={false}>✗ {problem.toString()}</Feedback>}
-      {isOpen && actions.length > 0 && (
+      {isOpen && (actions.length > 0 || isLevel) && (
         <div className="part-actions">
-          {takesCommands(part) && (
+          {takesCommands(part) && !isLevel && (
             <button type="button" className="button primary" onClick={focusPrompt}>
               Go to the prompt
             </button>
@@ -51,6 +53,7 @@ export function ExerciseCard({ part, isOpen }: { readonly part: ExercisePart; re
               {label}
             </ActionButton>
           ))}
+          {isLevel && <ActionButton action={{ type: 'pass-question' }}>Skip</ActionButton>}
         </div>
       )}
     </section>

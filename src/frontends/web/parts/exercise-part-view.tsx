@@ -6,6 +6,7 @@ import type { Block } from '../../../view/block.ts';
 import { useBook } from '../book-context.ts';
 import { Markdown } from '../markdown.tsx';
 import { Blocks } from '../output/blocks.tsx';
+import { showsLevel } from '../state/page-state.ts';
 import { AnswerForm } from './answer-form.tsx';
 import { Checklist } from './checklist.tsx';
 import { ChoiceButton } from './choice-button.tsx';
@@ -24,6 +25,7 @@ interface ExercisePartProps {
 }
 
 export function ExercisePartView({ part, isOpen, isCurrent, isLast }: ExercisePartProps): ReactElement | null {
+  const { state } = useBook();
   switch (part.kind) {
     case 'text':
       return <Markdown source={part.markdown} />;
@@ -69,7 +71,7 @@ export function ExercisePartView({ part, isOpen, isCurrent, isLast }: ExercisePa
       );
     case 'commands':
       if (part.isSolved) return <Feedback correct>✓ Solved.</Feedback>;
-      return isOpen ? <p className="part-note">Type your commands at the prompt.</p> : null;
+      return isOpen && !showsLevel(state) ? <p className="part-note">Type your commands at the prompt.</p> : null;
     case 'attempts':
       return <Blocks blocks={[attemptsTable(part)]} />;
     case 'time-axes':

@@ -1,19 +1,40 @@
-import { type ReactElement, useId } from 'react';
+import { type KeyboardEvent, type ReactElement, type Ref, useId, useImperativeHandle } from 'react';
+import { PLACEHOLDER } from '../../../book/exercises/patterns.ts';
 import { commandButtonsFor, isOperation, withReplay } from '../../../reader/wording/command-buttons.ts';
 import { headerSnapshot } from '../../../reader/wording/header.ts';
-import { exerciseSuggestions } from '../../../reader/wording/suggestions.ts';
+import { nextStepButton } from '../../../reader/wording/next-step.ts';
+import { exerciseSuggestions, levelCommands } from '../../../reader/wording/suggestions.ts';
 import { useBook } from '../book-context.ts';
+import { showsLevel } from '../state/page-state.ts';
 import { CommandButtons } from './command-buttons.tsx';
 import { useCommandEditor } from './use-command-editor.ts';
 
 const MAX_ROWS = 6;
 const MAX_CANDIDATES = 30;
 
+export interface PromptHandle {
+  readonly focus: () => void;
+  /** Runs a command, or puts a pattern in the prompt for the reader to complete. */
+  readonly pick: (command: string) => void;
+}
+
 /** The command field, with suggested commands while it is empty and completions otherwise. */
-export function CommandPrompt(): ReactElement {
+export function CommandPrompt({ ref }: { readonly ref?: Ref<PromptHandle> | undefined }): ReactElement {
   const { state, dispatch } = useBook();
   const helpId = useId();
   const editor = useCommandEditor((line) => dispatch({ type: 'run-command', line }));
+  const isLevel = showsLevel(state);
+  const pick = (command: string): void => (PLACEHOLDER.test(command) ? editor.fill(command) : editor.run(command));
+  useImperativeHandle(ref, () => ({ pick, focus: () => editor.field.current?.focus({ preventScroll: true }) }));
+  // Enter never leaves a level that is still open.
+  const canContinue = isLevel && editor.text === '' && nextStepButton(state)?.passes === false;
+  const handleKey = (event: KeyboardEvent): void => {
+    if (canContinue && event.key === 'Enter' && !event.repeat) {
+      event.preventDefault();
+      dispatch({ type: 'advance' });
+    } else editor.onKeyDown(event);
+  };
+  const suggestions = isLevel ? [...levelCommands(state.reading), 'why', 'undo'] : commandButtonsFor(state);
   const runSuggestion = (suggestion: string): void => {
     // A pattern has placeholders, so its button opens the command's help.
     const command = exerciseSuggestions(state.reading)?.get(suggestion) ?? suggestion;
@@ -27,7 +48,7 @@ export function CommandPrompt(): ReactElement {
           ref={editor.field}
           aria-label="Command"
           aria-describedby={helpId}
-          placeholder="Type a command, or help"
+          placeholder={canContinue ? 'Press Enter to continue' : 'Type a command, or help'}
           rows={Math.min(MAX_ROWS, editor.text.split('\n').length)}
           wrap="off"
           autoCapitalize="none"
@@ -39,7 +60,7 @@ export function CommandPrompt(): ReactElement {
           onChange={editor.onEdit}
           onKeyUp={editor.onEdit}
           onClick={editor.onEdit}
-          onKeyDown={editor.onKeyDown}
+          onKeyDown={handleKey}
         />
         <button type="button" className="button" aria-label="Run command" onClick={editor.submit}>
           Run
@@ -49,7 +70,7 @@ export function CommandPrompt(): ReactElement {
         Tab completes a word. The up and down arrows recall earlier commands.
       </span>
       {editor.text === '' ? (
-        <CommandButtons label="Commands to try" commands={commandButtonsFor(state)} onPick={runSuggestion} />
+        <CommandButtons label="Commands to try" commands={suggestions} onPick={isLevel ? pick : runSuggestion} />
       ) : (
         <CommandButtons label="Completions" commands={editor.candidates.slice(0, MAX_CANDIDATES)} onPick={editor.complete} />
       )}

@@ -1,4 +1,4 @@
-import { type ReactElement, useRef } from 'react';
+import { type ReactElement, type Ref, useRef } from 'react';
 import { activeCommandExercise } from '../../../reader/controller/book-commands.ts';
 import type { UserAction } from '../../../reader/controller/book-state.ts';
 import { disclosureOf } from '../../../reader/controller/disclosure.ts';
@@ -6,15 +6,16 @@ import { firstUnplayedCommand, playedExample } from '../../../reader/controller/
 import { scoreWarningOf } from '../../../reader/controller/predictions.ts';
 import { useBook } from '../book-context.ts';
 import { Icon } from '../layout/icon.tsx';
+import { showsLevel } from '../state/page-state.ts';
 import { CommandLog } from './command-log.tsx';
-import { CommandPrompt } from './command-prompt.tsx';
+import { CommandPrompt, type PromptHandle } from './command-prompt.tsx';
 import { CopyLink } from './copy-link.tsx';
 import { RunningCommand } from './running-command.tsx';
 import { SystemMenu } from './system-menu.tsx';
 import '../styles/prompt.css';
 
 /** The reader's commands, their output and the prompt. */
-export function SandboxPanel(): ReactElement {
+export function SandboxPanel({ prompt }: { readonly prompt?: Ref<PromptHandle> }): ReactElement {
   const { state, dispatch } = useBook();
   const { link, panel, running } = state;
   const section = useRef<HTMLElement>(null);
@@ -31,26 +32,34 @@ export function SandboxPanel(): ReactElement {
   }
 
   return (
-    <section ref={section} className="sandbox" aria-label="Sandbox" hidden={!isPlayground && playedExample(state) !== undefined}>
-      <div className="sandbox-toolbar">
-        <h2 className={hasMenu ? 'visually-hidden' : undefined}>{title}</h2>
-        {hasMenu && <SystemMenu />}
-        {/* A link holds the commands that set the cluster up. */}
-        {(link !== undefined || !disclosureOf(state).hidesCluster) && <CopyLink />}
-        <button
-          type="button"
-          className="button"
-          aria-label={isPlayground ? 'Close playground' : 'Enlarge into the playground'}
-          onClick={() => dispatch({ type: 'show-view', view: isPlayground ? 'text' : 'playground' })}
-        >
-          <Icon name={isPlayground ? 'close' : 'enlarge'} />
-          {isPlayground ? 'Close' : 'Enlarge'}
-        </button>
-      </div>
+    <section
+      ref={section}
+      className="sandbox"
+      aria-label="Sandbox"
+      translate="no"
+      hidden={!isPlayground && playedExample(state) !== undefined}
+    >
+      {!showsLevel(state) && (
+        <div className="sandbox-toolbar">
+          <h2 className={hasMenu ? 'visually-hidden' : undefined}>{title}</h2>
+          {hasMenu && <SystemMenu />}
+          {/* A link holds the commands that set the cluster up. */}
+          {(link !== undefined || !disclosureOf(state).hidesCluster) && <CopyLink />}
+          <button
+            type="button"
+            className="button"
+            aria-label={isPlayground ? 'Close playground' : 'Enlarge into the playground'}
+            onClick={() => dispatch({ type: 'show-view', view: isPlayground ? 'text' : 'playground' })}
+          >
+            <Icon name={isPlayground ? 'close' : 'enlarge'} />
+            {isPlayground ? 'Close' : 'Enlarge'}
+          </button>
+        </div>
+      )}
       <CommandLog log={(link ?? panel).log} heldFrom={firstUnplayedCommand(state)} />
       {running !== undefined && <RunningCommand {...running} onCancel={() => dispatchAndFocusPrompt({ type: 'cancel-command' })} />}
       {warning !== undefined && <p className="score-warning">{warning}</p>}
-      <CommandPrompt />
+      <CommandPrompt ref={prompt} />
     </section>
   );
 }

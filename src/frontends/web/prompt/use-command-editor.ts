@@ -1,4 +1,6 @@
 import { type KeyboardEvent, type RefObject, useLayoutEffect, useRef, useState } from 'react';
+import { flushSync } from 'react-dom';
+import { PLACEHOLDER } from '../../../book/exercises/patterns.ts';
 import { completeCommand } from '../../../reader/controller/completion.ts';
 import { addToHistory, createCommandHistory, recallHistoryEntry } from '../../terminal/command-history.ts';
 import { applyCompletion } from '../../terminal/completion.ts';
@@ -14,6 +16,8 @@ interface CommandEditor {
   readonly onEdit: () => void;
   readonly onKeyDown: (event: KeyboardEvent) => void;
   readonly complete: (candidate: string) => void;
+  /** Replaces the text with a pattern, and selects its first placeholder. */
+  readonly fill: (pattern: string) => void;
   readonly run: (text: string) => void;
   readonly submit: () => void;
 }
@@ -51,6 +55,17 @@ export function useCommandEditor(onCommand: (line: string) => void): CommandEdit
     field.current?.focus();
   }
 
+  /** Selects the first placeholder from the position `from` on. Returns false if there is none. */
+  function selectPlaceholder(text: string, from: number): boolean {
+    const match = PLACEHOLDER.exec(text.slice(from));
+    if (match === null) return false;
+    const pos = from + match.index;
+    flushSync(() => setLine({ text, pos }));
+    field.current?.focus();
+    field.current?.setSelectionRange(pos, pos + match[0].length);
+    return true;
+  }
+
   /** Returns false to leave the key to the browser, so Tab moves on if it has nothing to add. */
   function handleKey(key: string): boolean {
     switch (key) {
@@ -58,6 +73,7 @@ export function useCommandEditor(onCommand: (line: string) => void): CommandEdit
         submit();
         return true;
       case 'Tab': {
+        if (selectPlaceholder(line.text, field.current?.selectionEnd ?? line.pos)) return true;
         const completed = applyCompletion(line, () => completion);
         if (completed.progress) setLine(completed.line);
         return completed.progress;
@@ -87,5 +103,6 @@ export function useCommandEditor(onCommand: (line: string) => void): CommandEdit
   }
 
   const candidates = completion?.candidates.map(({ text }) => text) ?? [];
-  return { field, text: line.text, candidates, onEdit: () => setLine(fieldLine()), onKeyDown, complete, run, submit };
+  const fill = (pattern: string): void => void selectPlaceholder(pattern, 0);
+  return { field, text: line.text, candidates, onEdit: () => setLine(fieldLine()), onKeyDown, complete, fill, run, submit };
 }

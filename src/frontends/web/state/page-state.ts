@@ -5,6 +5,7 @@ import {
   type BookEffect,
   type BookState,
   currentChapter,
+  hasLevelLayout,
   type ReducerResult,
   withoutEffects,
 } from '../../../reader/controller/book-state.ts';
@@ -12,6 +13,7 @@ import { effectsForNewParts } from '../../../reader/controller/load-parts.ts';
 import { isLookingUp } from '../../../reader/controller/practice.ts';
 import { reduceBook } from '../../../reader/controller/reducer.ts';
 import { encodeRunLink, isPlayerLink } from '../../../reader/links/fragment.ts';
+import { takesCommands } from '../../../reader/state/page-parts.ts';
 import { type ReaderState, showMergedAnswers } from '../../../reader/state/reader-state.ts';
 
 /**
@@ -36,6 +38,10 @@ export type PageAction =
   | { readonly type: 'show-view'; readonly view: View }
   | { readonly type: 'set-speed'; readonly speed: number }
   | { readonly type: 'replace-progress'; readonly progress: ReaderProgress };
+
+/** True if the page is a level that is played at the prompt. An opening or a finish is ordinary text. */
+export const showsLevel = (state: PageState): boolean =>
+  state.view === 'text' && hasLevelLayout(state) && state.reading.scenes[state.reading.scene]?.parts.some(takesCommands) === true;
 
 type PageResult = ReducerResult<PageState, BookEffect>;
 

@@ -1,0 +1,65 @@
+// biome-ignore-all lint/suspicious/noArrayIndexKey: the parts are never reordered
+import { type ReactElement, useEffect, useRef } from 'react';
+import { revealedParts } from '../../../reader/state/reader-state.ts';
+import { nextStepButton } from '../../../reader/wording/next-step.ts';
+import { useBook } from '../book-context.ts';
+import { ClusterFigure } from '../figures/cluster-figure.tsx';
+import { latestResult } from '../parts/latest-result.ts';
+import { NextStep } from '../parts/next-step.tsx';
+import { PartView } from '../parts/part-view.tsx';
+import { isKeyboardTaken } from '../parts/viewport.ts';
+import type { PromptHandle } from '../prompt/command-prompt.tsx';
+import { SandboxPanel } from '../prompt/sandbox-panel.tsx';
+import { ErrorBoundary } from './error-boundary.tsx';
+import { SceneHeading } from './scene-heading.tsx';
+import '../styles/level.css';
+
+/** A level fills the window: the goal, a large picture, and a prompt that has the focus. */
+export function LevelPage(): ReactElement {
+  const { state } = useBook();
+  const { reading, panel, player } = state;
+  const scene = reading.scenes[reading.scene];
+  const parts = revealedParts(reading);
+  const isOpen = nextStepButton(state)?.passes === true;
+  const goal = useRef<HTMLElement>(null);
+  const prompt = useRef<PromptHandle>(null);
+
+  // biome-ignore lint/correctness/useExhaustiveDependencies: each of these may remove the focused button
+  useEffect(() => {
+    prompt.current?.focus();
+    goal.current?.querySelector('.part:last-child')?.scrollIntoView({ block: 'nearest' });
+  }, [scene, parts.length, isOpen]);
+
+  useEffect(() => {
+    // The browser enters the character into the field that has focus after this event.
+    const typeAtPrompt = ({ key, ctrlKey, metaKey }: KeyboardEvent): void => {
+      if (/^\S$/u.test(key) && !ctrlKey && !metaKey && !isKeyboardTaken()) prompt.current?.focus();
+    };
+    document.addEventListener('keydown', typeAtPrompt);
+    return () => document.removeEventListener('keydown', typeAtPrompt);
+  }, []);
+
+  return (
+    <div className="level" data-open={isOpen}>
+      <SceneHeading />
+      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it */}
+      <section ref={goal} className="level-goal" aria-label="Goal" tabIndex={0}>
+        {parts.map((part, i) => (
+          <div key={`${scene?.slug}/${i}`} className="part">
+            <PartView part={part} />
+          </div>
+        ))}
+      </section>
+      {!isOpen && player === undefined && <NextStep />}
+      <div className="cluster-panel-figure">
+        <ErrorBoundary resetKey={panel}>
+          <ClusterFigure onPick={(command) => prompt.current?.pick(command)} />
+        </ErrorBoundary>
+      </div>
+      <SandboxPanel prompt={prompt} />
+      <div className="visually-hidden" aria-live="polite" aria-atomic="true">
+        {latestResult(reading)?.text ?? `${scene?.number} ${scene?.title}`}
+      </div>
+    </div>
+  );
+}
