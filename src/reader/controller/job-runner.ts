@@ -1,7 +1,9 @@
 import type { Question } from '../../book/exercises/generator.ts';
 import type { ClientAccess, ClusterReport, ExerciseCluster } from '../../book/exercises/interaction.ts';
+import { parseGeneratedCommand } from '../../book/parse/fields.ts';
 import { playBlockCommand } from '../../book/run/play.ts';
 import { chapterSessionFactory } from '../../book/run/section-setup.ts';
+import { runLines } from '../../book/run/statements.ts';
 import type { Chapter, CommandLine, SessionFactory, Task } from '../../book/types.ts';
 import type { CommandAdvice, ReferenceRequest } from '../../commands/prompt/interpret.ts';
 import { interpretLine, renderAdvice } from '../../commands/prompt/interpret.ts';
@@ -11,6 +13,7 @@ import { runToCompletion } from '../../core/run-to-completion.ts';
 import { assertDefined, unreachable } from '../../core/unreachable.ts';
 import type { FileAccess, SessionApi } from '../../session/types.ts';
 import { styled, textBlock } from '../../view/block.ts';
+import type { Play } from '../../view/view-model.ts';
 import { LINK_SETTINGS, runLink } from '../links/run-link.ts';
 import { compareScenarios } from '../playback/compare-scenarios.ts';
 import { showExerciseTest } from '../playback/exercise-test.ts';
@@ -97,6 +100,17 @@ export class JobRunner {
   /** The session behind the prompt, for reading only. Before any command, it is the page's. */
   promptSession(state: BookState): Promise<SessionApi> {
     return this.runInSlices(this.sessionAt(promptTarget(state)));
+  }
+
+  /** The steps of the operation `n` at the prompt. They are found on a fork, beside the queue. */
+  playOf(state: BookState, n: number): Promise<Play | undefined> {
+    return this.runInSlices(this.playAt(promptTarget(state), n));
+  }
+
+  private *playAt(target: CommandTarget, n: number): Task<Play | undefined> {
+    const session = yield* this.sessionAt(target);
+    const [result] = yield* runLines(session.fork(), [parseGeneratedCommand(`play ${n}`)]);
+    return result?.reply.rows.at(-1)?.play;
   }
 
   private *completerAt(state: BookState): Task<CommandCompleter> {

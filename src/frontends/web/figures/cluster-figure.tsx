@@ -1,5 +1,5 @@
 // biome-ignore-all lint/suspicious/noArrayIndexKey: the listed elements have no state
-import type { ReactElement } from 'react';
+import { type ReactElement, useRef } from 'react';
 import type { BookState } from '../../../reader/controller/book-state.ts';
 import { buildBookClusterModel } from '../../../reader/format/cluster-model.ts';
 import { renderPodCounts } from '../../../reader/format/write-status.ts';
@@ -25,10 +25,11 @@ import { PlayTitle } from '../output/play-output.tsx';
 import { StyledLine } from '../output/styled-line.tsx';
 import { useReducedMotion } from '../state/use-animation.ts';
 import { ClusterGraph } from './cluster-graph.tsx';
-import { playedPicture, stillPicture } from './cluster-picture.ts';
+import { type ClusterPicture, playedPicture, stillPicture } from './cluster-picture.ts';
 import { LogGridFigure } from './log-grid-figure.tsx';
 import { PlayerControls } from './player-controls.tsx';
 import { RecentHistory } from './recent-history.tsx';
+import { useBriefPlay } from './use-brief-play.ts';
 import '../styles/cluster.css';
 
 interface ClusterFigureProps extends Pick<ClusterViewProps, 'isPlain'> {
@@ -62,7 +63,7 @@ interface ClusterViewProps {
   readonly snapshot: ClusterSnapshot | undefined;
   /** True to leave out the clock, logs, terms, elections and other internals. */
   readonly isPlain?: boolean;
-  /** True to leave out the clock, and to offer a write as a pattern. */
+  /** True to leave out the clock, to play each operation briefly, and to offer a write as a pattern. */
   readonly isLevel?: boolean;
   readonly onCommand: (line: string) => void;
 }
@@ -73,9 +74,13 @@ export function ClusterView({ state, snapshot, isPlain = false, isLevel = false,
   const reducedMotion = useReducedMotion();
   const plain = isPlain ? { explainedTerms: new Set<string>() } : undefined;
   const target = snapshot && buildBookClusterModel(snapshot.overview, { ...diagramOptions(state, snapshot), ...plain });
-  const picture = player
-    ? playedPicture(player, reducedMotion ? 1 : travelProgress(player), plain?.explainedTerms ?? explainedTermsOf(state))
-    : target && stillPicture(target, snapshot.overview);
+  const brief = useBriefPlay(isLevel);
+  const played = player ?? (brief === 'pending' ? undefined : brief);
+  const drawn = useRef<ClusterPicture>(undefined);
+  if (played !== undefined)
+    drawn.current = playedPicture(played, reducedMotion ? 1 : travelProgress(played), plain?.explainedTerms ?? explainedTermsOf(state));
+  else if (brief !== 'pending') drawn.current = target && stillPicture(target, snapshot.overview);
+  const picture = drawn.current;
   if (picture === undefined) return null;
   const cuts = describeNetwork({ ...picture.model, sides: [] }).map(({ text }) => text);
   const faults = [...cuts, ...picture.model.faults];
