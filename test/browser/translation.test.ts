@@ -27,18 +27,18 @@ const textOf = (page: Page, selector: string): Promise<string | null> => page.lo
 
 it('keeps literals and counters working on a translated page', async () => {
   const page = await openPage(await exportPage());
-  await page.getByRole('link', { name: 'Play twelve short levels' }).click();
+  await page.getByRole('link', { name: 'Play fifteen short levels' }).click();
   await page.locator('.cluster-node').first().waitFor();
   await page.evaluate(TRANSLATE);
   expect(await textOf(page, '.exercise-card')).toContain('STORE x=pear INSTEAD OF x=apple.');
   expect(await textOf(page, '.checklist')).toContain('STORE x=pear');
   expect(await textOf(page, '.cluster-node')).toContain('apple');
-  expect(await textOf(page, '.book-progress')).toMatch(/^0 of 12/);
+  expect(await textOf(page, '.book-progress')).toMatch(/^0 of 15/);
 
   await translateAndRun(page, 'set x pear');
   await page.getByText('✓ Solved.').waitFor();
   await page.evaluate(TRANSLATE);
-  expect(await textOf(page, '.book-progress')).toMatch(/^1 of 12/);
+  expect(await textOf(page, '.book-progress')).toMatch(/^1 of 15/);
   expect(await textOf(page, '.command-buttons')).toContain('why');
   expect(await textOf(page, '.log-command')).toContain('set x pear');
 

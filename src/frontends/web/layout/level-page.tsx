@@ -1,7 +1,7 @@
 // biome-ignore-all lint/suspicious/noArrayIndexKey: the parts are never reordered
 import { type ReactElement, useEffect, useRef } from 'react';
+import { nextEnterAction } from '../../../reader/state/navigation.ts';
 import { revealedParts } from '../../../reader/state/reader-state.ts';
-import { nextStepButton } from '../../../reader/wording/next-step.ts';
 import { useBook } from '../book-context.ts';
 import { ClusterFigure } from '../figures/cluster-figure.tsx';
 import { latestResult } from '../parts/latest-result.ts';
@@ -20,7 +20,8 @@ export function LevelPage(): ReactElement {
   const { reading, panel, player } = state;
   const scene = reading.scenes[reading.scene];
   const parts = revealedParts(reading);
-  const isOpen = nextStepButton(state)?.passes === true;
+  const isOpen = nextEnterAction(reading).action === 'exercise';
+  const hasPlayer = player !== undefined;
   const goal = useRef<HTMLElement>(null);
   const prompt = useRef<PromptHandle>(null);
 
@@ -28,7 +29,7 @@ export function LevelPage(): ReactElement {
   useEffect(() => {
     prompt.current?.focus();
     goal.current?.querySelector('.part:last-child')?.scrollIntoView({ block: 'nearest' });
-  }, [scene, parts.length, isOpen]);
+  }, [scene, parts.length, isOpen, hasPlayer]);
 
   useEffect(() => {
     // The browser enters the character into the field that has focus after this event.
@@ -50,7 +51,7 @@ export function LevelPage(): ReactElement {
           </div>
         ))}
       </section>
-      {!isOpen && player === undefined && <NextStep />}
+      {!isOpen && !hasPlayer && <NextStep />}
       <div className="cluster-panel-figure">
         <ErrorBoundary resetKey={panel}>
           <ClusterFigure onPick={(command) => prompt.current?.pick(command)} />
