@@ -12,7 +12,7 @@ import {
   type Table,
   type TableRow,
 } from '../../book/markdown/model.ts';
-import { currentChapter } from '../../reader/controller/book-state.ts';
+import { currentChapter, isInLevels } from '../../reader/controller/book-state.ts';
 import { resolveBookLink } from '../../reader/links/headings.ts';
 import { useBook } from './book-context.ts';
 import { TextWithLiterals } from './literals.tsx';
@@ -137,7 +137,9 @@ function ProseLink({ href, content }: Link): ReactNode {
         {text}
       </a>
     );
-  const target = /^mailto:/i.test(href) ? href : resolveBookLink(state.chapters, currentChapter(state), href);
+  // In the built-in levels, a number such as `#1.1` names a section of the book, as it does for `learn`.
+  const book = isInLevels(state) && /^#\d/.test(href) ? state.chapters[0] : undefined;
+  const target = /^mailto:/i.test(href) ? href : resolveBookLink(state.chapters, book ?? currentChapter(state), href);
   return target === undefined ? text : <a href={target}>{text}</a>;
 }
 
