@@ -188,6 +188,12 @@ describe('an exercise', () => {
     expect(reader.screen).toMatch(/┌ bank ─.*\n.*paid=ana.*\n.*job=ben.*ana: token 1 · ben: holds job, token 3/s);
   });
 
+  it('says that you are waiting', async () => {
+    const reader = await readerAt('levels/13', { rows: 16 });
+    await typeAll(reader, ['config synchronous_standby_names=b', 'crash b', 'set order paid']);
+    expect(reader.screen).toContain('You are waiting for b');
+  });
+
   it('strikes out the item that has vanished', async () => {
     const reader = await readerAt('levels/5');
     await typeAll(reader, ['partition c', 'append cart milk @a', 'append cart eggs @c', 'heal', 'settle']);

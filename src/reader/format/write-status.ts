@@ -25,7 +25,9 @@ export function renderWriteStatus(
   const tracked = [...labelled.values()].sort((a, b) => a.write.n - b.write.n);
   // Replica counts and blocked clients would also reveal the answer to the open question.
   if (hideOutcome) return keepWhatFits(tracked.map(describeAcknowledgement), ROW_WIDTH);
-  const waiting = overview.waits.map((wait): Line => [`${wait.client} is `, describeWait(wait, overview), '.']);
+  const waiting = overview.waits.map(
+    (wait): Line => [wait.client === 'you' ? 'You are ' : `${wait.client} is `, describeWait(wait, overview), '.'],
+  );
   const others = [...renderPodCounts(overview), ...waiting];
   const lost: Line[] = [];
   const kept: Line[] = [];

@@ -32,11 +32,17 @@ const CLIENT_MARGINS = 32;
 const MIN_COUNTDOWN_US = 50_000;
 const NO_MESSAGES: readonly PlayMessage[] = [];
 
+const clientWidthFor = (notes: readonly (readonly [name: string, note: string])[]): number =>
+  Math.max(0, ...notes.map(([name, note]) => measureText(name, 12, 700) + labelWidth(note) + CLIENT_MARGINS));
+
 export const stillPicture = (model: StageModel, overview: ClusterOverview): ClusterPicture => ({
   model,
   clients: clientsOf(overview, model, new Set(), NO_MESSAGES),
   cardHeights: cardHeightsFor([model]),
-  textWidths: { cardWidth: cardWidthFor([model], measureText) },
+  textWidths: {
+    cardWidth: cardWidthFor([model], measureText),
+    clientWidth: clientWidthFor(model.clients.map(({ name, state }) => [name, state])),
+  },
   logSteps: model.logs === undefined ? [] : [model.logs],
   nowUs: overview.nowUs,
   messages: NO_MESSAGES,
@@ -132,7 +138,7 @@ function prepare(play: Play, explainedTerms: ReadonlySet<string> | undefined): P
     cardHeights: cardHeightsFor([...models.values()]),
     textWidths: {
       cardWidth: cardWidthFor([...models.values()], measureText),
-      clientWidth: Math.max(0, ...requests.map(({ from, label }) => measureText(from, 12, 700) + labelWidth(label) + CLIENT_MARGINS)),
+      clientWidth: clientWidthFor(requests.map(({ from, label }) => [from, label])),
     },
     logSteps: [...models.values()].flatMap(({ logs }) => logs ?? []),
     logEnd: content.logEnd,
