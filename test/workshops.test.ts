@@ -39,7 +39,8 @@ function commandsSinceLastUse(text: string): string {
 
 describe.each(readdirSync(FOLDER))('%s', (file) => {
   it('has correct claims and answers with seed 1', () => {
-    expect(read(file)).toMatch(/^expect /m);
+    // The claims of the levels are the goals of their exercises.
+    expect(read(file)).toMatch(file === 'levels.md' ? /^goal: \|\n +expect /m : /^expect /m);
     expect(problemsOf(parse(read(file), file), 1)).toEqual([]);
   });
 });

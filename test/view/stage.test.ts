@@ -76,6 +76,11 @@ describe('the presentation diagram', () => {
     expect(picture(`${takeover}; ben: unlock job; wait 1m`)).toMatch(/\n +ana: token 1$/);
   });
 
+  it('keeps a key and its value on one line of a narrow box', () => {
+    const session = run('use cassandra a b c d e rf=5; set x apple; settle; partition a b; set x plum @c');
+    expect(draw(session, 78, 7).join('\n')).toMatch(/│ x=apple .*\n.*│ \(stale\) /);
+  });
+
   it('keeps the key of a long value', () => {
     const session = run(`set k 1; set l 2; set x ${'long'.repeat(10)}`);
     expect(draw(session, 78, 7).join('\n')).toMatch(/│ x=long\w*… /);

@@ -165,7 +165,8 @@ function wrapValue(node: StageNode, key: string, width: number): readonly Line[]
     .flatMap((value, i) => {
       const [text, label] = [drawValue(value), i === 0 ? [styled(`${key}=`, 'key')] : []];
       // A value starts a line of its own rather than break within a word.
-      return lineWidth([...label, ...text]) <= width || i > 0 ? wrapLine([...label, ...text], width) : [label, ...wrapLine(text, width)];
+      const fitsFirstWord = i > 0 || lineWidth([...label, value.text.split(' ')[0] ?? '']) <= width;
+      return fitsFirstWord ? wrapLine([...label, ...text], width) : [label, ...wrapLine(text, width)];
     });
   return lines.length <= MAX_LINES_PER_VALUE + 1 ? lines : [line];
 }
