@@ -324,7 +324,7 @@ describe('the level results of 6ff9e2de', () => {
   it.each([
     ['skipped', 'stale-read', 'partition c; set x pear; read x @c'],
     ['revealed', 'quorums', 'config level=three'],
-    ['begun', 'last-write-wins', 'partition c; append cart milk @a; append cart eggs @c'],
+    ['begun', 'last-write-wins', 'partition c; append cart milk @a; append cart eggs @c; heal; settle'],
   ])('let the %s level be solved, and keep the help used and the other results', async (_, slug, solution) => {
     const term = open('levels', slug);
     await term.waitForText('New:');
