@@ -108,6 +108,16 @@ describe('an exercise kind', () => {
   });
 });
 
+describe('the diagnosis of `why`', () => {
+  it('and its facts import nothing that words them', () => {
+    const wording = /^src\/why\/(conclusion\/|causes\/|diagrams\/|(mechanism|write-history|explain-\w+|\w+-summary)\.ts)/;
+    const files = src.filter(({ path }) => /^src\/why\/(diagnosis|facts)\//.test(path));
+    const imports = files.flatMap((file) => importsOf(file).map(({ to }) => [file.path, posix.join(posix.dirname(file.path), to)]));
+    expect(imports.length).toBeGreaterThan(50);
+    expect(imports.filter(([, to]) => wording.test(to))).toEqual([]);
+  });
+});
+
 describe('import cycles', () => {
   it('do not exist between layers or between files', () => {
     expect(findLayerCycles(src)).toEqual([]);

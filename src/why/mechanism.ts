@@ -1,11 +1,11 @@
 import type { OpId } from '../core/ids.ts';
 import { unreachable } from '../core/unreachable.ts';
 import { TRACE_FINISHED, TRACE_REASON } from '../sim/trace.ts';
-import { findDiscardReasons, wasWipedAfterReplication } from './conclusion/copies.ts';
 import { nameWaiter } from './conclusion/obstacles.ts';
 import type { Absence } from './diagnosis/absence.ts';
 import type { Diagnosis, Slow, Unavailable } from './diagnosis/diagnose.ts';
 import { sourcesOf } from './facts/reading.ts';
+import { findDiscardReasons, wasWipedAfterReplication } from './facts/replication.ts';
 import { lifeOf } from './facts/run-facts.ts';
 import { findClientAttempts, findLocalWait } from './facts/waits.ts';
 import type { IndexedRun } from './indexed-run.ts';

@@ -1,13 +1,14 @@
 import type { MachineId, OpId } from '../../core/ids.ts';
 import { formatDuration } from '../../core/units.ts';
-import { TRACE_MESSAGE, TRACE_REPLIED } from '../../sim/trace.ts';
+import { TRACE_REPLIED } from '../../sim/trace.ts';
 import type { Line, TreeNode } from '../../view/block.ts';
 import { describeDrops } from '../conclusion/copies.ts';
 import { describeLoss } from '../conclusion/write-fate.ts';
 import type { Absence, QueriedCopy } from '../diagnosis/absence.ts';
+import { findMessagesLostTo } from '../facts/lost-messages.ts';
+import { findHintedHandoffEvents, findUnappliedWriteEvents } from '../facts/replication.ts';
 import type { WriteLife } from '../facts/write-life.ts';
 import type { IndexedRun } from '../indexed-run.ts';
-import { individualNodesIn } from '../text/clause.ts';
 import { line, styledSpan, tree } from '../text/format.ts';
 import { classifyDeliveries, describeUndelivered } from '../trace/message-delivery.ts';
 import { findOperationReasons, formatReasonGroup, groupRepeatedReasons } from '../trace/protocol-decisions.ts';
@@ -88,47 +89,4 @@ function explainHints(run: IndexedRun, write: OpId, node: MachineId): readonly T
   return groupRepeatedReasons(run, findHintedHandoffEvents(run, write, node))
     .slice(-2)
     .map((group) => tree(formatReasonGroup(run, group)));
-}
-
-/**
- * Finds what other nodes recorded about `node` while handling the write, such as storing a hint for
- * it or excluding it.
- */
-export function findHintedHandoffEvents(run: IndexedRun, write: OpId, node: MachineId): readonly number[] {
-  const { trace } = run.index;
-  return findOperationReasons(run, write).filter((row) => {
-    const { rule, facts } = trace.because(row);
-    return (
-      trace.machine(row) !== node &&
-      !run.isClient(trace.machine(row)) &&
-      facts['from'] !== node &&
-      rule.effect !== 'answered' &&
-      rule.effect !== 'waited' &&
-      individualNodesIn(run.reasonAt(row)).includes(node)
-    );
-  });
-}
-
-/** Finds the reasons these nodes recorded for holding a write without making it visible. */
-export function findUnappliedWriteEvents(run: IndexedRun, write: OpId, nodes: readonly MachineId[]): readonly number[] {
-  const { trace } = run.index;
-  return findOperationReasons(run, write, ['waited']).filter((row) => nodes.includes(trace.machine(row)));
-}
-
-/**
- * The latest server messages to `node` that were lost since row `since` or, if there are none,
- * since it last received one.
- */
-export function findMessagesLostTo(run: IndexedRun, node: MachineId, since: number): readonly number[] {
-  const { trace, losses, lastRow } = run.index;
-  const lost = losses.filter((row) => trace.machine(row) === node && trace.peer(row) < run.context.machineCount);
-  const recent = lost.filter((row) => row >= since);
-  if (recent.length > 0) return recent.slice(-8);
-  let lastReceived = lastRow;
-  while (
-    lastReceived > 0 &&
-    !(trace.kind(lastReceived) === TRACE_MESSAGE && trace.machine(lastReceived) === node && trace.peer(lastReceived) !== node)
-  )
-    lastReceived--;
-  return lost.filter((row) => row > lastReceived).slice(-8);
 }

@@ -21,7 +21,7 @@ import {
 } from '../trace/protocol-decisions.ts';
 import { collectQuorumWaits, isQuorumMet, lastRowOfWait } from '../trace/quorum-waits.ts';
 import type { OperationToExplain } from '../types.ts';
-import { formatLatencyBreakdown } from './critical-path.ts';
+import { formatLatencyBreakdown } from './latency-breakdown.ts';
 import { describeLeaderChanges, explainClusterEvent, explainUnmetBackgroundQuorums } from './leader-changes.ts';
 import {
   describeAwaitedResponses,

@@ -1,7 +1,7 @@
 import { groupBy } from '../../core/arrays.ts';
 import { deepEqual } from '../../core/copy.ts';
 import type { MachineId } from '../../core/ids.ts';
-import type { Fault } from '../facts/fault-timeline.ts';
+import { findLeaderOutage, findRivalLeaders, leadersOf } from '../facts/leaders.ts';
 import type { LeaderPeriod } from '../facts/leadership.ts';
 import type { Snapshot } from '../facts/run-facts.ts';
 import { HELD, type WriteLife } from '../facts/write-life.ts';
@@ -90,12 +90,6 @@ export function describeChangedValues(run: IndexedRun): readonly Clause[] {
   return keys.length > named.length ? [...shown, clause('{count} keys changed in all', { count: keys.length })] : shown;
 }
 
-/** The nodes that lead the key's replicas after a row, with the latest to take over last. */
-export function leadersOf({ context: { facts } }: IndexedRun, key: string, row: number): readonly LeaderPeriod[] {
-  const replicas = facts.replicasOf(key);
-  return facts.leadership.leadersAt(row).filter(({ node }) => replicas.includes(node));
-}
-
 /** "b became primary through `promote b` (command 4)". */
 export function describeTakeover({ context, index }: IndexedRun, { node, takeoverRow }: LeaderPeriod, verb: string): Clause {
   const command = index.trace.op(takeoverRow);
@@ -120,12 +114,6 @@ export function describeFormerLeader(run: IndexedRun, { outcome, key, callUs, op
   return [clause('{takeover:clause} in place of {node:node}', { node, takeover: describeTakeover(run, successor, 'had become') }, claim)];
 }
 
-/** The fault that had stopped the last leader, if no node leads at a row. */
-export function findLeaderOutage({ context: { facts }, faults }: IndexedRun, row: number): Fault | undefined {
-  const last = facts.leadership.periods.findLast((period) => period.row <= row);
-  return last === undefined || facts.leadership.leadersAt(row).length > 0 ? undefined : faults.on(last.node, ['down', 'off'], last.endRow);
-}
-
 /** Reports that one of the causes stopped the last leader, and that none had taken over by the end of the trace. */
 export function describeVacancy(run: IndexedRun, causes: readonly number[]): readonly Clause[] {
   const outage = findLeaderOutage(run, run.index.lastRow);
@@ -143,14 +131,6 @@ export function describeDoomedCopy(run: IndexedRun, life: WriteLife): readonly C
   return isDoomed
     ? [clause('{old:node} will discard the write once it follows {current:node}', { old: old.node, current: current.node })]
     : [];
-}
-
-/** The leaders in a split brain, if there is one. A paused node is left out, because it serves nobody. */
-export function findRivalLeaders(run: IndexedRun, key: string, { row, atUs }: Snapshot): readonly MachineId[] {
-  const isPaused = (node: MachineId): boolean =>
-    run.faults.during(node, row, row).some(({ kind, toUs }) => kind === 'paused' && toUs > atUs);
-  const nodes = leadersOf(run, key, row).flatMap(({ node }) => (isPaused(node) ? [] : [node]));
-  return nodes.length < 2 ? [] : nodes;
 }
 
 export function describeRivalLeaders(run: IndexedRun, key: string, snapshot: Snapshot): readonly Clause[] {

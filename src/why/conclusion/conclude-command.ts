@@ -3,32 +3,17 @@ import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
 import { compareNumbers } from '../../core/order.ts';
 import { TRACE_FAULT, TRACE_FINISHED, TRACE_INVOKED } from '../../sim/trace.ts';
 import { describeDefault } from '../causes/defaults-and-recovery.ts';
+import { findLeaderWithout, leadersOf } from '../facts/leaders.ts';
 import { findDetached } from '../facts/node-conditions.ts';
+import { findDiscardReasons, findReplicationObstacles } from '../facts/replication.ts';
 import { mayBeRetransmitted } from '../facts/run-facts.ts';
 import { findObstacle, MESSAGE_OBSTACLES, periodBetween } from '../facts/waits.ts';
 import type { CopyChange, WriteLife } from '../facts/write-life.ts';
 import type { IndexedRun } from '../indexed-run.ts';
 import { type Clause, claimsOf, clause } from '../text/clause.ts';
 import { findStandingDecisions, summarizeReasons } from '../trace/protocol-decisions.ts';
-import {
-  describeRivalLeaders,
-  describeTakeover,
-  describeValues,
-  leadersOf,
-  listComparedReplicas,
-  replicasDiffer,
-} from './cluster-state.ts';
-import {
-  claimCopies,
-  claimFate,
-  describeDrops,
-  describeFailedRepairs,
-  describeHints,
-  describeLateOverwrite,
-  findDiscardReasons,
-  findLeaderWithout,
-  findReplicationObstacles,
-} from './copies.ts';
+import { describeRivalLeaders, describeTakeover, describeValues, listComparedReplicas, replicasDiffer } from './cluster-state.ts';
+import { claimCopies, claimFate, describeDrops, describeFailedRepairs, describeHints, describeLateOverwrite } from './copies.ts';
 import { describeConditions } from './node-conditions.ts';
 import { describeObstacles, withObstacles } from './obstacles.ts';
 

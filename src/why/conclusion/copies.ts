@@ -1,16 +1,16 @@
 import { groupBy } from '../../core/arrays.ts';
-import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
-import { TRACE_FAULT, TRACE_FINISHED, TRACE_REASON, TRACE_REPLIED, TRACE_TIMER, type TracedFault } from '../../sim/trace.ts';
-import type { LeaderPeriod } from '../facts/leadership.ts';
-import { findObstacle, MESSAGE_OBSTACLES, OBSTACLES, type Obstacle, periodBetween } from '../facts/waits.ts';
+import type { MachineId, OpId } from '../../core/ids.ts';
+import { TRACE_FAULT, TRACE_FINISHED, TRACE_REPLIED, type TracedFault } from '../../sim/trace.ts';
+import { findLeaderWithout } from '../facts/leaders.ts';
+import { findDiscardReasons } from '../facts/replication.ts';
 import { type CopyChange, HELD, type WriteLife } from '../facts/write-life.ts';
 import type { IndexedRun } from '../indexed-run.ts';
 import type { Claim } from '../text/claim.ts';
-import { type Clause, clause, nodesIn } from '../text/clause.ts';
+import { type Clause, clause } from '../text/clause.ts';
 import { summarizeReasons } from '../trace/protocol-decisions.ts';
-import { describeTakeover, leadersOf } from './cluster-state.ts';
+import { describeTakeover } from './cluster-state.ts';
 
-// Where a write's copies were, what kept it from other nodes, and what removed it.
+// Says where a write's copies were, and what removed them.
 
 export function claimCopies(
   { write }: WriteLife,
@@ -49,52 +49,6 @@ export function describeAcknowledgement(run: IndexedRun, life: WriteLife | undef
   return clause(template, { nodes }, claimCopies(life, nodes, 'held', atUs), claimCopies(life, others, 'missing', atUs));
 }
 
-/** True if every replica had received a write that a wipe then erased. How early it was acknowledged is then beside the point. */
-export function wasWipedAfterReplication({ index: { trace }, context }: IndexedRun, life: WriteLife | undefined): boolean {
-  if (life === undefined) return false;
-  const isWipe = ({ row }: CopyChange): boolean => trace.kind(row) === TRACE_FAULT && trace.fault(row).what === 'wipe';
-  const hasReceived = (node: MachineId): boolean => life.changes.some((change) => change.node === node);
-  return life.dropsBy().some(isWipe) && context.facts.replicasOf(life.write.key).every(hasReceived);
-}
-
-/**
- * The faults that kept a write from these nodes between its first copy and row `last`. If the
- * system does not replicate by itself, no fault did.
- */
-export function findReplicationObstacles(
-  run: IndexedRun,
-  origin: Pick<CopyChange, 'node' | 'row'> | undefined,
-  nodes: readonly MachineId[],
-  last: number,
-  toUs?: number,
-): readonly Obstacle[] {
-  if (origin === undefined || origin.row > last || !replicatesByItself(run)) return [];
-  const { findings } = run.context;
-  const period = periodBetween(run, origin.row, last, toUs);
-  // The fault that was in effect when the write was made comes first, however soon it ended.
-  const outset = periodBetween(run, origin.row, origin.row);
-  return nodes.flatMap((node) => {
-    if (node === origin.node) return [];
-    const obstacles = [
-      findObstacle(run, origin.node, node, outset, NO_OP, ['off', 'down', 'cut', 'paused', 'loss']),
-      findObstacle(run, origin.node, node, period, NO_OP, MESSAGE_OBSTACLES),
-      findObstacle(run, origin.node, node, outset, NO_OP, ['delay', 'slow']),
-      findObstacle(run, origin.node, node, period, NO_OP, OBSTACLES),
-      findObstacle(run, origin.node, origin.node, period, NO_OP, ['off', 'down', 'paused', 'slow disk']),
-    ];
-    return obstacles.find((obstacle) => obstacle !== undefined && (findings?.causes.includes(obstacle.fault.command) ?? true)) ?? [];
-  });
-}
-
-function replicatesByItself({ index, context }: IndexedRun): boolean {
-  const { trace } = index;
-  for (let row = 1; row <= trace.length; row++) {
-    const isBetweenNodes = Math.max(trace.machine(row), trace.peer(row)) < context.machineCount;
-    if (isBetweenNodes && index.isBetweenMachines(row) && !context.facts.adminCommands.includes(trace.op(row))) return true;
-  }
-  return false;
-}
-
 /** Reports the latest attempts to copy missed writes that have failed since a write. */
 export function describeFailedRepairs({ context }: IndexedRun, write: OpId): readonly Clause[] {
   const commands = context.facts.failedRepairs.filter((command) => command > write).slice(-2);
@@ -103,48 +57,6 @@ export function describeFailedRepairs({ context }: IndexedRun, write: OpId): rea
 
 export function describeHints(holders: readonly MachineId[]): readonly Clause[] {
   return holders.length === 0 ? [] : [clause('{holders:nodes} still held the write as a hint', { holders })];
-}
-
-/** The rows of the rules by which nodes discarded a write, or preferred another to it. */
-export function findDiscardReasons(run: IndexedRun, op: OpId, life: WriteLife | undefined): readonly number[] {
-  const { trace, reasons } = run.index;
-  // Under a leader, a write is superseded by a later one, not by the loss of a conflict.
-  const hasConflicts = run.context.facts.leadership.periods.length === 0;
-  const ends =
-    life?.changes.filter(
-      ({ before, after }) => before !== undefined && (after === undefined || (after === 'superseded' && hasConflicts)),
-    ) ?? [];
-  const discards = reasons.filter((row) => trace.kind(row) === TRACE_REASON && trace.because(row).rule.effect === 'dropped');
-  const subjectOf = (row: number): OpId => {
-    const named = trace.because(row).facts['op'];
-    return typeof named === 'number' ? trace.operationOf(named) : trace.op(row);
-  };
-  const own = discards.filter((row) => subjectOf(row) === op);
-  return own.length > 0 ? own : discards.filter((row) => ends.some((end) => end.row === run.index.handlerOf(row)));
-}
-
-/** A mechanism other than ordinary replication that gave a node its copy, and the row of its rule. */
-export interface Route {
-  readonly name: string;
-  readonly row: number;
-}
-
-/** Looks in the handler that made a change and in the one that sent it the data. An operation's repair may take more steps. */
-export function findRoute(run: IndexedRun, { node, row: gain, isExact }: CopyChange): Route | undefined {
-  const { index } = run;
-  const { trace } = index;
-  if (!isExact || gain > index.lastRow) return undefined;
-  const op = trace.op(gain);
-  const chain = index.causalChain(gain).filter((row) => index.handlerOf(row) === row);
-  const handlers = op === NO_OP ? chain.slice(0, trace.kind(gain) === TRACE_TIMER ? 1 : 2) : chain.filter((row) => trace.op(row) === op);
-  const routes = handlers
-    .flatMap((handler) => index.effectsOf(handler))
-    .flatMap((row) => {
-      const name = trace.kind(row) === TRACE_REASON ? trace.because(row).rule.route : undefined;
-      return name === undefined ? [] : [{ name, row }];
-    });
-  // One handler may repair several nodes.
-  return routes.find(({ row }) => nodesIn(run.reasonAt(row)).includes(node)) ?? routes[0];
 }
 
 /** Reports an acknowledged write that an earlier one overwrote, because that was applied after it. */
@@ -182,21 +94,6 @@ export function describeDrops(run: IndexedRun, life: WriteLife, drops: readonly 
 
     return [clause(LOSSES_BY_FAULT[fault.what] ?? '', { nodes, command: fault.command }, ...claims)];
   });
-}
-
-/** Finds a node that lacked the write and took over after it was made, or had already done so. */
-export function findLeaderWithout(run: IndexedRun, life: WriteLife, row: number): LeaderPeriod | undefined {
-  const { origin, write } = life;
-  // A write that a replica accepted would not have reached a new leader anyway.
-  if (origin === undefined || !leadersOf(run, write.key, origin.row).some(({ node }) => node === origin.node)) return undefined;
-  const { leadership, replicasOf } = run.context.facts;
-  const isRival = ({ node }: LeaderPeriod): boolean =>
-    node !== origin.node &&
-    replicasOf(write.key).includes(node) &&
-    life.changes.every((change) => change.node !== node || change.row > row || change.after === 'superseded');
-  const later = leadership.periods.find((period) => period.takeoverRow > origin.row && period.takeoverRow <= row && isRival(period));
-  const [old, current] = leadersOf(run, write.key, origin.row).slice(-2);
-  return later ?? (old?.node === origin.node && current !== undefined && isRival(current) ? current : undefined);
 }
 
 /** Reports that leader. If `isIntroduced`, an earlier sentence has named it. */

@@ -3,8 +3,9 @@ import type { MachineId } from '../../core/ids.ts';
 import { NO_OP } from '../../core/ids.ts';
 import { compareNumbers } from '../../core/order.ts';
 import { TRACE_INVOKED } from '../../sim/trace.ts';
-import type { SegmentTotal } from '../causes/critical-path.ts';
 import type { Diagnosis, Slow } from '../diagnosis/diagnose.ts';
+import type { SegmentTotal } from '../facts/critical-path.ts';
+import { findLeaderOutage } from '../facts/leaders.ts';
 import type { Obstacle } from '../facts/waits.ts';
 import { findLocalWait, findObstacle, MESSAGE_OBSTACLES, periodBetween } from '../facts/waits.ts';
 import type { IndexedRun } from '../indexed-run.ts';
@@ -14,7 +15,6 @@ import { claimsOf, clause } from '../text/clause.ts';
 import type { QuorumWait } from '../trace/quorum-waits.ts';
 import { collectQuorumWaits } from '../trace/quorum-waits.ts';
 import type { OperationToExplain } from '../types.ts';
-import { findLeaderOutage } from './cluster-state.ts';
 import { describeObstacles, describeWaitFor, nameWaiter } from './obstacles.ts';
 import { describeClientFailover, endOf, findClientObstacles, MAX_FAULTS, preventQuorum } from './waiting.ts';
 

@@ -3,9 +3,10 @@ import type { MachineId, OpId } from '../../core/ids.ts';
 import { NO_OP } from '../../core/ids.ts';
 import { unreachable } from '../../core/unreachable.ts';
 import { TRACE_REPLIED } from '../../sim/trace.ts';
-import { findHintedHandoffEvents, findUnappliedWriteEvents } from '../causes/missed-write.ts';
 import type { Absence, QueriedCopy } from '../diagnosis/absence.ts';
 import type { Diagnosis } from '../diagnosis/diagnose.ts';
+import { findRivalLeaders, leadersOf } from '../facts/leaders.ts';
+import { findHintedHandoffEvents, findReplicationObstacles, findUnappliedWriteEvents } from '../facts/replication.ts';
 import { findObstacle, involvedServers, periodBetween } from '../facts/waits.ts';
 import { APPLIED, type WriteLife } from '../facts/write-life.ts';
 import type { IndexedRun } from '../indexed-run.ts';
@@ -16,7 +17,7 @@ import { formatNameList } from '../text/format.ts';
 import { summarizeReasons } from '../trace/protocol-decisions.ts';
 import type { MissedWrite, OperationToExplain } from '../types.ts';
 import { isSlowOperation } from '../types.ts';
-import { describeTakeover, findRivalLeaders, leadersOf } from './cluster-state.ts';
+import { describeTakeover } from './cluster-state.ts';
 import type { Conclusion } from './conclusion.ts';
 import {
   claimCopies,
@@ -27,7 +28,6 @@ import {
   describeHints,
   describeLateOverwrite,
   describeLeaderWithout,
-  findReplicationObstacles,
 } from './copies.ts';
 import { describeConditions } from './node-conditions.ts';
 import { describeObstacles, withObstacles } from './obstacles.ts';

@@ -1,8 +1,8 @@
 import type { MachineId } from '../../core/ids.ts';
 import { NO_OP } from '../../core/ids.ts';
 import { TRACE_FAULT } from '../../sim/trace.ts';
-import { findUnappliedWriteEvents } from '../causes/missed-write.ts';
 import { sourcesOf } from '../facts/reading.ts';
+import { findReplicationObstacles, findRoute, findUnappliedWriteEvents } from '../facts/replication.ts';
 import type { Reading } from '../facts/run-facts.ts';
 import type { CopyChange, WriteLife } from '../facts/write-life.ts';
 import type { IndexedRun } from '../indexed-run.ts';
@@ -12,7 +12,7 @@ import { summarizeReasons } from '../trace/protocol-decisions.ts';
 import type { OperationToExplain } from '../types.ts';
 import { SLOW_OPERATION_US } from '../types.ts';
 import { describeTakeover } from './cluster-state.ts';
-import { claimCopies, findReplicationObstacles, findRoute } from './copies.ts';
+import { claimCopies } from './copies.ts';
 
 // How the replicas that served a read came to have its value. If `isIntroduced`, the previous
 // sentence has named the only source.

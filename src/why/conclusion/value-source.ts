@@ -1,8 +1,8 @@
 import type { OpId } from '../../core/ids.ts';
 import { TRACE_INVOKED } from '../../sim/trace.ts';
-import { findUnappliedWriteEvents } from '../causes/missed-write.ts';
 import type { Diagnosis } from '../diagnosis/diagnose.ts';
 import { rivalsOf, sourcesOf } from '../facts/reading.ts';
+import { findUnappliedWriteEvents } from '../facts/replication.ts';
 import type { Reading } from '../facts/run-facts.ts';
 import { isPending } from '../facts/waits.ts';
 import { APPLIED, HELD, type WriteLife } from '../facts/write-life.ts';

@@ -1,11 +1,13 @@
 import type { MachineId, OpId } from '../../core/ids.ts';
+import { findRivalLeaders, leadersOf } from '../facts/leaders.ts';
+import { findDiscardReasons, findReplicationObstacles, wasWipedAfterReplication } from '../facts/replication.ts';
 import { lifeOf } from '../facts/run-facts.ts';
 import { APPLIED, type CopyChange, HELD, type WriteLife } from '../facts/write-life.ts';
 import type { IndexedRun } from '../indexed-run.ts';
 import { type Clause, clause, condenseClauses } from '../text/clause.ts';
 import { summarizeReasons } from '../trace/protocol-decisions.ts';
 import { isSlowOperation, type OperationToExplain, SLOW_OPERATION_US } from '../types.ts';
-import { describeDoomedCopy, describeRivalLeaders, describeValues, findRivalLeaders, leadersOf } from './cluster-state.ts';
+import { describeDoomedCopy, describeRivalLeaders, describeValues } from './cluster-state.ts';
 import { type Conclusion, NO_CONCLUSION, namesElection } from './conclusion.ts';
 import {
   claimCopies,
@@ -15,9 +17,6 @@ import {
   describeDrops,
   describeLateOverwrite,
   describeLeaderWithout,
-  findDiscardReasons,
-  findReplicationObstacles,
-  wasWipedAfterReplication,
 } from './copies.ts';
 import { withObstacles } from './obstacles.ts';
 

@@ -3,10 +3,9 @@ import type { DecisionScope, RuleFacts, Symptom } from '../../sim/explanation-ru
 import { CLOSE_REASONS } from '../../sim/network/calls.ts';
 import type { CloseReason } from '../../sim/process.ts';
 import { TRACE_CALL_CLOSED, TRACE_FAULT, TRACE_FINISHED, TRACE_TIMER } from '../../sim/trace.ts';
-import type { SegmentTotal } from '../causes/critical-path.ts';
-import { criticalPathOf, latencyBreakdownOf } from '../causes/critical-path.ts';
-import { leadersOf } from '../conclusion/cluster-state.ts';
-import { findLeaderWithout } from '../conclusion/copies.ts';
+import type { SegmentTotal } from '../facts/critical-path.ts';
+import { criticalPathOf, latencyBreakdownOf } from '../facts/critical-path.ts';
+import { findLeaderWithout, leadersOf } from '../facts/leaders.ts';
 import type { NodeCondition } from '../facts/node-conditions.ts';
 import { findDetached, findMajority } from '../facts/node-conditions.ts';
 import { lifeOf } from '../facts/run-facts.ts';

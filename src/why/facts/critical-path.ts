@@ -1,5 +1,4 @@
 import type { MachineId, OpId } from '../../core/ids.ts';
-import { formatDuration } from '../../core/units.ts';
 import {
   TRACE_CALL_CLOSED,
   TRACE_FLUSH_DONE,
@@ -9,11 +8,9 @@ import {
   TRACE_RESPONSE,
   TRACE_TIMER,
 } from '../../sim/trace.ts';
-import type { Line } from '../../view/block.ts';
-import { findObstacle, type Obstacle } from '../facts/waits.ts';
 import type { IndexedRun } from '../indexed-run.ts';
 import type { ObstacleKind } from '../text/claim.ts';
-import { count, line, styledSpan } from '../text/format.ts';
+import { findObstacle, type Obstacle } from './waits.ts';
 
 /** One step on an operation's critical path. Segments do not overlap in time. */
 interface PathSegment {
@@ -103,34 +100,4 @@ function segmentOf(run: IndexedRun, row: number, cause: number, callUs: number):
 function findRequester({ index }: IndexedRun, op: OpId, ends: readonly MachineId[]): MachineId | undefined {
   const first = index.rowsOfOperation(op).find((row) => ends.includes(index.trace.machine(row)));
   return first === undefined ? undefined : index.trace.machine(first);
-}
-
-/**
- * Formats an operation's latency by cause, such as `where the time went: a–b 1 ms · disk flush on b
- * 0.5 ms`. Returns undefined if no segment is significant.
- */
-export function formatLatencyBreakdown(run: IndexedRun, segments: readonly SegmentTotal[]): Line | undefined {
-  const total = segments.reduce((sum, segment) => sum + segment.us, 0);
-  const significant = segments.filter((segment) => segment.us * 12 >= total).slice(0, 4);
-  if (significant.length === 0) return undefined;
-  const parts = significant.flatMap((segment, i) => [...(i === 0 ? [] : [' · ']), ...formatSegment(run, segment)]);
-  return line(styledSpan('where the time went', 'dim'), ': ', parts);
-}
-
-function formatSegment(run: IndexedRun, segment: SegmentTotal): Line {
-  const name = segmentName(run, segment);
-  const cause = segment.obstacle === undefined ? undefined : line(' because of ', run.citeCommand(segment.obstacle.fault.command));
-  return line(`${name} ${formatDuration(segment.us)}`, cause);
-}
-
-function segmentName(run: IndexedRun, segment: SegmentTotal): string {
-  const name = run.name(segment.from);
-  switch (segment.kind) {
-    case 'link':
-      return `${segment.times > 1 ? `${count(segment.times, 'message')} ` : ''}${name}–${run.name(segment.to)}`;
-    case 'flush':
-      return `disk flush on ${name}`;
-    case 'timer':
-      return `${name} waiting (${segment.name})`;
-  }
 }

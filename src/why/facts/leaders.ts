@@ -1,0 +1,43 @@
+import type { MachineId } from '../../core/ids.ts';
+import type { IndexedRun } from '../indexed-run.ts';
+import type { Fault } from './fault-timeline.ts';
+import type { LeaderPeriod } from './leadership.ts';
+import type { Snapshot } from './run-facts.ts';
+import type { WriteLife } from './write-life.ts';
+
+// Who led a key's replicas, and who took over without a write.
+
+/** The nodes that lead the key's replicas after a row, with the latest to take over last. */
+export function leadersOf({ context: { facts } }: IndexedRun, key: string, row: number): readonly LeaderPeriod[] {
+  const replicas = facts.replicasOf(key);
+  return facts.leadership.leadersAt(row).filter(({ node }) => replicas.includes(node));
+}
+
+/** The fault that had stopped the last leader, if no node leads at a row. */
+export function findLeaderOutage({ context: { facts }, faults }: IndexedRun, row: number): Fault | undefined {
+  const last = facts.leadership.periods.findLast((period) => period.row <= row);
+  return last === undefined || facts.leadership.leadersAt(row).length > 0 ? undefined : faults.on(last.node, ['down', 'off'], last.endRow);
+}
+
+/** The leaders in a split brain, if there is one. A paused node is left out, because it serves nobody. */
+export function findRivalLeaders(run: IndexedRun, key: string, { row, atUs }: Snapshot): readonly MachineId[] {
+  const isPaused = (node: MachineId): boolean =>
+    run.faults.during(node, row, row).some(({ kind, toUs }) => kind === 'paused' && toUs > atUs);
+  const nodes = leadersOf(run, key, row).flatMap(({ node }) => (isPaused(node) ? [] : [node]));
+  return nodes.length < 2 ? [] : nodes;
+}
+
+/** Finds a node that lacked the write and took over after it was made, or had already done so. */
+export function findLeaderWithout(run: IndexedRun, life: WriteLife, row: number): LeaderPeriod | undefined {
+  const { origin, write } = life;
+  // A write that a replica accepted would not have reached a new leader anyway.
+  if (origin === undefined || !leadersOf(run, write.key, origin.row).some(({ node }) => node === origin.node)) return undefined;
+  const { leadership, replicasOf } = run.context.facts;
+  const isRival = ({ node }: LeaderPeriod): boolean =>
+    node !== origin.node &&
+    replicasOf(write.key).includes(node) &&
+    life.changes.every((change) => change.node !== node || change.row > row || change.after === 'superseded');
+  const later = leadership.periods.find((period) => period.takeoverRow > origin.row && period.takeoverRow <= row && isRival(period));
+  const [old, current] = leadersOf(run, write.key, origin.row).slice(-2);
+  return later ?? (old?.node === origin.node && current !== undefined && isRival(current) ? current : undefined);
+}

@@ -1,0 +1,124 @@
+import type { MachineId, OpId } from '../../core/ids.ts';
+import { NO_OP } from '../../core/ids.ts';
+import { TRACE_FAULT, TRACE_REASON, TRACE_TIMER } from '../../sim/trace.ts';
+import type { IndexedRun } from '../indexed-run.ts';
+import { individualNodesIn, nodesIn } from '../text/clause.ts';
+import { findOperationReasons } from '../trace/protocol-decisions.ts';
+import type { Obstacle } from './waits.ts';
+import { findObstacle, MESSAGE_OBSTACLES, OBSTACLES, periodBetween } from './waits.ts';
+import type { CopyChange, WriteLife } from './write-life.ts';
+
+// What kept a write from a node, what brought it there, and what removed it.
+
+/**
+ * The faults that kept a write from these nodes between its first copy and row `last`. If the
+ * system does not replicate by itself, no fault did.
+ */
+export function findReplicationObstacles(
+  run: IndexedRun,
+  origin: Pick<CopyChange, 'node' | 'row'> | undefined,
+  nodes: readonly MachineId[],
+  last: number,
+  toUs?: number,
+): readonly Obstacle[] {
+  if (origin === undefined || origin.row > last || !replicatesByItself(run)) return [];
+  const { findings } = run.context;
+  const period = periodBetween(run, origin.row, last, toUs);
+  // The fault that was in effect when the write was made comes first, however soon it ended.
+  const outset = periodBetween(run, origin.row, origin.row);
+  return nodes.flatMap((node) => {
+    if (node === origin.node) return [];
+    const obstacles = [
+      findObstacle(run, origin.node, node, outset, NO_OP, ['off', 'down', 'cut', 'paused', 'loss']),
+      findObstacle(run, origin.node, node, period, NO_OP, MESSAGE_OBSTACLES),
+      findObstacle(run, origin.node, node, outset, NO_OP, ['delay', 'slow']),
+      findObstacle(run, origin.node, node, period, NO_OP, OBSTACLES),
+      findObstacle(run, origin.node, origin.node, period, NO_OP, ['off', 'down', 'paused', 'slow disk']),
+    ];
+    return obstacles.find((obstacle) => obstacle !== undefined && (findings?.causes.includes(obstacle.fault.command) ?? true)) ?? [];
+  });
+}
+
+function replicatesByItself({ index, context }: IndexedRun): boolean {
+  const { trace } = index;
+  for (let row = 1; row <= trace.length; row++) {
+    const isBetweenNodes = Math.max(trace.machine(row), trace.peer(row)) < context.machineCount;
+    if (isBetweenNodes && index.isBetweenMachines(row) && !context.facts.adminCommands.includes(trace.op(row))) return true;
+  }
+  return false;
+}
+
+/** The rows of the rules by which nodes discarded a write, or preferred another to it. */
+export function findDiscardReasons(run: IndexedRun, op: OpId, life: WriteLife | undefined): readonly number[] {
+  const { trace, reasons } = run.index;
+  // Under a leader, a write is superseded by a later one, not by the loss of a conflict.
+  const hasConflicts = run.context.facts.leadership.periods.length === 0;
+  const ends =
+    life?.changes.filter(
+      ({ before, after }) => before !== undefined && (after === undefined || (after === 'superseded' && hasConflicts)),
+    ) ?? [];
+  const discards = reasons.filter((row) => trace.kind(row) === TRACE_REASON && trace.because(row).rule.effect === 'dropped');
+  const subjectOf = (row: number): OpId => {
+    const named = trace.because(row).facts['op'];
+    return typeof named === 'number' ? trace.operationOf(named) : trace.op(row);
+  };
+  const own = discards.filter((row) => subjectOf(row) === op);
+  return own.length > 0 ? own : discards.filter((row) => ends.some((end) => end.row === run.index.handlerOf(row)));
+}
+
+/** A mechanism other than ordinary replication that gave a node its copy, and the row of its rule. */
+export interface Route {
+  readonly name: string;
+  readonly row: number;
+}
+
+/** Looks in the handler that made a change and in the one that sent it the data. An operation's repair may take more steps. */
+export function findRoute(run: IndexedRun, { node, row: gain, isExact }: CopyChange): Route | undefined {
+  const { index } = run;
+  const { trace } = index;
+  if (!isExact || gain > index.lastRow) return undefined;
+  const op = trace.op(gain);
+  const chain = index.causalChain(gain).filter((row) => index.handlerOf(row) === row);
+  const handlers = op === NO_OP ? chain.slice(0, trace.kind(gain) === TRACE_TIMER ? 1 : 2) : chain.filter((row) => trace.op(row) === op);
+  const routes = handlers
+    .flatMap((handler) => index.effectsOf(handler))
+    .flatMap((row) => {
+      const name = trace.kind(row) === TRACE_REASON ? trace.because(row).rule.route : undefined;
+      return name === undefined ? [] : [{ name, row }];
+    });
+  // One handler may repair several nodes.
+  return routes.find(({ row }) => nodesIn(run.reasonAt(row)).includes(node)) ?? routes[0];
+}
+
+/** True if every replica had received a write that a wipe then erased. How early it was acknowledged is then beside the point. */
+export function wasWipedAfterReplication({ index: { trace }, context }: IndexedRun, life: WriteLife | undefined): boolean {
+  if (life === undefined) return false;
+  const isWipe = ({ row }: CopyChange): boolean => trace.kind(row) === TRACE_FAULT && trace.fault(row).what === 'wipe';
+  const hasReceived = (node: MachineId): boolean => life.changes.some((change) => change.node === node);
+  return life.dropsBy().some(isWipe) && context.facts.replicasOf(life.write.key).every(hasReceived);
+}
+
+/**
+ * Finds what other nodes recorded about `node` while handling the write, such as storing a hint for
+ * it or excluding it.
+ */
+export function findHintedHandoffEvents(run: IndexedRun, write: OpId, node: MachineId): readonly number[] {
+  const { trace } = run.index;
+  return findOperationReasons(run, write).filter((row) => {
+    const { rule, facts } = trace.because(row);
+    return (
+      trace.machine(row) !== node &&
+      !run.isClient(trace.machine(row)) &&
+      facts['from'] !== node &&
+      rule.effect !== 'answered' &&
+      rule.effect !== 'waited' &&
+      individualNodesIn(run.reasonAt(row)).includes(node)
+    );
+  });
+}
+
+/** Finds the reasons these nodes recorded for holding a write without making it visible. */
+export function findUnappliedWriteEvents(run: IndexedRun, write: OpId, nodes: readonly MachineId[]): readonly number[] {
+  const { trace } = run.index;
+  return findOperationReasons(run, write, ['waited']).filter((row) => nodes.includes(trace.machine(row)));
+}
