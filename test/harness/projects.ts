@@ -43,6 +43,7 @@ const PROJECT_BY_PREFIX: readonly (readonly [string, ProjectName])[] = [
   ['properties/', 'random'],
   ['reader/transfer.', 'random'],
   ['seeds/', 'random'],
+  ['why/book-path/', 'random'],
   ['why/claims/', 'random'],
   ['why/explanation-properties.', 'random'],
   ['why/remedies.', 'random'],
