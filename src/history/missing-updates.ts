@@ -70,6 +70,9 @@ function precedes({ status, returnRank }: Operation, later: Pick<Operation, 'cal
   return status === 'ok' && returnRank < later.callRank;
 }
 
+/** Floating-point sums depend on the order of their terms. */
+const round = (sum: number): number => (Number.isInteger(sum) ? sum : Number(sum.toFixed(9)));
+
 function sumOf(increments: readonly Operation[]): number {
   return increments.reduce((sum, { value }) => sum + Number(value), 0);
 }
@@ -96,7 +99,7 @@ function findMissingIncrements(
 ): MissingUpdate[] {
   const required = updates.filter((update) => precedes(update, observed) && (base === undefined || precedes(base, update)));
   const optional = updates.filter((update) => !required.includes(update)).map(({ value }) => -Number(value));
-  const shortfall = Number(base?.value ?? 0) + sumOf(required) - Number(observed.value);
+  const shortfall = round(Number(base?.value ?? 0) + sumOf(required) - Number(observed.value));
   if (Number.isNaN(shortfall) || subsetSums(optional).has(shortfall)) return [];
   // An overwrite counts as an increment by the change that it made.
   const amountOf = (write: Operation): number => Number(write.value) - (write === base ? valueBefore(writes, write) : 0);
@@ -107,7 +110,7 @@ function findMissingIncrements(
     const amount = amountOf(update);
     const sums = sumsWithout.get(amount) ?? subsetSums([...optional, ...amounts.toSpliced(amounts.indexOf(amount), 1).toReversed()]);
     sumsWithout.set(amount, sums);
-    return amount !== 0 && sums.has(shortfall - amount) ? [{ update, isCertain: !sums.has(shortfall) }] : [];
+    return amount !== 0 && sums.has(round(shortfall - amount)) ? [{ update, isCertain: !sums.has(shortfall) }] : [];
   });
 }
 
@@ -121,7 +124,7 @@ function subsetSums(amounts: readonly number[]): ReadonlySet<number> {
   const sums = new Set([0]);
   for (const amount of amounts) {
     if (sums.size > MAX_SUMS) break;
-    for (const sum of [...sums]) sums.add(sum + amount);
+    for (const sum of [...sums]) sums.add(round(sum + amount));
   }
   return sums;
 }

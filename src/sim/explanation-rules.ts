@@ -66,8 +66,12 @@ export interface ExplanationRule {
   readonly earlierRequest?: string;
   /** Set if the decision removes or ignores a tombstone, which lets a deleted value return. */
   readonly purgesTombstone?: true;
-  /** Set if a write was acknowledged with less than the replication that was asked for. */
+  /** Set if an operation succeeded without the replicas that were asked for. */
   readonly weakensAcknowledgement?: true;
+  /** Set if the decision kept a node that might lack writes from deciding an election. */
+  readonly protectsWrites?: true;
+  /** Set if `why` tells the decision before the rule that answered the operation, which makes sense only after it. */
+  readonly comesFirst?: true;
   /** Set if the decision can determine the results of later operations. */
   readonly decides?: DecisionScope;
 }
@@ -131,7 +135,7 @@ export interface WaitCondition {
    * if `need` is their majority.
    */
   readonly isMajority?: boolean;
-  /** Set if the responses are votes. Only `why more` names them, since the operation did not ask for them. */
+  /** Set if the responses are the votes that would elect a leader. The operation did not ask for them itself. */
   readonly isElection?: true;
   readonly facts?: RuleFacts;
 }

@@ -3,7 +3,7 @@ import { findDecidingOptions, withOptions } from './causes/defaults-and-recovery
 import { describeCauses } from './causes/replay-findings.ts';
 import { concludeCommand, describeAcknowledgedDuring } from './conclusion/conclude-command.ts';
 import { withObstacles } from './conclusion/obstacles.ts';
-import { describeQuietWait } from './conclusion/quiet-command.ts';
+import { describePending, describeQuietWait } from './conclusion/quiet-command.ts';
 import { diagnoseCommand } from './diagnosis/diagnose-command.ts';
 import { findRoute } from './facts/replication.ts';
 import { findObstacle, periodBetween } from './facts/waits.ts';
@@ -33,10 +33,13 @@ export function summarizeCommand(
   const messages = `${input.gaps === true ? 'at least ' : ''}${count(lost.length, 'message')}`;
   const losses = lost.length === 0 ? [] : [clause('{n:quote} has caused the loss of {messages} so far', { n: input.n, messages })];
   const work = [...summarizeReasons(run, findRepairs(run, first, last)).slice(-1), ...progress];
+  const pending = input.isWait === true ? describePending(run) : [];
+  const oddities = input.isWait === true ? input.facts.after.oddities.map(({ template, facts }) => clause(template, facts)) : [];
   const causes = lost.length === 0 ? describeCauses(run, blamed, events, [...work, ...conclusion]) : [];
   const account = [...losses, ...events, ...causes, ...work];
-  const sentences = [...withOptions(account, findDecidingOptions(run, [...account, ...conclusion])), ...conclusion];
-  return input.isWait === true && sentences.length === 0 ? describeQuietWait(run) : sentences;
+  const options = findDecidingOptions(run, [...account, ...conclusion]);
+  const sentences = [...oddities, ...withOptions(account, options), ...pending, ...conclusion];
+  return input.isWait === true && sentences.length === pending.length ? [...describeQuietWait(run), ...pending] : sentences;
 }
 
 /** The latest step of background work, such as a rollout. Minor steps count only if there was no other. */

@@ -36,7 +36,6 @@ export type {
   DiskRecovery,
   Explanation,
   Factor,
-  LostUpdate,
   MissedWrite,
   OperationToExplain,
   ReplayFindings,
@@ -44,5 +43,6 @@ export type {
   SaferSetting,
   Setting,
   TraceContext,
+  UnseenWrite,
 } from './types.ts';
 export { SLOW_OPERATION_US } from './types.ts';

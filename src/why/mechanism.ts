@@ -1,10 +1,11 @@
 import type { OpId } from '../core/ids.ts';
 import { unreachable } from '../core/unreachable.ts';
-import { TRACE_FINISHED, TRACE_REASON } from '../sim/trace.ts';
+import { TRACE_REASON } from '../sim/trace.ts';
 import { nameWaiter } from './conclusion/obstacles.ts';
 import type { Absence } from './diagnosis/absence.ts';
 import type { Diagnosis, Slow, Unavailable } from './diagnosis/diagnose.ts';
-import { sourcesOf } from './facts/reading.ts';
+import { findFinalAnswers } from './facts/critical-path.ts';
+import { hasSurprisingSource } from './facts/reading.ts';
 import { findDiscardReasons, wasWipedAfterReplication } from './facts/replication.ts';
 import { lifeOf } from './facts/run-facts.ts';
 import { findClientAttempts, findLocalWait } from './facts/waits.ts';
@@ -42,11 +43,13 @@ export function describeMechanism(diagnosis: Diagnosis): Mechanism {
     case 'slow':
       return describeSlow(diagnosis, result);
     case 'ordinary': {
+      // How a commit was stored has no bearing on its anomaly.
+      if (input.unseenWrite !== undefined && input.unseenWrite.kind !== 'overwrite') return { leading: [], trailing: [] };
       // If a write whose client had given up took effect, that is the point, and not how the read was served.
-      const isSurprising = sourcesOf(input.reading).some(
-        ({ write }) => write.status === 'unknown' && run.index.lastRowOfKind(write.op, TRACE_FINISHED) > 0,
-      );
-      const leading = isSurprising ? summarizeReasons(run, findClientMerges(run, op)).slice(-1) : describeAnswer(run, input);
+      const isSurprising = hasSurprisingSource(run, input);
+      // Nor is that the point of a listing, such as one of nodes, whose content a decision explains.
+      const isExplainedListing = input.key === undefined && diagnosis.decisions.length > 0;
+      const leading = isSurprising || isExplainedListing ? describeClientMerge(run, op) : describeAnswer(run, input);
       return { leading, trailing: describeLaterOverwrite(run.whole, input) };
     }
     default:
@@ -63,7 +66,8 @@ function findAnswers(run: IndexedRun, { op, reading, facts }: OperationToExplain
 }
 
 function describeAnswer(run: IndexedRun, input: OperationToExplain): readonly Clause[] {
-  const answered = summarizeReasons(run, findAnswers(run, input)).slice(-1);
+  const all = summarizeReasons(run, findAnswers(run, input));
+  const answered = all.filter(({ rule }, i) => rule?.comesFirst === true || i === all.length - 1);
   return answered.length > 0 ? answered : lastSummary(run, input.op, ['stored', 'repaired', 'dropped']);
 }
 
@@ -72,15 +76,24 @@ function findClientMerges(run: IndexedRun, op: OpId): readonly number[] {
   return findOperationReasons(run, op, ['answered']).filter((row) => run.isClient(run.index.trace.machine(row)));
 }
 
-/** What happened while the operation waited. How it was finally served is told only if that took the time. */
+const describeClientMerge = (run: IndexedRun, op: OpId): readonly Clause[] => summarizeReasons(run, findClientMerges(run, op)).slice(-1);
+
+/** What happened while the operation waited. How it was finally served is told only if that took the time, or weakened a guarantee. */
 function describeSlow({ run, input, segments }: Diagnosis, { leaderChanges }: Slow): Mechanism {
   const { op } = input;
-  const events = summarizeReasons(run, [...leaderChanges, ...findOperationReasons(run, op, ['noted'])]).slice(0, 2);
+  const changes = summarizeReasons(run, leaderChanges);
+  // An election that had to be repeated did not end the wait.
+  const isRepeated = ({ rule }: Clause, i: number): boolean =>
+    rule?.effect === 'elected' && changes.slice(i + 1).some((other) => other.rule === rule);
+  const lasting = changes.filter((change, i) => !isRepeated(change, i));
+  const events = [...lasting, ...summarizeReasons(run, findOperationReasons(run, op, ['noted']))].slice(0, 2);
   const stall = segments[0]?.obstacle;
   const waitedForOwnServer = stall !== undefined && ['paused', 'slow'].includes(stall.fault.kind) && stall.node === input.outcome?.node;
   const isSlowRoundTrip = events.length === 0 && segments[0]?.kind === 'link';
-  const isTold = !waitedForOwnServer && (input.reading === undefined ? leaderChanges.length === 0 : isSlowRoundTrip);
-  const answer = isTold ? describeAnswer(run, input) : summarizeReasons(run, findClientMerges(run, op)).slice(-1);
+  const tookTheTime = input.reading === undefined ? leaderChanges.length === 0 : isSlowRoundTrip && !hasSurprisingSource(run, input);
+  const served = describeAnswer(run, input);
+  const isTold = (tookTheTime && !waitedForOwnServer) || served.some(({ rule }) => rule?.weakensAcknowledgement === true);
+  const answer = isTold ? served : describeClientMerge(run, op);
   return { leading: [...events, ...answer], trailing: describeLaterOverwrite(run.whole, input) };
 }
 
@@ -93,7 +106,8 @@ function describeStaleRead({ run, input }: Diagnosis, { kind, write, life, isFai
   const early = findOperationReasons(run, write, ['answered', 'stored']).filter(
     (row) => run.isClient(trace.machine(row)) || trace.because(row).rule.weakensAcknowledgement === true,
   );
-  const leading = [...summarizeReasons(run, early).slice(-1), ...elections];
+  // A write that a merge overruled had reached the replica, however it was acknowledged.
+  const leading = [...(kind === 'overruled' ? [] : summarizeReasons(run, early).slice(-1)), ...elections];
   // No way of serving the read would have found a write that has lost everywhere or, as a rule, one that a new leader lacks.
   if (kind === 'overruled' && input.missedWrite?.isLost === true) return { leading, trailing: [] };
   const answers = findAnswers(run, input).filter((row) => !isFailover || trace.because(row).rule.staleSummary !== undefined);
@@ -117,7 +131,7 @@ function describeLaterOverwrite(run: IndexedRun, { op, facts }: OperationToExpla
 }
 
 /** What an unanswered operation needed, and what a node did with it later. */
-function describeUnanswered({ run, input: { op, facts } }: Diagnosis, { broken }: Unavailable): Mechanism {
+function describeUnanswered({ run, input: { op, facts, returnUs = 0 }, path }: Diagnosis, { broken }: Unavailable): Mechanism {
   const life = lifeOf(facts, op);
   // The conclusion tells the fate of a write that was followed.
   const trailing = life === undefined ? summarizeReasons(run.whole, findLaterEffects(run, op)).slice(-1).map(later) : [];
@@ -125,8 +139,16 @@ function describeUnanswered({ run, input: { op, facts } }: Diagnosis, { broken }
   // A leader that waits only for its own disk is not short of acknowledgements.
   const waiter = findLocalWait(run, op)?.proc;
   const lacksOnlyOwnCopy = waiter !== undefined && life?.nodesWith(['stored', 'visible']).some((node) => node !== waiter);
+  const answers = findOperationReasons(run, op, ['answered']);
+  const [answer] = summarizeReasons(run, findFinalAnswers(run, op, path)).slice(-1);
+  const isRetried = findClientAttempts(run, op, returnUs).length > 1;
+  if (answer !== undefined && isRetried)
+    return { leading: [clause('the first attempt got no result, and the retry failed, because {answer:clause}', { answer })], trailing };
+  const { trace } = run.index;
   const need = findOperationReasons(run, op).findLast((row) => {
-    const { rule } = run.index.trace.because(row);
+    const { rule } = trace.because(row);
+    // A wait that ended in an answer decided nothing.
+    if (rule.effect === 'waited' && answers.some((answer) => answer > row && trace.machine(answer) === trace.machine(row))) return false;
     if (rule.effect === 'stored' && rule.holders === undefined && lacksOnlyOwnCopy) return false;
     return rule.unansweredSummary !== undefined || (rule.effect === 'waited' && rule.summary !== undefined);
   });

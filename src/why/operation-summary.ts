@@ -1,8 +1,9 @@
 import { TRACE_FINISHED, TRACE_RESPONSE, TRACE_SENT } from '../sim/trace.ts';
-import { describeDiskRecovery, describeLostUpdate, findDecidingOptions, withOptions } from './causes/defaults-and-recovery.ts';
+import { describeDiskRecovery, findDecidingOptions, withOptions } from './causes/defaults-and-recovery.ts';
 import { describeCauses } from './causes/replay-findings.ts';
 import { concludeOperation } from './conclusion/conclude-operation.ts';
 import { describeConditions } from './conclusion/node-conditions.ts';
+import { describeUnseenWrite } from './conclusion/unseen-write.ts';
 import type { Diagnosis } from './diagnosis/diagnose.ts';
 import { SYMPTOMS } from './diagnosis/diagnose.ts';
 import { listCauses } from './diagnosis/suspects.ts';
@@ -33,6 +34,7 @@ export function summarizeOperation(diagnosis: Diagnosis, causes: readonly number
     [...bare, ...account, ...trailing, ...blame, ...now],
     findOperationReasons(run, input.op),
     situation,
+    result.kind === 'stale' ? findOperationReasons(run, result.absence.write) : [],
   );
   const namesLimit = options.some(({ consequence }) => consequence === undefined);
   const story = withoutRepeats([...bare, ...account, ...(namesLimit ? [] : timeout), ...trailing]);
@@ -69,8 +71,11 @@ function giveAccount(diagnosis: Diagnosis, causes: readonly number[], leading: r
   const [longest] = segments;
   const timerRow = 'timeoutRow' in result ? result.timeoutRow : longest?.kind === 'timer' ? longest.row : undefined;
   const clocks = describeConditions(run, findWrongClocks(run, timerRow));
-  const lostUpdate = input.lostUpdate === undefined ? [] : describeLostUpdate(run, input.lostUpdate);
-  const account = withoutRepeats([...told, ...leading, ...elections, ...reasons, ...clocks, ...decisions, ...lostUpdate]);
+  const unseen = input.unseenWrite === undefined ? [] : describeUnseenWrite(run, input.unseenWrite);
+  // For a read, the source is named before what it overwrote.
+  const opening = input.reading === undefined ? [...unseen, ...told] : [...told, ...unseen];
+  const prelude = decisions.filter(({ rule }) => rule?.comesFirst === true);
+  const account = withoutRepeats([...opening, ...prelude, ...leading, ...elections, ...reasons, ...clocks, ...decisions]);
   return { account, now, routine };
 }
 

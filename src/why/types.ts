@@ -75,8 +75,10 @@ export interface OperationToExplain extends RunToExplain {
   readonly vanishedWrite?: { readonly op: OpId; readonly seenBy: OpId; readonly isInProgress: boolean } | undefined;
   /** True if the operation's write was acknowledged and has been lost. */
   readonly writeLost?: boolean;
-  /** Set for a commit that overwrote a concurrent write without having read it. */
-  readonly lostUpdate?: LostUpdate | undefined;
+  /** Set if the operation, or the write that it read, rested on a read that had missed a write. */
+  readonly unseenWrite?: UnseenWrite | undefined;
+  /** For a read: the latest statement that wrote the key in a transaction which had not committed. */
+  readonly uncommittedWrite?: OpId | undefined;
 }
 
 export interface Setting {
@@ -111,6 +113,8 @@ export interface SaferSetting {
   readonly defaults: string;
   /** True if the options concern a lost write rather than a stale read. */
   readonly protectsWrite: boolean;
+  /** True if they give effect to a protection that the script had set. */
+  readonly enablesProtection: boolean;
   readonly effect: string;
 }
 
@@ -179,8 +183,18 @@ export interface Explanation {
   readonly gaps: boolean;
 }
 
-export interface LostUpdate {
+/**
+ * A client wrote on the basis of a read that had missed another client's write. In a `lost update` and,
+ * outside a transaction, an `overwrite`, it replaced that write. In `write skew`, it changed another key.
+ */
+export interface UnseenWrite {
+  readonly kind: 'overwrite' | 'lost update' | 'write skew';
   readonly key: string;
-  /** The write or commit that was overwritten. */
-  readonly overwritten: OpId;
+  readonly read: OpId;
+  /** The write or commit that the read did not see. */
+  readonly missed: OpId;
+  /** The client's own write or commit. */
+  readonly write: OpId;
+  /** For write skew: the key that the client changed, and the other transaction had read. */
+  readonly otherKey?: string;
 }

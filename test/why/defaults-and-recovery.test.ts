@@ -18,7 +18,7 @@ describe('the defaults that why names', () => {
   });
 
   it.each([
-    ['etcd; partition c; read x@c', '`election-timeout=1s`'],
+    ['etcd; set x 1; partition a; read x@b', '`election-timeout=1s`'],
     ['cassandra; partition a; set x 1 @a level=QUORUM', '`write_request_timeout=2s`'],
     ['cassandra; partition a; add n 1 @a level=QUORUM', '`counter_write_request_timeout=5s`'],
     ['zookeeper; partition c; wait 30s; read x@c', '`readonlymode.enabled=false`'],

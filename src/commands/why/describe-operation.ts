@@ -3,15 +3,15 @@ import type { Operation } from '../../history/operation.ts';
 import type { CommandContext, TimelineEntry } from '../../session/command.ts';
 import { operationHistoryOf } from '../../session/history-operations.ts';
 import type { OperationCall } from '../../systems/index.ts';
-import { type OperationToExplain, readingOf } from '../../why/index.ts';
+import { type OperationToExplain, readingOf, sourcesOf } from '../../why/index.ts';
 import { findOutcomeInTrace } from '../inspect/trace-context.ts';
 import type { ReadFindings } from './describe-read.ts';
 import { describeRead, findRead } from './describe-read.ts';
-import { findLostUpdate } from './lost-update.ts';
 import { isLostWrite } from './lost-writes.ts';
 import { listWrites, writesOfCommand, writesTo } from './missed-writes.ts';
 import { type ObservedRun, observeRun, type ReplayEnd } from './observe-run.ts';
 import { listDefaultsInEffect, listDiskRecoveries } from './system-facts.ts';
+import { confirmUnseenWrite, listUnseenWriteCandidates } from './unseen-writes.ts';
 
 /** How many of the latest earlier writes are followed. */
 const FOLLOWED_WRITES = 12;
@@ -44,15 +44,25 @@ export function* describeOperation(
   const isEarlier = ({ id, callRank }: Operation): boolean => id < n || (id > n && callRank < (failedCas?.returnRank ?? 0));
   const others = read?.writes ?? (key === undefined ? [] : writesTo(state, key, history).filter(isEarlier));
   const recent = others.filter(({ id }, i) => i >= others.length - FOLLOWED_WRITES || read?.toFollow.includes(id));
+  const lastWrite = read?.writes.findLast(({ status }) => status === 'ok');
+  const nominated = listUnseenWriteCandidates(state, lastWrite?.id ?? n, history);
+  // The anomalies of a transaction are told at its commit.
+  const candidates = nominated.filter(({ kind }) => read === undefined || kind === 'overwrite');
+  const rivals = candidates
+    .map(({ followed }) => followed)
+    .filter((write) => !recent.some(({ id, key }) => id === write.id && key === write.key));
+  const otherReads = [...candidates.map((candidate) => candidate.read), ...(read?.earlier === undefined ? [] : [read.earlier.id])];
   const run = yield* observeRun(context, entry, {
     ...end,
     traceInFull: [entry, ...session.path().filter((other) => read?.toTrace.includes(other.n))],
-    writes: isAdministrative ? recentWritesBefore(context, entry) : [...recent, ...own],
+    writes: isAdministrative ? recentWritesBefore(context, entry) : [...rivals, ...recent, ...own],
     comparesValues: isAdministrative,
-    earlierRead: read?.earlier?.id,
+    otherReads,
   });
   const ofRead: ReadFindings =
     read === undefined ? { reading: failedCas && readingOf(run.facts, run.trace, n) } : describeRead(session, read, run);
+  const unseenWrite = confirmUnseenWrite(run, candidates);
+  const isRelevant = read === undefined || sourcesOf(ofRead.reading).some(({ write }) => write.op === unseenWrite?.write);
   const outcome = findOutcomeInTrace(run.trace, n);
   const callUs = row?.atUs ?? open?.sinceUs ?? 0;
   return {
@@ -64,7 +74,7 @@ export function* describeOperation(
     outcome,
     key: call.key,
     ...ofRead,
-    lostUpdate: findLostUpdate(state, n, history),
+    unseenWrite: isRelevant ? unseenWrite : undefined,
     writeLost: isLostWrite(session, n, run),
     inTransaction: row?.txn !== undefined,
     defaults: listDefaultsInEffect(session, entry, (ofRead.missedWrite ?? ofRead.vanishedWrite)?.op),

@@ -24,13 +24,18 @@ interface HistoryOfRead {
   /** The write that a read of a register missed. */
   readonly staleWrite: Operation | undefined;
   readonly lacksWrite: boolean;
+  /** The key's last write, if another client made it in a transaction that it never tried to commit. */
+  readonly uncommitted: Operation | undefined;
   readonly isUnwritten: boolean;
   /** The writes to trace, and those to follow, however old they are. */
   readonly toTrace: readonly OpId[];
   readonly toFollow: readonly OpId[];
 }
 
-export type ReadFindings = Pick<OperationToExplain, 'reading' | 'isUnwritten' | 'lacksUnknownUpdate' | 'missedWrite' | 'vanishedWrite'>;
+export type ReadFindings = Pick<
+  OperationToExplain,
+  'reading' | 'isUnwritten' | 'lacksUnknownUpdate' | 'missedWrite' | 'vanishedWrite' | 'uncommittedWrite'
+>;
 
 /** `statements` is the history with each transaction replaced by its parts. */
 export function findRead(
@@ -49,8 +54,13 @@ export function findRead(
   // Equal values only select the writes to follow. The replay shows which of them was read.
   const candidates = writes.filter(({ value, status }) => status !== 'fail' && contains(read.value, value));
   const toTrace = [lacking, candidates.findLast(({ status }) => status === 'unknown')].flatMap((write) => write?.id ?? []);
+  const isEarlierWrite = ({ key, effect, status, id }: Operation): boolean =>
+    key === read.key && effect !== 'read' && status === 'ok' && id < n;
+  const last = statements.findLast(isEarlierWrite);
+  const isListed = writes.some(({ id, statement = id }) => statement === last?.id || id > (last?.id ?? 0));
   return {
     read,
+    uncommitted: isListed || last?.client === read.client ? undefined : last,
     earlier: history.findLast((other) => isRead(other) && other.key === read.key && other.returnRank < read.callRank),
     writes,
     staleWrite,
@@ -67,14 +77,20 @@ export function findRead(
 export function describeRead(session: SessionInternals, known: HistoryOfRead, run: ObservedRun): ReadFindings {
   const { read, earlier, writes, staleWrite, lacksWrite, isUnwritten } = known;
   const reading = readingOf(run.facts, run.trace, read.id);
-  const absent = [...(reading?.states ?? [])].flatMap(([{ write }, state]) => (state === 'visible' ? [] : [write.op]));
-  const missed = staleWrite === undefined ? findUpdatesMissedBy(session.state, read.id, ({ id }) => absent.includes(id)) : [staleWrite];
+  const states = [...(reading?.states ?? [])];
+  const isIncluded = ({ id }: Operation): boolean => states.some(([{ write }, state]) => write.op === id && state === 'visible');
+  const isAbsent = ({ id }: Operation): boolean => states.some(([{ write }, state]) => write.op === id && state !== 'visible');
+  // A sum only suggests which increments are missing, so the recorded source overrules it.
+  const isCounter = typeof read.value === 'number' || writes.some(({ effect, value }) => effect === 'add' && typeof value === 'number');
+  const suggested = staleWrite === undefined ? findUpdatesMissedBy(session.state, read.id, isAbsent) : [staleWrite];
+  const missed = suggested.filter((write) => write === staleWrite || !isCounter || !isIncluded(write));
   const latest = missed.at(-1);
   if (latest === undefined)
     return {
       reading,
       isUnwritten,
-      lacksUnknownUpdate: lacksWrite,
+      lacksUnknownUpdate: lacksWrite && !writes.every((write) => write.status !== 'ok' || isIncluded(write)),
+      uncommittedWrite: known.uncommitted?.id,
       vanishedWrite: earlier && findVanishedWrite(run, writes, earlier, read),
     };
   return { reading, missedWrite: { ...describeMissedWrite(latest, missed, reading), isLost: isLostWrite(session, latest.id, run) } };

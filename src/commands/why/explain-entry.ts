@@ -1,8 +1,9 @@
 import type { OpId } from '../../core/ids.ts';
 import type { CommandContext, CommandResult, SessionInternals, TimelineEntry } from '../../session/command.ts';
 import { pendingOperationRecord } from '../../session/result-records.ts';
+import type { SessionState } from '../../session/state.ts';
 import { type Block, type Line, styled, type TreeNode, textBlock, toPlainText } from '../../view/block.ts';
-import type { CauseRecord, VerifiedSuggestions } from '../../view/view-model.ts';
+import type { CauseRecord, ResultRecord, VerifiedSuggestions } from '../../view/view-model.ts';
 import type { Diagnosis } from '../../why/index.ts';
 import {
   type Clause,
@@ -18,10 +19,10 @@ import {
   formatParagraph,
   type OperationToExplain,
   type ReplayFindings,
+  SLOW_OPERATION_US,
   withFindings,
 } from '../../why/index.ts';
 import { callOfEntry, describeOperation, recentWritesBefore } from './describe-operation.ts';
-import { withStaleness } from './missed-writes.ts';
 import { type ObservedRun, observeRun, type ReplayEnd } from './observe-run.ts';
 import { listDefaultsInEffect, listDiskRecoveries } from './system-facts.ts';
 import { EVENTS_PER_COMMAND } from './trial-run.ts';
@@ -115,9 +116,11 @@ export function* explainEntry(context: CommandContext, entry: TimelineEntry): Ge
       suggestions: { remedies: [], preventions: [] },
     };
   }
-  const input = yield* describeOperation(context, entry, call, {});
+  // The prompt returns soon after an operation is known to block, which can be before it has reached its wait.
+  const isOnItsWay = entry === session.head && state.open.get(entry.n)?.waitsFor !== undefined && state.world.pending > 0;
+  const input = yield* describeOperation(context, entry, call, { extraUs: isOnItsWay ? SLOW_OPERATION_US : undefined });
   const diagnosis = diagnose(input);
-  const row = withStaleness(state, state.results.get(entry.n));
+  const row = resultOf(state, input);
   const findings = yield* findCauses(context, diagnosis, true);
   const explanation = explainOperation(withFindings(diagnosis, findings));
   const { reachedLimit, ...suggestions } = yield* suggestVerifiedRemedies(session, {
@@ -136,18 +139,29 @@ export function* explainEntry(context: CommandContext, entry: TimelineEntry): Ge
   return { explanation: { ...explanation, sentences: [...explanation.sentences, caveat] }, suggestions };
 }
 
+/** An operation's result. A read that lacks an update is marked as stale. */
+function resultOf({ results }: SessionState, { op, missedWrite, lacksUnknownUpdate }: OperationToExplain): ResultRecord | undefined {
+  const result = results.get(op);
+  return result !== undefined && (missedWrite !== undefined || lacksUnknownUpdate === true) ? { ...result, stale: true } : result;
+}
+
 function* findCauses(
   { session, state }: CommandContext,
   diagnosis: Diagnosis,
   triesSettings: boolean,
 ): Generator<void, ReplayFindings | undefined> {
-  const { op, missedWrite, writeLost } = diagnosis.input;
+  const { op, missedWrite, writeLost, defaults = [] } = diagnosis.input;
+  const disabling = defaults.flatMap(({ option, disables }) => (disables === undefined ? [] : [option]));
   const open = state.open.get(op);
-  const result = open === undefined ? withStaleness(state, state.results.get(op)) : pendingOperationRecord(state, open);
+  const result = open === undefined ? resultOf(state, diagnosis.input) : pendingOperationRecord(state, open);
   const isLost = writeLost === true || missedWrite?.isLost === true;
   return (
     result &&
-    (yield* verifyCauses(session, { result, suspects: findSuspects(diagnosis), missedWrite: missedWrite?.op, isLost }, triesSettings))
+    (yield* verifyCauses(
+      session,
+      { result, suspects: findSuspects(diagnosis), missedWrite: missedWrite?.op, isLost, disabling },
+      triesSettings,
+    ))
   );
 }
 

@@ -5,11 +5,14 @@ import type { SessionState } from '../../session/state.ts';
 import type { Value } from '../../sim/process.ts';
 import type { ResultRecord } from '../../view/view-model.ts';
 
+/** In a transaction, `id` is that of the commit, and `statement` that of the command which wrote the value. */
+export type Write = Operation & { readonly statement?: number };
+
 /**
  * The writes to a key in order of invocation. Those of a transaction are attributed to its
  * `commit`, since the commit is what gets persisted and replicated.
  */
-export function writesTo(state: SessionState, key: string, history = operationHistoryOf(state)): readonly Operation[] {
+export function writesTo(state: SessionState, key: string, history = operationHistoryOf(state)): readonly Write[] {
   return listWrites(state, history, (operation) => operation.key === key);
 }
 
@@ -27,17 +30,20 @@ export function listWrites(
   state: SessionState,
   history: readonly Operation[],
   isWanted: (operation: Operation) => boolean = () => true,
-): readonly Operation[] {
+): readonly Write[] {
   const isWrite = (operation: Operation): boolean => isWanted(operation) && operation.effect !== 'read' && operation.compared !== true;
   const writes = history.flatMap((operation) => {
     const { id, parts, status, callRank, returnRank, returnUs } = operation;
     if (parts === undefined) return isWrite(operation) ? [operation] : [];
-    const own = parts.filter((part) => isWrite(part) && part.status !== 'fail');
+    const made = parts.filter((part) => isWrite(part) && part.status !== 'fail');
+    const own = made.filter((part, i) => !made.slice(i + 1).some((later) => later.key === part.key && isOverwrite(later)));
     if (own.length === 0) return [];
     const commit =
       [...state.results.map.values()].find(({ txn, kind }) => txn === id && kind === 'commit')?.n ??
       [...state.open.values()].find(({ txn, call }) => txn === id && call.verb === 'commit')?.op;
-    return commit === undefined ? [] : own.map((write) => ({ ...write, id: commit, status, callRank, returnRank, returnUs }));
+    return commit === undefined
+      ? []
+      : own.map((write) => ({ ...write, statement: write.id, id: commit, status, callRank, returnRank, returnUs }));
   });
   // The history has one effect for increments and set insertions, and keeps both values as typed.
   const isSet = ({ id }: Operation): boolean => state.results.get(id)?.f === 'add' || state.open.get(id)?.call.kind === 'insert';

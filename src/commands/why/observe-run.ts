@@ -1,4 +1,4 @@
-import type { MachineId, OpId } from '../../core/ids.ts';
+import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
 import { joinWithAnd } from '../../core/text.ts';
 import { assertDefined } from '../../core/unreachable.ts';
 import { isOverwrite } from '../../history/missing-updates.ts';
@@ -11,6 +11,7 @@ import type { StoredEntry } from '../../systems/system.ts';
 import { displayValue } from '../../view/operation-result.ts';
 import { FactRecorder, type RunToExplain, type ShownValue, type Snapshot } from '../../why/index.ts';
 import { type ReplayContext, traceSession } from '../inspect/trace-context.ts';
+import type { Write } from './missed-writes.ts';
 
 /** Limit on the events traced for commands other than those being explained. */
 const SURROUNDING_EVENTS = 60_000;
@@ -18,7 +19,10 @@ const SURROUNDING_EVENTS = 60_000;
 const MAX_VALUE_WIDTH = 40;
 
 /** Where a replay ends, and who else watches its last command. */
-export type ReplayEnd = Pick<TraceOptions, 'last' | 'beforeLast'>;
+export interface ReplayEnd extends Pick<TraceOptions, 'last' | 'beforeLast'> {
+  /** How long the replay goes on after its last command. */
+  readonly extraUs?: number | undefined;
+}
 
 export interface ObservedRun extends RunToExplain {
   /** The state at the end of the replay. */
@@ -27,11 +31,11 @@ export interface ObservedRun extends RunToExplain {
 
 interface RunOptions extends ReplayEnd, Pick<TraceOptions, 'traceInFull'> {
   /** The writes to follow. */
-  readonly writes: readonly Operation[];
+  readonly writes: readonly Write[];
   /** Whether the nodes' values just before and after the command are needed. */
   readonly comparesValues?: boolean;
-  /** Another read whose source is needed. */
-  readonly earlierRead?: OpId | undefined;
+  /** Other reads whose sources are needed. */
+  readonly otherReads?: readonly OpId[];
 }
 
 /** Replays the run with tracing, and observes the facts that `why` and `play` share. */
@@ -42,8 +46,15 @@ export function* observeRun(context: ReplayContext, entry: TimelineEntry, option
     system,
     options.writes
       .filter((write) => canFollow(session.state, write))
-      .map((write) => ({ op: write.id, key: write.key, value: write.value, status: write.status, isOverwrite: isOverwrite(write) })),
-    [entry.n, options.earlierRead ?? entry.n],
+      .map((write) => ({
+        op: write.id,
+        key: write.key,
+        value: write.value,
+        status: write.status,
+        isOverwrite: isOverwrite(write),
+        statement: write.statement ?? write.id,
+      })),
+    [entry.n, ...(options.otherReads ?? [])],
   );
   let before: Snapshot | undefined;
   let after: Snapshot | undefined;
@@ -51,6 +62,8 @@ export function* observeRun(context: ReplayContext, entry: TimelineEntry, option
   const betweenCommands: TraceOptions['betweenCommands'] = (state, trace, next) => {
     recorder.attach(state.world, trace, state.servers.length);
     trace.observer ??= () => recorder.observe(trace);
+    if (next === undefined && options.extraUs !== undefined)
+      state.world.run(state.world.nowUs + options.extraUs, NO_OP, SURROUNDING_EVENTS);
     // A later command changes the state, so earlier values must be read at once.
     const take = (): Snapshot => takeSnapshot(state, trace.length, next !== undefined && options.comparesValues === true);
     if (before !== undefined) after ??= take();
@@ -111,7 +124,8 @@ function takeSnapshot(state: SessionState, row: number, readsAtOnce: boolean): S
     return values.get(node) ?? new Map();
   };
   if (readsAtOnce) for (const node of state.nodes.keys()) valuesOn(node);
-  return { row, atUs: state.world.nowUs, valuesOn, stalledStreams: findStalledStreams(state) };
+  const oddities = state.system.probeCluster?.(state.world.machines, state.world.config as object) ?? [];
+  return { row, atUs: state.world.nowUs, valuesOn, oddities, stalledStreams: findStalledStreams(state) };
 }
 
 function findStalledStreams({ world, system, servers }: SessionState): Snapshot['stalledStreams'] {

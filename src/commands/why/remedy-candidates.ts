@@ -28,7 +28,7 @@ export interface ExplainedOperation extends Pick<OperationToExplain, 'outcome' |
 
 /** Commands to run now: the preparatory `steps`, then the operation again or its replacement. */
 export interface Remedy {
-  readonly kind: 'retry' | 'alternative' | 'repair' | 'wait' | 'rewrite' | 'recovery';
+  readonly kind: 'retry' | 'alternative' | 'repair' | 'wait' | 'rewrite' | 'inspection' | 'recovery';
   readonly steps: readonly Statement[];
   readonly retry: readonly Statement[];
   readonly caveat?: string | undefined;
@@ -83,6 +83,22 @@ export function listRemedies(session: SessionInternals, operation: ExplainedOper
   // A write that was lost or overruled can only be restored by repeating it.
   if (missedWrite !== undefined) result.push({ kind: 'rewrite', steps: repeatCommand(session, missedWrite.op), retry });
   return result.filter((remedy) => remedy.retry.length > 0).slice(0, MAX_REMEDY_CANDIDATES);
+}
+
+/**
+ * Ends the faults and reads the key of a write whose outcome is unknown. This is the safe remedy where
+ * a repetition would fail on the write's own first attempt.
+ */
+export function planInspection(session: SessionInternals, { entry, call, row, explanation }: ExplainedOperation): Remedy | undefined {
+  const repairs = listRepairs(
+    session,
+    explanation.blamed.filter(({ isOver }) => !isOver),
+  );
+  if (row?.outcome !== 'unknown' || call.key === undefined || call.kind === 'read' || repairs.length === 0) return undefined;
+  const options = Object.fromEntries(settingsOf(session, entry).map(([name]) => [name, undefined]));
+  const retry = repeatCommand(session, entry.n, { verb: 'read', words: entry.statement.words.slice(0, 1), options });
+  const steps = [...repairs, ...parseCommands(session, 'settle')];
+  return retry.length === 0 ? undefined : { kind: 'inspection', steps, retry, caveat: `shows whether command ${entry.n} took effect` };
 }
 
 /**

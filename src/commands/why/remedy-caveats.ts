@@ -45,11 +45,12 @@ export function findWriteRisk(branch: SessionInternals, after: number): string |
   const term = leaderTermOf(state, node);
   // Where an operator attaches the replicas, they forward no writes.
   if (term === 0 && state.system.verbs.includes('follow')) return `${write.node} is a replica; its source misses the write`;
-  const rival = term === 0 ? undefined : running.find((id) => id !== node && leaderTermOf(state, id) >= term);
-  if (rival !== undefined) return `may be lost: ${state.name(rival)} also takes writes`;
-  // Other nodes, such as Kubernetes workers, do not count towards a majority.
+  // Other nodes, such as Kubernetes workers or the leaders of other shards, are neither rivals nor part of a majority.
   const replicas = state.system.owners?.(write.key ?? '', state.world.config as object, state.servers.length);
-  const reached = reachable.filter((id) => replicas?.includes(id) ?? true);
+  const isReplica = (id: MachineId): boolean => replicas?.includes(id) ?? true;
+  const rival = term === 0 ? undefined : running.filter(isReplica).find((id) => id !== node && leaderTermOf(state, id) >= term);
+  if (rival !== undefined) return `may be lost: ${state.name(rival)} also takes writes`;
+  const reached = reachable.filter(isReplica);
   if (reachable.length === running.length || reached.length * 2 > (replicas ?? state.servers).length) return undefined;
   return term === 0 ? `${write.node} is cut off; reads elsewhere miss it` : `may be lost: ${write.node} is cut off`;
 }

@@ -21,7 +21,8 @@ export function listDefaultsInEffect(session: SessionInternals, entry: TimelineE
   const applies = ({ option, value, whenSet }: NotableDefault): boolean =>
     value === undefined ? whenSet === true || !isSet(option) : value.toLowerCase() === currentValue(option)?.toLowerCase();
   return (system.notableDefaults ?? [])
-    .filter((notable) => applies(notable) && !notable.unless?.some(isSet) && (notable.verbs?.includes(entry.statement.verb) ?? true))
+    .filter((notable) => applies(notable) && !notable.unless?.some(isSet) && (notable.disables?.some(isSet) ?? true))
+    .filter(({ verbs }) => verbs?.includes(entry.statement.verb) ?? true)
     .map((notable) => ({ ...notable, value: currentValue(notable.option), isDefault: !isSet(notable.option) }));
 }
 

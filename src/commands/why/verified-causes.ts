@@ -173,7 +173,10 @@ class CauseSearch {
   private *findSaferSetting(): Generator<void, SaferSetting | undefined> {
     if (!this.triesSettings) return undefined;
     const { session } = this;
-    for (const options of this.observed.isLost ? (session.state.system.durabilityOptions ?? []) : listConsistencyOptions(session)) {
+    const { isLost, disabling } = this.observed;
+    const durable = session.state.system.durabilityOptions ?? [];
+    const enabling = durable.filter((options) => disabling.some((name) => name in options));
+    for (const options of new Set([...enabling, ...(isLost ? durable : listConsistencyOptions(session))])) {
       const wanted = Object.entries(options).map(([name, value]) => formatSetting(name, value));
       const overrides = this.factors.filter(({ setting }) => setting !== undefined && setting.name in options);
       const replaced = [
@@ -195,7 +198,8 @@ class CauseSearch {
         options: wanted.join(' '),
         replaced: replaced.join(' '),
         defaults: defaults.join(' '),
-        protectsWrite: this.observed.isLost,
+        protectsWrite: durable.includes(options),
+        enablesProtection: enabling.includes(options),
         effect: verdict.effect,
       };
     }

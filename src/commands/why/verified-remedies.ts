@@ -5,7 +5,14 @@ import type { ResultRecord, SuggestionRecord, VerifiedSuggestions } from '../../
 import { type SaferSetting, SLOW_OPERATION_US } from '../../why/index.ts';
 import { parseCommands, repeatCommand } from './edit-statement.ts';
 import { withStaleness } from './missed-writes.ts';
-import { type ExplainedOperation, listPreventions, listRemedies, type Prevention, type Remedy } from './remedy-candidates.ts';
+import {
+  type ExplainedOperation,
+  listPreventions,
+  listRemedies,
+  type Prevention,
+  planInspection,
+  type Remedy,
+} from './remedy-candidates.ts';
 import { describeCaveats, findWriteRisk, type RemedyTrial } from './remedy-caveats.ts';
 import { entriesUntilResult, isFaster, isSettled, ReplayBudget, replayEntries, tryStatements } from './trial-run.ts';
 
@@ -88,6 +95,8 @@ function* tryCandidates(session: SessionInternals, operation: ExplainedOperation
   if (verified !== undefined && verified.length < (hasSettled ? 1 : MAX_REMEDIES))
     verified = yield* selectRemedies(trials, operation, candidates, undefined);
   if (verified === undefined) return NO_SUGGESTIONS;
+  const inspection = verified.length === 0 ? planInspection(session, operation) : undefined;
+  if (inspection !== undefined && (yield* trials.run(inspection)) !== undefined) verified = [inspection];
   const prevention = verified.some(({ kind }) => kind === 'repair' || kind === 'wait')
     ? undefined
     : yield* findPrevention(trials, operation);

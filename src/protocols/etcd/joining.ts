@@ -2,14 +2,14 @@ import { NO_OP } from '../../core/ids.ts';
 import { US_PER_S } from '../../core/units.ts';
 import { openPeerStreams } from './peer-connections.ts';
 import { etcdRules as rules } from './rules.ts';
-import { type EtcdEffects, type EtcdEnv, type EtcdMessage, type EtcdState, etcdTimers, type JoinCheck } from './types.ts';
+import { DOWNGRADE_KEY, type EtcdEffects, type EtcdEnv, type EtcdMessage, type EtcdState, etcdTimers, type JoinCheck } from './types.ts';
 
 // Before a new member starts Raft, it asks each peer in turn for its version, and then asks them
 // whether a downgrade is enabled until one answers (isCompatibleWithCluster). The second question is
 // a linearizable read, so it times out if the quorum depends on the new member itself.
 
 const VERSION: EtcdMessage = { kind: 'ping' };
-const DOWNGRADE: EtcdMessage = { kind: 'range', key: '/downgrade/enabled', serializable: false, timeoutUs: 0, repeats: false };
+const DOWNGRADE: EtcdMessage = { kind: 'range', key: DOWNGRADE_KEY, serializable: false, timeoutUs: 0, repeats: false };
 
 export function startJoinCheck(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects): void {
   const peers = env.peers.filter((peer) => peer !== env.self);

@@ -1,14 +1,15 @@
 import { NO_MACHINE, NO_OP, type OpId } from '../../core/ids.ts';
-import { majoritySize } from '../../core/majority.ts';
 import { otherVoters } from '../raft/follower-progress.ts';
 import { requestReadIndex, traceConfirmationWait } from '../raft/read-index.ts';
 import { needsReadIndex } from '../raft/safety-rules.ts';
+import { traceElectionWait } from '../raft/trace.ts';
 import { etcdErrors } from './errors.ts';
 import { traceRecovery } from './forced-recovery.ts';
 import { traceLease } from './leases.ts';
 import { entriesWithPrefix } from './prefix-index.ts';
 import { etcdRules as rules } from './rules.ts';
 import {
+  DOWNGRADE_KEY,
   type EtcdEffects,
   type EtcdEnv,
   type EtcdReply,
@@ -98,7 +99,9 @@ function sendReadIndex(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, no
 function traceReadIndexRequest(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects): void {
   const { raft, reads } = memory;
   if (raft.role === 'leader') return;
-  forEachRead(effects, reads.batch, (op) => {
+  // No client made the read with which a new member checks its peers.
+  const ofClients = reads.batch.filter(({ key }) => key !== DOWNGRADE_KEY);
+  forEachRead(effects, ofClients, (op) => {
     if (raft.lead === NO_MACHINE) effects.because?.(rules.readNoLeader, { node: env.self });
     else effects.because?.(rules.readIndexSent, { node: env.self, leader: raft.lead });
     traceWaitForQuorum(env, memory, effects, op);
@@ -107,20 +110,11 @@ function traceReadIndexRequest(env: EtcdEnv, memory: EtcdState, effects: EtcdEff
 
 /** Records whom this member needs to hear from, in its current role, before it can reach a quorum. */
 export function traceWaitForQuorum(env: EtcdEnv, { raft }: EtcdState, effects: EtcdEffects, op: OpId): void {
-  const { role, lead, voters } = raft;
+  const { role, lead } = raft;
   if (role === 'leader') traceConfirmationWait(env, raft, effects, raft.reads.at(-1)?.acks ?? [env.self], op);
   else if (lead !== NO_MACHINE) effects.awaits?.(op, { need: 1, of: [lead], have: [], what: 'confirmation from the leader' });
   else if (role === 'follower') effects.awaits?.(op, { need: 1, of: otherVoters(raft, env.self), have: [], what: 'a leader' });
-  else {
-    const have = raft.votes.flatMap((vote, machineId) => (vote === 1 ? [machineId] : []));
-    effects.awaits?.(op, {
-      need: majoritySize(voters.length),
-      of: voters,
-      have,
-      what: role === 'candidate' ? 'votes' : 'pre-votes',
-      isElection: true,
-    });
-  }
+  else traceElectionWait(raft, effects, op);
 }
 
 function forEachRead(effects: EtcdEffects, batch: readonly WaitingRead[], callback: (op: OpId) => void): void {

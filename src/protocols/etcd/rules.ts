@@ -4,8 +4,8 @@ import { defineRules } from '../../sim/explanation-rules.ts';
 export const etcdRules = defineRules({
   forwarded: {
     effect: 'noted',
-    template: '{node:node} forwarded the write to the leader, {leader:node}',
-    unansweredSummary: '{node:node} forwarded the write to the leader, {leader:node}, but got no confirmation',
+    template: '{node:node} forwarded the write to its leader, {leader:node}',
+    unansweredSummary: '{node:node} forwarded the write to its leader, {leader:node}, but got no confirmation',
   },
   noLeaderWrite: {
     effect: 'waited',
@@ -175,12 +175,12 @@ export const etcdRules = defineRules({
     template:
       '{node:node} sent a ReadIndex request to {leader:node}, which must confirm its leadership with a quorum before the read is served',
     unansweredSummary: '{node:node} waited for a quorum to confirm the linearizable read',
-    caption: '{node:node} asked the leader, {leader:node}, how far the log was committed (ReadIndex)',
+    caption: '{node:node} asked its leader, {leader:node}, how far the log was committed (ReadIndex)',
   },
   readNoLeader: {
     effect: 'waited',
     template: '{node:node} needs a leader to confirm the read (ReadIndex), but has no leader',
-    unansweredSummary: '{node:node} waited for a quorum to confirm the linearizable read',
+    unansweredSummary: 'a linearizable read needs confirmation from a leader, and {node:node} had none',
     caption: '{node:node} needed a leader to confirm that its data was up to date, but knew of none',
   },
   readRetried: {

@@ -269,3 +269,6 @@ export const etcdTimers = timerKinds({
  * a forwarded write survived partitions of 17, 40, 70 and 100 s, but not of 135, 150 or 185 s.
  */
 export const PEER_KEEPALIVE_TIMEOUT_US = 120_000_000;
+
+/** A new member reads this key from its peers before it starts. */
+export const DOWNGRADE_KEY = '/downgrade/enabled';

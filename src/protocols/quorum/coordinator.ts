@@ -62,7 +62,8 @@ export function coordinateRequest<K, W, C>(
   const copy = kind === 'put' ? applyClientUpdate(env, dialect.store, state, effects, message, existing) : existing;
   if (kind === 'put' && effects.because !== undefined)
     explainMerge(dialect, env, state, effects, { key, copy, put: message }, rule.versioned);
-  if (kind === 'get') effects.because?.(rule.readSent, { node: env.self, key, places: nodesOf(slots), need: need.all });
+  if (kind === 'get')
+    effects.because?.(precedesWrite ? rule.contextRead : rule.readSent, { node: env.self, key, places: nodesOf(slots), need: need.all });
   const request: CoordinatedRequest<K> = {
     id,
     op,
@@ -376,7 +377,8 @@ export function finishRequest<K, W, C>(
     if (home !== at && !dialect.repairsFallbacks) continue;
     repaired.push(at);
     const homes = homesAt(request, at);
-    effects.because?.(at === env.self ? rule.ownReadRepair : rule.readRepair, { node: env.self, peer: at, read: request.by });
+    const preceding = request.precedesWrite ? 'the read that preceded ' : '';
+    effects.because?.(at === env.self ? rule.ownReadRepair : rule.readRepair, { node: env.self, peer: at, read: request.by, preceding });
     if (at === env.self) {
       explainMerge(dialect, env, state, effects, { key, copy, homes }, rule.selfRepaired);
       storeReplica(env, store, state, key, copy, homes);

@@ -1,6 +1,6 @@
 import { captionOnly, defineRules } from '../../sim/explanation-rules.ts';
 
-const READ_REPAIR_SUMMARY = 'the responses to {read:command} triggered a read repair of {peer:each}';
+const READ_REPAIR_SUMMARY = 'the responses to {preceding}{read:command} triggered a read repair of {peer:each}';
 
 /** Explanation templates shared by the Dynamo-style stores. */
 export const quorumRules = defineRules({
@@ -52,6 +52,7 @@ export const quorumRules = defineRules({
     summary:
       'the read met its quorum of {need} with {fallbacks:nodes} {counted}as {fallbacks?a fallback|fallbacks} for {replaced:nodes} (sloppy quorum)',
     effect: 'answered',
+    weakensAcknowledgement: true,
     caption:
       '{have:nodes} had answered, meeting the read quorum of {need}, with {fallbacks:nodes} {counted}as {fallbacks?a fallback|fallbacks} for {replaced:nodes} (sloppy quorum)',
   },
@@ -176,6 +177,9 @@ export const quorumRules = defineRules({
     caption: '{node:each} loaded {node?its|their} data from disk',
   },
   readSent: captionOnly('the coordinator, {node:node}, asked {places:nodes} for {key}, and waited for {need} of them'),
+  contextRead: captionOnly(
+    'to learn which versions the write replaces, the client first read {key}: {node:node} asked {places:nodes} for it',
+  ),
   writeSent: captionOnly('{node:node} sent the write to {places:nodes}, and waited for {need} of them'),
   versioned: captionOnly('{node:node} coordinated the write, and stored {change} with the version vector {vector}'),
   replicaStored: captionOnly('{node:each} stored the write as {change}'),

@@ -41,6 +41,7 @@ export const raftRules = defineRules({
   },
   voteLogBehind: {
     effect: 'refused',
+    protectsWrites: true,
     template:
       "{voter:node} rejected {candidate:node}'s {kind} request: the candidate's log (last entry {theirIndex}, term {theirTerm}) is less up to date than the voter's (last entry {index}, term {term})",
     summary: '{voter:each} refused to vote for {candidate:node}, whose log was less up to date',

@@ -53,3 +53,15 @@ export function readLog(disk: Disk<RaftRecord>): StoredLog {
   storedLogs.set(disk, stored);
   return stored;
 }
+
+/** Records how many votes a node that is campaigning has, for an operation that needs a leader. */
+export function traceElectionWait({ role, votes, voters }: RaftState, effects: Pick<RaftEffects, 'awaits'>, op: OpId): void {
+  if (role !== 'candidate' && role !== 'pre-candidate') return;
+  effects.awaits?.(op, {
+    need: majoritySize(voters.length),
+    of: voters,
+    have: votes.flatMap((vote, machineId) => (vote === 1 ? [machineId] : [])),
+    what: role === 'candidate' ? 'votes' : 'pre-votes',
+    isElection: true,
+  });
+}

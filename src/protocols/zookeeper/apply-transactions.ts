@@ -154,6 +154,6 @@ export function closeClientConnections(zk: ZkState, effects: ZkEffects, rule?: E
 export function onSynced(env: ZkEnv, zk: ZkState, effects: ZkEffects, op: OpId, leader: number): void {
   if (!zk.waiting.delete(op)) return;
   effects.serving(op);
-  effects.because?.(zkRules.synced, { node: env.self, leader });
+  effects.because?.(zkRules.synced, { node: env.self, leader, zxid: formatZxid(lastAppliedZxid(zk)) });
   effects.reply(op, { kind: 'done', zxid: lastAppliedZxid(zk), fence: 0 });
 }

@@ -3,6 +3,7 @@ import { majoritySize } from '../../core/majority.ts';
 import type { CloseReason } from '../../sim/process.ts';
 import { expiryFactsOf } from './apply-transactions.ts';
 import { ownerSessionsOf } from './data-tree.ts';
+import { supporters } from './election.ts';
 import { zkErrors } from './errors.ts';
 import { onSync, propose } from './leader.ts';
 import { zkRules } from './rules.ts';
@@ -41,7 +42,7 @@ export function onClientRequest(env: ZkEnv, zk: ZkState, effects: ZkEffects, cal
   // A request sent before the election began was lost when the server closed its client
   // connections.
   if (zk.state === 'looking' && env.messageAgeUs() > env.activeUs() - zk.election.sinceUs) {
-    effects.because?.(zkRules.notServing, { node: env.self, unreachable: peersWithoutVote(env, zk) });
+    traceNotServing(env, zk, effects);
     effects.close(call);
     return;
   }
@@ -87,6 +88,13 @@ export function onClientRequest(env: ZkEnv, zk: ZkState, effects: ZkEffects, cal
   }
 }
 
+/** Records that the server has no leader and, during an election, how many votes its candidate has. */
+function traceNotServing(env: ZkEnv, zk: ZkState, effects: ZkEffects): void {
+  effects.because?.(zkRules.notServing, { node: env.self, unreachable: peersWithoutVote(env, zk) });
+  if (zk.state !== 'looking') return;
+  effects.awaits?.(effects.op, { need: majoritySize(env.size), of: env.peers, have: supporters(env, zk), what: 'votes', isElection: true });
+}
+
 type Request = Exclude<ZkClientMessage, { kind: 'ping' | 'attend' | 'watch' }>;
 
 /** Returns a rejection if this server cannot serve the request. */
@@ -95,7 +103,7 @@ function validateRequest(env: ZkEnv, zk: ZkState, effects: ZkEffects, { kind, se
   if (!zk.serving) {
     const waitedUs = env.activeUs() - zk.election.sinceUs;
     if (!env.config.readOnly || zk.state !== 'looking' || waitedUs < Math.max(READ_ONLY_AFTER_US, env.config.tickUs)) {
-      effects.because?.(zkRules.notServing, { node, unreachable: peersWithoutVote(env, zk) });
+      traceNotServing(env, zk, effects);
       return { kind: 'looking' };
     }
     if (ownerSessionsOf(zk.tree).has(session)) {

@@ -145,7 +145,7 @@ function findEstablishedLeader(
   return leader;
 }
 
-function supporters(env: ZkEnv, { election }: ZkState): readonly MachineId[] {
+export function supporters(env: ZkEnv, { election }: ZkState): readonly MachineId[] {
   return env.peers.filter((peer) => {
     const vote = election.votes[peer];
     return vote?.leader === election.vote.leader && vote.zxid === election.vote.zxid && vote.epoch === election.vote.epoch;

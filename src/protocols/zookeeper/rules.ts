@@ -39,6 +39,7 @@ export const zkRules = defineRules({
   },
   emptyDatabaseAbstains: {
     effect: 'noted',
+    protectsWrites: true,
     template: '{node:node} had no database after {wipe}, so it did not vote (db.autocreate=false)',
     summary: '{node:node} had no database after {wipe}, so it did not vote (db.autocreate=false)',
     caption: '{node:each} found no database, so {node?it|they} waited for a leader without voting',
@@ -81,6 +82,7 @@ export const zkRules = defineRules({
   },
   established: {
     effect: 'elected',
+    protectsWrites: true,
     template: '{node:node} became leader of epoch {epoch}: its full history is on disk on {have:nodes}',
     summary: '{node:node} was elected leader by {have:nodes}: the most recent log wins, then the highest server ID',
     caption: 'a majority ({have:nodes}) had the whole history of {node:node} on disk, so it began to serve as the leader of epoch {epoch}',
@@ -95,8 +97,8 @@ export const zkRules = defineRules({
   // Explanations of how writes are forwarded and committed.
   forwarded: {
     effect: 'noted',
-    template: '{node:node} forwarded the write to the leader, {leader:node}',
-    unansweredSummary: '{node:node} forwarded the write to the leader, {leader:node}, but got no confirmation',
+    template: '{node:node} forwarded the write to its leader, {leader:node}',
+    unansweredSummary: '{node:node} forwarded the write to its leader, {leader:node}, but got no confirmation',
   },
   proposed: {
     effect: 'stored',
@@ -148,6 +150,9 @@ export const zkRules = defineRules({
     effect: 'answered',
     template: '{node:node} applied every transaction that {leader:node} had committed when the sync arrived',
     summary: '{node:node} caught up with the leader, {leader:node}',
+    decides: { topic: 'sync', explains: ['ok'], local: true, sharedFact: 'zxid' },
+    comesFirst: true,
+    decisionSummary: 'a sync had made {node:node} catch up with the leader, {leader:node}',
   },
   // Explanations of client connections and sessions.
   notServing: {
@@ -215,6 +220,15 @@ export const zkRules = defineRules({
     caption: "{node:node} rejected the request, because the client's session had expired, which had released its locks",
   },
   // Explanations of lock requests.
+  locksReleased: {
+    effect: 'noted',
+    template: 'the expiry of the session of {owner} releases {keys}',
+    decides: { topic: 'released locks', explains: ['unavailable', 'slow', 'ok'], sharedFact: 'holderSession' },
+    decisionSummary: 'the session of {owner} had expired after {limit:time} without a heartbeat, which released its locks ({keys})',
+    comesFirst: true,
+    caption: null,
+  },
+  storeContacted: { effect: 'noted', template: 'the client sent the write to the bank without checking its session', caption: null },
   lockQueued: {
     effect: 'noted',
     template: '{holder:node} holds the lock /{key}, so this request is queued',

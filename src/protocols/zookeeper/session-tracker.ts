@@ -38,16 +38,7 @@ export function expireSessions(env: ZkEnv, { tree, tickedUs }: ZkState, effects:
     leading.sessions.delete(session);
     if (!owners.has(session)) continue;
     const keys = ephemeralsOf(tree, session);
-    // In another system, the expiry only detects a failure, and that system tells what follows.
-    effects.because?.(env.config.embedded === true ? { ...zkRules.expired, effect: 'detected', caption: null } : zkRules.expired, {
-      leader: env.self,
-      session: `0x${session.toString(16)}`,
-      limit: env.config.sessionUs,
-      keys: keys.join(', ') || 'none',
-      expiredSession: session,
-      owner: env.config.embedded === true ? 'a server' : nodeReference(FIRST_CLIENT_ID + clientOfSession(session)),
-      unreachable: [FIRST_CLIENT_ID + clientOfSession(session), ...servers],
-    });
+    if (effects.because !== undefined) traceExpiry(env, effects, session, keys, servers);
     out.push({ kind: 'close', session, keys });
   }
   return out;
@@ -55,4 +46,21 @@ export function expireSessions(env: ZkEnv, { tree, tickedUs }: ZkState, effects:
 
 function lastContactWith({ learners }: LeaderState, at: MachineId): number {
   return Math.max(...[...learners.values()].map((learner) => (learner.at === at ? learner.lastContactUs : 0)));
+}
+
+function traceExpiry(env: ZkEnv, effects: ZkEffects, session: number, keys: readonly string[], servers: readonly MachineId[]): void {
+  const { embedded = false, sessionUs } = env.config;
+  const client = FIRST_CLIENT_ID + clientOfSession(session);
+  const facts = {
+    leader: env.self,
+    session: `0x${session.toString(16)}`,
+    limit: sessionUs,
+    keys: keys.join(', ') || 'none',
+    expiredSession: session,
+    owner: embedded ? 'a server' : nodeReference(client),
+    unreachable: [client, ...servers],
+  };
+  // In another system, the expiry only detects a failure, and that system tells what follows.
+  effects.because?.(embedded ? { ...zkRules.expired, effect: 'detected', caption: null } : zkRules.expired, facts);
+  if (!embedded && keys.length > 0) effects.because?.(zkRules.locksReleased, { ...facts, holderSession: session });
 }

@@ -293,7 +293,8 @@ export const rules = defineRules({
   },
   decided: {
     template: '{have:nodes} accepted ballot {ballot}: it is decided',
-    summary: 'a majority ({have:nodes}) accepted the Paxos proposal',
+    summary: 'the operation ran a round of Paxos, and a majority accepted its proposal',
+    comesFirst: true,
     effect: 'answered',
     caption: 'a majority had accepted the proposal, so Paxos had decided it',
   },

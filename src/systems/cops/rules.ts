@@ -9,6 +9,14 @@ export const rules = defineRules({
     summary: '{node:node} acknowledged the write locally; replication is asynchronous',
     caption: '{node:node} stored the write at Lamport time {time}, and replied before replicating it',
   },
+  overtook: {
+    effect: 'noted',
+    template: '{node:node} had seen {loser:command} at Lamport time {seen}, and stamped the write {time}',
+    decisionSummary: '{node:node} had seen {loser:command}, with Lamport time {seen}, so it gave {op:command} a higher one, {time}',
+    decides: { topic: 'last-write-wins', explains: ['ok'], sharedFact: 'winningTimestamp' },
+    comesFirst: true,
+    caption: null,
+  },
   local: {
     effect: 'answered',
     template: '{node:node} answered from its local replica without contacting another data centre',

@@ -45,6 +45,11 @@ export const server: Process<CopsState, CopsWrite, CopsMessage, object> = {
         const { key, value, dependencies, by } = message;
         const write: CopsWrite = { key, value, version: makeVersion(++state.time, env.self), dependencies, by };
         effects.wrote?.(by, write);
+        const seen = state.visible.get(key);
+        if (seen !== undefined && originNodeOf(seen.version) !== env.self) {
+          const times = { seen: lamportTimeOf(seen.version), time: state.time, winningTimestamp: write.version };
+          effects.because?.(rules.overtook, { node: env.self, op: by, loser: seen.by, ...times });
+        }
         persistWrite(env, effects, write, call);
         return;
       }

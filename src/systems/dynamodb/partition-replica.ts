@@ -9,7 +9,7 @@ import { propose, stepRaft, tickRaft } from '../../protocols/raft/message-dispat
 import { isRaftBusy, pendingRaftWork } from '../../protocols/raft/quiescence.ts';
 import { traceFirstCommitWait } from '../../protocols/raft/read-index.ts';
 import { raftRules } from '../../protocols/raft/rules.ts';
-import { traceAppendedWrites } from '../../protocols/raft/trace.ts';
+import { traceAppendedWrites, traceElectionWait } from '../../protocols/raft/trace.ts';
 import type { RaftEntry, RaftMessage, RaftRecord } from '../../protocols/raft/types.ts';
 import type { CloseReason, Process } from '../../sim/process.ts';
 import { errors } from './errors.ts';
@@ -128,6 +128,7 @@ function route(env: ReplicaEnv, state: ReplicaState, effects: DdbEffects, call: 
   }
   if (lead === NO_MACHINE) {
     effects.because?.(rules.noLeader, { node: env.self });
+    traceElectionWait(state.raft, effects, effects.op);
     effects.reply(call, INTERNAL_ERROR);
     return;
   }

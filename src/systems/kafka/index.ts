@@ -62,6 +62,13 @@ export const kafka: System = {
   probeCopy,
   alternatives,
   notableDefaults: [
+    {
+      option: 'acks',
+      whenSet: true,
+      disables: ['min.insync.replicas'],
+      rules: ['acknowledgedByLeader'],
+      consequence: 'min.insync.replicas does not apply to the acknowledgement',
+    },
     { option: 'min.insync.replicas', rules: ['onlyLeaderInSync'], consequence: 'one replica is enough' },
     {
       option: 'unclean.leader.election.enable',

@@ -18,7 +18,7 @@ import { suggestAlternatives } from './kubectl/suggest-commands.ts';
 import { describeKubeMessage } from './message-labels.ts';
 import { operations } from './operations.ts';
 import { configure, options } from './options.ts';
-import { probeDecision } from './probe-endpoint.ts';
+import { probeCluster, probeDecision } from './probes.ts';
 import { rules } from './rules.ts';
 import { tools } from './tools.ts';
 import type { KubeConfig } from './types.ts';
@@ -104,6 +104,7 @@ export const kubernetes: System = {
   leaderProbe,
   probeCopy,
   probeDecision,
+  probeCluster,
   alternatives: suggestAlternatives,
   owners: (_key, config) => Array.from({ length: (config as KubeConfig).controlPlaneSize }, (_, i) => i),
   notableDefaults: [

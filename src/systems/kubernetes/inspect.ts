@@ -125,7 +125,7 @@ function describeCache({ ready, rv, watchLostUs, cacheDroppedUs }: ApiServerStat
 }
 
 /** Returns the Deployments and StatefulSets stored on an etcd member. */
-function workloadsOf(etcd: StoreState | undefined): readonly StoredObject<Workload>[] {
+export function workloadsOf(etcd: StoreState | undefined): readonly StoredObject<Workload>[] {
   const found: StoredObject<Workload>[] = [];
   etcd?.store.keys.map.forEach((kv, key) => {
     if (/^(deployments|statefulsets)\/[^/]+$/.test(key)) found.push(decodeObject(key, kv) as StoredObject<Workload>);

@@ -223,6 +223,8 @@ export const rules = defineRules({
   },
   kubeletReconnected: {
     effect: 'noted',
+    decides: { topic: 'connection', explains: ['ok'], sharedFact: 'podHealth' },
+    decisionSummary: 'the kubelet on {node:node} had reconnected when its connection to the API server on {server:node} failed',
     template: 'the kubelet on {node:node} reconnects because its connection to the API server on {server:node} failed',
     caption:
       'the {node?kubelet|kubelets} on {node:each} noticed only now that the connection to the API server on {server:node} had failed, and reconnected',

@@ -5,7 +5,7 @@ import { encodeTerm, termNumberOf } from '../../protocols/log-shipping/log.ts';
 import { sendResult } from '../../protocols/mvcc/sql-server.ts';
 import type { CallTimeouts, CloseReason } from '../../sim/process.ts';
 import { binlog, recoverState, saveErrantTransactions, stopOnApplyError } from './binlog.ts';
-import { replicaStatus } from './replication-status.ts';
+import { replicaStatus, secondsBehindSource } from './replication-status.ts';
 import { rules } from './rules.ts';
 import { type AdminCommand, type CloneData, type MysqlEffects, type MysqlEnv, type MysqlState, mysqlTimers } from './types.ts';
 
@@ -36,7 +36,9 @@ export function onAdmin(env: MysqlEnv, state: MysqlState, effects: MysqlEffects,
         return;
       }
       const fields = Object.entries(replicaStatus(state, env.config, env.monotonicUs()));
-      effects.because?.(rules.status, { node: env.self });
+      const reason = state.sqlStopped ? 'its applier is stopped' : 'it has no connection to the source, and nothing left to apply';
+      const isLagKnown = secondsBehindSource(state, env.monotonicUs()) !== null;
+      effects.because?.(isLagKnown ? rules.status : rules.lagUnknown, { node: env.self, reason });
       sendResult(effects, call, { status: 'ok', table: fields.map(([field, value]) => ({ field, value: value ?? 'NULL' })) });
       return;
     }

@@ -52,6 +52,12 @@ export const mysql: System = {
     risk: 'applies every write that the replica missed, including unwanted ones',
   }),
   notableDefaults: [
+    {
+      option: 'rpl_semi_sync_source_enabled',
+      disables: ['rpl_semi_sync_source_timeout', 'rpl_semi_sync_source_wait_point', 'rpl_semi_sync_source_wait_for_replica_count'],
+      rules: ['asynchronous'],
+      consequence: 'the other semi-synchronous settings have no effect',
+    },
     { option: 'rpl_semi_sync_source_timeout', rules: ['semiSyncDisabled'] },
     {
       option: 'rpl_semi_sync_source_wait_point',

@@ -200,6 +200,11 @@ export const rules = defineRules({
     template: '{node:node} computed its lag from its own relay log, without contacting the source',
     summary: '{node:node} measures lag only against the transactions it has received, not those that are still only on the source',
   },
+  lagUnknown: {
+    effect: 'answered',
+    template: '{node:node} reports Seconds_Behind_Source as NULL, because {reason}',
+    summary: '{node:node} reports the lag as NULL, because {reason}',
+  },
   recovered: {
     effect: 'repaired',
     template:

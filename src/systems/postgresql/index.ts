@@ -66,6 +66,19 @@ export const postgresql: System = {
   alternatives: suggestAlternatives,
   notableDefaults: [
     {
+      option: 'synchronous_standby_names',
+      disables: ['synchronous_commit'],
+      rules: ['localFlush'],
+      consequence: 'no value of synchronous_commit makes a commit wait for a standby',
+    },
+    {
+      option: 'synchronous_commit',
+      value: 'local',
+      disables: ['synchronous_standby_names'],
+      rules: ['localFlush'],
+      consequence: 'a commit ignores synchronous_standby_names',
+    },
+    {
       option: 'timeout',
       rules: ['waits', 'waitsForMore', 'lacking'],
       when: 'pending',

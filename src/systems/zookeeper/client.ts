@@ -276,7 +276,7 @@ function ensureKeepalive(
 }
 
 function sendToStore(
-  { storeOps }: ZkClientState,
+  { base, storeOps }: ZkClientState,
   effects: ZkClientEffects,
   op: OpId,
   { kind, key = '', value, fence, timeoutUs }: ZkRequest,
@@ -289,6 +289,8 @@ function sendToStore(
   const request: FencedStoreRequest =
     kind === 'get' ? { kind, key } : { kind: 'put', key, value: kind === 'set' ? value : null, fence, by: op };
   const limitUs = timeoutUs === 0 ? STORE_TIMEOUT_US : timeoutUs;
+  // This lets `why` tell that a lock of the client had expired.
+  if (kind !== 'get') for (const { id } of base.sessions.values()) effects.because?.(zkRules.storeContacted, { holderSession: id });
   storeOps.add(op);
   effects.call('bank', at, request, { dialUs: limitUs, silenceUs: limitUs });
 }

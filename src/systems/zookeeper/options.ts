@@ -86,6 +86,7 @@ export const options: readonly OptionSpec[] = [
   { name: 'create', on: ['set'], values: 'boolean', default: 'true', help: 'false fails if the znode does not exist, as in zkCli' },
   {
     name: 'fence',
+    isData: true,
     on: ['set', 'delete'],
     values: 'integer',
     range: [0, Number.MAX_SAFE_INTEGER],

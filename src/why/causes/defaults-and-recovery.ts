@@ -1,28 +1,32 @@
 import type { IndexedRun } from '../indexed-run.ts';
 import { type Clause, clause, codeQuotedBy, withNestedClauses } from '../text/clause.ts';
-import type { DefaultInEffect, LostUpdate } from '../types.ts';
+import type { DefaultInEffect } from '../types.ts';
 
 const MAX_DEFAULTS = 2;
 
 /**
  * Finds the options behind the rules that `sentences` cite or that the trace rows `own` record,
- * unless the sentences have already quoted them.
+ * unless the sentences have already quoted them. One that disabled a protection also applies to the
+ * rows of a missed write.
  */
 export function findDecidingOptions(
   run: IndexedRun,
   sentences: readonly Clause[],
   own: readonly number[] = [],
   situation: readonly DefaultInEffect['when'][] = [],
+  ofMissedWrite: readonly number[] = [],
 ): readonly DefaultInEffect[] {
-  const recorded = own.map((row) => run.index.trace.because(row).rule);
+  const isRecordedIn = (rows: readonly number[], { rules }: DefaultInEffect): boolean =>
+    rows.some((row) => rules.includes(run.index.trace.because(row).rule.id));
   const quoted = sentences.flatMap(codeQuotedBy).flatMap((settings) => settings.split(' ').map((setting) => setting.split('=')[0]));
   // A bare limit makes sense only after the sentence that mentions it.
   const applies = (option: DefaultInEffect): boolean =>
     sentences.some((sentence) => citesRuleOf(sentence, option)) ||
-    (option.consequence !== undefined && recorded.some(({ id }) => option.rules.includes(id)));
+    (option.consequence !== undefined && isRecordedIn(own, option)) ||
+    (option.disables !== undefined && isRecordedIn(ofMissedWrite, option));
   return (run.context.defaults ?? [])
     .filter((option) => applies(option) && (option.when === undefined || situation.includes(option.when)))
-    .filter(({ option }) => !quoted.includes(option))
+    .filter(({ option, disables }) => disables !== undefined || !quoted.includes(option))
     .slice(0, MAX_DEFAULTS);
 }
 
@@ -41,30 +45,13 @@ export function withOptions(sentences: readonly Clause[], options: readonly Defa
 export function describeDefault({ option, value, consequence, isDefault }: DefaultInEffect): Clause {
   if (value === undefined)
     return clause('{option:code} is not set by default, so {consequence}', { option, consequence: consequence ?? '' });
-  const setting = `${option}=${value}`;
+  const setting = `${option}=${value === '' ? '""' : value}`;
   if (consequence === undefined)
     return clause(isDefault ? 'the limit is the default, {setting:code}' : 'the limit is {setting:code}', { setting });
   return clause(isDefault ? 'with the default {setting:code}, {consequence}' : 'with {setting:code}, {consequence}', {
     setting,
     consequence,
   });
-}
-
-/** Says which write a commit overwrote, and that its isolation level allowed this. */
-export function describeLostUpdate(run: IndexedRun, { key, overwritten }: LostUpdate): readonly Clause[] {
-  const isolation = run.context.defaults?.find(({ option, isDefault }) => option === 'isolation' && isDefault)?.value;
-  const level =
-    isolation === undefined ? clause('its isolation level') : clause('the default {setting:code}', { setting: `isolation=${isolation}` });
-  return [
-    clause('this is a lost update: the transaction had read an older value of {key:code}, and overwrote {overwritten:command}', {
-      key,
-      overwritten,
-    }),
-    clause('{level:clause} allows this, whereas {safer:code} would abort or delay one of the two transactions', {
-      level,
-      safer: 'isolation=serializable',
-    }),
-  ];
 }
 
 /** Gives the usual recovery for a node that one of the commands wiped, if it is still down. */

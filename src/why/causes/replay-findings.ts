@@ -61,7 +61,7 @@ export function describeCauses(
         ];
   return [
     ...(hasOthers ? [...alone, ...redundant, ...list] : [...list, ...alone, ...redundant]),
-    ...(safer === undefined || safer.replaced !== '' ? [] : [describeUnsafeDefault(safer)]),
+    ...(safer === undefined || safer.replaced !== '' || safer.enablesProtection ? [] : [describeUnsafeDefault(safer)]),
     ...(reachedLimit ? [clause('the replay limit was reached, so the causes may be incomplete')] : []),
   ];
 }

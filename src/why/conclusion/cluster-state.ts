@@ -119,7 +119,7 @@ export function describeVacancy(run: IndexedRun, causes: readonly number[]): rea
   const outage = findLeaderOutage(run, run.index.lastRow);
   if (outage === undefined || !causes.includes(outage.command)) return [];
   const facts = { command: outage.command, title: run.context.facts.leaderTitle, nodes: outage.nodes };
-  return [clause('{command:command} had stopped the {title}, {nodes:nodes}, and no node had taken over yet', facts)];
+  return [clause('{command:command} had stopped the {title}, {nodes:nodes}, and no node had taken over', facts)];
 }
 
 /** Reports that a deposed leader's copy of a write cannot last. After a manual failover, that is up to the operator. */

@@ -2,20 +2,18 @@ import { groupBy } from '../../core/arrays.ts';
 import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
 import { compareNumbers } from '../../core/order.ts';
 import { TRACE_FAULT, TRACE_FINISHED, TRACE_INVOKED } from '../../sim/trace.ts';
-import { describeDefault } from '../causes/defaults-and-recovery.ts';
 import { findLeaderWithout, leadersOf } from '../facts/leaders.ts';
-import { findDetached } from '../facts/node-conditions.ts';
 import { findDiscardReasons, findReplicationObstacles } from '../facts/replication.ts';
 import { mayBeRetransmitted } from '../facts/run-facts.ts';
 import { findObstacle, MESSAGE_OBSTACLES, periodBetween } from '../facts/waits.ts';
 import type { CopyChange, WriteLife } from '../facts/write-life.ts';
 import type { IndexedRun } from '../indexed-run.ts';
 import { type Clause, claimsOf, clause } from '../text/clause.ts';
-import { findStandingDecisions, summarizeReasons } from '../trace/protocol-decisions.ts';
-import { describeRivalLeaders, describeTakeover, describeValues, listComparedReplicas, replicasDiffer } from './cluster-state.ts';
-import { claimCopies, claimFate, describeDrops, describeFailedRepairs, describeHints, describeLateOverwrite } from './copies.ts';
-import { describeConditions } from './node-conditions.ts';
-import { describeObstacles, withObstacles } from './obstacles.ts';
+import { summarizeReasons } from '../trace/protocol-decisions.ts';
+import { describeRivalLeaders, describeTakeover, describeValues, replicasDiffer } from './cluster-state.ts';
+import { claimCopies, claimFate, describeDrops, describeLateOverwrite } from './copies.ts';
+import { describeDivergence } from './divergence.ts';
+import { describeObstacles } from './obstacles.ts';
 
 const MAX_WRITES = 3;
 /** Replicas that differ after a shorter wait may simply not have had time. */
@@ -86,7 +84,8 @@ function describeLosses(run: IndexedRun, lives: readonly WriteLife[]): readonly 
     });
   const last = removed.at(-1);
   if (last === undefined) return overruled.slice(-MAX_WRITES).flat();
-  const drops = last.dropsBy(after.row).filter(({ row }) => isDuring(row));
+  // An earlier fault that erased a copy is part of the story too.
+  const drops = last.dropsBy(after.row).filter(({ row }) => isDuring(row) || run.index.trace.kind(row) === TRACE_FAULT);
   const nodes = drops.map(({ node }) => node).sort(compareNumbers);
   const failover = describeFailover(run, last);
   const causes =
@@ -240,38 +239,4 @@ function mergeCatchUps(gains: readonly Clause[]): readonly Clause[] {
     const { template, facts } = same[0] as Clause;
     return clause(template, { ...facts, ops }, ...same.flatMap(claimsOf));
   });
-}
-
-/** Says why some replicas still lack the key's latest write after a wait. */
-function describeDivergence(run: IndexedRun, lives: readonly WriteLife[], key: string): readonly Clause[] {
-  const { after, repairCommand } = run.context.facts;
-  const lackOf = (life: WriteLife): readonly MachineId[] =>
-    listComparedReplicas(run, key, after).filter((node) => (life.stateOn(node, after.row) ?? 'hinted') === 'hinted');
-  const life = lives.findLast(
-    (each) => each.write.key === key && each.nodesWith(['visible', 'hinted'], after.row).length > 0 && lackOf(each).length > 0,
-  );
-  const hinted = life?.nodesWith(['hinted'], after.row) ?? [];
-  const holder = life?.nodesWith(['visible'], after.row)[0] ?? hinted[0];
-  if (life === undefined || holder === undefined) return [];
-  const nodes = lackOf(life);
-  const facts = { nodes, op: life.write.op };
-  const lack = clause('{nodes:nodes} still lacked {op:command}', facts, claimCopies(life, nodes, 'missing', after.atUs));
-  const option = run.context.defaults?.find(({ when }) => when === 'diverged');
-  const failures = describeFailedRepairs(run, life.write.op);
-  if (option !== undefined) return [lack, describeDefault(option), ...failures];
-  const { trace } = run.index;
-  const decisions = findStandingDecisions(run, after.row, (row, { local }) => local === true && nodes.includes(trace.machine(row))).filter(
-    (row) => trace.because(row).rule.decides?.explains?.includes('stale'),
-  );
-  const obstacles = findReplicationObstacles(run, { node: holder, row: after.row }, nodes, after.row, after.atUs);
-  if (obstacles.length > 0) return [withObstacles(run, lack, nodes, obstacles), ...describeHints(hinted)];
-  if (decisions.length > 0) return [lack, ...summarizeReasons(run, decisions, 'decisionSummary').slice(-1)];
-  const advice =
-    repairCommand === undefined ? [] : [clause('{repairCommand:code} copies missed writes between replicas', { repairCommand })];
-  const missed = withObstacles(run, lack, nodes, findReplicationObstacles(run, life.origin, nodes, life.origin?.row ?? 0));
-  return [
-    missed,
-    ...describeConditions(run, findDetached(run, nodes, life.origin?.node, after.row)),
-    ...(failures.length > 0 ? failures : advice),
-  ];
 }

@@ -1,9 +1,12 @@
 import { unreachable } from '../../core/unreachable.ts';
+import type { Symptom } from '../../sim/explanation-rules.ts';
 import type { Diagnosis, Unavailable } from '../diagnosis/diagnose.ts';
+import { hasSurprisingSource } from '../facts/reading.ts';
 import { lifeOf } from '../facts/run-facts.ts';
 import { findLocalWait } from '../facts/waits.ts';
 import type { Clause } from '../text/clause.ts';
 import { clause, commandsCitedBy } from '../text/clause.ts';
+import type { OperationToExplain } from '../types.ts';
 import { describeFormerLeader, describeVacancy } from './cluster-state.ts';
 import { concludeCommand } from './conclude-command.ts';
 import type { Conclusion } from './conclusion.ts';
@@ -42,6 +45,7 @@ export function concludeOperation(
       const told = [...describeLatency(diagnosis, result), ...redirection];
       const routine = [...(success.routine ?? []), ...redirection];
       const reasons = [...describeConditions(run, diagnosis.conditions), ...success.reasons];
+      if (hasSurprisingSource(run, input)) return { told: [...success.told, ...told], reasons, routine, now: [] };
       // The causes are those of the delay, so the source of a value comes after them.
       if (input.reading !== undefined) return { told, reasons, routine, now: success.told };
       return { ...success, told: [...told, ...success.told], reasons, routine };
@@ -61,7 +65,11 @@ function concludeSuccess(diagnosis: Diagnosis, stated: readonly Clause[], decisi
   if (input.facts.adminCommands.includes(input.op)) return { ...NO_CONCLUSION, now: concludeCommand(run.whole, false) };
   if (lifeOf(input.facts, input.op) !== undefined) return concludeAcknowledgedWrite(run.whole, input, stated);
   const { sentences, isRoutine } = describeProvenance(diagnosis, [...stated, ...decisions]);
-  return { ...NO_CONCLUSION, told: sentences, routine: isRoutine ? sentences : [] };
+  const routine = isRoutine ? sentences : [];
+  // A rule that cites writes says how they were merged, which matters more than how they arrived.
+  const isMerge = !hasSurprisingSource(run, input) && stated.some((rule) => commandsCitedBy(rule).length > 0);
+  const probed = describeProbed(input, 'ok');
+  return isMerge ? { ...NO_CONCLUSION, reasons: sentences, routine } : { ...NO_CONCLUSION, told: sentences, reasons: probed, routine };
 }
 
 function concludeUnavailable(diagnosis: Diagnosis, result: Unavailable, causes: readonly number[], stated: readonly Clause[]): Conclusion {
@@ -72,7 +80,7 @@ function concludeUnavailable(diagnosis: Diagnosis, result: Unavailable, causes: 
     ...(isRefused && !hasElection ? describeFormerLeader(run, input) : []),
     ...describeUnansweredWait(diagnosis, result, stated),
     ...describeConditions(run, diagnosis.conditions),
-    ...input.facts.probed.slice(-1).map(({ template, facts }) => clause(template, facts)),
+    ...describeProbed(input, 'unavailable'),
     ...describeEarlierOperation(run, input.op),
     ...describeProvenance(diagnosis, stated).sentences,
     ...describeEarlierOutage(run, input, stated),
@@ -85,4 +93,9 @@ function concludeUnavailable(diagnosis: Diagnosis, result: Unavailable, causes: 
     reasons: [...reasons, ...vacancy, ...describeRefusedStart(run, causes)],
     now,
   };
+}
+
+function describeProbed({ facts: { probed } }: OperationToExplain, symptom: Symptom): readonly Clause[] {
+  const reason = probed.findLast(({ explains }) => explains.includes(symptom));
+  return reason === undefined ? [] : [clause(reason.template, reason.facts)];
 }

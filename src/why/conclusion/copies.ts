@@ -1,6 +1,7 @@
 import { groupBy } from '../../core/arrays.ts';
 import type { MachineId, OpId } from '../../core/ids.ts';
 import { TRACE_FAULT, TRACE_FINISHED, TRACE_REPLIED, type TracedFault } from '../../sim/trace.ts';
+import { findSurvivedElection } from '../facts/elections.ts';
 import { findLeaderWithout } from '../facts/leaders.ts';
 import { findDiscardReasons } from '../facts/replication.ts';
 import { type CopyChange, HELD, type WriteLife } from '../facts/write-life.ts';
@@ -111,4 +112,14 @@ export function describeLeaderWithout(run: IndexedRun, life: WriteLife, row: num
   // The rule by which a node discarded the write says that the new leader lacked it.
   const isDiscarded = life.dropsBy(row).some((drop) => drop.row > leader.takeoverRow);
   return isDiscarded ? [] : [clause('{node:node} did not have the write', { node: leader.node }, claim)];
+}
+
+/** Reports that a write took effect only under a later leader, which had it in its log. */
+export function describeLateCommit(run: IndexedRun, life: WriteLife, row: number): readonly Clause[] {
+  const leader = findSurvivedElection(run, life, row)?.leader;
+  const effect = life.firstEffect;
+  if (leader === undefined || effect?.isExact !== true || effect.row <= leader.takeoverRow) return [];
+  const claim = claimCopies(life, [leader.node], 'held', run.timeUs(leader.takeoverRow));
+  const takeover = describeTakeover(run, leader, 'became');
+  return [clause('{takeover:clause} with the write in its log, and only then committed it', { takeover }, claim)];
 }

@@ -20,6 +20,10 @@ import { describeClientFailover, endOf, findClientObstacles, MAX_FAULTS, prevent
 
 /** A wait that took this share of an operation's time is given its whole duration. */
 const NEARLY_ALL = 0.99;
+/** The share that is called "most". */
+const MOST = 0.6;
+/** A message that takes less than this share is no part of a round trip worth counting. */
+const MIN_HOP_SHARE = 0.05;
 
 /** Says where the time of a slow operation went. */
 export function describeLatency({ run, input, segments }: Diagnosis, { leaderChanges }: Slow): readonly Clause[] {
@@ -27,7 +31,12 @@ export function describeLatency({ run, input, segments }: Diagnosis, { leaderCha
   const tookUs = endOf(input) - callUs;
   const claim = { kind: 'time', op, tookUs } as const;
   const [largest] = segments;
-  if (largest?.kind === 'link' && largest.us * 2 > tookUs) {
+  const hops = segments.filter(({ kind, us, times }) => kind === 'link' && us / times > tookUs * MIN_HOP_SHARE);
+  const roundTrips = sum(hops.map(({ times }) => times)) / 2;
+  const isDistance = run.faults.isEmpty && sum(hops.map(({ us }) => us)) > tookUs * MOST;
+  if (isDistance && roundTrips > 1 && Number.isInteger(roundTrips))
+    return [clause('most of the {tookUs:time} was spent on {roundTrips} round trips, one after the other', { tookUs, roundTrips }, claim)];
+  if (largest?.kind === 'link' && largest.us > tookUs * MOST) {
     const transit = describeTransit(run, input, largest, claim);
     if (transit !== undefined) return [...describeClientFailover(run, input), transit];
   }

@@ -40,6 +40,11 @@ function describeCondition(run: IndexedRun, condition: NodeCondition): Clause {
       const scope = replicas.length < (run.context.serverCount ?? 0) ? ' of the replicas ({replicas:nodes})' : '';
       return clause(`despite {commands:command}, {side:nodes} still formed a majority${scope}`, { commands, side, replicas });
     }
+    case 'bypassed': {
+      const commands = [...new Set(condition.faults.map(({ command }) => command))];
+      const template = 'despite {commands:command}, every replica could still reach the {title}, {node:node}, which sends them the writes';
+      return clause(template, { commands, title, node }, claimLeader(node));
+    }
     case 'clock': {
       const { kind, command, amount = 0 } = condition.fault;
       const [fast, slow] = kind === 'skew' ? ['was ahead', 'was behind'] : ['and its timers ran fast', 'and its timers ran slow'];

@@ -11,7 +11,7 @@ import { withObstacles } from './obstacles.ts';
 // What can be said of a wait or fault that has set off no decision and moved no followed write.
 
 export function describeQuietWait(run: IndexedRun): readonly Clause[] {
-  return [...describeRejoined(run), ...describeChangedValues(run), ...describePending(run)];
+  return [...describeRejoined(run), ...describeChangedValues(run)];
 }
 
 function describeRejoined(run: IndexedRun): readonly Clause[] {
@@ -29,7 +29,7 @@ function describeRejoined(run: IndexedRun): readonly Clause[] {
 }
 
 /** Says what the latest write that was still open at the end of the trace was waiting for. */
-function describePending(run: IndexedRun): readonly Clause[] {
+export function describePending(run: IndexedRun): readonly Clause[] {
   const op = run.context.facts.writes.findLast((life) => isPending(run, life))?.write.op;
   const wait = op === undefined ? undefined : findUnmetWaits(run, op).at(-1);
   if (wait === undefined) return op === undefined ? [] : [clause('{op:command} was still pending', { op })];

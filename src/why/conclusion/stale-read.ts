@@ -41,7 +41,9 @@ const MAX_NAMED_UPDATES = 4;
 export function concludeStaleRead(diagnosis: Diagnosis, absence: Absence, isIntroduced: boolean): Conclusion {
   const { run, input } = diagnosis;
   const { missedWrite, vanishedWrite, key } = input;
-  const reasons = [...describeAbsence(diagnosis, absence, isIntroduced), ...describeRoutes(run, input)];
+  // How the older value reached a replica matters only if it took the place of the missed write.
+  const isDisplaced = absence.kind === 'purged' || (absence.kind === 'overruled' && absence.life.write.isOverwrite);
+  const reasons = [...describeAbsence(diagnosis, absence, isIntroduced), ...(isDisplaced ? describeRoutes(run, input) : [])];
   if (missedWrite === undefined)
     return {
       told: vanishedWrite === undefined ? [] : [describeVanishedWrite(input, vanishedWrite)],

@@ -1,18 +1,20 @@
 import type { MachineId } from '../../core/ids.ts';
 import { NO_OP } from '../../core/ids.ts';
 import { TRACE_FAULT } from '../../sim/trace.ts';
+import { findSurvivedElection } from '../facts/elections.ts';
 import { sourcesOf } from '../facts/reading.ts';
 import { findReplicationObstacles, findRoute, findUnappliedWriteEvents } from '../facts/replication.ts';
 import type { Reading } from '../facts/run-facts.ts';
+import { lifeOf } from '../facts/run-facts.ts';
 import type { CopyChange, WriteLife } from '../facts/write-life.ts';
 import type { IndexedRun } from '../indexed-run.ts';
 import type { Clause } from '../text/clause.ts';
 import { clause, condenseClauses } from '../text/clause.ts';
-import { summarizeReasons } from '../trace/protocol-decisions.ts';
+import { findOperationReasons, summarizeReasons } from '../trace/protocol-decisions.ts';
 import type { OperationToExplain } from '../types.ts';
 import { SLOW_OPERATION_US } from '../types.ts';
 import { describeTakeover } from './cluster-state.ts';
-import { claimCopies } from './copies.ts';
+import { claimCopies, describeLateCommit } from './copies.ts';
 
 // How the replicas that served a read came to have its value. If `isIntroduced`, the previous
 // sentence has named the only source.
@@ -43,7 +45,8 @@ export function describeRoutes(
       return isOtherCommand && gain.before === undefined && adminCommands.includes(op)
         ? [clause('{node:each} got {write:clause} through {op:command}', facts)]
         : [];
-    const during = op === read ? ' during this operation' : ', triggered by {op:command}';
+    const trigger = lifeOf(run.context.facts, op) === undefined ? '{op:command}' : 'the read that preceded {op:command}';
+    const during = op === read ? ' during this operation' : `, triggered by ${trigger}`;
     return [clause(`{node:each} got {write:clause} by {route}${isOtherCommand ? during : ''}`, facts)];
   };
   return condenseClauses(sourcesOf(reading).flatMap((life) => findGains(reading, life).flatMap((gain) => describeGain(life, gain)))).slice(
@@ -69,11 +72,42 @@ export function describeDisagreement(run: IndexedRun, reading: Reading, isIntrod
   ];
 }
 
+/** Reports the election that the only source came through, if the write was at stake in it. */
+export function describeSurvivedElection(run: IndexedRun, reading: Reading): readonly Clause[] {
+  const [life] = sourcesOf(reading);
+  const election = life && findSurvivedElection(run, life, reading.row);
+  if (life === undefined || election === undefined || life.changes.some(({ isExact }) => !isExact)) return [];
+  const { leader, vacancyRow, safeguards } = election;
+  const lateCommit = describeLateCommit(run, life, reading.row);
+  if (lateCommit.length > 0) return lateCommit;
+  const wasMissed = reading.replicas.some((node) => life.stateOn(node, vacancyRow) === undefined);
+  if (!wasMissed || safeguards.length === 0) return [];
+  const claim = claimCopies(life, [leader.node], 'held', run.timeUs(leader.takeoverRow));
+  return [
+    ...summarizeReasons(run, safeguards).slice(-2),
+    clause('{node:node} had the write when it took over', { node: leader.node }, claim),
+  ];
+}
+
+/** The rule by which a write was acknowledged, if that had waited until the node showed the write. */
+function describeAwaitedCopy(run: IndexedRun, life: WriteLife, node: MachineId): readonly Clause[] {
+  const { trace } = run.index;
+  const rows = findOperationReasons(run, life.write.op, ['answered']).filter((row) => {
+    const { rule, facts } = trace.because(row);
+    return [facts[rule.holders ?? '']].flat().includes(node) && life.stateOn(node, row) === 'visible';
+  });
+  return node === life.origin?.node ? [] : summarizeReasons(run, rows).slice(-1);
+}
+
 export function describeDisturbances(run: IndexedRun, reading: Reading, isIntroduced: boolean): readonly Clause[] {
   const sentences = sourcesOf(reading).flatMap((life) =>
     findGains(reading, life).flatMap(({ node }) => describeDisturbedCopy(run, life, node, reading.row, nameWrite(life, isIntroduced))),
   );
-  return condenseClauses(sentences).slice(-1);
+  const [life, otherSource] = sourcesOf(reading);
+  const [node, otherReplica] = reading.replicas;
+  const isSingleCopy = life !== undefined && node !== undefined && otherSource === undefined && otherReplica === undefined;
+  const awaited = isSingleCopy && sentences.length === 0 ? describeAwaitedCopy(run, life, node) : [];
+  return [...condenseClauses(sentences).slice(-1), ...awaited];
 }
 
 /** Reports a fault or failover that a node's copy of a write came through. */

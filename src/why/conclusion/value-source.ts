@@ -1,6 +1,7 @@
 import type { OpId } from '../../core/ids.ts';
 import { TRACE_INVOKED } from '../../sim/trace.ts';
 import type { Diagnosis } from '../diagnosis/diagnose.ts';
+import { leadersOf } from '../facts/leaders.ts';
 import { rivalsOf, sourcesOf } from '../facts/reading.ts';
 import { findUnappliedWriteEvents } from '../facts/replication.ts';
 import type { Reading } from '../facts/run-facts.ts';
@@ -9,12 +10,12 @@ import { APPLIED, HELD, type WriteLife } from '../facts/write-life.ts';
 import type { IndexedRun } from '../indexed-run.ts';
 import type { Claim } from '../text/claim.ts';
 import type { Clause } from '../text/clause.ts';
-import { clause, commandsCitedBy } from '../text/clause.ts';
+import { clause, commandsCitedBy, nodesIn } from '../text/clause.ts';
 import { formatInlineValue } from '../text/format.ts';
-import { summarizeReasons } from '../trace/protocol-decisions.ts';
+import { findOperationReasons, summarizeReasons } from '../trace/protocol-decisions.ts';
 import type { OperationToExplain } from '../types.ts';
 import { claimCopies, claimFate } from './copies.ts';
-import { describeDisagreement, describeDisturbances, describeRoutes } from './value-arrival.ts';
+import { describeDisagreement, describeDisturbances, describeRoutes, describeSurvivedElection } from './value-arrival.ts';
 import { describeLoss } from './write-fate.ts';
 
 // Where the value of a read or failed compare-and-set came from, and what became of its rivals.
@@ -70,17 +71,46 @@ export function describeProvenance({ run, input, result, conditions }: Diagnosis
   const routes = [...describeRoutes(run, input, isIntroduced), ...describeDisagreement(run, reading, isIntroduced)].slice(0, 1);
   // How a value came through a fault is the point only if nothing else about the result needs explaining.
   const isPlain = result.kind === 'ordinary' && named.length > 0 && surprises.length + conditions.length + routes.length === 0;
-  const arrival = isPlain ? describeDisturbances(run, reading, isIntroduced) : routes;
+  const election = result.kind === 'ordinary' && sources.length === 1 ? describeSurvivedElection(run, reading) : [];
+  const arrival = election.length > 0 ? [...routes, ...election] : isPlain ? describeDisturbances(run, reading, isIntroduced) : routes;
   const rivals = rivalsOf(facts, reading)
     .filter((life) => life.write.op !== input.op && isNews(life))
     .flatMap((life) => describeRival(run, reading, life, cited))
     .slice(-MAX_RIVALS);
-  return { sentences: [...named, ...arrival, ...rivals], isRoutine: surprises.length + arrival.length + rivals.length === 0 };
+  const others = [...describeReplacedSiblings(run, sources), ...rivals, ...describeUncommittedWrite(run, input, stated)];
+  return { sentences: [...named, ...arrival, ...others], isRoutine: surprises.length + arrival.length + others.length === 0 };
+}
+
+/** Reports that the only source was written by a client that had read several siblings. */
+function describeReplacedSiblings(run: IndexedRun, [source, ...others]: readonly WriteLife[]): readonly Clause[] {
+  if (source === undefined || others.length > 0) return [];
+  const replaced = findOperationReasons(run, source.write.op).flatMap((row) => run.index.trace.because(row).facts['replaces'] ?? []);
+  return replaced.length < 2
+    ? []
+    : [
+        clause('that write replaced the siblings from {replaced:command}, which its client had read', {
+          replaced: replaced as readonly OpId[],
+        }),
+      ];
+}
+
+function describeUncommittedWrite(
+  run: IndexedRun,
+  { uncommittedWrite: op }: OperationToExplain,
+  stated: readonly Clause[],
+): readonly Clause[] {
+  // A rule that names a client has told of its open transaction.
+  const isTold = stated.flatMap(nodesIn).some((machine) => run.isClient(machine));
+  return op === undefined || isTold ? [] : [clause('{op:command} had no effect, because its transaction did not commit', { op })];
 }
 
 function nameSources(input: OperationToExplain, named: readonly WriteLife[]): Clause {
   const [only, ...others] = sourcesOf(input.reading);
-  const facts = { ops: opsOf(named), key: input.key ?? '', value: formatInlineValue(only?.write.value ?? '') };
+  const facts = {
+    ops: named.map(({ write }) => write.statement ?? write.op),
+    key: input.key ?? '',
+    value: formatInlineValue(only?.write.value ?? ''),
+  };
   const claim = claimSources(input, named);
   if (named.every(({ write }) => write.value === null)) return clause('{key} had no value after {ops:command}', facts, claim);
   return clause(
@@ -111,24 +141,34 @@ function describeSurprisingSources(
     ];
   const pending = sources.filter((life) => isPending(run, life)).slice(-MAX_SOURCES);
   const unknown = sources.filter((life) => life.write.status === 'unknown' && !isPending(run, life)).slice(-MAX_SOURCES);
-  if (unknown.length === 0)
-    return pending.length === 0
-      ? []
-      : [clause('{source:clause}, which had not been acknowledged yet', { source: nameSources(input, pending) })];
+  const twin = sources.findLast(
+    (life) =>
+      !unknown.includes(life) && isListedTwice(life) && sources.some((other) => other !== life && other.write.value === life.write.value),
+  );
+  const duplicate = '{op:command} sent the same value as a separate operation, which the server cannot recognise as a duplicate';
+  const duplicates = twin === undefined ? [] : [clause(duplicate, { op: twin.write.op })];
+  if (unknown.length === 0 && pending.length > 0)
+    return [clause('{source:clause}, which had not been acknowledged yet', { source: nameSources(input, pending) })];
+  if (unknown.length === 0) return twin === undefined ? [] : [nameSources(input, sources.slice(-MAX_SOURCES)), ...duplicates];
   const source = clause(
     '{source:clause}, which took effect although {ops?its outcome was|their outcomes were} unknown',
     { source: nameSources(input, unknown), ops: opsOf(unknown) },
     ...unknown.map((life) => claimFate(life, 'took effect', input.returnUs ?? 0)),
   );
-  const twin = sources.find(
-    (life) => !unknown.includes(life) && isListedTwice(life) && unknown.some(({ write }) => write.value === life.write.value),
-  );
-  if (twin === undefined) return [source];
+  return [source, ...duplicates, ...describeMinorityCopy(run, reading, unknown)];
+}
+
+/** Under a leader, a write that only a minority has can still be rolled back. */
+function describeMinorityCopy(run: IndexedRun, { row }: Reading, [life]: readonly WriteLife[]): readonly Clause[] {
+  if (life === undefined || leadersOf(run, life.write.key, row).length === 0 || life.changes.some(({ isExact }) => !isExact)) return [];
+  const nodes = life.nodesWith(HELD, row);
+  if (nodes.length * 2 > run.context.facts.replicasOf(life.write.key).length) return [];
   return [
-    source,
-    clause('{op:command} sent the same value as a separate operation, which the server cannot recognise as a duplicate', {
-      op: twin.write.op,
-    }),
+    clause(
+      'only {nodes:nodes} had that write, so a failover could still lose it',
+      { nodes },
+      claimCopies(life, nodes, 'held', run.timeUs(row)),
+    ),
   ];
 }
 

@@ -3,6 +3,8 @@ import { compareNumbers } from '../../core/order.ts';
 import type { CloseReason } from '../../sim/process.ts';
 import { TRACE_FINISHED, TRACE_REPLIED, TRACE_RESPONSE } from '../../sim/trace.ts';
 import type { BrokenConnection, Diagnosis, Unavailable } from '../diagnosis/diagnose.ts';
+import type { FailedElection } from '../facts/elections.ts';
+import { findFailedElection } from '../facts/elections.ts';
 import {
   findClientAttempts,
   findObstacle,
@@ -17,6 +19,7 @@ import {
 import type { IndexedRun } from '../indexed-run.ts';
 import type { ObstacleKind } from '../text/claim.ts';
 import { type Clause, clause, commandsCitedBy, nodesIn } from '../text/clause.ts';
+import { summarizeReasons } from '../trace/protocol-decisions.ts';
 import { lastRowOfWait, type QuorumWait } from '../trace/quorum-waits.ts';
 import { isSlowOperation, type OperationToExplain } from '../types.ts';
 import { describeObstacles, describeWaitFor, groupObstacles } from './obstacles.ts';
@@ -59,7 +62,8 @@ function findBlockedWait(run: IndexedRun, input: OperationToExplain): BlockedWai
     wait = replies.find((reply) => reply.stage === 'waiting')?.inner;
     if (wait !== undefined) continue;
     const obstacles = obstaclesOf(OBSTACLES);
-    return { wait: current, obstacles: preventQuorum(current, obstacles) ? obstacles : [] };
+    const hasRefusals = (findFailedElection(run, current)?.refusals.length ?? 0) > 0;
+    return { wait: current, obstacles: preventQuorum(current, obstacles) || hasRefusals ? obstacles : [] };
   }
   return undefined;
 }
@@ -98,12 +102,13 @@ function describeBrokenConnection(run: IndexedRun, broken: BrokenConnection | un
 export function describeUnansweredWait({ run, input }: Diagnosis, result: Unavailable, stated: readonly Clause[]): readonly Clause[] {
   const isIntroduced = stated.some(({ rule }) => rule?.effect !== 'elected');
   const broken = describeBrokenConnection(run, result.broken);
-  if (input.outcome?.status === 'fail' && !isSlowOperation(input)) return isIntroduced ? [] : broken;
+  const blocked = findBlockedWait(run, input);
+  const hasBlockedWait = blocked !== undefined && blocked.obstacles.length > 0;
+  const lackedVotes = hasBlockedWait && blocked.wait.need.isElection === true;
+  if (input.outcome?.status === 'fail' && !isSlowOperation(input) && !lackedVotes) return isIntroduced ? [] : broken;
   const attempts = findClientAttempts(run, input.op, endOf(input));
   const ofClient = findClientObstacles(run, input, MESSAGE_OBSTACLES);
   const isLastBlocked = ofClient.some(({ node }) => node === attempts.at(-1)?.server);
-  const blocked = findBlockedWait(run, input);
-  const hasBlockedWait = blocked !== undefined && blocked.obstacles.length > 0;
   if (broken.some((failure) => commandsCitedBy(failure).length > 0))
     return [...(hasBlockedWait ? describeBlockedWait(run, blocked, isIntroduced) : []), ...broken];
   // A refusal that was merely late has nothing to do with what delayed it.
@@ -138,10 +143,24 @@ export function describeEarlierOutage(run: IndexedRun, input: OperationToExplain
 function describeBlockedWait(run: IndexedRun, { wait, obstacles }: BlockedWait, isIntroduced: boolean): readonly Clause[] {
   if (obstacles.length === 1 && obstacles[0]?.node === wait.proc) return describeWaitFor(run, obstacles);
   const causes = describeObstacles(run, obstacles).slice(0, MAX_FAULTS);
-  if (isIntroduced || wait.need.isElection) return causes;
+  if (wait.need.isElection) return describeFailedElection(run, findFailedElection(run, wait), causes);
+  if (isIntroduced) return causes;
   const waiting = clause('{node:node} waited for {what:clause}', { node: wait.proc, what: clause(wait.need.what, wait.need.facts) });
   const [first, ...rest] = causes;
   return [first === undefined ? waiting : clause('{waiting:clause}, but {first:clause}', { waiting, first }), ...rest];
+}
+
+/** Gives the votes that a node had and needed, and why the others were missing. */
+function describeFailedElection(run: IndexedRun, election: FailedElection | undefined, causes: readonly Clause[]): readonly Clause[] {
+  if (election === undefined) return causes;
+  const { node, voters, need, votes, stepDown, refusals } = election;
+  const facts = { node, need, votes, size: voters.length };
+  return [
+    ...summarizeReasons(run, stepDown === undefined ? [] : [stepDown]),
+    clause('an election needs a majority, {need} of {size} votes, and {node:node} had only {votes}', facts),
+    ...causes,
+    ...summarizeReasons(run, refusals).slice(-1),
+  ];
 }
 
 /** Reports that the client turned to another node because the one that it tried first was down. */

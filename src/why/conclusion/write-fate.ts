@@ -1,5 +1,5 @@
 import type { MachineId, OpId } from '../../core/ids.ts';
-import { findRivalLeaders, leadersOf } from '../facts/leaders.ts';
+import { findLastLeaderWithout, findRivalLeaders, leadersOf } from '../facts/leaders.ts';
 import { findDiscardReasons, findReplicationObstacles, wasWipedAfterReplication } from '../facts/replication.ts';
 import { lifeOf } from '../facts/run-facts.ts';
 import { APPLIED, type CopyChange, HELD, type WriteLife } from '../facts/write-life.ts';
@@ -15,6 +15,7 @@ import {
   claimNotApplied,
   describeAcknowledgement,
   describeDrops,
+  describeLateCommit,
   describeLateOverwrite,
   describeLeaderWithout,
 } from './copies.ts';
@@ -74,15 +75,18 @@ export function concludeAcknowledgedWrite(run: IndexedRun, input: OperationToExp
   const hasSiblings = (node: MachineId): boolean =>
     life.stateOn(node) === 'visible' && facts.now.valuesOn(node).get(key)?.isSiblings === true;
   if (facts.replicasOf(key).some(hasSiblings)) return { ...NO_CONCLUSION, now: describeKeyNow(run, key) };
+  const lateCommit = describeLateCommit(run, life, row);
+  if (lateCommit.length > 0) return { ...NO_CONCLUSION, reasons: lateCommit };
   const lacking = facts.replicasOf(key).filter((node) => life.stateOn(node) === undefined || life.stateOn(node) === 'hinted');
   if (lacking.length === 0) return NO_CONCLUSION;
-  const failover = describeLeaderWithout(run, life, row, namesElection(stated));
+  const failover = findLastLeaderWithout(run, life) === undefined ? [] : describeLeaderWithout(run, life, row, namesElection(stated));
   if (failover.length > 0) {
-    const told = stated.some(({ rule }) => rule?.effect === 'answered')
+    const told = stated.some(({ rule }) => rule?.effect === 'answered' || rule?.holders !== undefined)
       ? []
       : [clause('the write {acknowledged:clause}', { acknowledged: describeAcknowledgement(run, life) })];
     return { told, reasons: failover, now: describeKeyNow(run, key, life) };
   }
+  if (findRivalLeaders(run, key, facts.now).length > 0) return { ...NO_CONCLUSION, now: describeKeyNow(run, key) };
   // A replica that keeps its data on other nodes, as in HDFS, loses nothing with its memory.
   if (life.nodesWith(['stored']).some((node) => !facts.replicasOf(key).includes(node))) return NO_CONCLUSION;
   const drops = life.dropsBy().filter(({ node }) => lacking.includes(node));

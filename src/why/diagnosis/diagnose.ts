@@ -4,10 +4,10 @@ import { CLOSE_REASONS } from '../../sim/network/calls.ts';
 import type { CloseReason } from '../../sim/process.ts';
 import { TRACE_CALL_CLOSED, TRACE_FAULT, TRACE_FINISHED, TRACE_TIMER } from '../../sim/trace.ts';
 import type { SegmentTotal } from '../facts/critical-path.ts';
-import { criticalPathOf, latencyBreakdownOf } from '../facts/critical-path.ts';
-import { findLeaderWithout, leadersOf } from '../facts/leaders.ts';
+import { criticalPathOf, findFinalAnswers, latencyBreakdownOf } from '../facts/critical-path.ts';
+import { findLastLeaderWithout, findLeaderWithout, leadersOf } from '../facts/leaders.ts';
 import type { NodeCondition } from '../facts/node-conditions.ts';
-import { findDetached, findMajority } from '../facts/node-conditions.ts';
+import { findBypassedCuts, findDetached, findMajority } from '../facts/node-conditions.ts';
 import { lifeOf } from '../facts/run-facts.ts';
 import { findClientAttempts, findObstacle, findUnmetWaits, missingPeersOf } from '../facts/waits.ts';
 import { IndexedRun } from '../indexed-run.ts';
@@ -137,9 +137,10 @@ function findBrokenConnection({ index }: IndexedRun, path: readonly number[]): B
 function findTimeout(run: IndexedRun, { op, callUs }: OperationToExplain, path: readonly number[]): number | undefined {
   const { trace } = run.index;
   const refusing = findOperationReasons(run, op, ['refused']).map((row) => run.index.handlerOf(row));
-  return path.find(
-    (row) => trace.kind(row) === TRACE_TIMER && run.timeUs(row) > callUs && (trace.op(row) === op || refusing.includes(row)),
-  );
+  const isOwnTimer = (row: number): boolean => trace.op(row) === op || refusing.includes(row);
+  const timer = path.find((row) => trace.kind(row) === TRACE_TIMER && run.timeUs(row) > callUs && isOwnTimer(row));
+  // A timer that led to an answer only began another attempt.
+  return timer !== undefined && findFinalAnswers(run, op, path).some((row) => row > timer) ? undefined : timer;
 }
 
 /**
@@ -175,11 +176,21 @@ function findConditions(
 ): readonly NodeCondition[] {
   if (input.facts.adminCommands.includes(input.op)) return [];
   const isSlowByDistance = result.kind === 'slow' && longest?.kind === 'link' && longest.obstacle === undefined;
-  if (result.kind === 'ordinary' || isSlowByDistance) return findMajority(run, input.op, input.key ?? '');
+  if (result.kind === 'ordinary' || isSlowByDistance) {
+    const { op, key } = input;
+    if (key === undefined || isStranded(run, input)) return [];
+    return [...findMajority(run, op, key), ...findBypassedCuts(run, op, key)];
+  }
   if (result.kind === 'refused' || result.kind === 'unanswered') return findDetachedParticipants(run, input);
   if (result.kind !== 'stale' || (result.absence.kind !== 'missing' && result.absence.kind !== 'dropped')) return [];
   const { life, copies } = result.absence;
   return copies.flatMap(({ node, row }) => findDetached(run, [node], life.origin?.node, row));
+}
+
+/** True if the operation's write still exists, but a node has become the leader without it. */
+function isStranded({ whole }: IndexedRun, { facts, op, outcome }: OperationToExplain): boolean {
+  const life = lifeOf(facts, op);
+  return outcome?.status === 'ok' && life !== undefined && findLastLeaderWithout(whole, life) !== undefined;
 }
 
 /** Looks among the nodes that a leader lacked, and at the node that refused the operation. */
@@ -187,7 +198,7 @@ function findDetachedParticipants(run: IndexedRun, { op, key = '' }: OperationTo
   const { trace, lastRow } = run.index;
   const replicas = run.context.facts.replicasOf(key);
   const wait = findUnmetWaits(run, op).at(-1);
-  if (wait !== undefined)
+  if (wait !== undefined && wait.need.isElection !== true)
     return findDetached(
       run,
       missingPeersOf(wait).filter((peer) => replicas.includes(peer)),
@@ -203,14 +214,16 @@ function findDetachedParticipants(run: IndexedRun, { op, key = '' }: OperationTo
 function findDecisions(run: IndexedRun, input: OperationToExplain, { kind }: ResultCase): readonly number[] {
   const { trace } = run.index;
   const involved = new Set(run.index.rowsOfOperation(input.op).map((row) => trace.machine(row)));
-  const symptoms: readonly Symptom[] = input.missedWrite?.isLost === true ? ['stale', 'lost'] : [SYMPTOMS[kind]];
+  const isAtRisk = kind !== 'lost' && isStranded(run, input);
+  const symptoms: readonly Symptom[] = isAtRisk || input.missedWrite?.isLost === true ? [SYMPTOMS[kind], 'lost'] : [SYMPTOMS[kind]];
   const own = findOperationReasons(run, input.op).map((row) => trace.because(row).facts);
   const concerns = (row: number, { local, sharedFact }: DecisionScope, facts: RuleFacts): boolean =>
     (facts['key'] ?? input.key) === input.key &&
     (local !== true || involved.has(trace.machine(row))) &&
     (sharedFact === undefined || (facts[sharedFact] !== undefined && own.some((other) => other[sharedFact] === facts[sharedFact])));
-  return findStandingDecisions(run, kind === 'lost' ? findRowOfLoss(run, input) : run.index.lastRow, concerns)
-    .filter((row) => symptoms.some((seen) => trace.because(row).rule.decides?.explains?.includes(seen)))
+  const row = kind === 'lost' ? findRowOfLoss(run, input) : (isAtRisk ? run.whole : run).index.lastRow;
+  return findStandingDecisions(run.whole, row, concerns)
+    .filter((each) => symptoms.some((seen) => trace.because(each).rule.decides?.explains?.includes(seen)))
     .slice(-MAX_DECISIONS);
 }
 

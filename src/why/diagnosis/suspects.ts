@@ -96,7 +96,7 @@ export function findFaultsBehindEvents(run: IndexedRun, events: readonly number[
 function findNamedCauses({ run, input, result, decisions }: Diagnosis): readonly number[] {
   const own = result.kind === 'ordinary' ? [] : findOperationReasons(run, input.op);
   const rows = [...decisions, ...own, ...(result.kind === 'slow' ? result.leaderChanges : [])];
-  const probed = SYMPTOMS[result.kind] === 'unavailable' ? input.facts.probed : [];
+  const probed = input.facts.probed.filter(({ explains }) => explains.includes(SYMPTOMS[result.kind]));
   return distinct([
     ...rows.flatMap((row) => findCausesNamedAt(run, row)),
     ...probed.flatMap(({ row, facts }) => findCausesNamedAt(run, row, facts)),

@@ -10,6 +10,7 @@ import {
 } from '../../sim/trace.ts';
 import type { IndexedRun } from '../indexed-run.ts';
 import type { ObstacleKind } from '../text/claim.ts';
+import { findOperationReasons } from '../trace/protocol-decisions.ts';
 import { findObstacle, type Obstacle } from './waits.ts';
 
 /** One step on an operation's critical path. Segments do not overlap in time. */
@@ -100,4 +101,9 @@ function segmentOf(run: IndexedRun, row: number, cause: number, callUs: number):
 function findRequester({ index }: IndexedRun, op: OpId, ends: readonly MachineId[]): MachineId | undefined {
   const first = index.rowsOfOperation(op).find((row) => ends.includes(index.trace.machine(row)));
   return first === undefined ? undefined : index.trace.machine(first);
+}
+
+/** The rows of the answers that led to an operation's end, unlike those that never reached its client. */
+export function findFinalAnswers(run: IndexedRun, op: OpId, path: readonly number[]): readonly number[] {
+  return findOperationReasons(run, op, ['answered']).filter((row) => path.includes(run.index.handlerOf(row)));
 }

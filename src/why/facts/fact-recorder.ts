@@ -37,7 +37,7 @@ export class FactRecorder {
   /** The nodes that have applied all of them, where a routine event cannot change anything. */
   private readonly settled = new Set<MachineId>();
 
-  /** `ops` are the operations whose reads and decisions are probed. */
+  /** `ops` are the operations whose reads are recorded. The decisions of the first are probed too. */
   constructor(probes: Probes, writes: readonly ClientWrite[], ops: readonly OpId[]) {
     this.ops = ops;
     this.probes = probes;
@@ -74,7 +74,7 @@ export class FactRecorder {
       if (trace.kind(row) === TRACE_FAULT) faults.push(row);
       if (trace.kind(row) !== TRACE_REASON) continue;
       isRoutine = false;
-      if (!this.ops.includes(trace.op(row))) continue;
+      if (trace.op(row) !== this.ops[0]) continue;
       const reason = this.probes.probeDecision?.(trace.because(row), world.machines, world.config as object);
       if (reason !== undefined) this.probed.push({ ...reason, row });
     }

@@ -116,6 +116,15 @@ export class FaultTimeline {
     return joinCuts(faults.filter((fault) => overlaps(fault, first, last)));
   }
 
+  /** True if no fault has been injected. */
+  get isEmpty(): boolean {
+    return this.nodeFaults.length === 0 && this.network.every(({ rules }) => rules.length === 0);
+  }
+
+  hasNetworkFault(row: number): boolean {
+    return (this.network.findLast((period) => period.row <= row)?.rules.length ?? 0) > 0;
+  }
+
   /** True if a partition names this client, which then no longer shares its node's links. */
   isPlacedByPartition(client: MachineId, row: number): boolean {
     const rules = this.network.findLast((period) => period.row <= row)?.rules ?? [];

@@ -41,3 +41,12 @@ export function findLeaderWithout(run: IndexedRun, life: WriteLife, row: number)
   const [old, current] = leadersOf(run, write.key, origin.row).slice(-2);
   return later ?? (old?.node === origin.node && current !== undefined && isRival(current) ? current : undefined);
 }
+
+/** The same at the end of the trace, unless a later leader has the write. */
+export function findLastLeaderWithout(run: IndexedRun, life: WriteLife): LeaderPeriod | undefined {
+  const { lastRow } = run.index;
+  const leader = findLeaderWithout(run, life, lastRow);
+  const latest = leadersOf(run, life.write.key, lastRow).at(-1);
+  const isRestored = latest !== undefined && latest.takeoverRow > (leader?.takeoverRow ?? 0) && life.stateOn(latest.node) !== undefined;
+  return isRestored ? undefined : leader;
+}

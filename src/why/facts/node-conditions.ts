@@ -5,10 +5,15 @@ import { compareNumbers } from '../../core/order.ts';
 import type { IndexedRun } from '../indexed-run.ts';
 import { collectQuorumWaits, isQuorumMet, lastRowOfWait } from '../trace/quorum-waits.ts';
 import type { Fault } from './fault-timeline.ts';
+import { leadersOf } from './leaders.ts';
 import type { Leadership } from './leadership.ts';
+import { involvedServers } from './waits.ts';
 
 /** A state of a running node that can decide a result, as it was at a trace row. */
-export type NodeCondition = { readonly node: MachineId; readonly row: number } /** It replicates from another node than the leader. */ & (
+export type NodeCondition = { readonly node: MachineId; readonly row: number } & NodeConditionDetail;
+
+type NodeConditionDetail =
+  /** It replicates from another node than the leader. */
   | { readonly kind: 'follows'; readonly source: MachineId; readonly leader: MachineId; readonly isConnected: boolean }
   /** No fault separates it from the leader, but it is not connected to it. `ended` is the last fault that did. */
   | { readonly kind: 'not rejoined'; readonly leader: MachineId; readonly ended: Fault | undefined }
@@ -19,8 +24,9 @@ export type NodeCondition = { readonly node: MachineId; readonly row: number } /
       readonly replicas: readonly MachineId[];
       readonly faults: readonly Fault[];
     }
-  | { readonly kind: 'clock'; readonly fault: Fault }
-);
+  /** It leads, and the faults only separate its followers from each other. */
+  | { readonly kind: 'bypassed'; readonly faults: readonly Fault[] }
+  | { readonly kind: 'clock'; readonly fault: Fault };
 
 /** Finds those of the nodes to which a leader's writes had no path, other than because of a fault. */
 export function findDetached(
@@ -73,7 +79,24 @@ export function findMajority(run: IndexedRun, op: OpId, key: string): readonly N
       : run.faults.outages(peer, node, row, row).filter(({ process }) => process === undefined);
   const side = replicas.filter((peer) => faultsOf(peer).length === 0);
   const faults = replicas.flatMap(faultsOf);
-  return faults.length > 0 && side.length >= majority ? [{ kind: 'majority', node, row, side, replicas, faults }] : [];
+  // A fault that has been partly repaired once kept these nodes from being a majority.
+  const hasAffectedSide = ({ command }: Fault): boolean =>
+    side.some((peer) => run.faults.outages(peer, node, 0, row).some((fault) => fault.command === command));
+  if (faults.length === 0 || side.length < majority || faults.some(hasAffectedSide)) return [];
+  return [{ kind: 'majority', node, row, side, replicas, faults }];
+}
+
+/** Finds the broken links between followers, if an operation went through a leader that could reach every replica. */
+export function findBypassedCuts(run: IndexedRun, op: OpId, key: string): readonly NodeCondition[] {
+  const { faults, index } = run;
+  const row = index.lastRow;
+  if (!faults.hasNetworkFault(row)) return [];
+  const [leader, rival] = leadersOf(run, key, row).map(({ node }) => node);
+  if (leader === undefined || rival !== undefined || !involvedServers(run, op).has(leader)) return [];
+  const followers = run.context.facts.replicasOf(key).filter((node) => node !== leader);
+  if (followers.some((node) => faults.outages(node, leader, row, row).length > 0)) return [];
+  const cuts = followers.flatMap((node, i) => followers.slice(i + 1).flatMap((peer) => faults.outages(node, peer, row, row)));
+  return cuts.length === 0 ? [] : [{ kind: 'bypassed', node: leader, row, faults: cuts }];
 }
 
 /** Finds the wrong clocks that replays have confirmed as causes, and that of the node whose timer fired in `timerRow`. */

@@ -1,5 +1,6 @@
 import type { OpId } from '../../core/ids.ts';
 import { TRACE_FINISHED, type Trace } from '../../sim/trace.ts';
+import type { IndexedRun } from '../indexed-run.ts';
 import type { Reading, RunFacts } from './run-facts.ts';
 import type { WriteLife } from './write-life.ts';
 
@@ -39,4 +40,9 @@ export function rivalsOf({ writes }: RunFacts, reading: Reading): readonly Write
     return life.write.status === 'fail' || (state !== undefined && reading.states.get(life) === 'superseded');
   };
   return writes.filter((life) => reading.states.get(life) !== 'visible' && !wasReplaced(life));
+}
+
+/** True if the value includes a write whose client had given up. */
+export function hasSurprisingSource({ index }: IndexedRun, { reading }: { readonly reading?: Reading | undefined }): boolean {
+  return sourcesOf(reading).some(({ write }) => write.status === 'unknown' && index.lastRowOfKind(write.op, TRACE_FINISHED) > 0);
 }

@@ -52,6 +52,8 @@ export interface Snapshot {
   readonly atUs: number;
   /** The replication streams to running replicas that await retransmission, with the time of their oldest message. */
   readonly stalledStreams: readonly { readonly from: MachineId; readonly sentUs: number }[];
+  /** What `System.probeCluster` found. */
+  readonly oddities: readonly ProbedReason[];
   /** The values that a node shows, by key. */
   readonly valuesOn: (node: MachineId) => ReadonlyMap<string, ShownValue>;
 }

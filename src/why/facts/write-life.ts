@@ -7,6 +7,8 @@ import type { TracedWrite } from '../../sim/trace.ts';
 /** A client's write to one key, as the history has it. A transaction's writes belong to its commit. */
 export interface ClientWrite {
   readonly op: OpId;
+  /** The command that gave the value. It differs from `op` in a transaction. */
+  readonly statement?: OpId;
   readonly key: string;
   readonly value: Value;
   /** False for an update of a counter, set or list, which keeps the earlier ones. */

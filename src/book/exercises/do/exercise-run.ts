@@ -9,12 +9,12 @@ import { firstRejection, runLines, runStatement } from '../../run/statements.ts'
 import type { SessionFactory, Task } from '../../types.ts';
 import { codeSpansOf, hasRunAll, parseCommands } from '../hints.ts';
 import type { TestFork } from '../interaction.ts';
-import { type Box, listGoalItems, listOpenBoxes } from './checklist.ts';
+import { type Box, listOpenBoxes } from './checklist.ts';
 import { describeFailingTest } from './findings.ts';
 import type { ExerciseVerdict } from './grade.ts';
 import { gradeCommandExercise, parseSessionScript } from './grade.ts';
 import { isNearMissAttempt, isRead } from './near-miss.ts';
-import { type Condition, findDecidingCommand, isMet, isOperation, runTest } from './test-run.ts';
+import { type Condition, findDecidingCommand, findInitialConditions, isMet, isOperation, runTest } from './test-run.ts';
 import type { CommandExercise } from './types.ts';
 
 /** An immutable snapshot of a command exercise in progress. */
@@ -148,14 +148,14 @@ export class ExerciseRun {
     return last !== undefined && !isOperation(last, session.system);
   }
 
-  /** Runs the test on a fork, up to its first unmet condition or else its last box. Undefined if there is no test. */
+  /** Runs the test on a fork, up to its first unmet condition or else the last that the reader has met. Undefined if there is no test. */
   *forkAtVerdict(): Task<TestFork | undefined> {
     const goal: readonly Condition[] = this.graded?.verdict.goal ?? [];
     if (visibleCommandsOf(this.exercise.again).length === 0 || goal.length === 0) return undefined;
     const unmet = goal.findIndex((condition) => !isMet(condition));
-    const lastOfChecklist = listGoalItems(this.exercise).at(-1)?.indexes.at(-1);
+    const index = unmet < 0 ? (yield* findInitialConditions(this.exercise, this.open)).findLastIndex((initial) => !isMet(initial)) : unmet;
     const session = this.currentSession.fork({ lastNumberedCommand: this.currentSession.commands });
-    const condition = (yield* runTest(this.exercise, session, this.open, unmet < 0 ? lastOfChecklist : unmet)).at(-1);
+    const condition = (yield* runTest(this.exercise, session, this.open, index)).at(-1);
     if (condition === undefined) return undefined;
     const { steps, obstacle, evidence } = condition;
     const n = findDecidingCommand(condition, session.system);

@@ -114,9 +114,23 @@ function findOptionalCommands(exercise: CommandExercise, open: SessionFactory): 
 
 /**
  * The number of the command that decided a condition: the operation that it is about, or else the
- * test's last operation before it, the write that it is about, or the test's last command.
+ * test's last operation before it, the write that it is about, or the test's last command. A state
+ * that the test reached by faults and waits is explained by the last of them.
  */
 export function findDecidingCommand({ evidence, steps }: Condition, system: string): number | undefined {
-  const lastOperation = steps.findLast(({ statement }) => isOperation(statement, system));
-  return evidence?.record?.n ?? lastOperation?.n ?? evidence?.op ?? steps.at(-1)?.n;
+  const at = steps.findLastIndex(({ statement }) => isOperation(statement, system));
+  const hasLaterFault = steps.slice(at + 1).some(({ statement }) => commandNamed(statement.verb)?.group === 'faults');
+  const last = steps.at(-1)?.n;
+  return evidence?.record?.n ?? (hasLaterFault ? last : (steps[at]?.n ?? evidence?.op ?? last));
+}
+
+const initialConditions = new RunCache<CommandExercise, readonly Condition[]>();
+
+/** The results of the test before the reader has typed anything. */
+export function findInitialConditions(exercise: CommandExercise, open: SessionFactory): Task<readonly Condition[]> {
+  return initialConditions.getOrRun(open, exercise, function* () {
+    const session = open({}).fork();
+    yield* runLines(session, exercise.setup);
+    return yield* runTest(exercise, session, open);
+  });
 }

@@ -1,5 +1,6 @@
 import type { MachineId } from '../../../core/ids.ts';
 import type { Node, Pod, StoredObject } from '../objects.ts';
+import { objectNameOf } from '../objects.ts';
 import { rules } from '../rules.ts';
 import type { KubeEffects, KubeEnv } from '../types.ts';
 import { classifyDisruption, tolerationOf } from './node-lifecycle.ts';
@@ -21,8 +22,9 @@ export function explainNodeHealth(
     return node === undefined ? [] : [{ at, node }];
   });
   const keys = new Set(read.map(({ key }) => key));
+  const isRead = (key: string, { owner }: Pod): boolean => keys.has(key) || keys.has(owner) || keys.has(`endpoints/${objectNameOf(owner)}`);
   const pods = [...objects.values()].flatMap(({ key, object }) =>
-    key.startsWith('pods/') && (keys.has(key) || keys.has((object as Pod).owner)) ? [object as Pod] : [],
+    key.startsWith('pods/') && isRead(key, object as Pod) ? [object as Pod] : [],
   );
   const unhealthy = workers.filter(({ node }) => node.ready !== 'True');
   const isShown = (at: MachineId): boolean => keys.has(`nodes/${names[at]}`) || pods.some((pod) => pod.at === at);

@@ -2,6 +2,7 @@ import type { Outcome } from '../../../sim/process.ts';
 import { errorMessages } from '../errors.ts';
 import { type Node, objectNameOf, type Pod, type StoredObject, type Workload } from '../objects.ts';
 import type { ApiReply, ApiRequest } from '../types.ts';
+import { explainListing } from './explain-listing.ts';
 import { buildResourceTable, DEFAULT_IMAGE, formatWorkloadSpec } from './output-tables.ts';
 import { isWorkload, resourceTypes } from './resource-types.ts';
 import { type KubectlEffects, type KubectlEnv, type KubectlState, type KubectlTask, kubectlRules, kubectlTimers } from './state.ts';
@@ -76,8 +77,12 @@ export function handleApiReply(
       }
       if (task.step === 'exposed') return onServiceChecked(effects, task, reply.items.length > 0);
       return task.step === 'pods' ? startEvictions(env, task, reply.items) : onObjectsRead(env, state, effects, task, reply.items);
-    case 'written':
+    case 'written': {
+      const readRv = state.manifests.get(task.item?.key ?? '')?.rv;
+      const hadOutdatedCopy = task.step === 'write' && readRv !== undefined && readRv !== task.item?.rv;
+      if (hadOutdatedCopy && verb === 'apply') effects.because?.(kubectlRules.mergedIntoCurrent, { verb });
       return onWritten(effects, task);
+    }
     case 'exists':
       return task.step === 'service' ? onWritten(effects, task) : retryFromRead(effects, task);
     case 'conflict': {
@@ -131,7 +136,7 @@ function onObjectsRead(
   const item = items.find(({ key }) => key === `${task.resource}/${name}`);
   if (verb === 'get') {
     if (name !== '' && item === undefined) return failNotFound(effects, task);
-    if (task.resource === 'pods' && task.request.rv === undefined) explainUnhealthyPod(effects, items as readonly StoredObject<Pod>[]);
+    if (effects.because !== undefined && task.request.rv === undefined) explainListing(env, effects, task.resource, items);
     const rows = buildResourceTable(task.resource, items, env.config.names, output === 'wide');
     const table = output === 'name' ? rows.map((row) => ({ name: `${qualifiedKindOf(task)}/${row['name']}` })) : rows;
     if (table.length === 0) return { status: 'ok', table, note: 'No resources found in default namespace.' };
@@ -172,23 +177,6 @@ function onServiceChecked(effects: KubectlEffects, task: KubectlTask, hasService
   return hasService ? onWritten(effects, task) : undefined;
 }
 
-/**
- * Records an explanation for the first terminating or unready pod, the likely subject of `why`
- * after `get pods`.
- */
-function explainUnhealthyPod(effects: KubectlEffects, pods: readonly StoredObject<Pod>[]): void {
-  const unhealthy = pods.find(({ object }) => object.deleting) ?? pods.find(({ object }) => !object.ready);
-  if (unhealthy === undefined) return;
-  const { at, deleting, owner, phase } = unhealthy.object;
-  const pod = objectNameOf(unhealthy.key);
-  const sequel = owner.startsWith('statefulsets/')
-    ? 'A StatefulSet does not replace it before then'
-    : 'A Deployment can replace it without waiting';
-  if (at < 0) effects.because?.(kubectlRules.unbound, { pod });
-  else if (deleting) effects.because?.(kubectlRules.deletionUnconfirmed, { pod, at, sequel });
-  else effects.because?.(phase === 'Pending' ? kubectlRules.unstarted : kubectlRules.lastReportedPhase, { pod, at });
-}
-
 const PAST_TENSE: Readonly<Record<string, string>> = { apply: 'configured', replace: 'replaced', scale: 'scaled', drain: 'cordoned' };
 
 function onWritten(effects: KubectlEffects, task: KubectlTask): Outcome | undefined {
@@ -205,6 +193,8 @@ function onWritten(effects: KubectlEffects, task: KubectlTask): Outcome | undefi
       return undefined;
     }
   }
+  if (verb === 'delete' && task.resource === 'pods' && force)
+    effects.because?.(kubectlRules.forceDeleted, { newestPod: name, op: effects.op });
   if (verb === 'delete' && task.resource === 'pods' && !force) task.podsToAwait = [`pods/${name}`];
   const { waitUs } = task.request;
   if (waitUs === undefined || task.podsToAwait.length === 0) return { status: 'ok', note: task.note };

@@ -102,6 +102,33 @@ export const kubectlRules = defineRules({
     template: 'the object already had the requested spec',
     summary: 'the object already had the requested spec, so it was not updated',
   },
+  podsReady: {
+    effect: 'answered',
+    template: 'every listed pod has the condition Ready',
+    summary: 'the control plane lists {pods} as ready',
+    caption: null,
+  },
+  forceDeleted: {
+    effect: 'noted',
+    decides: { topic: 'forced deletion', explains: ['ok'], sharedFact: 'newestPod' },
+    comesFirst: true,
+    template: 'the object of {newestPod} was removed without a confirmation from its kubelet',
+    decisionSummary: '{op:command} removed the old {newestPod} without waiting for its kubelet, so the pod could be replaced',
+    caption: null,
+  },
+  noEndpointListed: {
+    effect: 'answered',
+    template: 'the Endpoints object of {service} is empty',
+    summary: 'the Service {service} has no endpoints, because it lists only the pods that are marked ready',
+    caption: null,
+  },
+  mergedIntoCurrent: {
+    effect: 'answered',
+    template: 'the client changed only the given fields of the current object',
+    summary:
+      '{verb:code} changed only the given fields of the current object, so the outdated copy that this client had read caused no conflict',
+    caption: null,
+  },
   lastReportedPhase: {
     effect: 'answered',
     template: '{pod} has the phase that the kubelet on {at:node} last reported',

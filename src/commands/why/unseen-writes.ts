@@ -1,0 +1,91 @@
+import { groupBy } from '../../core/arrays.ts';
+import type { Operation } from '../../history/operation.ts';
+import type { SessionState } from '../../session/state.ts';
+import type { UnseenWrite } from '../../why/index.ts';
+import { lifeOf, readingOf } from '../../why/index.ts';
+import { writesTo } from './missed-writes.ts';
+import type { ObservedRun } from './observe-run.ts';
+
+// Lost updates and write skew. The history only nominates a case: the recorded source of the read
+// decides whether its client had seen the other write.
+
+const MAX_CANDIDATES = 4;
+
+export interface UnseenWriteCandidate extends UnseenWrite {
+  /** The write that the replay must follow. */
+  readonly followed: Operation;
+}
+
+const isDone = ({ status }: Operation): boolean => status === 'ok';
+
+/** The cases in which the write or commit `n` may have rested on a read that missed a write. */
+export function listUnseenWriteCandidates(state: SessionState, n: number, history: readonly Operation[]): readonly UnseenWriteCandidate[] {
+  const result = state.results.get(n);
+  const operation = history.find(({ id }) => id === (result?.kind === 'commit' ? result.txn : n));
+  if (operation === undefined || !isDone(operation)) return [];
+  if (operation.parts === undefined) return listOverwrites(state, operation, history);
+  return result?.kind === 'commit' ? listAnomalies(state, n, operation, history).slice(0, MAX_CANDIDATES) : [];
+}
+
+/** The latest acknowledged write to a key that ended before `operation` did, apart from command `n` itself. */
+function findLatestWrite(
+  state: SessionState,
+  key: string,
+  n: number,
+  operation: Operation,
+  history: readonly Operation[],
+): Operation | undefined {
+  return writesTo(state, key, history)
+    .filter((write) => write.id !== n && isDone(write) && write.returnRank < operation.returnRank)
+    .toSorted((a, b) => a.returnRank - b.returnRank)
+    .at(-1);
+}
+
+function listOverwrites(state: SessionState, write: Operation, history: readonly Operation[]): readonly UnseenWriteCandidate[] {
+  const { id, key, client } = write;
+  // A merge, such as `kubectl apply`, keeps what its client did not mention.
+  const spec = state.system.operations.find(({ verb }) => verb === state.results.get(id)?.kind);
+  if (write.effect !== 'write' || spec?.kind === 'merge') return [];
+  const read = history.findLast((other) => other.client === client && other.key === key && other.returnRank < write.callRank);
+  if (read?.effect !== 'read' || !isDone(read)) return [];
+  const missed = findLatestWrite(state, key, id, write, history);
+  if (missed === undefined || missed.client === client) return [];
+  return [{ kind: 'overwrite', key, read: read.id, missed: missed.id, write: id, followed: missed }];
+}
+
+function listAnomalies(
+  state: SessionState,
+  n: number,
+  transaction: Operation,
+  history: readonly Operation[],
+): readonly UnseenWriteCandidate[] {
+  const parts = transaction.parts?.filter(isDone) ?? [];
+  const changedKeys = parts.flatMap(({ effect, key }) => (effect === 'read' ? [] : [key]));
+  return [...groupBy(parts, ({ key }) => key)].flatMap(([key, statements]): readonly UnseenWriteCandidate[] => {
+    // After its first write, a transaction reads its own value.
+    const write = statements.find(({ effect }) => effect !== 'read');
+    const read = statements.findLast(({ effect, id }) => effect === 'read' && id < (write?.id ?? n));
+    const missed = read && findLatestWrite(state, key, n, transaction, history);
+    if (read === undefined || missed === undefined || missed.returnRank < transaction.callRank) return [];
+    const found = { key, read: read.id, missed: missed.id, write: n, followed: missed };
+    if (write !== undefined) return write.effect === 'write' ? [{ kind: 'lost update', ...found }] : [];
+    const other = history.find(({ id }) => id === state.results.get(missed.id)?.txn)?.parts ?? [];
+    const otherRead = other.find((part) => part.effect === 'read' && isDone(part) && changedKeys.includes(part.key));
+    return otherRead === undefined ? [] : [{ kind: 'write skew', ...found, otherKey: otherRead.key }];
+  });
+}
+
+/** The first candidate that the replay confirms. */
+export function confirmUnseenWrite({ facts, trace }: ObservedRun, candidates: readonly UnseenWriteCandidate[]): UnseenWrite | undefined {
+  return candidates.find(({ kind, key, read, missed, write }) => {
+    const reading = readingOf(facts, trace, read);
+    const life = lifeOf(facts, missed, key);
+    if (reading === undefined || life?.origin === undefined) return false;
+    const isUnseen = (reading.states.get(life) ?? 'stored') === 'stored';
+    if (kind !== 'overwrite') return isUnseen;
+    // Where replicas accept writes independently, the two may never have met, or both may be kept.
+    const origin = lifeOf(facts, write)?.origin;
+    if (origin === undefined) return false;
+    return isUnseen && life.stateOn(origin.node, origin.row - 1) === 'visible' && life.stateOn(origin.node) === 'superseded';
+  });
+}
