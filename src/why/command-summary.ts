@@ -1,4 +1,5 @@
 import { NO_OP } from '../core/ids.ts';
+import { TRACE_REASON } from '../sim/trace.ts';
 import { findDecidingOptions, withOptions } from './causes/defaults-and-recovery.ts';
 import { describeCauses } from './causes/replay-findings.ts';
 import { concludeCommand, describeAcknowledgedDuring } from './conclusion/conclude-command.ts';
@@ -29,7 +30,7 @@ export function summarizeCommand(
   const conclusion = [...describeAcknowledgedDuring(run), ...concludeCommand(run, input.isWait === true)];
   const progress = findProgress(run, first, last);
   const { events: rows, blamed } = diagnoseCommand(run, first, last);
-  const events = describeEvents(run, rows, conclusion.length > 0);
+  const events = withWinningVote(run, rows, describeEvents(run, rows, conclusion.length > 0));
   const messages = `${input.gaps === true ? 'at least ' : ''}${count(lost.length, 'message')}`;
   const losses = lost.length === 0 ? [] : [clause('{n:quote} has caused the loss of {messages} so far', { n: input.n, messages })];
   const work = [...summarizeReasons(run, findRepairs(run, first, last)).slice(-1), ...progress];
@@ -38,7 +39,10 @@ export function summarizeCommand(
   const causes = lost.length === 0 ? describeCauses(run, blamed, events, [...work, ...conclusion]) : [];
   const account = [...losses, ...events, ...causes, ...work];
   const options = findDecidingOptions(run, [...account, ...conclusion]);
-  const sentences = [...oddities, ...withOptions(account, options), ...pending, ...conclusion];
+  const steps = [...withOptions(account, options), ...pending];
+  // The loss of a write matters more than the events around it.
+  const hasLostWrite = input.facts.writes.some((life) => (life.lossBy(input.facts.after.row)?.row ?? 0) > input.facts.before.row);
+  const sentences = [...oddities, ...(hasLostWrite ? [...conclusion, ...steps] : [...steps, ...conclusion])];
   return input.isWait === true && sentences.length === pending.length ? [...describeQuietWait(run), ...pending] : sentences;
 }
 
@@ -72,6 +76,20 @@ function describeEvents(run: IndexedRun, rows: readonly number[], hasConclusion:
   const untilElection = all.slice(0, all.findLastIndex(({ rule }) => rule?.effect === 'elected') + 1);
   const main = [lasting, untilElection].find(({ length }) => length > 0) ?? all;
   return main.slice(-MAX_EVENTS_BEFORE_CONCLUSION);
+}
+
+/** Follows the last election with the reason for the vote that decided it, unless a refused vote has given one. */
+function withWinningVote(run: IndexedRun, rows: readonly number[], events: readonly Clause[]): readonly Clause[] {
+  const { trace } = run.index;
+  const at = events.findLastIndex(({ rule }) => rule?.effect === 'elected');
+  const election = rows.findLast((row) => trace.because(row).rule === events[at]?.rule);
+  if (election === undefined || events.some(({ rule }) => rule?.protectsWrites === true)) return events;
+  // The winner became leader on receiving that vote.
+  const voting = run.index.handlerOf(trace.cause(run.index.handlerOf(election)));
+  const votes = run.index
+    .effectsOf(voting)
+    .filter((row) => trace.kind(row) === TRACE_REASON && trace.because(row).facts['candidate'] === trace.machine(election));
+  return events.toSpliced(at + 1, 0, ...summarizeReasons(run, votes).slice(-1));
 }
 
 /** A repair that copied nothing must not be taken for the way in which a replica caught up. */

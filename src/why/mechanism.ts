@@ -6,7 +6,7 @@ import type { Absence } from './diagnosis/absence.ts';
 import type { Diagnosis, Slow, Unavailable } from './diagnosis/diagnose.ts';
 import { findFinalAnswers } from './facts/critical-path.ts';
 import { hasSurprisingSource } from './facts/reading.ts';
-import { findDiscardReasons, wasWipedAfterReplication } from './facts/replication.ts';
+import { findDiscardReasons, wasErasedAfterReplication } from './facts/replication.ts';
 import { lifeOf } from './facts/run-facts.ts';
 import { findClientAttempts, findLocalWait } from './facts/waits.ts';
 import type { IndexedRun } from './indexed-run.ts';
@@ -32,14 +32,17 @@ export function describeMechanism(diagnosis: Diagnosis): Mechanism {
       if (refusal.length > 0) return { leading: [...lock, ...refusal], trailing: [] };
       // A node's condition makes sense only after the refusal, even one without a plain-language text.
       const rows = diagnosis.conditions.length > 0 ? findOperationReasons(run, op, ['refused']).slice(-1) : [];
-      return { leading: [...rows.map((row) => run.reasonAt(row)), ...lastSummary(run, op, ['answered'])], trailing: [] };
+      return {
+        leading: [...rows.map((row) => run.reasonAt(row)), ...describeAnswers(run, findOperationReasons(run, op, ['answered']))],
+        trailing: [],
+      };
     }
     case 'unanswered':
       return describeUnanswered(diagnosis, result);
     case 'stale':
       return describeStaleRead(diagnosis, result.absence);
     case 'lost':
-      return { leading: wasWipedAfterReplication(run, lifeOf(input.facts, op)) ? [] : describeAnswer(run, input), trailing: [] };
+      return { leading: wasErasedAfterReplication(run, lifeOf(input.facts, op)) ? [] : describeAnswer(run, input), trailing: [] };
     case 'slow':
       return describeSlow(diagnosis, result);
     case 'ordinary': {
@@ -65,9 +68,13 @@ function findAnswers(run: IndexedRun, { op, reading, facts }: OperationToExplain
   return findOperationReasons(run, op, ['answered']).filter((row) => !ignored.includes(run.index.trace.machine(row)));
 }
 
+/** The last answer, after any that must come before it. */
+function describeAnswers(run: IndexedRun, rows: readonly number[]): readonly Clause[] {
+  return summarizeReasons(run, rows).filter(({ rule }, i, all) => rule?.comesFirst === true || i === all.length - 1);
+}
+
 function describeAnswer(run: IndexedRun, input: OperationToExplain): readonly Clause[] {
-  const all = summarizeReasons(run, findAnswers(run, input));
-  const answered = all.filter(({ rule }, i) => rule?.comesFirst === true || i === all.length - 1);
+  const answered = describeAnswers(run, findAnswers(run, input));
   return answered.length > 0 ? answered : lastSummary(run, input.op, ['stored', 'repaired', 'dropped']);
 }
 
@@ -102,7 +109,10 @@ function describeStaleRead({ run, input }: Diagnosis, { kind, write, life, isFai
   const { trace } = run.index;
   const elections = summarizeReasons(run, findOperationReasons(run, input.op, ['elected']));
   if (kind === 'removed')
-    return { leading: [...(wasWipedAfterReplication(run, life) ? [] : lastSummary(run, write, ['answered'])), ...elections], trailing: [] };
+    return {
+      leading: [...(wasErasedAfterReplication(run, life) ? [] : lastSummary(run, write, ['answered'])), ...elections],
+      trailing: [],
+    };
   const early = findOperationReasons(run, write, ['answered', 'stored']).filter(
     (row) => run.isClient(trace.machine(row)) || trace.because(row).rule.weakensAcknowledgement === true,
   );

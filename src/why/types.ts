@@ -191,7 +191,7 @@ export interface UnseenWrite {
   readonly kind: 'overwrite' | 'lost update' | 'write skew';
   readonly key: string;
   readonly read: OpId;
-  /** The write or commit that the read did not see. */
+  /** The write that the read did not see. */
   readonly missed: OpId;
   /** The client's own write or commit. */
   readonly write: OpId;

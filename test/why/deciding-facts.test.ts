@@ -57,6 +57,12 @@ describe('`why`', () => {
       'What would change it: restart; settle; read x (shows whether command 3 took effect) · restart a force',
     ],
     ['dynamo a b c d e; set x 1; settle; partition d e; ben@e: set x 2; ana@d: read x', '(sloppy quorum)'],
+    ['postgresql; ana: add n 5 timeout=200us; ana: add n 5; read n', 'as a separate operation'],
+    ['kubernetes; apply shop replicas=2; wait 10s; crash n1; wait 10s; get pods', 'n1 is not running shop-1'],
+    [
+      'mysql; set x 1; ana: begin; ben: begin; ben: read x; ana: add x 5; ana: commit; ben: delete x; ben: commit',
+      'overwrote `ana: add x 5`',
+    ],
     ['redis; add x 1; settle; powerloss a; restart; wait 15s', 'before `powerloss a`'],
   ])('after %s says: %s', (script, expected) => {
     expect(why(script)).toContain(expected);
@@ -66,6 +72,15 @@ describe('`why`', () => {
     ['etcd; set x 1; powerloss a b c; wait 1h; restart a b; wait 5s; read x', 'Despite'],
     ['etcd; set x 1; partition a | b | c; wait 1m; heal a b; wait 5s; read x@a', 'Despite'],
     ['etcd; partition c; read x@c', 'twice that'],
+    ['etcd; ben: read x; ana: delete x; ben: set x 1', 'overwrote'],
+    ['postgresql; cut b c; follow c b; set x 1', 'Despite'],
+    ['mysql; cut b c; stop_replica c; set x 1', 'Despite'],
+    ['mysql a b; cut a b; set x 1; wait 5m; crash a; promote b; read x@b', 'Another cause'],
+    ['postgresql; ben: begin; ben: set x 8; ana: set x 9 & ben: commit; wait 1s; why 5 #', 'applied the earlier'],
+    [
+      'postgresql isolation=repeatable-read; set x 1; ana: begin; ben: begin; ana: read y; ben: read x; ana: set x 0; ben: delete y; ana: commit; ben: commit',
+      'skew',
+    ],
     ['etcd a; member add b; set x 1; why more #', 'confirm the read'],
     ['redis cluster-enabled=yes nodes=6; set foo 1; crash a d; wait 30s; set foo 2', 'also takes writes'],
     [

@@ -55,7 +55,7 @@ describe('a commit that overwrites a concurrent write', () => {
   it.each([
     ['postgresql', 'The default `isolation=read-committed` allows this'],
     ['mysql', 'The default `isolation=repeatable-read` allows this'],
-    ['mysql isolation=read-committed', 'Its isolation level allows this'],
+    ['mysql isolation=read-committed', 'The isolation level allows this'],
   ])('is a lost update on %s', (system, level) => {
     expect(race(system)).toContain('and overwrote `ana: set x 11` (command 5)');
     expect(race(system)).toContain(level);

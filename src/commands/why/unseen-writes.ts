@@ -3,6 +3,7 @@ import type { Operation } from '../../history/operation.ts';
 import type { SessionState } from '../../session/state.ts';
 import type { UnseenWrite } from '../../why/index.ts';
 import { lifeOf, readingOf } from '../../why/index.ts';
+import type { Write } from './missed-writes.ts';
 import { writesTo } from './missed-writes.ts';
 import type { ObservedRun } from './observe-run.ts';
 
@@ -13,10 +14,13 @@ const MAX_CANDIDATES = 4;
 
 export interface UnseenWriteCandidate extends UnseenWrite {
   /** The write that the replay must follow. */
-  readonly followed: Operation;
+  readonly followed: Write;
 }
 
 const isDone = ({ status }: Operation): boolean => status === 'ok';
+
+/** True for the delete of a key that the read had found absent. */
+const changesNothing = (write: Operation, read: Operation): boolean => write.value === null && read.value === null;
 
 /** The cases in which the write or commit `n` may have rested on a read that missed a write. */
 export function listUnseenWriteCandidates(state: SessionState, n: number, history: readonly Operation[]): readonly UnseenWriteCandidate[] {
@@ -34,7 +38,7 @@ function findLatestWrite(
   n: number,
   operation: Operation,
   history: readonly Operation[],
-): Operation | undefined {
+): Write | undefined {
   return writesTo(state, key, history)
     .filter((write) => write.id !== n && isDone(write) && write.returnRank < operation.returnRank)
     .toSorted((a, b) => a.returnRank - b.returnRank)
@@ -49,8 +53,8 @@ function listOverwrites(state: SessionState, write: Operation, history: readonly
   const read = history.findLast((other) => other.client === client && other.key === key && other.returnRank < write.callRank);
   if (read?.effect !== 'read' || !isDone(read)) return [];
   const missed = findLatestWrite(state, key, id, write, history);
-  if (missed === undefined || missed.client === client) return [];
-  return [{ kind: 'overwrite', key, read: read.id, missed: missed.id, write: id, followed: missed }];
+  if (missed === undefined || missed.client === client || changesNothing(missed, read)) return [];
+  return [{ kind: 'overwrite', key, read: read.id, missed: missed.statement ?? missed.id, write: id, followed: missed }];
 }
 
 function listAnomalies(
@@ -60,26 +64,28 @@ function listAnomalies(
   history: readonly Operation[],
 ): readonly UnseenWriteCandidate[] {
   const parts = transaction.parts?.filter(isDone) ?? [];
-  const changedKeys = parts.flatMap(({ effect, key }) => (effect === 'read' ? [] : [key]));
+  const changes = (read: Operation): boolean =>
+    parts.some((own) => own.effect !== 'read' && own.key === read.key && !changesNothing(own, read));
   return [...groupBy(parts, ({ key }) => key)].flatMap(([key, statements]): readonly UnseenWriteCandidate[] => {
     // After its first write, a transaction reads its own value.
     const write = statements.find(({ effect }) => effect !== 'read');
     const read = statements.findLast(({ effect, id }) => effect === 'read' && id < (write?.id ?? n));
     const missed = read && findLatestWrite(state, key, n, transaction, history);
     if (read === undefined || missed === undefined || missed.returnRank < transaction.callRank) return [];
-    const found = { key, read: read.id, missed: missed.id, write: n, followed: missed };
+    if (changesNothing(missed, read)) return [];
+    const found = { key, read: read.id, missed: missed.statement ?? missed.id, write: n, followed: missed };
     if (write !== undefined) return write.effect === 'write' ? [{ kind: 'lost update', ...found }] : [];
     const other = history.find(({ id }) => id === state.results.get(missed.id)?.txn)?.parts ?? [];
-    const otherRead = other.find((part) => part.effect === 'read' && isDone(part) && changedKeys.includes(part.key));
+    const otherRead = other.find((part) => part.effect === 'read' && isDone(part) && changes(part));
     return otherRead === undefined ? [] : [{ kind: 'write skew', ...found, otherKey: otherRead.key }];
   });
 }
 
 /** The first candidate that the replay confirms. */
 export function confirmUnseenWrite({ facts, trace }: ObservedRun, candidates: readonly UnseenWriteCandidate[]): UnseenWrite | undefined {
-  return candidates.find(({ kind, key, read, missed, write }) => {
+  return candidates.find(({ kind, key, read, followed, write }) => {
     const reading = readingOf(facts, trace, read);
-    const life = lifeOf(facts, missed, key);
+    const life = lifeOf(facts, followed.id, key);
     if (reading === undefined || life?.origin === undefined) return false;
     const isUnseen = (reading.states.get(life) ?? 'stored') === 'stored';
     if (kind !== 'overwrite') return isUnseen;

@@ -202,7 +202,7 @@ export const etcdRules = defineRules({
   readAnswered: {
     effect: 'answered',
     template: '{node:node} served the read at revision {rev} (read index {index}, applied index {applied})',
-    summary: '{node:node} confirmed that its data was up to date before serving the read',
+    summary: '{node:node} confirmed {check} before serving the read',
     staleSummary: '{node:node} checked the read only against the current leader, whose log lacks that write',
     caption: '{node:node} had applied the log up to the commit index of the leader, so it answered',
   },

@@ -3,7 +3,7 @@ import { majoritySize } from '../../core/majority.ts';
 import { nodeReference } from '../../core/references.ts';
 import { sendAfterPersist, sortNodeIds } from './durability.ts';
 import { becomeReplicate, resetProgress } from './follower-progress.ts';
-import { lastIndex, lastTerm } from './log.ts';
+import { lastIndex, lastTerm, termAt } from './log.ts';
 import { broadcastHeartbeat, lastPendingReadSeq } from './read-index.ts';
 import { appendEntry, broadcastAppend } from './replication.ts';
 import { raftRules as rules } from './rules.ts';
@@ -158,8 +158,10 @@ function traceVote(
   const facts = { voter: env.self, candidate: from, kind: m.pre ? 'pre-vote' : 'vote', term: raft.term };
   if (canVote && upToDate) {
     const isBehind = !isLogUpToDate({ bug: 'none' }, raft, m.lastIndex, m.lastTerm);
+    const isEqual = m.lastIndex === lastIndex(raft.log) && m.lastTerm === termAt(raft.log, m.lastIndex);
+    const ground = isEqual ? 'which had an equal log and asked first' : 'whose log was more up to date';
     for (const rule of isBehind ? [rules.voteWithoutLogCheck, rules.staleCandidateAccepted] : [rules.voteGranted])
-      effects.because?.(rule, { ...facts, term: m.term });
+      effects.because?.(rule, { ...facts, term: m.term, ground });
   } else if (canVote) {
     effects.because?.(rules.voteLogBehind, {
       ...facts,

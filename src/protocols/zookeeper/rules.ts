@@ -152,7 +152,7 @@ export const zkRules = defineRules({
     summary: '{node:node} caught up with the leader, {leader:node}',
     decides: { topic: 'sync', explains: ['ok'], local: true, sharedFact: 'zxid' },
     comesFirst: true,
-    decisionSummary: 'a sync had made {node:node} catch up with the leader, {leader:node}',
+    decisionSummary: 'an earlier sync had waited until {node:node} had every committed write',
   },
   // Explanations of client connections and sessions.
   notServing: {

@@ -6,6 +6,14 @@ const EXPLAINS_MISSED_HINT: DecisionScope = { topic: 'hinted handoff', explains:
 
 const ENOUGH_FOR_LEVEL = '{from?the answer|the answers} of {from:nodes} satisfied {level}';
 
+const SERVED_BY = {
+  template: '{from:nodes} answered the read at {level}: the newest timestamp among them is {ts}',
+  summary: 'a read at {level} returns the newest value on the replicas that it waits for, here {from:nodes}',
+  staleSummary: ENOUGH_FOR_LEVEL,
+  effect: 'answered',
+  caption: '{from:nodes} had answered the read, which was enough for {level}',
+} as const;
+
 /** Templates for the explanations that Cassandra nodes record. */
 export const rules = defineRules({
   // Explanations of requests rejected because too few replicas are up.
@@ -143,12 +151,10 @@ export const rules = defineRules({
     caption:
       'as the coordinator, {coordinator:node} asked {full:node} for the row and {digests:nodes} for a digest of it, because {level} needed {need} replicas',
   },
-  servedBy: {
-    template: '{from:nodes} answered the read at {level}: the newest timestamp among them is {ts}',
-    summary: 'a read at {level} returns the newest value on the replicas that it waits for, here {from:nodes}',
-    staleSummary: ENOUGH_FOR_LEVEL,
-    effect: 'answered',
-    caption: '{from:nodes} had answered the read, which was enough for {level}',
+  servedBy: SERVED_BY,
+  servedInDataCentre: {
+    ...SERVED_BY,
+    summary: "a read at {level} needs only a majority of the replicas in the coordinator's data centre, here {from:nodes}",
   },
   keyNotFound: {
     template: '{from:nodes} answered the read at {level}: the key {key} was not found',
@@ -376,7 +382,7 @@ export const rules = defineRules({
   streamApplied: captionOnly('{node:each} caught up by storing {change} from {from:node} (anti-entropy repair)'),
   localRead: {
     ...captionOnly('{node:node} answered from its own replica without asking another, because {level} needed only one', 'answered'),
-    replaces: ['servedBy', 'keyNotFound'],
+    replaces: ['servedBy', 'servedInDataCentre', 'keyNotFound'],
   },
   rowRequested: {
     ...captionOnly('as the coordinator, {node:node} asked only {full:node} for the row, because {level} needed only one replica'),
@@ -398,11 +404,11 @@ export const rules = defineRules({
   },
   proposed: {
     ...captionOnly('the condition held, so {node:node} proposed the new value to the replicas'),
-    replaces: ['servedBy', 'keyNotFound', 'proposalAccepted'],
+    replaces: ['servedBy', 'servedInDataCentre', 'keyNotFound', 'proposalAccepted'],
   },
   proposedNothing: {
     ...captionOnly('{node:node} proposed an empty update, so that no earlier proposal could still succeed'),
-    replaces: ['servedBy', 'keyNotFound', 'proposalAccepted'],
+    replaces: ['servedBy', 'servedInDataCentre', 'keyNotFound', 'proposalAccepted'],
   },
   commitSent: {
     ...captionOnly('a majority had accepted the proposal, so {node:node} sent the commit to the replicas'),

@@ -21,6 +21,8 @@ export const rules = defineRules({
     effect: 'answered',
     template: '{node:node} answered from its local replica without contacting another data centre',
     summary: '{node:node} answered without contacting another data centre',
+    staleSummary:
+      '{node:node} answered without contacting another data centre. Causal consistency allows a client to miss a write, unless it has seen one that depends on it',
   },
   waitingForDependencies: {
     effect: 'waited',

@@ -3,6 +3,7 @@ import type { MachineId } from '../../core/ids.ts';
 import type { Machine } from '../../sim/entities.ts';
 import type { TracedReason } from '../../sim/trace.ts';
 import type { ProbedReason } from '../system.ts';
+import type { Informer } from './client-go/informer.ts';
 import { currentApiServer } from './client-go/informer.ts';
 import type { ControllerManagerState } from './controllers/manager-state.ts';
 import type { StoreState } from './inspect.ts';
@@ -20,17 +21,26 @@ const REASONS = {
   noController: 'no controller manager was active, so nothing could take {pod} out of the Service',
   nodeStillReady:
     '{pod} was still in the Service, because {at:node} had not been marked NotReady, which takes {grace:time} without a heartbeat',
+  reachabilityUnknown:
+    'the rules on {node:node} list the pods that the control plane last reported as ready, whether or not {node:node} can reach them',
   unwantedPod:
     '{worker:node} runs {pod}, although the control plane {status}: its kubelet, which uses the API server on {server:node}, has an outdated list of pods',
   noPodList:
     'the kubelet on {worker:node} starts no pod, because it has had no list of pods from the API server on {server:node} since it started',
+  noConsistentList:
+    'the kubelet on {worker:node} starts no pod: with WatchListClient, its first list of pods is a linearizable read, which the API server on {server:node} has not completed',
+  stoppedPod: '{worker:node} is not running {pod}, but the control plane has not learnt that yet',
+  unassigned: 'the kubelet on {at:node} has not heard of {pod} from its API server, on {server:node}',
+  moved: 'the kubelet on {worker:node} has moved from the API server on {home:node} to the one on {server:node}',
   twoManagers: '{managers:nodes} each run an active controller manager, because the store granted each of them the lease',
   surplus: '{running} pods of {app} are running, although the desired count is {wanted}',
 } as const;
 
-/** Says why the pod to which a connection was routed was still in its Service, or which pod a listing lacks. */
+/** Says what a listing of pods does not show, or why the pod to which a connection was routed was still in its Service. */
 export function probeDecision({ rule, facts }: TracedReason, machines: readonly Machine[], config: KubeConfig): ProbedReason | undefined {
-  if (rule === kubectlRules.podsReady) return probeKubelets(machines, config)[0];
+  if (rule === kubectlRules.podsReady)
+    return [...probeStoppedPods(machines, config), ...probeKubelets(machines, config), ...probeMovedKubelets(machines, config)][0];
+  if (rule === kubectlRules.unstarted) return probeAssignment(facts as { at: MachineId; pod: string }, machines);
   if (rule !== rules.endpointChosen) return undefined;
   const { node, at, pod, service } = facts as { node: MachineId; at: MachineId; pod: string; service: string };
   const controlPlane = machines.slice(0, config.controlPlaneSize);
@@ -41,9 +51,10 @@ export function probeDecision({ rule, facts }: TracedReason, machines: readonly 
   const explains = ['unavailable'] as const;
   if (!controlPlane.some(runsControllers))
     return { template: REASONS.noController, facts: { pod, unreachable: controlPlane.map(({ self }) => self) }, explains };
-  if (readObject<Node>(store, `nodes/${config.names[at]}`)?.ready === 'True')
-    return { template: REASONS.nodeStillReady, facts: { pod, at, grace: config.graceUs }, explains };
-  return undefined;
+  if (readObject<Node>(store, `nodes/${config.names[at]}`)?.ready !== 'True') return undefined;
+  // A running node may be healthy, and merely out of this node's reach.
+  const template = machines[at]?.up === true ? REASONS.reachabilityUnknown : REASONS.nodeStillReady;
+  return { template, facts: { pod, node, at, grace: config.graceUs }, explains };
 }
 
 /** Finds rival controller managers and the surplus pods that they cause, or else a kubelet that is out of date. */
@@ -63,15 +74,47 @@ export function probeCluster(machines: readonly Machine[], config: KubeConfig): 
   return [{ template: REASONS.twoManagers, facts: { managers }, explains: ['ok'] }, ...surpluses.slice(0, 1)];
 }
 
+const kubeletCacheOf = (machine: Machine | undefined): Informer | undefined =>
+  machine && processStateOf<KubeletState>(machine, 'kubelet')?.informer;
+
+function probeAssignment({ at, pod }: { at: MachineId; pod: string }, machines: readonly Machine[]): ProbedReason | undefined {
+  const informer = kubeletCacheOf(machines[at]);
+  if (informer === undefined || informer.items.has(`pods/${pod}`)) return undefined;
+  return { template: REASONS.unassigned, facts: { at, pod, server: currentApiServer(informer), unreachable: at }, explains: ['ok'] };
+}
+
+/** Each worker starts with the API server at its own position. */
+function probeMovedKubelets(machines: readonly Machine[], config: KubeConfig): readonly ProbedReason[] {
+  return workersOf(machines, config).flatMap((machine, i): readonly ProbedReason[] => {
+    const informer = kubeletCacheOf(machine);
+    const home = informer?.servers[i % informer.servers.length];
+    if (informer?.watch !== 'open' || home === undefined || home === currentApiServer(informer)) return [];
+    return [{ template: REASONS.moved, facts: { worker: machine.self, home, server: currentApiServer(informer) }, explains: ['ok'] }];
+  });
+}
+
+/** Finds the pods that are stored as ready, although their worker has no container for them. */
+function probeStoppedPods(machines: readonly Machine[], config: KubeConfig): readonly ProbedReason[] {
+  const store = findNewestStore(machines, config);
+  const keys = [...(store?.keys.map.keys() ?? [])].filter((key) => key.startsWith('pods/'));
+  return keys.flatMap((key): readonly ProbedReason[] => {
+    const stored = readObject<Pod>(store, key);
+    const worker = stored?.ready === true ? machines[stored.at] : undefined;
+    const pod = objectNameOf(key);
+    if (worker === undefined || listContainers(worker).some((container) => container.pod === pod)) return [];
+    return [{ template: REASONS.stoppedPod, facts: { worker: worker.self, pod }, explains: ['ok'] }];
+  });
+}
+
 /** Finds the kubelets that have no list of pods, or that run a pod which etcd no longer wants there. */
 function probeKubelets(machines: readonly Machine[], config: KubeConfig): readonly ProbedReason[] {
   const store = findNewestStore(machines, config);
   if (store === undefined || config.etcd.eventual) return [];
   return workersOf(machines, config).flatMap((machine): readonly ProbedReason[] => {
-    const informer = processStateOf<KubeletState>(machine, 'kubelet')?.informer;
+    const informer = kubeletCacheOf(machine);
     if (informer === undefined) return [];
     const facts = { worker: machine.self, server: currentApiServer(informer) };
-    if (!informer.synced) return [{ template: REASONS.noPodList, facts, explains: ['ok'] }];
+    if (!informer.synced) return [{ template: config.watchList ? REASONS.noConsistentList : REASONS.noPodList, facts, explains: ['ok'] }];
     return listContainers(machine).flatMap(({ pod, uid }): readonly ProbedReason[] => {
       const cached = informer.items.get(`pods/${pod}`);
       const current = readObject<Pod>(store, `pods/${pod}`);

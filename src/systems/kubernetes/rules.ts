@@ -166,7 +166,7 @@ export const rules = defineRules({
     effect: 'progressed',
     template: '{node:node} evicted the pods on {worker:each}, which had been tainted for {limit:time}',
     summary:
-      'the pods on {worker:node} were evicted after {worker:node} had been NotReady for {limit:time}. They may still be running there',
+      'the pods on {worker:node} were evicted after {worker:node} had been NotReady for {limit:time}. The control plane cannot tell whether they still run there',
     caption:
       '{worker:each} had been NotReady for {limit:time}, so the controller manager on {node:node} began the eviction of the pods on {worker:each}: it marked them for deletion, although they might still be running',
   },
@@ -223,8 +223,6 @@ export const rules = defineRules({
   },
   kubeletReconnected: {
     effect: 'noted',
-    decides: { topic: 'connection', explains: ['ok'], sharedFact: 'podHealth' },
-    decisionSummary: 'the kubelet on {node:node} had reconnected when its connection to the API server on {server:node} failed',
     template: 'the kubelet on {node:node} reconnects because its connection to the API server on {server:node} failed',
     caption:
       'the {node?kubelet|kubelets} on {node:each} noticed only now that the connection to the API server on {server:node} had failed, and reconnected',

@@ -85,6 +85,13 @@ export const redis: System = {
       : undefined,
   notableDefaults: [
     {
+      option: 'min-replicas-max-lag',
+      whenSet: true,
+      disables: ['min-replicas-to-write'],
+      rules: ['wrote'],
+      consequence: 'min-replicas-to-write only counts the replicas that responded within that many seconds',
+    },
+    {
       option: 'sentinel',
       rules: ['noServerAvailable', 'readOnlyWithoutMaster'],
       when: 'unavailable',

@@ -46,9 +46,13 @@ export function describeCauses(
     .filter(({ removed }) => removed.length > 1)
     .slice(0, 1)
     .map((counterfactual) => describeRedundant(counterfactual, cite));
+  const untold = telling
+    .filter(({ removed }) => removed.length > 1)
+    .slice(1)
+    .flatMap(({ removed }) => removed.flatMap((factor) => factor.commands));
   const commands = blamed
     .toSorted(compareNumbers)
-    .filter((n) => !cited.has(n) && !hidden.includes(n) && !later.flatMap(commandsCitedBy).includes(n))
+    .filter((n) => !cited.has(n) && !hidden.includes(n) && !untold.includes(n) && !later.flatMap(commandsCitedBy).includes(n))
     .filter((n, i, all) => i >= all.length - MAX_CAUSES || causes.includes(n));
   const hasOthers = blamed.some((n) => cited.has(n));
   const list =

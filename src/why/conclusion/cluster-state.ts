@@ -43,10 +43,11 @@ export function describeValues(run: IndexedRun, key: string, snapshot: Snapshot)
   const values = groups.map((nodes) => {
     const shown = snapshot.valuesOn(nodes[0] as MachineId).get(key);
     const claim = { kind: 'value', key, nodes, value: shown?.value ?? null, atUs: snapshot.atUs } as const;
+    const isEvery = nodes.length > 2 && nodes.length === run.context.facts.replicasOf(key).length;
     const where =
-      nodes.length > 2 && nodes.length === run.context.facts.replicasOf(key).length
+      isEvery && !nodes.some((node) => hasPendingWrite(run, key, node, snapshot))
         ? [clause('every replica')]
-        : nameNodes(run, nodes, snapshot);
+        : nameNodes(run, key, nodes, snapshot);
     return clause('{value:value} on {where:clause}', { value: shown?.format() ?? 'absent', where }, claim);
   });
   const list = values.reduce((earlier, next, i) =>
@@ -59,15 +60,26 @@ function isNow({ context }: IndexedRun, { row, atUs }: Snapshot): boolean {
   return context.facts.reachesPresent && row === context.facts.now.row && atUs === context.facts.now.atUs;
 }
 
-function nameNodes(run: IndexedRun, nodes: readonly MachineId[], { row }: Snapshot): readonly Clause[] {
+/** True if the node has stored a write that its value does not show. */
+function hasPendingWrite({ context }: IndexedRun, key: string, node: MachineId, { row, valuesOn }: Snapshot): boolean {
+  const shown: readonly unknown[] = [valuesOn(node).get(key)?.value ?? null].flat();
+  const isPending = (life: WriteLife): boolean => life.stateOn(node, row) === 'stored' && !shown.includes(life.write.value);
+  return context.facts.writes.some((life) => life.write.key === key && isPending(life));
+}
+
+function nameNodes(run: IndexedRun, key: string, nodes: readonly MachineId[], snapshot: Snapshot): readonly Clause[] {
   if (nodes.length > MAX_NAMED_NODES) return [clause('{nodes:nodes}', { nodes })];
-  const down = nodes.filter((node) =>
-    run.faults.active(['down', 'off'], row).some((fault) => fault.nodes[0] === node && fault.process === undefined),
-  );
-  // Those that are down come first, so that the mark cannot be read as applying to the others.
+  const outages = run.faults.active(['down', 'off'], snapshot.row).filter(({ process }) => process === undefined);
+  const marksOf = (node: MachineId): readonly string[] => {
+    const isDown = outages.some((fault) => fault.nodes[0] === node);
+    if (!hasPendingWrite(run, key, node, snapshot)) return isDown ? ['down'] : [];
+    return isDown ? ['down', 'with a later write on disk'] : ['write pending'];
+  };
+  const marked = nodes.filter((node) => marksOf(node).length > 0);
+  // Marked nodes come first, so that a mark cannot be read as applying to the others.
   return [
-    ...down.map((node) => clause('{node:node} (down)', { node })),
-    ...nodes.filter((node) => !down.includes(node)).map((node) => clause('{node:node}', { node })),
+    ...marked.map((node) => clause('{node:node} ({marks})', { node, marks: marksOf(node) })),
+    ...nodes.filter((node) => !marked.includes(node)).map((node) => clause('{node:node}', { node })),
   ];
 }
 

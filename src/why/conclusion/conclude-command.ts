@@ -43,8 +43,10 @@ export function concludeCommand(run: IndexedRun, isWait: boolean): readonly Clau
   const isDivergent = replicasDiffer(run, key, after) && (hasWaited || rivals.length > 0 || events.length > 0);
   const values = isDivergent || losses.length > 0 ? describeValues(run, key, after) : [];
   const isHinted = earlier.some((life) => life.write.key === key && life.nodesWith(['hinted'], after.row).length > 0);
-  const reason =
-    (isDivergent || isHinted) && hasWaited && rivals.length + stranded.length === 0 ? describeDivergence(run, earlier, key) : [];
+  const isUnexplained = isWait && rivals.length + stranded.length === 0 && (isHinted || replicasDiffer(run, key, after));
+  // After a short wait, a lag is news only if a fault causes it.
+  const isDueToFault = (sentence: Clause): boolean => claimsOf(sentence).some(({ kind }) => kind === 'obstacle');
+  const reason = isUnexplained ? describeDivergence(run, earlier, key).filter((sentence) => hasWaited || isDueToFault(sentence)) : [];
   return [...events, ...reason, ...rivals, ...values];
 }
 

@@ -16,6 +16,7 @@ import { describeConditions } from './node-conditions.ts';
 import { describeRefusedStart } from './obstacles.ts';
 import { describeEarlierOperation } from './other-operations.ts';
 import { concludeStaleRead } from './stale-read.ts';
+import { describeOverlap } from './value-arrival.ts';
 import { describeProvenance } from './value-source.ts';
 import { describeClientFailover, describeEarlierOutage, describeRedirection, describeUnansweredWait } from './waiting.ts';
 import { concludeAcknowledgedWrite, concludeLostWrite, describeUncertainWrite } from './write-fate.ts';
@@ -45,7 +46,8 @@ export function concludeOperation(
       const told = [...describeLatency(diagnosis, result), ...redirection];
       const routine = [...(success.routine ?? []), ...redirection];
       const reasons = [...describeConditions(run, diagnosis.conditions), ...success.reasons];
-      if (hasSurprisingSource(run, input)) return { told: [...success.told, ...told], reasons, routine, now: [] };
+      const isValueFirst = hasSurprisingSource(run, input) || describeOverlap(run, input.reading).length > 0;
+      if (isValueFirst) return { told: [...success.told, ...told], reasons, routine, now: [] };
       // The causes are those of the delay, so the source of a value comes after them.
       if (input.reading !== undefined) return { told, reasons, routine, now: success.told };
       return { ...success, told: [...told, ...success.told], reasons, routine };

@@ -62,11 +62,11 @@ export function describeHints(holders: readonly MachineId[]): readonly Clause[] 
 
 /** Reports an acknowledged write that an earlier one overwrote, because that was applied after it. */
 export function describeLateOverwrite({ context: { facts } }: IndexedRun, life: WriteLife, first: number, last: number): readonly Clause[] {
-  const { op, key, status } = life.write;
+  const { op, statement = op, key, status } = life.write;
   const end = life.changes.find(({ before, row }) => before === 'visible' && row > first && row <= last);
   if (status !== 'ok' || end === undefined || life.nodesWith(['visible'], last).length > 0) return [];
   const isAppliedThen = ({ node, row, after }: CopyChange): boolean => node === end.node && row === end.row && after === 'visible';
-  const earlier = facts.writes.findLast(({ write, changes }) => write.key === key && write.op < op && changes.some(isAppliedThen));
+  const earlier = facts.writes.findLast(({ write, changes }) => write.key === key && write.op < statement && changes.some(isAppliedThen));
   if (earlier === undefined) return [];
   const template = '{node:node} applied the earlier {earlier:command} late, over the acknowledged {op:command}';
   return [clause(template, { op, node: end.node, earlier: earlier.write.op }, claimCopies(earlier, [end.node], 'visible', end.atUs))];

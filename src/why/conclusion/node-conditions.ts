@@ -35,10 +35,12 @@ function describeCondition(run: IndexedRun, condition: NodeCondition): Clause {
       return clause(template, { node, leader, title, command: ended?.command ?? 0 }, claimLeader(leader));
     }
     case 'majority': {
-      const { side, replicas, faults } = condition;
+      const { side, replicas, faults, elected } = condition;
       const commands = [...new Set(faults.map(({ command }) => command))];
       const scope = replicas.length < (run.context.serverCount ?? 0) ? ' of the replicas ({replicas:nodes})' : '';
-      return clause(`despite {commands:command}, {side:nodes} still formed a majority${scope}`, { commands, side, replicas });
+      const election = elected === undefined ? '' : ', and had elected {elected:node}';
+      const facts = { commands, side, replicas, elected: elected ?? node };
+      return clause(`despite {commands:command}, {side:nodes} still formed a majority${scope}${election}`, facts);
     }
     case 'bypassed': {
       const commands = [...new Set(condition.faults.map(({ command }) => command))];

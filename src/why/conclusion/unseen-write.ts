@@ -15,7 +15,7 @@ export function describeUnseenWrite(run: IndexedRun, unseen: UnseenWrite): reado
       : 'this is write skew: the transaction had read {key:code} without seeing {missed:command}, and the other transaction had read {otherKey:code}, which this one changed';
   const isolation = run.context.defaults?.find(({ option, isDefault }) => option === 'isolation' && isDefault)?.value;
   const level =
-    isolation === undefined ? clause('its isolation level') : clause('the default {setting:code}', { setting: `isolation=${isolation}` });
-  const remedy = '{level:clause} allows this, whereas {safer:code} would abort or delay one of the two transactions';
+    isolation === undefined ? clause('the isolation level') : clause('the default {setting:code}', { setting: `isolation=${isolation}` });
+  const remedy = '{level:clause} allows this, whereas {safer:code} for both transactions would abort or delay one of them';
   return [clause(anomaly, facts), clause(remedy, { level, safer: 'isolation=serializable' })];
 }

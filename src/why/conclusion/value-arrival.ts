@@ -49,9 +49,12 @@ export function describeRoutes(
     const during = op === read ? ' during this operation' : `, triggered by ${trigger}`;
     return [clause(`{node:each} got {write:clause} by {route}${isOtherCommand ? during : ''}`, facts)];
   };
-  return condenseClauses(sourcesOf(reading).flatMap((life) => findGains(reading, life).flatMap((gain) => describeGain(life, gain)))).slice(
-    -1,
+  const routes = condenseClauses(
+    sourcesOf(reading).flatMap((life) => findGains(reading, life).flatMap((gain) => describeGain(life, gain))),
   );
+  // The read found the value where an earlier command had put it, before repairing any other replica.
+  const earlier = routes.filter(({ facts }) => facts['op'] !== read);
+  return (earlier.length > 0 ? earlier : routes).slice(-1);
 }
 
 /** Reports the replicas that served a read without having the write that it returned. */
@@ -89,6 +92,23 @@ export function describeSurvivedElection(run: IndexedRun, reading: Reading): rea
   ];
 }
 
+/** Reports that a read of several replicas was bound to meet its only source, because the two quorums overlap. */
+export function describeOverlap(run: IndexedRun, reading: Reading | undefined): readonly Clause[] {
+  const [life, otherSource] = sourcesOf(reading);
+  if (reading === undefined || life?.write.status !== 'ok' || otherSource !== undefined) return [];
+  const { trace } = run.index;
+  const acknowledgement = findOperationReasons(run, life.write.op, ['answered'])
+    .map((row) => trace.because(row))
+    .findLast(({ rule }) => rule.holders !== undefined);
+  const writers = [acknowledgement?.facts[acknowledgement.rule.holders ?? ''] ?? []].flat() as readonly MachineId[];
+  const replicas = run.context.facts.replicasOf(life.write.key);
+  const shared = reading.replicas.filter((node) => writers.includes(node));
+  const isStrict = [...writers, ...reading.replicas].every((node) => replicas.includes(node));
+  const [w, r, n] = [writers.length, reading.replicas.length, replicas.length];
+  if (!isStrict || w + r <= n || w === n || r === n || shared.length === 0) return [];
+  return [clause('its write quorum and the read quorum overlap in {shared:nodes}, because {w} + {r} > {n}', { shared, w, r, n })];
+}
+
 /** The rule by which a write was acknowledged, if that had waited until the node showed the write. */
 function describeAwaitedCopy(run: IndexedRun, life: WriteLife, node: MachineId): readonly Clause[] {
   const { trace } = run.index;
@@ -106,8 +126,23 @@ export function describeDisturbances(run: IndexedRun, reading: Reading, isIntrod
   const [life, otherSource] = sourcesOf(reading);
   const [node, otherReplica] = reading.replicas;
   const isSingleCopy = life !== undefined && node !== undefined && otherSource === undefined && otherReplica === undefined;
-  const awaited = isSingleCopy && sentences.length === 0 ? describeAwaitedCopy(run, life, node) : [];
-  return [...condenseClauses(sentences).slice(-1), ...awaited];
+  const awaited = isSingleCopy ? describeAwaitedCopy(run, life, node) : [];
+  const found = [...awaited, ...condenseClauses(sentences).slice(-1)];
+  return found.length > 0 || life === undefined ? found : describeRecovery(run, life, reading.row);
+}
+
+/** Reports that the cluster has elected a leader since the write, once the network had healed. */
+function describeRecovery(run: IndexedRun, life: WriteLife, row: number): readonly Clause[] {
+  const leader = findSurvivedElection(run, life, row)?.leader;
+  const { trace, faults } = run.index;
+  const last = faults.findLast((each) => each < (leader?.takeoverRow ?? 0));
+  if (leader === undefined || last === undefined || trace.fault(last).rules?.length !== 0) return [];
+  return [
+    clause('after {command:command}, {takeover:clause}', {
+      command: trace.fault(last).command,
+      takeover: describeTakeover(run, leader, 'had become'),
+    }),
+  ];
 }
 
 /** Reports a fault or failover that a node's copy of a write came through. */

@@ -1,7 +1,7 @@
 import type { OpId } from '../../core/ids.ts';
 import { TRACE_INVOKED } from '../../sim/trace.ts';
 import type { Diagnosis } from '../diagnosis/diagnose.ts';
-import { leadersOf } from '../facts/leaders.ts';
+import { findLeaderWithout, leadersOf } from '../facts/leaders.ts';
 import { rivalsOf, sourcesOf } from '../facts/reading.ts';
 import { findUnappliedWriteEvents } from '../facts/replication.ts';
 import type { Reading } from '../facts/run-facts.ts';
@@ -15,7 +15,7 @@ import { formatInlineValue } from '../text/format.ts';
 import { findOperationReasons, summarizeReasons } from '../trace/protocol-decisions.ts';
 import type { OperationToExplain } from '../types.ts';
 import { claimCopies, claimFate } from './copies.ts';
-import { describeDisagreement, describeDisturbances, describeRoutes, describeSurvivedElection } from './value-arrival.ts';
+import { describeDisagreement, describeDisturbances, describeOverlap, describeRoutes, describeSurvivedElection } from './value-arrival.ts';
 import { describeLoss } from './write-fate.ts';
 
 // Where the value of a read or failed compare-and-set came from, and what became of its rivals.
@@ -75,10 +75,13 @@ export function describeProvenance({ run, input, result, conditions }: Diagnosis
   const arrival = election.length > 0 ? [...routes, ...election] : isPlain ? describeDisturbances(run, reading, isIntroduced) : routes;
   const rivals = rivalsOf(facts, reading)
     .filter((life) => life.write.op !== input.op && isNews(life))
+    // A delete would have given the same result as the read had.
+    .filter(({ write }) => write.value !== null || input.outcome?.value !== null)
     .flatMap((life) => describeRival(run, reading, life, cited))
     .slice(-MAX_RIVALS);
+  const overlap = describeOverlap(run, reading);
   const others = [...describeReplacedSiblings(run, sources), ...rivals, ...describeUncommittedWrite(run, input, stated)];
-  return { sentences: [...named, ...arrival, ...others], isRoutine: surprises.length + arrival.length + others.length === 0 };
+  return { sentences: [...named, ...overlap, ...arrival, ...others], isRoutine: surprises.length + arrival.length + others.length === 0 };
 }
 
 /** Reports that the only source was written by a client that had read several siblings. */
@@ -141,10 +144,10 @@ function describeSurprisingSources(
     ];
   const pending = sources.filter((life) => isPending(run, life)).slice(-MAX_SOURCES);
   const unknown = sources.filter((life) => life.write.status === 'unknown' && !isPending(run, life)).slice(-MAX_SOURCES);
-  const twin = sources.findLast(
-    (life) =>
-      !unknown.includes(life) && isListedTwice(life) && sources.some((other) => other !== life && other.write.value === life.write.value),
-  );
+  // The same update twice in a row is a likely retry if it shows in a list, or if the first had no known outcome.
+  const isRepetition = (life: WriteLife, previous: WriteLife | undefined): boolean =>
+    previous?.write.value === life.write.value && (isListedTwice(life) || (typeof value === 'number' && unknown.includes(previous)));
+  const twin = sources.findLast((life, i) => !life.write.isOverwrite && isRepetition(life, sources[i - 1]));
   const duplicate = '{op:command} sent the same value as a separate operation, which the server cannot recognise as a duplicate';
   const duplicates = twin === undefined ? [] : [clause(duplicate, { op: twin.write.op })];
   if (unknown.length === 0 && pending.length > 0)
@@ -161,6 +164,7 @@ function describeSurprisingSources(
 /** Under a leader, a write that only a minority has can still be rolled back. */
 function describeMinorityCopy(run: IndexedRun, { row }: Reading, [life]: readonly WriteLife[]): readonly Clause[] {
   if (life === undefined || leadersOf(run, life.write.key, row).length === 0 || life.changes.some(({ isExact }) => !isExact)) return [];
+  if (findLeaderWithout(run, life, row) !== undefined) return [];
   const nodes = life.nodesWith(HELD, row);
   if (nodes.length * 2 > run.context.facts.replicasOf(life.write.key).length) return [];
   return [
@@ -218,7 +222,7 @@ function describeRival(run: IndexedRun, reading: Reading, life: WriteLife, cited
   const isApplied = life.nodesWith(APPLIED, row).length > 0;
   if (isApplied && nodes.some((node) => replicas.includes(node))) return [];
   const template = isApplied
-    ? '{op:command} had reached only {nodes:nodes}'
-    : '{op:command} was stored on {nodes:nodes}, but had not taken effect';
+    ? `{op:command} had reached only {nodes:nodes}${status === 'ok' ? '' : ', and had not been acknowledged'}`
+    : `{op:command} was stored on {nodes:nodes}, but had not ${status === 'ok' ? '' : 'been acknowledged or '}taken effect`;
   return [clause(template, { op, nodes }, claimCopies(life, nodes, isApplied ? 'held' : 'not visible', atUs))];
 }

@@ -1,7 +1,10 @@
 import type { MachineId, OpId } from '../../core/ids.ts';
+import { NO_OP } from '../../core/ids.ts';
+import { TRACE_FINISHED } from '../../sim/trace.ts';
 import { findLastLeaderWithout, findRivalLeaders, leadersOf } from '../facts/leaders.ts';
-import { findDiscardReasons, findReplicationObstacles, wasWipedAfterReplication } from '../facts/replication.ts';
+import { findDiscardReasons, findReplicationObstacles, wasErasedAfterReplication } from '../facts/replication.ts';
 import { lifeOf } from '../facts/run-facts.ts';
+import { findObstacle, periodBetween } from '../facts/waits.ts';
 import { APPLIED, type CopyChange, HELD, type WriteLife } from '../facts/write-life.ts';
 import type { IndexedRun } from '../indexed-run.ts';
 import { type Clause, clause, condenseClauses } from '../text/clause.ts';
@@ -58,7 +61,7 @@ export function concludeLostWrite(run: IndexedRun, { facts, op, key }: Operation
     life?.attempts.length === 0
       ? 'the write was reported as successful, but no node has stored it'
       : 'the write {acknowledged:clause}, but is now lost';
-  const mattered = life?.dropsBy().length !== 0 && !wasWipedAfterReplication(run, life);
+  const mattered = life?.dropsBy().length !== 0 && !wasErasedAfterReplication(run, life);
   const told = clause(template, { acknowledged: describeAcknowledgement(run, mattered ? life : undefined) }, ...claims);
   return { told: [told], reasons: [...failover, ...loss], now: describeKeyNow(run, life?.write.key ?? key) };
 }
@@ -78,7 +81,7 @@ export function concludeAcknowledgedWrite(run: IndexedRun, input: OperationToExp
   const lateCommit = describeLateCommit(run, life, row);
   if (lateCommit.length > 0) return { ...NO_CONCLUSION, reasons: lateCommit };
   const lacking = facts.replicasOf(key).filter((node) => life.stateOn(node) === undefined || life.stateOn(node) === 'hinted');
-  if (lacking.length === 0) return NO_CONCLUSION;
+  if (lacking.length === 0) return describeReplication(run, life);
   const failover = findLastLeaderWithout(run, life) === undefined ? [] : describeLeaderWithout(run, life, row, namesElection(stated));
   if (failover.length > 0) {
     const told = stated.some(({ rule }) => rule?.effect === 'answered' || rule?.holders !== undefined)
@@ -100,12 +103,31 @@ export function concludeAcknowledgedWrite(run: IndexedRun, input: OperationToExp
   );
   // A write that is merely on its way is no news.
   const isBlocked = obstacles.some(({ fault }) => fault.delayUs === Number.POSITIVE_INFINITY);
+  const { origin } = life;
+  const period = periodBetween(run, origin.row, row, atUs);
+  const delays = isBlocked ? [] : missed.flatMap((node) => findObstacle(run, origin.node, node, period, NO_OP, ['delay', 'slow']) ?? []);
+  const delayed = delays.map(({ node }) => node);
   const now = [
+    ...(delays.length === 0
+      ? []
+      : [withObstacles(run, clause('the write did not wait for {delayed:nodes}', { delayed }), delayed, delays)]),
     ...describeDrops(run, life, drops),
     ...(drops.length > 0 ? describeValues(run, key, facts.now) : []),
     ...(drops.length === 0 && isBlocked && !isSlowOperation(input) ? [withObstacles(run, statement, lacking, obstacles)] : []),
   ];
   return { ...NO_CONCLUSION, now };
+}
+
+/** Says that a write which only one node had at its acknowledgement has reached the others since. */
+function describeReplication(run: IndexedRun, life: WriteLife): Conclusion {
+  const { op, key } = life.write;
+  const holders = life.nodesWith(HELD, run.index.lastRowOfKind(op, TRACE_FINISHED));
+  const nodes = run.context.facts.replicasOf(key).filter((node) => !holders.includes(node));
+  if (holders.length !== 1 || nodes.length === 0 || nodes.some((node) => life.stateOn(node) !== 'visible')) return NO_CONCLUSION;
+  const now = [
+    clause('the write reached {nodes:nodes} afterwards', { nodes }, claimCopies(life, nodes, 'held', run.context.facts.now.atUs)),
+  ];
+  return { ...NO_CONCLUSION, now, routine: now };
 }
 
 /** Says what has become of a write whose outcome is unknown, or that is still pending. */

@@ -208,7 +208,9 @@ function findDetachedParticipants(run: IndexedRun, { op, key = '' }: OperationTo
   const row = findOperationReasons(run, op, ['refused']).findLast((each) => !run.isClient(trace.machine(each)));
   if (row === undefined) return [];
   const nodes = [trace.machine(row), ...unreachableIn(trace.because(row).facts)].filter((node) => replicas.includes(node));
-  return findDetached(run, nodes, leadersOf(run, key, row).at(-1)?.node, row);
+  const detached = findDetached(run, nodes, leadersOf(run, key, row).at(-1)?.node, row);
+  // A failed election already says that the node had no leader, but not that its fault was over.
+  return detached.filter((each) => wait === undefined || (each.kind === 'not rejoined' && each.ended !== undefined));
 }
 
 function findDecisions(run: IndexedRun, input: OperationToExplain, { kind }: ResultCase): readonly number[] {

@@ -29,7 +29,11 @@ export function listCauses(diagnosis: Diagnosis): readonly number[] {
   const { findings } = diagnosis.run.context;
   const named = findNamedCauses(diagnosis);
   if (findings === undefined) return named;
-  const causes = [...findings.causes, ...named.filter((command) => diagnosis.run.faults.injectedBy(command) === undefined)];
+  // Replays have tried the faults and the administrative commands, but not other clients' operations.
+  const isConclusive = findings.causes.length > 0 && !findings.reachedLimit;
+  const wasTried = (command: number): boolean =>
+    diagnosis.run.faults.injectedBy(command) !== undefined || (isConclusive && diagnosis.input.facts.adminCommands.includes(command));
+  const causes = [...findings.causes, ...named.filter((command) => !wasTried(command))];
   return distinct([...findSuspects(diagnosis).filter((command) => causes.includes(command)), ...causes]);
 }
 

@@ -23,6 +23,8 @@ type NodeConditionDetail =
       readonly side: readonly MachineId[];
       readonly replicas: readonly MachineId[];
       readonly faults: readonly Fault[];
+      /** The leader, if it took over since the faults began. */
+      readonly elected: MachineId | undefined;
     }
   /** It leads, and the faults only separate its followers from each other. */
   | { readonly kind: 'bypassed'; readonly faults: readonly Fault[] }
@@ -83,7 +85,10 @@ export function findMajority(run: IndexedRun, op: OpId, key: string): readonly N
   const hasAffectedSide = ({ command }: Fault): boolean =>
     side.some((peer) => run.faults.outages(peer, node, 0, row).some((fault) => fault.command === command));
   if (faults.length === 0 || side.length < majority || faults.some(hasAffectedSide)) return [];
-  return [{ kind: 'majority', node, row, side, replicas, faults }];
+  const elected = leadersOf(run, key, row).findLast(
+    (leader) => side.includes(leader.node) && faults.every((fault) => fault.row > 0 && fault.row < leader.takeoverRow),
+  )?.node;
+  return [{ kind: 'majority', node, row, side, replicas, faults, elected }];
 }
 
 /** Finds the broken links between followers, if an operation went through a leader that could reach every replica. */
@@ -95,6 +100,11 @@ export function findBypassedCuts(run: IndexedRun, op: OpId, key: string): readon
   if (leader === undefined || rival !== undefined || !involvedServers(run, op).has(leader)) return [];
   const followers = run.context.facts.replicasOf(key).filter((node) => node !== leader);
   if (followers.some((node) => faults.outages(node, leader, row, row).length > 0)) return [];
+  const isIndirect = (node: MachineId): boolean => {
+    const upstream = run.context.facts.leadership.upstreamAt(node, row);
+    return upstream !== undefined && (upstream.source !== leader || !upstream.isConnected);
+  };
+  if (followers.some(isIndirect)) return [];
   const cuts = followers.flatMap((node, i) => followers.slice(i + 1).flatMap((peer) => faults.outages(node, peer, row, row)));
   return cuts.length === 0 ? [] : [{ kind: 'bypassed', node: leader, row, faults: cuts }];
 }

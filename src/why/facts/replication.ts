@@ -1,6 +1,6 @@
 import type { MachineId, OpId } from '../../core/ids.ts';
 import { NO_OP } from '../../core/ids.ts';
-import { TRACE_FAULT, TRACE_REASON, TRACE_TIMER } from '../../sim/trace.ts';
+import { TRACE_FAULT, TRACE_FINISHED, TRACE_REASON, TRACE_TIMER } from '../../sim/trace.ts';
 import type { IndexedRun } from '../indexed-run.ts';
 import { individualNodesIn, nodesIn } from '../text/clause.ts';
 import { findOperationReasons } from '../trace/protocol-decisions.ts';
@@ -90,12 +90,20 @@ export function findRoute(run: IndexedRun, { node, row: gain, isExact }: CopyCha
   return routes.find(({ row }) => nodesIn(run.reasonAt(row)).includes(node)) ?? routes[0];
 }
 
-/** True if every replica had received a write that a wipe then erased. How early it was acknowledged is then beside the point. */
-export function wasWipedAfterReplication({ index: { trace }, context }: IndexedRun, life: WriteLife | undefined): boolean {
+/** True if every replica had received a write that a fault then erased. How early it was acknowledged is then beside the point. */
+export function wasErasedAfterReplication({ index, context }: IndexedRun, life: WriteLife | undefined): boolean {
   if (life === undefined) return false;
-  const isWipe = ({ row }: CopyChange): boolean => trace.kind(row) === TRACE_FAULT && trace.fault(row).what === 'wipe';
-  const hasReceived = (node: MachineId): boolean => life.changes.some((change) => change.node === node);
-  return life.dropsBy().some(isWipe) && context.facts.replicasOf(life.write.key).every(hasReceived);
+  const { trace } = index;
+  const replicas = context.facts.replicasOf(life.write.key);
+  const arrivals = replicas.map((node) => life.changes.find((change) => change.node === node)?.row);
+  if (arrivals.includes(undefined)) return false;
+  const faults = life.dropsBy().flatMap(({ row }) => (trace.kind(row) === TRACE_FAULT ? [trace.fault(row).what] : []));
+  const acknowledged = index.lastRowOfKind(life.write.op, TRACE_FINISHED);
+  const wasEarly = arrivals.some((row = 0) => row > acknowledged);
+  const wasOnlyUnflushed = faults.length === arrivals.length && faults.every((what) => what === 'power loss');
+  // Where other nodes keep the log, as in HDFS, the acknowledgement says how durable it was.
+  const isStoredElsewhere = life.changes.some(({ node }) => !replicas.includes(node));
+  return faults.includes('wipe') || (wasOnlyUnflushed && wasEarly && !isStoredElsewhere);
 }
 
 /**

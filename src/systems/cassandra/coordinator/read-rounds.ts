@@ -54,8 +54,9 @@ export function explainReadResult(
   row: LwwRow,
 ): void {
   const facts = { from, level, key, target: from.at(-1) as MachineId };
+  const served = level === 'LOCAL_QUORUM' ? rules.servedInDataCentre : rules.servedBy;
   if (isEmptyRow(row)) effects.because?.(rules.keyNotFound, facts);
-  else effects.because?.(rules.servedBy, { ...facts, ts: newestTimestamp(row), winningTimestamp: newestTimestamp(row) });
+  else effects.because?.(served, { ...facts, ts: newestTimestamp(row), winningTimestamp: newestTimestamp(row) });
 }
 
 export function recordRead(effects: CassandraEffects, replicas: readonly MachineId[], row: LwwRow): void {

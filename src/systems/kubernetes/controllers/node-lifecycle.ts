@@ -111,7 +111,10 @@ function traceCountdown(env: KubeEnv, manager: ControllerManagerState, effects: 
   const silentUs = heartbeatAgeUs(env, manager, node, worker);
   if (node.object.ready === 'True' && silentUs < env.config.graceUs) {
     if (silentUs > MISSED_HEARTBEAT_US) effects.because?.(rules.heartbeatOverdue, { worker, limit: env.config.graceUs });
-  } else if (!manager.health.evictionDue.has(worker))
+    return;
+  }
+  const hasPods = listCached<Pod>(manager.informer, 'pods').some(({ object }) => object.at === worker && !object.deleting);
+  if (hasPods && !manager.health.evictionDue.has(worker))
     effects.because?.(rules.evictionPending, { worker, limit: tolerationOf(env.config, node.object) });
 }
 

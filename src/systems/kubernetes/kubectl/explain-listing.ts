@@ -24,7 +24,7 @@ function explainReadyPods({ config }: KubectlEnv, effects: KubectlEffects, pods:
   if (newest === undefined) return;
   const places = pods.map(({ key, object }) => `${objectNameOf(key)} on ${config.names[object.at]}`);
   const named = pods.length > MAX_NAMED_PODS ? `all ${pods.length} pods` : joinWithAnd(places);
-  effects.because?.(kubectlRules.podsReady, { pods: named, newestPod: objectNameOf(newest.key), podHealth: 'ready' });
+  effects.because?.(kubectlRules.podsReady, { pods: named, newestPod: objectNameOf(newest.key) });
 }
 
 function explainUnhealthyPod(effects: KubectlEffects, unhealthy: StoredObject<Pod>): void {

@@ -132,7 +132,7 @@ export const kubectlRules = defineRules({
   lastReportedPhase: {
     effect: 'answered',
     template: '{pod} has the phase that the kubelet on {at:node} last reported',
-    summary: 'the pod {pod} is not marked ready. Its status is the last one that {at:node} reported, and may be stale',
+    summary: 'the status of the pod {pod} is the last one that {at:node} reported, and may be stale. The pod is not marked ready',
     caption: 'the status of {pod?pod|pods} {pod:item} was the one that the kubelet on {at:node} had last reported',
   },
   deletionUnconfirmed: {

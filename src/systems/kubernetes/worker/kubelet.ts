@@ -167,7 +167,7 @@ function onApiCallClosed(env: KubeEnv, { informer, lease }: KubeletState, effect
   if (informer.call === NO_OP) switchApiServer(informer);
   else retryWatch(env, effects, informer, kubeletTimers.watchRetry, reason);
   if (reason === 'closed') return;
-  effects.because?.(rules.kubeletReconnected, { node: env.self, server, podHealth: 'ready' });
+  effects.because?.(rules.kubeletReconnected, { node: env.self, server });
   renewAfterReconnect(env, effects, lease, informer);
 }
 
