@@ -160,6 +160,8 @@ export interface TimelineEntry {
   readonly endUs: number;
   /** Total number of handler calls in this cluster when the command finished. */
   readonly events: number;
+  /** True unless the command left its operation pending. */
+  readonly hasEnded?: boolean;
   /** Set by `rewind`: the command is replayed only up to this time. */
   readonly untilUs?: number;
   /** The entry that `undo` returns to. Defaults to `prev`. */

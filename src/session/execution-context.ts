@@ -47,6 +47,8 @@ export class ExecutionContext<Session> {
   budget = Number.POSITIVE_INFINITY;
   /** Upper limit on virtual time. A replay for `rewind` stops here. */
   timeLimitUs = Number.POSITIVE_INFINITY;
+  /** True in the replay of an operation that did not block, which saves looking ahead. */
+  isKnownToEnd = false;
   /** False if nobody will read the command's output, which may then be left out. */
   needsOutput = true;
   /** Status text for commands whose progress is not measured in virtual time. */

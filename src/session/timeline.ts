@@ -69,6 +69,7 @@ export function* replayCommand(
 ): Generator<void, SessionState> {
   const context = new ExecutionContext(session, state, entry.n, entry.statement, entry.line);
   if (entry.untilUs !== undefined) context.timeLimitUs = entry.untilUs;
+  context.isKnownToEnd = entry.hasEnded === true;
   const run = runCommand(context, entry.command, entry.args);
   for (;;) {
     context.budget = slice.budget;

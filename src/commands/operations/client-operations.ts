@@ -127,7 +127,8 @@ function* runOperation(context: CommandContext, args: OperationArgs): Generator<
     restartMachine(context.state.world, machine.self, context.n, undefined, { command: context.n, options: {} });
   context.beginOperation(call, client, target ?? client.home, target !== undefined, request);
   if (context.statement.background) return { blocks: [textBlock([{ text: `[${context.n}] started in the background`, style: 'dim' }])] };
-  const blocker = args.spec.mayBlock?.(call) === true ? yield* findOperationBlocker(context, context.n) : undefined;
+  const mayBlock = !context.isKnownToEnd && args.spec.mayBlock?.(call) === true;
+  const blocker = mayBlock ? yield* findOperationBlocker(context, context.n) : undefined;
   if (blocker !== undefined) {
     context.moveToBackground(context.n, blocker);
     // Run the operation until it blocks, so that it is no longer in flight when the next command
