@@ -189,7 +189,7 @@ export interface TraceOptions {
   readonly maxEvents: number;
   /** Called before each traced command, and without `next` after the last one. */
   readonly betweenCommands?: (state: SessionState, trace: Trace, next: TimelineEntry | undefined) => void;
-  /** Called just before the last command is replayed. */
+  /** Called just before the last command is replayed, by a caller that draws the cluster. */
   readonly beforeLast?: (state: SessionState, trace: Trace) => void;
 }
 

@@ -60,14 +60,16 @@ export function restoreStateSync(
   return runToCompletion(restoreState(session, root, entry, checkpoints, { budget: Number.POSITIVE_INFINITY }));
 }
 
-/** Replays one command, mutating `state` and yielding whenever the budget runs out. */
+/** Replays one command, mutating `state` and yielding whenever the budget runs out. Only a state that `isDrawn` follows lost writes. */
 export function* replayCommand(
   session: SessionInternals,
   state: SessionState,
   entry: TimelineEntry,
   slice: EventBudget,
+  isDrawn: boolean = true,
 ): Generator<void, SessionState> {
   const context = new ExecutionContext(session, state, entry.n, entry.statement, entry.line);
+  context.needsOutput = isDrawn;
   if (entry.untilUs !== undefined) context.timeLimitUs = entry.untilUs;
   context.isKnownToEnd = entry.hasEnded === true;
   const run = runCommand(context, entry.command, entry.args);

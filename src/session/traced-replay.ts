@@ -53,7 +53,7 @@ export function* replayWithTrace(
     if (next === path.at(-1)) options.beforeLast?.(state, trace);
     // A fault is short, and explanations would be false without its row.
     const maxEvents = options.traceInFull.includes(next) || next.command.group === 'faults' ? Number.POSITIVE_INFINITY : perCommand;
-    const end = yield* traceCommand(session, state, next, maxEvents, slice);
+    const end = yield* traceCommand(session, state, next, maxEvents, slice, options.beforeLast !== undefined);
     state = end.state;
     gaps ||= !end.complete;
     slice.budget -= REPLAY_OVERHEAD_EVENTS;
@@ -73,9 +73,10 @@ function* traceCommand(
   entry: TimelineEntry,
   maxEvents: number,
   slice: EventBudget,
+  isDrawn: boolean,
 ): Generator<void, { readonly state: SessionState; readonly complete: boolean }> {
   const innerSlice: EventBudget = { budget: 0 };
-  const run = replayCommand(session, state, entry, innerSlice);
+  const run = replayCommand(session, state, entry, innerSlice, isDrawn);
   const { world } = state;
   const startEvents = world.events;
   let complete = true;

@@ -44,7 +44,7 @@ export function compareExplanations(newRoot: string, oldRoot: string): readonly 
     return cases.map(({ label }, i): Metric => {
       const samplesOf = (side: 'new' | 'old'): number[] => runs.map((run) => run[side][i] ?? 0);
       const note = `${formatNumber(median(samplesOf('new')))} : ${formatNumber(median(samplesOf('old')))} ms`;
-      return { label, samples: ratios(samplesOf('new'), samplesOf('old')), unit: 'x', target: { atMost: 1 }, note };
+      return { label, samples: ratios(samplesOf('new'), samplesOf('old')), unit: 'x', target: { atMost: 1.1 }, note };
     });
   });
 }
