@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { listLabs } from '../../src/book/labs.ts';
@@ -202,4 +202,38 @@ it('offers every lab in a chapter', () => {
     .map((name) => readFileSync(`chapters/${name}.md`, 'utf8'))
     .join('');
   for (const { name } of listLabs()) expect(book).toContain(`\`cap-tutor lab ${name}\``);
+});
+
+describe('cap-tutor lab NAME FILE...', () => {
+  const submit = (name, source) => {
+    mkdirSync(join(place.path, 'class'), { recursive: true });
+    place.writeFile(`class/${name}.js`, source);
+  };
+  const withBody = (body) => `function read() {}\nfunction set() { ${body} }`;
+
+  it('gives every file a result, whatever the others do, and records no pass', () => {
+    submit('a-loop', withBody('for (;;) {}'));
+    submit('b-memory', withBody('const kept = []; for (;;) kept.push(new Array(1e7).fill(0.5));'));
+    submit('c-huge', withBody('"x".repeat(2 ** 28).split("");'));
+    submit('d-syntax', 'function (');
+    submit('e-right', findLab('durable').solution);
+    const { stdout, code } = run('lab durable class missing.js --json');
+    const results = stdout
+      .trim()
+      .split('\n')
+      .map((line) => JSON.parse(line));
+    expect(results.map(({ passed, error, failure }) => (passed ? 'passed' : (failure?.check ?? typeof error)))).toEqual([
+      ...['no errors', 'no errors', 'no errors'],
+      ...['string', 'passed', 'string'],
+    ]);
+    expect([code, existsSync(home.stateFolder)]).toEqual([2, false]);
+  });
+
+  it('treats a folder with one file as a class', () => {
+    submit('ana', findLab('durable').starter);
+    const { stdout, code } = run('lab durable class');
+    expect(stdout).toMatch(/^class.ana\.js +failed +linearizable: .*\n\ndurable: 0 of 1 passed/m);
+    expect(code).toBe(1);
+    expect(run('lab durable class --watch').code).toBe(2);
+  });
 });

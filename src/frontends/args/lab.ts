@@ -9,12 +9,13 @@ Without a name, lists the labs. If NAME.js is missing, shows the task and writes
 a starter. Your file runs with your rights, like any program that you start.
 
 Exit codes: 0 passed, 1 failed, 2 a syntax error, an unreadable file or invalid
-arguments.
+arguments. For several files, the highest of these.
 
 Examples:
   cap-tutor lab
   cap-tutor lab durable --watch
   cap-tutor lab abd solutions/abd.js --json
+  cap-tutor lab abd class
   cap-tutor repl --code abd.js
 `;
 
@@ -25,7 +26,7 @@ const MODES = {
   task: 'show the task',
   hint: 'show the next hint',
   solution: 'show a commented solution',
-  json: 'print one JSON object',
+  json: 'print one JSON object per file',
 };
 
 export function addLabCommand(program: Command): void {
@@ -34,7 +35,7 @@ export function addLabCommand(program: Command): void {
     .helpGroup(HELP_GROUP.learners)
     .description('write your own store, and let the simulator break it')
     .argument('[name]', 'the lab, such as durable')
-    .argument('[file]', 'your solution (default: NAME.js)');
+    .argument('[file...]', 'your solution (default: NAME.js), or the files or folder of a class');
   for (const [mode, help] of Object.entries(MODES))
     lab.addOption(new Option(`--${mode}`, help).conflicts(Object.keys(MODES).filter((other) => other !== mode)));
   lab
@@ -45,16 +46,16 @@ export function addLabCommand(program: Command): void {
     )
     .option('--seed <number>', 'random seed (default: 1)')
     .addHelpText('after', LAB_HELP)
-    .action(async (name: string | undefined, file: string | undefined, _: object, command: Command) => {
+    .action(async (name: string | undefined, files: string[], _: object, command: Command) => {
       const { runLabCommand } = await import('../labs/index.ts');
-      process.exitCode = await runLabCommand({ ...command.optsWithGlobals(), name, file }, async (options) =>
+      process.exitCode = await runLabCommand({ ...command.optsWithGlobals(), name, files }, async (options) =>
         (await loadLazyCommands()).runRepl(options),
       );
     });
-  // Internal entry point for the thread that grades. It fails on the main thread.
+  // Internal entry point for the threads and processes that grade.
   program.command('lab-worker', { hidden: true }).action(async () => {
-    const { runGradeWorker } = await import('../labs/index.ts');
-    if (!runGradeWorker()) reportUsageError('lab-worker is internal; use cap-tutor lab');
+    const { runGradeProcess, runGradeWorker } = await import('../labs/index.ts');
+    if (!runGradeWorker() && !(await runGradeProcess())) reportUsageError('lab-worker is internal; use cap-tutor lab');
   });
 }
 

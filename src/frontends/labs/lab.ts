@@ -9,16 +9,19 @@ import { parseSeed } from '../cluster-options.ts';
 import { formatErrorMessage, quoteForShell, reportProblem } from '../diagnostics.ts';
 import { EXIT_CODE } from '../exit-codes.ts';
 import { createFile, explainWriteError } from '../io/atomic-write.ts';
+import { isFolder, listClassFiles } from '../io/class-files.ts';
+import { isPattern } from '../io/file-patterns.ts';
 import { renderOptionsFor } from '../io/output.ts';
 import { loadProgress } from '../io/progress-file.ts';
 import { describeTask, GAP, withCode } from './describe-lab.ts';
+import { gradeClass } from './grade-class.ts';
 import { LabWatcher } from './watch.ts';
 import { Workbench, type WorkbenchOptions } from './workbench.ts';
 
 /** The unvalidated arguments of `cap-tutor lab`. At most one of the flags is set, besides `ascii` and `blank`. */
 export interface LabArgs {
   readonly name: string | undefined;
-  readonly file: string | undefined;
+  readonly files: readonly string[];
   readonly seed?: string;
   readonly ascii?: boolean;
   readonly blank?: boolean;
@@ -32,7 +35,7 @@ export interface LabArgs {
 
 /** Returns the exit code. The prompt is loaded only if `runRepl` is called. */
 export async function runLabCommand(args: LabArgs, runRepl: WorkbenchOptions['runRepl']): Promise<number> {
-  const { name, file, watch, open, task, hint, solution, blank } = args;
+  const { name, files, watch, open, task, hint, solution, blank } = args;
   if (name === undefined && !(blank || watch || open || task || hint || solution)) return printLabs(args);
   const lab = listLabs().find((candidate) => candidate.name === name);
   if (lab === undefined) {
@@ -41,6 +44,12 @@ export async function runLabCommand(args: LabArgs, runRepl: WorkbenchOptions['ru
   }
   const seed = parseSeed(args.seed ?? '1');
   if (isProblem(seed)) return reportProblem(seed);
+  const [file] = files;
+  const isClass = files.length > 1 || (file !== undefined && (isFolder(file) || isPattern(file)));
+  if (isClass && !(task || hint || solution)) {
+    if (watch || open || blank) return reportProblem(new Problem('--watch, --open and --blank take one file', 'name only that file'));
+    return gradeClass(await listClassFiles(files, '.js'), { lab, seed, json: args.json === true, ascii: args.ascii === true });
+  }
   if (open && !process.stdin.isTTY) return reportProblem(new Problem('--open needs a terminal', '--json prints the script of a failure'));
   const workbench = new Workbench({ lab, path: file ?? `${lab.name}.js`, seed, ascii: args.ascii === true, runRepl });
   if (task) workbench.print(...describeTask(lab));
@@ -97,7 +106,7 @@ async function gradeOnce(workbench: Workbench, args: LabArgs): Promise<number> {
   else {
     const words = [
       lab.name,
-      ...(args.file === undefined ? [] : [quoteForShell(path)]),
+      ...(args.files.length === 0 ? [] : [quoteForShell(path)]),
       ...(args.seed === undefined ? [] : ['--seed', seed]),
     ];
     workbench.print(
