@@ -104,6 +104,14 @@ export const EMPTY_PROGRESS: ReaderProgress = { chapters: new Map() };
 export const EMPTY_EXERCISE_PROGRESS: ExerciseProgress = { state: 'open', attempts: 0, hints: 0, sawSolution: false };
 const EMPTY_CHAPTER_PROGRESS: ChapterProgress = { exercises: new Map() };
 
+/** The record of a question whose answers are known by their text alone. */
+export const recordFirstAnswer = (text: string, isCorrect: boolean): ExerciseProgress => ({
+  ...EMPTY_EXERCISE_PROGRESS,
+  state: isCorrect ? 'solved' : 'missed',
+  attempts: 1,
+  answer: { text, expect: '' },
+});
+
 export const chapterProgress = (progress: ReaderProgress, chapter: string): ChapterProgress =>
   progress.chapters.get(chapter) ?? EMPTY_CHAPTER_PROGRESS;
 

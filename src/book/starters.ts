@@ -37,7 +37,7 @@ choices:
     outcome: unknown
 ${FENCE}
 
-${FENCE}cap
+${FENCE}cap name=isolated-read
 use etcd; set x old; settle
 partition c
 set x new

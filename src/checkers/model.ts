@@ -46,8 +46,8 @@ export interface Finding {
   /** If invalid: the rows of the smallest counterexample found, ascending. */
   readonly witness?: readonly number[];
   /**
-   * A sentence that explains an invalid or undecided result. `#n` refers to the operation with id
-   * n.
+   * A sentence that explains an invalid or undecided result, or limits a valid one. `#n` refers to
+   * the operation with id n.
    */
   readonly reason?: string;
   /** Set if the violation is a read of a value that nothing wrote. */

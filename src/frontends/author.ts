@@ -4,17 +4,21 @@ import { isBookFence } from '../book/markdown/source-runs.ts';
 import { parseChapter } from '../book/parse/chapter.ts';
 import { isMarkdownLesson, parseLesson } from '../book/parse/lesson.ts';
 import { MARKDOWN_STARTER, SCRIPT_STARTER } from '../book/starters.ts';
-import { findExerciseAdvice, validateChapter } from '../book/validate/chapter.ts';
+import type { SessionFactory } from '../book/types.ts';
+import { describeAcceptedAnswers, findExerciseAdvice, validateChapter } from '../book/validate/chapter.ts';
 import { lintChapter, lintMeasuredNumbers } from '../book/validate/lint.ts';
 import { findUnrecordedPictures, validatePictures } from '../book/validate/pictures.ts';
+import { findHiddenTerms, findRemarkNotes, findUnsavedQuestions } from '../book/validate/surprises.ts';
 import { pushAll } from '../core/arrays.ts';
 import { isProblem, Problem } from '../core/problem.ts';
 import { sanitizeForTerminal } from '../core/text.ts';
-import { formatDiagnostic, formatWarning, reportProblem } from './diagnostics.ts';
+import { isBuiltInChapter } from '../reader/reference/glossary.ts';
+import { formatChapterProblem, formatDiagnostic, formatWarning, reportProblem } from './diagnostics.ts';
 import { EXIT_CODE, mostSevereExitCode } from './exit-codes.ts';
 import { createFile, explainWriteError } from './io/atomic-write.ts';
-import { findOrderWarnings } from './io/book-folder.ts';
+import { findOrderWarnings, loadBookFolder } from './io/book-folder.ts';
 import { builtInChaptersFolder } from './io/built-in-files.ts';
+import { isFolder } from './io/class-files.ts';
 import { rejectUnmatchedPattern } from './io/file-patterns.ts';
 import { LESSON_EXTENSION, readLessonText, resolveLessonPath } from './io/lesson-file.ts';
 import { clearLessonProgress, monitoredSessions } from './io/lesson-progress.ts';
@@ -56,37 +60,54 @@ interface CheckOptions {
 
 /** Implements `cap-tutor author check`. */
 export function checkChapters(chapters: readonly string[], options: CheckOptions): number {
-  const files = chapters.map(resolveLessonPath);
-  const exitCode = mostSevereExitCode(files.map((file) => checkChapter(file, options)));
-  for (const warning of findOrderWarnings(files)) process.stderr.write(formatWarning(warning));
+  const paths = chapters.map((name) => (isFolder(name) ? name : resolveLessonPath(name)));
+  const exitCode = mostSevereExitCode(paths.map((path) => (isFolder(path) ? checkFolder : checkChapter)(path, options)));
+  for (const warning of findOrderWarnings(paths)) process.stderr.write(formatWarning(warning));
   return exitCode;
+}
+
+/** Checks the files that `export` and `--book` would read, and that they can form one book. */
+function checkFolder(folder: string, options: CheckOptions): number {
+  const book = loadBookFolder(folder);
+  if (isProblem(book)) return reportProblem(book);
+  const codes = [...book.texts.keys()].map((file) => checkChapter(join(folder, file), options));
+  // Until each file is right on its own, most of the book's problems would be repeats.
+  const problems = codes.every((code) => code === EXIT_CODE.ok) ? book.problems : [];
+  for (const problem of problems) process.stdout.write(formatChapterProblem(problem));
+  if (book.warning !== undefined) process.stderr.write(formatWarning(book.warning));
+  return problems.length > 0 ? EXIT_CODE.checkFailed : mostSevereExitCode(codes);
 }
 
 function checkChapter(file: string, options: CheckOptions): number {
   const text = rejectUnmatchedPattern(file) ?? readLessonText(file);
   if (isProblem(text)) return reportProblem(text);
-  const { errors, advice } = findProblems(text, file, options);
+  const { errors, advice, acceptedAnswers = [] } = findProblems(text, file, options);
   clearLessonProgress();
   const lines = text.split(/\r?\n/);
   for (const problem of [...errors, ...advice.map(({ what, remedy, at }) => new Problem(`advice: ${what}`, remedy, at))]) {
     const line = problem.at?.line ?? 1;
     process.stdout.write(formatDiagnostic(problem, { file, line, source: lines[line - 1] ?? '' }));
   }
+  for (const line of acceptedAnswers) process.stdout.write(`${sanitizeForTerminal(line)}\n`);
   process.stdout.write(`${sanitizeForTerminal(file)}: ${errors.length === 0 ? 'no problems' : `${errors.length} to fix`}\n`);
   return errors.length === 0 ? EXIT_CODE.ok : EXIT_CODE.checkFailed;
 }
 
-function findProblems(
-  text: string,
-  file: string,
-  { seeds, strict }: CheckOptions,
-): { readonly errors: readonly Problem[]; readonly advice: readonly Problem[] } {
+interface Findings {
+  readonly errors: readonly Problem[];
+  readonly advice: readonly Problem[];
+  /** Lines for the author to compare with what they intended. */
+  readonly acceptedAnswers?: readonly string[];
+}
+
+function findProblems(text: string, file: string, { seeds, strict }: CheckOptions): Findings {
   const isMarkdown = isMarkdownLesson(text, file);
   const { chapter, problems } = strict && isMarkdown ? parseChapter(text, file) : parseLesson(text, file, 1, exitIfMemoryIsFull);
   if (chapter === undefined) return { errors: problems, advice: [] };
   const open = monitoredSessions(file);
   const validate = (seed: number, editorial: boolean): readonly Problem[] =>
     validateChapter(chapter, (options) => open({ seed, ...options }), editorial);
+  const withFirstSeed: SessionFactory = (options) => open({ seed: 1, ...options });
   const lines = text.split(/\r?\n/);
   const unclosed = isMarkdown ? new MarkdownDocument(lines).unclosedFences : [];
   // An unclosed block comes first, because it explains the errors in the text that it holds.
@@ -104,7 +125,14 @@ function findProblems(
     ...unclosed.map(({ problem }) => problem),
     ...(isMarkdown ? validatePictures(chapter, text, open) : []),
     ...findUnrecordedPictures(chapter),
-    ...findExerciseAdvice(chapter, (options) => open({ seed: 1, ...options })),
+    ...findExerciseAdvice(chapter, withFirstSeed),
+    ...(isMarkdown ? findRemarkNotes(chapter, lines) : []),
+    ...findUnsavedQuestions(chapter),
+    ...(isBuiltInChapter(chapter) ? [] : findHiddenTerms(chapter)),
   ];
-  return { errors: [...errors.values()], advice: advice.filter((problem) => !errors.has(keyOf(problem))) };
+  return {
+    errors: [...errors.values()],
+    advice: advice.filter((problem) => !errors.has(keyOf(problem))),
+    acceptedAnswers: errors.size === 0 ? describeAcceptedAnswers(chapter, withFirstSeed) : [],
+  };
 }

@@ -45,7 +45,7 @@ function printWithProgress(
   const content = describe(book.chapters, migrateProgress(stored, book.chapters));
   const lines = typeof content === 'string' ? [content] : render(content, renderOptionsFor(process.stdout, ascii));
   if (book.chapters.length > 0) process.stdout.write(`${lines.join('\n')}\n`);
-  if (book.orderWarning !== undefined) process.stderr.write(formatWarning(book.orderWarning));
+  if (book.warning !== undefined) process.stderr.write(formatWarning(book.warning));
   for (const chapterProblem of book.problems) process.stderr.write(formatChapterProblem(chapterProblem));
   return book.problems.length === 0 ? EXIT_CODE.ok : EXIT_CODE.usage;
 }

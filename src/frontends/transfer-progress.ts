@@ -1,14 +1,17 @@
 import { basename, resolve } from 'node:path';
+import { builtInLevels } from '../book/levels.ts';
 import type { ReaderProgress } from '../book/progress.ts';
 import { isProblem, Problem } from '../core/problem.ts';
 import { clipInput, sanitizeForTerminal } from '../core/text.ts';
 import { listSkills } from '../reader/practice/skills.ts';
 import {
   cannotImport,
+  cleanName,
   describeImport,
   formatExport,
   importProgress,
   isExportOf,
+  MAX_NAME_LENGTH,
   type NamedBook,
   prepareTransfer,
   TOO_LARGE,
@@ -22,22 +25,49 @@ import { FILE_TOO_LARGE } from './io/script-limits.ts';
 import { readStandardInputText, readText } from './io/text-file.ts';
 import { createWriterId } from './writer-id.ts';
 
-/** `cap-tutor progress --export FILE` and `--import FILE`. Returns the exit code. */
-export async function transferProgress(direction: 'export' | 'import', file: string, folder: string | undefined): Promise<number> {
+export const NAME_AN_EXPORT = 'name a file that `cap-tutor progress --export` or the web page wrote';
+
+/** Loads a book with the title that its exports carry. Returns undefined after reporting its problems. */
+export function loadNamedBook(folder: string | undefined): NamedBook | undefined {
   const loaded = loadBookFolder(folder);
-  if (isProblem(loaded)) return reportProblem(loaded);
+  if (isProblem(loaded)) {
+    reportProblem(loaded);
+    return undefined;
+  }
   const { chapters, problems } = loaded;
   for (const problem of problems) process.stderr.write(formatChapterProblem(problem));
-  if (problems.length > 0) return EXIT_CODE.usage;
+  if (problems.length > 0) return undefined;
   const title = folder === undefined ? 'cap-tutor' : (chapters.length === 1 && chapters[0]?.title) || basename(resolve(folder));
-  const message = await (direction === 'export' ? exportTo : importFrom)(file, { title, chapters }, progressFileFor(folder));
+  return { title, chapters };
+}
+
+/** Lets the built-in book accept the results from a page that has only the levels. */
+export const withLevels = (book: NamedBook): NamedBook => ({ ...book, chapters: [...book.chapters, builtInLevels()] });
+
+/** `cap-tutor progress --export FILE`. Returns the exit code. */
+export function exportProgress(file: string, folder: string | undefined, name: string | undefined): number {
+  const cleaned = name === undefined ? undefined : cleanName(name);
+  if (name !== undefined && (cleaned === undefined || name.length > MAX_NAME_LENGTH))
+    return reportProblem(new Problem(`--name must have 1 to ${MAX_NAME_LENGTH} characters`, 'give your name, as in --name "Ana Silva"'));
+  const book = loadNamedBook(folder);
+  return book === undefined ? EXIT_CODE.usage : printMessage(exportTo(file, book, progressFileFor(folder), cleaned));
+}
+
+/** `cap-tutor progress --import FILE`. Returns the exit code. */
+export async function importProgressFile(file: string, folder: string | undefined): Promise<number> {
+  const book = loadNamedBook(folder);
+  if (book === undefined) return EXIT_CODE.usage;
+  return printMessage(await importFrom(file, folder === undefined ? withLevels(book) : book, progressFileFor(folder)));
+}
+
+function printMessage(message: string | Problem): number {
   if (isProblem(message)) return reportProblem(message);
   process.stdout.write(message);
   return EXIT_CODE.ok;
 }
 
 /** Returns the text for standard output. */
-function exportTo(file: string, book: NamedBook, stateFile: string): string | Problem {
+function exportTo(file: string, book: NamedBook, stateFile: string, name: string | undefined): string | Problem {
   const refusal = `cannot export to ${file === '-' ? 'standard output' : clipInput(file, 200)}`;
   const { progress: stored, problem } = loadProgress(false, stateFile);
   if (problem !== undefined) return new Problem(`${refusal}: ${problem.what}`, 'open the book to see what can be done');
@@ -46,7 +76,7 @@ function exportTo(file: string, book: NamedBook, stateFile: string): string | Pr
   const named = stored.practice && stored.practice.writer === undefined ? updateProgress(stateFile, prepare) : stored;
   const prepared = prepare(isProblem(named) ? stored : named, createWriterId());
   const progress = stateFile === FOLDERS_FILE ? selectBook(prepared, book) : prepared;
-  const text = formatExport(progress, book);
+  const text = formatExport(progress, book, name);
   const omission =
     stored.unknown?.['practice'] === undefined ? '' : ' Practice results are left out: they are damaged or from a newer release.';
   if (file === '-' || isSameFile(1, file)) {
@@ -88,7 +118,7 @@ async function importFrom(path: string, book: NamedBook, stateFile: string): Pro
   if (isProblem(text))
     return text.remedy === FILE_TOO_LARGE.remedy
       ? cannotImport(file, TOO_LARGE)
-      : new Problem(`cannot import ${text.what}`, 'name a file that `cap-tutor progress --export` or the web page wrote');
+      : new Problem(`cannot import ${text.what}`, NAME_AN_EXPORT);
   const wasDamaged = loadProgress(false, stateFile).problem !== undefined;
   let hasNews = false;
   const result = updateProgress(stateFile, (stored, newWriter) => {

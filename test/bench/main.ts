@@ -8,6 +8,7 @@ import { compareExplanations } from './compare-explanations.ts';
 import { compareLabs } from './compare-labs.ts';
 import { type Benchmark, formatMetrics } from './measure.ts';
 import { causalCheckersBenchmark } from './suites/causal-checkers.ts';
+import { classReportBenchmark } from './suites/class-report.ts';
 import { clusterSizeBenchmark } from './suites/cluster-size.ts';
 import { eventThroughputBenchmark } from './suites/event-throughput.ts';
 import { exportBenchmark } from './suites/export.ts';
@@ -33,6 +34,7 @@ const benchmarks: readonly Benchmark[] = [
   eventThroughputBenchmark,
   scriptLengthBenchmark,
   exportBenchmark,
+  classReportBenchmark,
   huntBenchmark,
   idleClusterBenchmark,
   kubernetesBenchmark,

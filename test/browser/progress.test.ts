@@ -94,3 +94,35 @@ test.each(['course', 'course/01-shop.md'])('the page of %s and the terminal agre
     'back.json has no new results.',
   );
 });
+
+test('attendees download named results from the last screen, and the host reads them as a class', async () => {
+  const { workspace, run } = openTerminal();
+  mkdirSync(join(workspace.path, 'class'));
+  const question = '```guess\nask: Who?\nchoices: [{ value: ana }, { value: ben }]\n```\n\n```cap name=who\nset seat ana\nread seat\n```\n';
+  workspace.writeFile('shop.md', `# Shop\n\n${question}`);
+  const url = await exportPage(join(workspace.path, 'shop.md'));
+  const fileNames = [];
+  for (const [name, answer] of [
+    ['Zoë 1', /ana/],
+    ['../Ben', /ben/],
+    ['', /ben/],
+  ]) {
+    const page = await openPage(url, { viewport: PHONE });
+    const main = page.getByRole('main');
+    await main.getByRole('button', { name: answer }).click();
+    const field = main.getByLabel('Your name');
+    const next = main.getByRole('button', { name: 'Continue' });
+    await expect
+      .poll(async () => (await field.isVisible()) || void (await next.click({ timeout: 500 }).catch(() => {})), { timeout: 30_000 })
+      .toBe(true);
+    await field.pressSequentially(name);
+    expect(await seriousFindings(page)).toEqual([]);
+    const [file] = await Promise.all([page.waitForEvent('download'), field.press('Enter')]);
+    fileNames.push(file.suggestedFilename());
+    await file.saveAs(join(workspace.path, 'class', file.suggestedFilename()));
+  }
+  expect(fileNames).toEqual(['Shop-Zoë-1-progress.json', 'Shop-Ben-progress.json', 'Shop-progress.json']);
+  const { people, tasks } = JSON.parse(run('class', '--book', 'shop.md', '--json').stdout);
+  expect(people.map(({ name }) => name)).toEqual(['../Ben', 'Zoë 1', 'Shop-progress']);
+  expect(tasks).toMatchObject([{ right: 1, wrongAnswers: [{ answer: 'ben', count: 2 }] }]);
+});

@@ -351,3 +351,23 @@ it('explains the symbols of the picture on ?', () => {
   enter(show, '?');
   for (const { symbol, meaning } of PICTURE_SYMBOLS) expect(show.screen).toContain(symbol.padEnd(18) + meaning);
 });
+
+describe('the solution of a command exercise', () => {
+  const withSolution = (value) =>
+    new HeadlessPresentation(
+      talk(
+        `## Buy\n\`\`\`exercise\nkind: do\nslug: buy\ntitle: Buy\nquestion: Buy it.\ngoal: expect x@a = 2\nsolution: |\n  set x 1\n  set x ${value}\n\`\`\`\n`,
+      ),
+    );
+
+  it('ticks the goal after its last line, and a step back unticks it', () => {
+    const show = withSolution(2);
+    expect(forwardUntil(show, 'step 4/4').map((screen) => screen.includes('✓ x@a = 2'))).toEqual([false, false, false, true]);
+    show.press('pageup');
+    expect(show.screen).toContain('· x@a = 2');
+  });
+
+  it('leaves the goal open if it is wrong', () => {
+    expect(forwardUntil(withSolution(3), 'step 4/4').at(-1)).toContain('· x@a = 2');
+  });
+});

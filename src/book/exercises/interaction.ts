@@ -40,6 +40,13 @@ export interface Interaction<E, S = unknown> {
   present(state: S, showsAnswer: boolean): S;
 }
 
+export interface Demonstration {
+  readonly title: string;
+  readonly lines: readonly CommandLine[];
+  /** Set if the lines are meant to meet a goal. It grades them. */
+  readonly meetsGoal?: (open: SessionFactory) => Task<boolean>;
+}
+
 export type SavedInput = Pick<Bookmark, 'picks' | 'typed'>;
 
 /** How to answer at a keyboard. */
@@ -96,7 +103,7 @@ export interface ClusterSupport<E, S> {
    */
   open(exercise: E, open: SessionFactory, saved: ExerciseProgress, keepsSetup: boolean): ExerciseCluster<S>;
   /** The commands that a presentation runs after the exercise, such as a solution. */
-  demonstration(exercise: E): { readonly title: string; readonly lines: readonly CommandLine[] };
+  demonstration(exercise: E): Demonstration;
   /** The lines whose expectations decide whether the exercise is solved. */
   goal?(exercise: E): readonly CommandLine[];
   /** The verbs whose help is suggested. An exercise cannot suggest whole commands. */

@@ -34,6 +34,8 @@ export interface ExerciseKind<E extends Exercise = Exercise> {
   validate(exercise: E, open: SessionFactory, strict: boolean): readonly (string | Problem)[];
   /** Describes the flaws that leave the exercise working, such as a way to pass without its idea. */
   advise?(exercise: E, open: SessionFactory): readonly string[];
+  /** Set if the author does not state the right answers. Lists them, one per line. */
+  acceptedAnswers?(exercise: E, open: SessionFactory): readonly string[];
   /** True if `validate` would notice a change in the simulated outcome, so it can back a claim. */
   hasAssertion(exercise: E): boolean;
   /** Returns undefined unless the exercise can produce new questions. */

@@ -9,7 +9,7 @@ import { kindOf } from '../exercises/registry.ts';
 import { playBlockCommand } from '../run/play.ts';
 import { chapterSessionFactory } from '../run/section-setup.ts';
 import { checkChoices, findRunProblems, runLines, statementProblems } from '../run/statements.ts';
-import type { Chapter, PageBlock, RunBlock, Section, SessionFactory } from '../types.ts';
+import type { Chapter, Exercise, PageBlock, RunBlock, Section, SessionFactory } from '../types.ts';
 import { validateChoices } from './choices.ts';
 
 /**
@@ -35,12 +35,24 @@ export function validateChapter(chapter: Chapter, baseFactory: SessionFactory, s
 /** Reports the exercises that can be passed without thinking, or whose feedback can mislead. They still work, so this is advice. */
 export function findExerciseAdvice(chapter: Chapter, baseFactory: SessionFactory): readonly Problem[] {
   const open = chapterSessionFactory(chapter, baseFactory);
-  const exercises = chapter.sections.flatMap(({ blocks }) => blocks.flatMap((block) => ('exercise' in block ? [block.exercise] : [])));
-  return exercises.flatMap((exercise) =>
+  return exercisesOf(chapter).flatMap((exercise) =>
     (kindOf(exercise).advise?.(exercise, open) ?? []).map(
       (what) => new Problem(`exercise ${exercise.slug}: ${what}`, undefined, { ...exercise.at, file: chapter.file }),
     ),
   );
+}
+
+const exercisesOf = ({ sections }: Chapter): readonly Exercise[] =>
+  sections.flatMap(({ blocks }) => blocks.flatMap((block) => ('exercise' in block ? [block.exercise] : [])));
+
+/** Lists the answers of the exercises whose right answers only the simulation knows. */
+export function describeAcceptedAnswers(chapter: Chapter, baseFactory: SessionFactory): readonly string[] {
+  const open = chapterSessionFactory(chapter, baseFactory);
+  return exercisesOf(chapter).flatMap((exercise) => {
+    const answers = kindOf(exercise).acceptedAnswers?.(exercise, open);
+    const heading = `${chapter.file}:${exercise.at.line}: note: exercise ${exercise.slug} accepts`;
+    return answers === undefined ? [] : [heading, ...answers.map((answer) => `  ${answer}`)];
+  });
 }
 
 /** Only an opening and a finish may be without an exercise. */

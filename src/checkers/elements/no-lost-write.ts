@@ -1,3 +1,4 @@
+import { formatCount } from '../../core/text.ts';
 import { ADD, type HistoryColumns, NEVER, OK, READ } from '../../history/columns.ts';
 import { type CheckProgress, type ConsistencyModel, combineKeyFindings, type Finding, type KeyFinding } from '../model.ts';
 import { describePastWrite, formatRowValue } from '../shared/format.ts';
@@ -54,12 +55,31 @@ export const noLostWrite: ConsistencyModel = {
       return { key: k, operations, ...(hasAppends[k] === 1 ? STRING_APPENDS_UNDECIDED : (losses.finding[k] ?? { valid: true })) };
     });
     const lost = losses.count.reduce((sum, count) => sum + count, 0);
+    const verdict = combineKeyFindings(keys);
+    const unread = verdict.valid === true ? describeUnreadWrites(columns) : undefined;
     return {
-      ...combineKeyFindings(keys),
+      ...verdict,
+      ...(unread === undefined ? {} : { reason: unread }),
       figures: [{ name: 'lost', value: lost, unit: collections.includes(0) ? 'operations' : 'elements' }],
     };
   },
 };
+
+/** Names the acknowledged writes that no successful read of their key follows, if there are any. */
+function describeUnreadWrites(columns: HistoryColumns): string | undefined {
+  const { count, effect, status, key, call, ret, keys, id } = columns;
+  const lastReadCall = new Int32Array(keys.length).fill(-1);
+  for (let i = 0; i < count; i++) if (effect[i] === READ && status[i] === OK) lastReadCall[key[i]] = call[i];
+  let [unread, last] = [0, 0];
+  for (let i = 0; i < count; i++) {
+    if (status[i] !== OK || !mayHaveWritten(columns, i) || ret[i] <= lastReadCall[key[i]]) continue;
+    unread++;
+    last = i;
+  }
+  if (unread === 0) return undefined;
+  const others = unread === 1 ? '' : ` or ${formatCount(unread - 1, 'earlier write')}`;
+  return `no read followed the write #${id[last]}${others}, so a loss would not show`;
+}
 
 function* findLostWrites(
   columns: HistoryColumns,

@@ -84,8 +84,10 @@ function formatOrderStep(op: Operation): string {
 }
 
 /** Formats a consistency model's name with its measurement, for example `k-staleness (k = 2)`. */
-function formatMeasuredModel({ requested: args, figures = [] }: SessionVerdict): string {
-  return `${args.model.name} (${figures.map(formatMeasurement).join(', ')})`;
+function formatMeasuredModel({ requested: args, figures = [], reason }: SessionVerdict): string {
+  // A model that goes by the final reads says so if there were none.
+  const caveat = args.model.eventual === true && reason !== undefined ? `; ${reason}` : '';
+  return `${args.model.name} (${figures.map(formatMeasurement).join(', ')}${caveat})`;
 }
 
 /**

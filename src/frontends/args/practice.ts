@@ -15,6 +15,8 @@ interface PracticeArgs extends GlobalOptions {
 
 interface ProgressArgs extends GlobalOptions {
   readonly json?: boolean;
+  readonly csv?: boolean;
+  readonly name?: string;
   readonly export?: string;
   readonly import?: string;
 }
@@ -28,6 +30,14 @@ Examples:
   cap-tutor practice diagnosis         find hidden faults
   cap-tutor practice --list
   cap-tutor practice quorum --json --seed 7 --count 50
+`;
+
+const PROGRESS_HELP = `
+Examples:
+  cap-tutor progress
+  cap-tutor progress --export ana.json --name Ana
+  cap-tutor progress class                 report on the files in a folder
+  cap-tutor progress class --book talk.md  the same, for your own lesson
 `;
 
 const MAX_COUNT = 100_000;
@@ -48,17 +58,30 @@ export function addPracticeCommands(program: Command): void {
   program
     .command('progress')
     .helpGroup(HELP_GROUP.learners)
-    .description('show your results in chapters and skills, and what is due')
+    .description('show your results and what is due, or report on a class')
+    .argument('[file...]', "a class's exported results, or a folder of them")
     .addOption(new Option('--json', 'print the results as one line of JSON').conflicts(['export', 'import']))
+    .addOption(new Option('--csv', 'print a row per file, for a spreadsheet').conflicts(['json', 'export', 'import']))
     .addOption(new Option('--export <file>', 'write your results to a file (- for standard output)').conflicts('import'))
+    .option('--name <name>', 'put your name in the exported file')
     .option('--import <file>', 'add the results from --export or the web page (- for standard input)')
-    .action(async (_: object, command: Command) => {
-      const { ascii, book, json, export: target, import: source } = command.optsWithGlobals<ProgressArgs>();
-      const { printProgress, transferProgress } = await import('../lazy-commands.ts');
-      const file = target ?? source;
-      if (file !== undefined) process.exitCode = await transferProgress(target === undefined ? 'import' : 'export', file, book);
-      else process.exitCode = printProgress({ ascii: ascii === true, json: json === true, ...(book === undefined ? {} : { book }) });
-    });
+    .addHelpText('after', PROGRESS_HELP)
+    .action((files: string[], _: object, command: Command) => showProgress(files, command.optsWithGlobals()));
+}
+
+async function showProgress(files: readonly string[], options: ProgressArgs): Promise<void> {
+  const { json = false, csv, ascii = false, name, export: target, import: source } = options;
+  if (files.length > 0 && (target ?? source) !== undefined)
+    return reportUsageError('--export and --import take one file; to report on a class, leave them out');
+  if (name !== undefined && target === undefined) return reportUsageError('--name needs --export FILE');
+  if (csv && files.length === 0) return reportUsageError('--csv needs exported results: name the files, or their folder');
+  const commands = await loadLazyCommands();
+  const book = commands.resolveBookPath(options.book);
+  const format = json ? 'json' : csv ? 'csv' : 'text';
+  if (files.length > 0) process.exitCode = await commands.reportOnClass(files, { book, ascii, format });
+  else if (target !== undefined) process.exitCode = commands.exportProgress(target, book, name);
+  else if (source !== undefined) process.exitCode = await commands.importProgressFile(source, book);
+  else process.exitCode = commands.printProgress({ ascii, json, ...(book === undefined ? {} : { book }) });
 }
 
 async function practise(topic: string, options: PracticeArgs): Promise<void> {

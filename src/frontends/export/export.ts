@@ -45,7 +45,7 @@ export async function runExportCommand({ file, book, output, scene: sceneName, f
   if (unwritten !== undefined) return reject(unwritten);
   for (const problem of [...warnOfEmptyPictures(input), ...warnings, ...failures])
     process.stderr.write(formatChapterProblem(withInputPath(problem, input)));
-  if (input.orderWarning !== undefined) process.stderr.write(formatWarning(input.orderWarning));
+  if (input.warning !== undefined) process.stderr.write(formatWarning(input.warning));
   const size = `${Math.ceil(Buffer.byteLength(text) / 1000)} kB`;
   process.stdout.write(`Wrote ${sanitizeForTerminal(output)} (${size})${failures.length > 0 ? ', with failures' : ''}.\n`);
   return failures.length > 0 ? EXIT_CODE.checkFailed : EXIT_CODE.ok;

@@ -24,7 +24,7 @@ export interface ExportInput {
   readonly folder: string;
   /** The path of each chapter by its file name, for error messages. */
   readonly paths: ReadonlyMap<string, string>;
-  readonly orderWarning?: Problem | undefined;
+  readonly warning?: Problem | undefined;
 }
 
 /** Loads a lesson, a folder or by default the built-in book. The systems must have been loaded. */
@@ -47,5 +47,5 @@ export function loadExportInput(nameOrPath: string | undefined): ExportInput | r
   const onlyChapter = chapters.length === 1 ? chapters[0] : undefined;
   const title = builtIn ? 'cap-tutor' : (onlyChapter?.title ?? basename(resolve(path)));
   const paths = new Map(sources.map(({ file }) => [file, isFile(path) ? path : join(path, file)]));
-  return { title, builtIn, sources, chapters, folder: isFile(path) ? dirname(path) : path, paths, orderWarning: book.orderWarning };
+  return { title, builtIn, sources, chapters, folder: isFile(path) ? dirname(path) : path, paths, warning: book.warning };
 }

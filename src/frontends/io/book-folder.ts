@@ -1,22 +1,24 @@
-import { readdirSync, realpathSync } from 'node:fs';
+import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { type Book, listChapters, parseBook } from '../../book/contents.ts';
-import { withBookPointers } from '../../book/levels.ts';
+import { LEVELS_SLUG, withBookPointers } from '../../book/levels.ts';
 import { parseChapterLazily } from '../../book/parse/chapter.ts';
 import { parseLesson } from '../../book/parse/lesson.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
-import { clipInput } from '../../core/text.ts';
+import { clipInput, joinWithAnd } from '../../core/text.ts';
 import { findLocation } from '../../reader/controller/locations.ts';
 import { builtInChaptersFolder } from './built-in-files.ts';
 import { isFile, LESSON_EXTENSION, listWorkshops, readLessonText, selectLessonFiles } from './lesson-file.ts';
 import { exitIfMemoryIsFull } from './memory-guard.ts';
 import { describeSystemError } from './output.ts';
 
+const MAX_NAMED_FILES = 3;
+
 export interface LoadedBook extends Book {
   /** The source of each chapter, by its `file`. */
   readonly texts: ReadonlyMap<string, string>;
-  /** Set if the files are not in the order that their numbers suggest. */
-  readonly orderWarning?: Problem | undefined;
+  /** Set if a lesson file is left out, or if the files are not in the order that their numbers suggest. */
+  readonly warning?: Problem | undefined;
 }
 
 /**
@@ -60,14 +62,35 @@ export function loadBookFolder(folder: string | undefined): LoadedBook | Problem
     chapters: folder !== undefined && book.chapters.length > 1 ? book.chapters.map(withBookPointers) : book.chapters,
     problems: [...unreadable, ...book.problems],
     texts: new Map(files.map(({ file, text }) => [file, text])),
-    orderWarning: warnOfNameOrder(names),
+    warning: warnOfOmittedFiles(names) ?? warnOfNameOrder(names),
   };
+}
+
+/**
+ * Resolves the `--book` of `progress`. Unless the path exists, it may name a built-in workshop.
+ * Undefined stands for the built-in book, which holds the results of the levels.
+ */
+export function resolveBookPath(path: string | undefined): string | undefined {
+  if (path === undefined || existsSync(path)) return path;
+  return path === LEVELS_SLUG ? undefined : (listWorkshops().find(({ name }) => name === path)?.path ?? path);
 }
 
 /** In a folder with numbered chapters, the other files are not part of the book. */
 function selectChapterFiles(names: readonly string[]): readonly string[] {
   const numbered = listChapters(names).map(({ file }) => file);
   return numbered.length > 0 ? numbered : selectLessonFiles(names);
+}
+
+function warnOfOmittedFiles(names: readonly string[]): Problem | undefined {
+  const chapterFiles = selectChapterFiles(names);
+  const omitted = selectLessonFiles(names).filter((name) => !chapterFiles.includes(name));
+  if (omitted.length === 0) return undefined;
+  const named = omitted.slice(0, MAX_NAMED_FILES).map((name) => `"${clipInput(name)}"`);
+  const more = omitted.length > named.length ? [`${omitted.length - named.length} more`] : [];
+  return new Problem(
+    `${joinWithAnd([...named, ...more])} ${omitted.length === 1 ? 'is' : 'are'} not part of the book`,
+    'in a folder with files named NN-topic.md, only those are read; put a script in a `cap` block of such a file',
+  );
 }
 
 /** Files other than numbered chapters are read in name order, which puts `Week 10.md` before `Week 2.md`. */

@@ -85,7 +85,7 @@ export async function openBook(options: BookOptions): Promise<number> {
   const saver = new ProgressSaver((warning) => store?.dispatch({ type: 'save-status', warning }), progressFile, saved.progress);
   const { lines, note } = loadCommandHistory();
   const { stdout } = process;
-  const warnings = [note, loaded.orderWarning?.toString()].filter((text) => text !== undefined);
+  const warnings = [note, loaded.warning?.toString()].filter((text) => text !== undefined);
   const atBookmark = createTuiState({
     now,
     size: { columns: stdout.columns || 80, rows: stdout.rows || 24 },

@@ -82,6 +82,8 @@ export interface RunRecording extends QuestionScope {
   readonly correctChoices: readonly number[];
   /** The steps of a `cap play` block, unless it has nothing to play. */
   readonly play?: Play;
+  /** The result of the run's `meetsGoal`, if it has one. */
+  readonly meetsGoal?: boolean | undefined;
 }
 
 /** The number of steps on the lines before `line`. */

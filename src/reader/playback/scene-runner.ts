@@ -33,7 +33,8 @@ export class SceneRunner {
     const cached = this.recordings.get(run);
     if (cached !== undefined) return cached;
     if (run.standalone) {
-      const recording = yield* recordRun(yield* this.sessionAfter(run.setup, run.trackedWrites), run);
+      const recorded = yield* recordRun(yield* this.sessionAfter(run.setup, run.trackedWrites), run);
+      const recording = run.meetsGoal === undefined ? recorded : { ...recorded, meetsGoal: yield* run.meetsGoal(this.open) };
       this.recordings.set(run, recording);
       return recording;
     }

@@ -25,9 +25,16 @@ export function readerStateAtStep(presentation: PresentationState, previous: Rea
     revealedCounts: scenes.map((_, i) => (i === scene ? revealed : 0)),
     runs,
   };
-  for (const [i, part] of currentScene(presentation).parts.slice(0, revealed).entries()) {
+  const parts = currentScene(presentation).parts.slice(0, revealed);
+  /** A goal is met only after the last line of its solution, and only if that solution is right. */
+  const showsAnswer = (i: number): boolean => {
+    const next = parts[i + 1];
+    if (next?.kind !== 'run' || next.meetsGoal === undefined) return i !== pending?.part;
+    return i + 1 !== pending?.part && runStateOf(previous, next).recording?.meetsGoal === true;
+  };
+  for (const [i, part] of parts.entries()) {
     if (part.kind === 'exercise')
-      reading = withExerciseState(reading, part, part.interaction.present(exerciseStateOf(reading, part), i !== pending?.part));
+      reading = withExerciseState(reading, part, part.interaction.present(exerciseStateOf(reading, part), showsAnswer(i)));
     if (part.kind !== 'run') continue;
     if (i === pending?.part) runs.set(part, playback ?? pausedAt(part, runStateOf(previous, part), pending.line));
     else runs.set(part, finished(runStateOf(previous, part)));

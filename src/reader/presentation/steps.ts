@@ -71,8 +71,8 @@ function presentedParts(part: PagePart): readonly PagePart[] {
   if (part.kind === 'score') return [];
   if (part.kind !== 'exercise' || part.interaction.cluster === undefined) return [part];
   const { setup, lesson } = part.exercise;
-  const { title, lines } = part.interaction.cluster.demonstration(part.exercise);
-  return [part, { kind: 'run', title, standalone: true, setup, lines, ...(lesson === undefined ? {} : { lesson }) }];
+  const demonstration = part.interaction.cluster.demonstration(part.exercise);
+  return [part, { kind: 'run', standalone: true, setup, ...demonstration, ...(lesson === undefined ? {} : { lesson }) }];
 }
 
 /** Indexes of the lines that take a key press. Comments and `expect` lines do not. */

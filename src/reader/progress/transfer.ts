@@ -30,6 +30,7 @@ const MAX_DEPTH = 32;
 /** Leaves room to add to a stored number without passing the largest safe integer. */
 const MAX_NUMBER = Number.MAX_SAFE_INTEGER / 2;
 const MAX_ANSWERS_PER_SKILL = 1_000_000_000;
+export const MAX_NAME_LENGTH = 100;
 const EXPORT_AGAIN = 'make a new one with `cap-tutor progress --export FILE`, or with Download on the web page';
 
 export const TOO_LARGE = new Problem('it is larger than 4 MB', EXPORT_AGAIN);
@@ -42,7 +43,9 @@ export interface NamedBook {
   readonly chapters: readonly Chapter[];
 }
 
-interface ExportFile {
+export interface ExportFile {
+  /** Whose results they are, if the person said. */
+  readonly name: string | undefined;
   readonly bookTitle: string;
   /** Keyed by slug. */
   readonly chapterTitles: Readonly<Record<string, unknown>>;
@@ -73,16 +76,20 @@ function recordBookmarkedAnswer(progress: ReaderProgress, chapters: readonly Cha
   return recordExerciseProgress(progress, chapter.slug, block, { ...record, written: withWrittenAnswer(EMPTY_WRITTEN_PROGRESS, text, []) });
 }
 
+/** A person's name as one printable line. Undefined if it is blank. */
+export const cleanName = (name: string): string | undefined =>
+  clipInput(name.normalize().replace(/\s+/g, ' ').trim(), MAX_NAME_LENGTH) || undefined;
+
 /** The file for prepared progress. It has no bookmark, and no practice results that are unreadable. */
-export function formatExport({ at: _, ...progress }: ReaderProgress, { title, chapters }: NamedBook): string {
+export function formatExport({ at: _, ...progress }: ReaderProgress, { title, chapters }: NamedBook, name?: string): string {
   const { practice: _unreadable, ...unknown } = progress.unknown ?? {};
   const practice = progress.practice && { ...progress.practice, unreadable: new Map(), writer: undefined };
   const book = { title, chapters: Object.fromEntries(chapters.map(({ slug, sourceTitle }) => [slug, sourceTitle])) };
   const results: unknown = JSON.parse(serializeProgress({ ...progress, unknown, ...(practice && { practice }) }));
-  return `${toJsonLine({ format: FORMAT, version: VERSION, book, progress: results })}\n`;
+  return `${toJsonLine({ format: FORMAT, version: VERSION, name, book, progress: results })}\n`;
 }
 
-function parseExport(text: string): ExportFile | Problem {
+export function parseExport(text: string): ExportFile | Problem {
   if (text.length > MAX_PROGRESS_SIZE) return TOO_LARGE;
   let json: unknown;
   try {
@@ -91,7 +98,7 @@ function parseExport(text: string): ExportFile | Problem {
     return NOT_JSON;
   }
   if (!isRecord(json) || json['format'] !== FORMAT) return new Problem('it is not an export of progress', EXPORT_AGAIN);
-  const { version, book, progress: results } = json;
+  const { version, name, book, progress: results } = json;
   const practice = isRecord(results) ? results['practice'] : undefined;
   if (isNewer(json, VERSION) || isNewer(results, PROGRESS_VERSION) || isNewer(practice, PRACTICE_VERSION)) return NEWER;
   const { title: bookTitle, chapters: chapterTitles } = isRecord(book) ? book : {};
@@ -99,7 +106,8 @@ function parseExport(text: string): ExportFile | Problem {
   // A bookmark holds commands, which would run on opening.
   const { at: _, ...rest } = results;
   const progress = parseWithoutLoss(rest);
-  return progress === undefined ? DAMAGED : { bookTitle, chapterTitles, progress };
+  if (progress === undefined) return DAMAGED;
+  return { name: typeof name === 'string' ? cleanName(name) : undefined, bookTitle, chapterTitles, progress };
 }
 
 /** Returns undefined if anything is damaged, even a value that `parseProgress` would only skip. */
@@ -139,6 +147,15 @@ function compareChapters(
   return { mostOfFile: shared > Object.keys(chapterTitles).length / 2, mostOfBook: shared > chapters.length / 2 };
 }
 
+/** Either majority is enough, so that a book can grow and a lesson's results can join those of its book. */
+export function belongsToBook(file: ExportFile, book: NamedBook): boolean {
+  const { mostOfFile, mostOfBook } = compareChapters(file, book);
+  return mostOfFile || mostOfBook;
+}
+
+export const describeOtherBook = (fileBook: string, book: string): string =>
+  `it belongs to the book "${clipInput(fileBook)}", whose chapters are not those of "${clipInput(book)}"`;
+
 /** Stricter than an import: a lesson and the book that contains it are different books here. */
 export function isExportOf(text: string, book: NamedBook): boolean {
   const file = parseExport(text);
@@ -151,12 +168,8 @@ export function isExportOf(text: string, book: NamedBook): boolean {
 export function importProgress(local: ReaderProgress, text: string, book: NamedBook, newWriter: string): ReaderProgress | Problem {
   const file = parseExport(text);
   if (isProblem(file)) return file;
-  // Either is enough, so that a book can grow and a lesson's results can join those of its book.
-  const { mostOfFile, mostOfBook } = compareChapters(file, book);
-  if (!mostOfFile && !mostOfBook) {
-    const what = `it belongs to the book "${clipInput(file.bookTitle)}", whose chapters are not those of "${clipInput(book.title)}"`;
-    return new Problem(what, "import it on that book's web page, or name that book with --book");
-  }
+  if (!belongsToBook(file, book))
+    return new Problem(describeOtherBook(file.bookTitle, book.title), "import it on that book's web page, or name that book with --book");
   const { practice } = file.progress;
   const ours = prepareTransfer(local, book, newWriter);
   const theirs = prepareTransfer({ ...file.progress, ...(practice && { practice: { ...practice, writer: undefined } }) }, book, newWriter);

@@ -11,7 +11,7 @@ import { formatCount } from '../../core/text.ts';
 import type { ReviewItem } from '../state/page-parts.ts';
 
 /** The chapter's scored predictions and exercises with their records, in reading order. */
-function listTasks(chapter: Chapter, progress: ReaderProgress): readonly ReviewItem[] {
+export function listTasks(chapter: Chapter, progress: ReaderProgress): readonly ReviewItem[] {
   return chapter.sections.flatMap((section) =>
     section.blocks.flatMap((block, index) => {
       const name = progressKeyOf(block);

@@ -1,5 +1,5 @@
 import { runLinesOf, statementsOf } from '../../book/command-lines.ts';
-import type { Interaction } from '../../book/exercises/interaction.ts';
+import type { Demonstration, Interaction } from '../../book/exercises/interaction.ts';
 import type { Scoring } from '../../book/exercises/kind.ts';
 import { kindOf } from '../../book/exercises/registry.ts';
 import { displayNumberOf } from '../../book/levels.ts';
@@ -79,6 +79,8 @@ export interface RunPart {
   readonly firstHiddenLine?: number;
   /** True if it runs in its own session instead of the scene's. */
   readonly standalone: boolean;
+  /** Set if it demonstrates the solution of the exercise before it. */
+  readonly meetsGoal?: Demonstration['meetsGoal'];
   readonly lesson?: string;
   /**
    * For a review question, the labels of tracked writes (such as `Ana paid`) from its original

@@ -22,6 +22,7 @@ export const designKind: ExerciseKind<DesignExercise> = {
   player: puzzleInteraction(designRules, viewDesign),
   readingText: () => [],
   validate: validateDesign,
+  acceptedAnswers: (design, open) => runToCompletion(findSolutions(design, open)).map((answer) => labelOptions(design, answer).join(', ')),
   hasAssertion: () => true,
   generator: () => undefined,
   print: printDesign,
@@ -122,9 +123,13 @@ function validateIncidents(design: DesignExercise, open: SessionFactory, strict:
   });
 }
 
+const labelOptions = ({ choose }: DesignExercise, answer: readonly string[]): readonly string[] =>
+  answer.map((option, i) => `${choose[i]?.label}: ${optionLabel(option)}`);
+
 function printDesign(design: DesignExercise, open: SessionFactory): Worksheet {
-  const { choose, incidents } = design;
-  const solution = runToCompletion(designRules.solve(design, open))?.map((option, i) => `${choose[i]?.label}: ${optionLabel(option)}`);
+  const { incidents } = design;
+  const answer = runToCompletion(designRules.solve(design, open));
+  const solution = answer && labelOptions(design, answer);
   return {
     task: [
       { kind: 'bullets', label: 'Choose:', items: listOptions(design) },

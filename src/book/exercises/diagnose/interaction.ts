@@ -1,6 +1,6 @@
 import { type Line, styled, textBlock, toPlainText } from '../../../view/block.ts';
 import { statementsOf } from '../../command-lines.ts';
-import { EMPTY_EXERCISE_PROGRESS } from '../../progress.ts';
+import { recordFirstAnswer } from '../../progress.ts';
 import type { ExerciseUpdate, Interaction, Simulation } from '../interaction.ts';
 import type { ExerciseInput, ExerciseView, ViewPart } from '../view.ts';
 import { describeVerdict, HELP_ACTIONS, textParts } from '../view.ts';
@@ -99,10 +99,9 @@ function answer(exercise: DiagnoseExercise, before: DiagnosisState, index: numbe
   if (fault === undefined) return { notice: `Press a number from 1 to ${exercise.faults.length}.` };
   const state = { ...before, chosen: fault.text };
   const { hints, sawSolution } = state;
-  const result = fault.text === exercise.actual.text ? 'solved' : 'missed';
   return {
     state,
-    record: { ...EMPTY_EXERCISE_PROGRESS, state: result, attempts: 1, hints, sawSolution },
+    record: { ...recordFirstAnswer(fault.text, fault.text === exercise.actual.text), hints, sawSolution },
     simulation: loadEvidence(exercise, state),
   };
 }

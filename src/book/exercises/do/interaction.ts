@@ -2,7 +2,8 @@ import type { ExerciseVerb } from '../../../lang/book-commands.ts';
 import type { Line } from '../../../view/block.ts';
 import { styleCommands, styled, textBlock, toPlainText } from '../../../view/block.ts';
 import { statementsOf } from '../../command-lines.ts';
-import type { Task } from '../../types.ts';
+import { EMPTY_EXERCISE_PROGRESS } from '../../progress.ts';
+import type { SessionFactory, Task } from '../../types.ts';
 import type { ClusterReport, ExerciseCluster, ExerciseOutput, Interaction } from '../interaction.ts';
 import type { ExerciseView } from '../view.ts';
 import { HELP_ACTIONS, statusMark, textParts } from '../view.ts';
@@ -17,6 +18,8 @@ export interface CommandExerciseState {
   readonly run?: ExerciseRunState;
   /** True once solved, skipped or postponed. */
   readonly finished: boolean;
+  /** True once a presentation has shown a solution that meets the goal. */
+  readonly isDemonstrated?: boolean;
 }
 
 const INITIAL_STATE: CommandExerciseState = { finished: false };
@@ -40,9 +43,12 @@ export const commandInteraction: Interaction<CommandExercise, CommandExerciseSta
     open: (exercise, open, saved, keepsSetup) =>
       clusterOf(new ExerciseRun(exercise, open, { ...saved, state: 'open' }, keepsSetup), saved.state === 'solved'),
     goal: ({ again, goal }) => [...again, ...goal],
-    demonstration({ solution, again }) {
+    demonstration(exercise) {
+      const { solution, again } = exercise;
       const heading = again.slice(0, 1).map(({ line, column }) => ({ source: '# Testing the solution', statements: [], line, column }));
-      return { title: 'One solution', lines: [...solution, ...heading, ...again] };
+      const meetsGoal = (open: SessionFactory): Task<boolean> =>
+        new ExerciseRun(exercise, open, EMPTY_EXERCISE_PROGRESS, false).isSolvedBy(solution.map(({ source }) => source));
+      return { title: 'One solution', lines: [...solution, ...heading, ...again], meetsGoal };
     },
     // With the verbs of the mistakes among them, the list does not outline a solution.
     usefulVerbs: ({ solution, also, near }) =>
@@ -56,7 +62,7 @@ export const commandInteraction: Interaction<CommandExercise, CommandExerciseSta
   // The reader saves and replays the typed commands, from which the state follows.
   save: () => ({}),
   restore: () => INITIAL_STATE,
-  present: (state) => state,
+  present: (state, isDemonstrated) => ({ ...state, isDemonstrated }),
 };
 
 type Report = ClusterReport<CommandExerciseState>;
@@ -141,11 +147,11 @@ const renderBox = ({ label, isTicked, finding }: Box): Line => [
   ...(finding === undefined ? [] : styleCommands(` (${finding})`, 'dim')),
 ];
 
-function viewCommandExercise(exercise: CommandExercise, { run }: CommandExerciseState): ExerciseView {
+function viewCommandExercise(exercise: CommandExercise, { run, isDemonstrated }: CommandExerciseState): ExerciseView {
   const isSolved = run?.status === 'solved';
   const graded = run?.boxes ?? listOpenBoxes(exercise);
   // The reader may go on typing after a win, which stands.
-  const boxes = isSolved ? graded.map(({ label }): Box => ({ label, isTicked: true })) : graded;
+  const boxes = isSolved || isDemonstrated === true ? graded.map(({ label }): Box => ({ label, isTicked: true })) : graded;
   const lines = boxes.map(renderBox);
   const result = isSolved ? ['Exercise solved.'] : lines.map(toPlainText);
   return {

@@ -1,5 +1,5 @@
 import { styled } from '../../../view/block.ts';
-import { EMPTY_EXERCISE_PROGRESS } from '../../progress.ts';
+import { recordFirstAnswer } from '../../progress.ts';
 import type { ExerciseUpdate, Instructions, Interaction } from '../interaction.ts';
 import type { ExerciseInput, ExerciseView, PartOf, ViewPart } from '../view.ts';
 import { textParts } from '../view.ts';
@@ -69,7 +69,7 @@ function updateDrill(exercise: DrillExercise, state: DrillState, input: Exercise
     return form.choices === undefined ? { state: { ...state, wasUnreadable: true } } : { notice: `Press ${form.description}.` };
   return {
     state: { answer, revealed: false },
-    record: { ...EMPTY_EXERCISE_PROGRESS, state: isCorrect(question, answer) ? 'solved' : 'missed', attempts: 1, hints },
+    record: { ...recordFirstAnswer(answer, isCorrect(question, answer)), hints },
   };
 }
 

@@ -14,6 +14,7 @@ import { contentSectionsOf } from '../../../reader/reference/back-matter.ts';
 import { useBook } from '../book-context.ts';
 import { SceneLink } from '../layout/scene-link.tsx';
 import { ActionButton } from '../parts/action-button.tsx';
+import { DownloadForm } from '../parts/download-form.tsx';
 import { sceneHash } from '../state/scene-links.ts';
 import { SavedProgressContext } from '../state/use-saved-progress.ts';
 import { Dialog } from './dialog.tsx';
@@ -108,7 +109,7 @@ function ChapterRow({ row, skills }: { readonly row: ChapterSummary; readonly sk
 }
 
 function Transfer(): ReactElement {
-  const { warning, download, importFile } = assertDefined(useContext(SavedProgressContext), 'the book is being saved');
+  const { warning, importFile } = assertDefined(useContext(SavedProgressContext), 'the book is being saved');
   const [result, setResult] = useState<string | Problem>();
   const input = useRef<HTMLInputElement>(null);
   const onChange = ({ target }: ChangeEvent<HTMLInputElement>): void => {
@@ -119,10 +120,8 @@ function Transfer(): ReactElement {
   return (
     <div>
       <div className="progress-transfer">
-        <p>{warning ?? 'Results are saved in this browser. A file takes them to another browser or to the terminal.'}</p>
-        <button type="button" className="button" onClick={download}>
-          Download
-        </button>
+        <p>{warning ?? 'Results are saved in this browser. A file takes them to another browser, the terminal or a teacher.'}</p>
+        <DownloadForm label="Download" />
         <button type="button" className="button" onClick={() => input.current?.click()}>
           Import
         </button>

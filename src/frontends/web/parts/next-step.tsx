@@ -1,9 +1,11 @@
 import type { ReactNode } from 'react';
+import { progressKeysOf } from '../../../book/exercises/progress-keys.ts';
 import type { UserAction } from '../../../reader/controller/book-state.ts';
 import { teachingSection } from '../../../reader/practice/skills.ts';
 import { nextStepButton } from '../../../reader/wording/next-step.ts';
 import { useBook } from '../book-context.ts';
 import { ActionButton } from './action-button.tsx';
+import { DownloadForm } from './download-form.tsx';
 
 export function NextStep(): ReactNode {
   const { state } = useBook();
@@ -15,7 +17,7 @@ export function NextStep(): ReactNode {
           Back to reading
         </ActionButton>
       ) : next === undefined ? (
-        <p className="part-note">You have reached the end.</p>
+        <End />
       ) : (
         // The key keeps focus from carrying over to a button that would give the answer away.
         <ActionButton key={String(next.passes)} primary={!next.passes} action={{ type: next.passes ? 'pass-question' : 'advance' }}>
@@ -24,6 +26,18 @@ export function NextStep(): ReactNode {
       )}
       <PracticeLink />
     </div>
+  );
+}
+
+/** A host collects the results from here, so nobody has to find them in a menu. */
+function End(): ReactNode {
+  const { chapters } = useBook().state;
+  const hasTasks = chapters.some(({ sections }) => sections.flatMap(progressKeysOf).length > 0);
+  return (
+    <>
+      <p className="part-note">You have reached the end.</p>
+      {hasTasks && <DownloadForm label="Download your results" />}
+    </>
   );
 }
 

@@ -6,6 +6,7 @@ import { currentChapter } from '../../../reader/controller/book-state.ts';
 import { markFinished } from '../../../reader/progress/score.ts';
 import {
   cannotImport,
+  cleanName,
   describeImport,
   formatExport,
   importProgress,
@@ -28,7 +29,8 @@ const isSameProgress = (a: ReaderProgress, b: ReaderProgress): boolean =>
 interface SavedProgress {
   /** Set for as long as saving fails. */
   readonly warning: string | undefined;
-  readonly download: () => void;
+  /** `name` may be blank. */
+  readonly download: (name: string) => void;
   /** Resolves to a message for the reader. */
   readonly importFile: (file: File) => Promise<string | Problem>;
 }
@@ -63,10 +65,12 @@ export function useSavedProgress(store: WebStore, book: PageData): SavedProgress
     };
   }, [store, storage]);
   return useMemo(() => {
-    const download = (): void => {
+    const download = (typedName: string): void => {
+      const name = cleanName(typedName);
       const progress = prepareTransfer(storage.refresh(store.state.progress), book, createWriterId());
       store.dispatch({ type: 'replace-progress', progress });
-      createDownloadAccess().write(`${book.title.replace(/[^\p{L}\p{N}]+/gu, '-')}-progress.json`, formatExport(progress, book), false);
+      const stem = `${book.title} ${name ?? ''} progress`.replace(/[^\p{L}\p{M}\p{N}]+/gu, '-');
+      createDownloadAccess().write(`${stem}.json`, formatExport(progress, book, name), false);
     };
     const importFile = async (file: File): Promise<string | Problem> => {
       const text = file.size > 2 * MAX_PROGRESS_SIZE ? TOO_LARGE : await readText(file).catch(() => NOT_JSON);

@@ -1,0 +1,44 @@
+import { Problem } from '../../core/problem.ts';
+import { MarkdownDocument } from '../markdown/document.ts';
+import type { Chapter } from '../types.ts';
+
+// Valid lessons that would show more or less than their author may expect.
+
+/** In remark, a line of three question marks starts a slide's speaker notes. */
+export function findRemarkNotes({ file }: Chapter, lines: readonly string[]): readonly Problem[] {
+  const segments = new MarkdownDocument(lines).segments.flatMap((segment) => (segment.kind === 'fence' ? [] : [segment]));
+  return segments.flatMap(({ tokens, line: first, lastLine }) => {
+    const text = tokens.flatMap(({ type, raw }) => (type === 'code' ? [] : raw.split('\n')));
+    if (!text.some(isNoteMark)) return [];
+    return lines.slice(first - 1, lastLine).flatMap((source, i) => {
+      const what = "remark's speaker notes are shown to the audience, also in an export";
+      const remedy = 'write each note as <!-- note: … -->';
+      return isNoteMark(source) ? [new Problem(what, remedy, { file, line: first + i, from: 0, to: source.length })] : [];
+    });
+  });
+}
+
+const isNoteMark = (line: string): boolean => line.trimEnd() === '???';
+
+/** See `Chapter.technical`. An author who defines *leader* has chosen when ★ appears. */
+export function findHiddenTerms({ file, technical, layout, terms }: Chapter): readonly Problem[] {
+  if (technical !== false || layout === 'levels' || terms.includes('leader')) return [];
+  const [cause, change] =
+    terms.length > 0 ? ['has word marks', 'the marks'] : ['is numbered and has a summary', "summary: or the number in the file's name"];
+  return [
+    new Problem(
+      `this file ${cause}, so readers see no roles, no ★ until "leader" is defined, and no error messages of the systems`,
+      `to show them from the start, remove ${change}`,
+      { file, line: 1, from: 0, to: 1 },
+    ),
+  ];
+}
+
+/** An answer is stored under the name of its block. */
+export function findUnsavedQuestions({ file, sections }: Chapter): readonly Problem[] {
+  const what = 'this block has no name, so the answer to its question is in no score and no class report';
+  return sections
+    .flatMap(({ blocks }) => blocks)
+    .filter((block) => block.kind === 'run' && block.prediction !== undefined && block.name === undefined)
+    .map(({ at }) => new Problem(what, 'name it, as in ```cap name=stale-read', { ...at, file }));
+}

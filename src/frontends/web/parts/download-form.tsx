@@ -1,0 +1,26 @@
+import { type FormEvent, type ReactElement, useContext, useState } from 'react';
+import { assertDefined } from '../../../core/unreachable.ts';
+import { MAX_NAME_LENGTH } from '../../../reader/progress/transfer.ts';
+import { SavedProgressContext } from '../state/use-saved-progress.ts';
+import '../styles/progress.css';
+
+/** Asks for a name, and downloads the reader's results. */
+export function DownloadForm({ label }: { readonly label: string }): ReactElement {
+  const { download } = assertDefined(useContext(SavedProgressContext), 'the book is being saved');
+  const [name, setName] = useState('');
+  const onSubmit = (event: FormEvent): void => {
+    event.preventDefault();
+    download(name);
+  };
+  return (
+    <form className="download-form" onSubmit={onSubmit}>
+      <label>
+        Your name (optional)
+        <input type="text" autoComplete="name" maxLength={MAX_NAME_LENGTH} value={name} onChange={({ target }) => setName(target.value)} />
+      </label>
+      <button type="submit" className="button">
+        {label}
+      </button>
+    </form>
+  );
+}

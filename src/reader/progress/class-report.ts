@@ -1,0 +1,131 @@
+import { clipInput, sanitizeForTerminal } from '../../core/text.ts';
+import { type Block, type Line, styled, type TableColumn, textBlock } from '../../view/block.ts';
+import {
+  type ClassResults,
+  type ClassTask,
+  type PersonResults,
+  type SolvedCounts,
+  sortHardestFirst,
+  type TaskAnswer,
+  type TaskResults,
+} from './class-results.ts';
+
+const MAX_LISTED_TASKS = 10;
+const MAX_TEXT_LENGTH = 200;
+const MAX_PATH_LENGTH = 24;
+const BAR_WIDTH = 10;
+const INDENT = BAR_WIDTH + 2;
+const GAP = textBlock([]);
+
+/** The report of `progress FILE...`: a row per person, then the hardest tasks. */
+export function describeClass(results: ClassResults): readonly Block[] {
+  const { book, people, tasks } = results;
+  const heading = `${clipInput(book, MAX_TEXT_LENGTH)}: ${people.length} ${people.length === 1 ? 'person' : 'people'}`;
+  return [textBlock([styled(heading, 'heading')]), GAP, ...describePeople(results), GAP, ...describeHardest(tasks)];
+}
+
+function describePeople({ people, tasks, duplicateNames }: ClassResults): readonly Block[] {
+  const solvedOf = (kind: ClassTask['kind'], { attempted, solved, helped }: SolvedCounts): string =>
+    attempted === 0 ? '' : `${solved} of ${tasks.filter((task) => task.kind === kind).length}${helped === 0 ? '' : ` (${helped})`}`;
+  const duplicates = new Set(duplicateNames.flatMap(({ files }) => files));
+  const cells: Readonly<Record<string, (person: PersonResults) => string>> = {
+    name: ({ name }) => name,
+    file: ({ file }) => (duplicates.has(file) ? endOfPath(file) : ''),
+    questions: ({ questions: { right, answered } }) => (answered === 0 ? '' : `${right} of ${answered}`),
+    exercises: ({ exercises }) => solvedOf('exercise', exercises),
+    levels: ({ levels }) => solvedOf('level', levels),
+    written: ({ written }) => String(written || ''),
+    labs: ({ labs }) => String(labs.length || ''),
+  };
+  const shown = Object.entries(cells).filter(([, cellOf]) => people.some((person) => cellOf(person) !== ''));
+  const columns = shown.map(
+    ([title]): TableColumn => ({
+      title,
+      align: title === 'name' || title === 'file' ? 'left' : 'right',
+      ...(title === 'name' && { shrink: true }),
+    }),
+  );
+  const rows = people.map((person) => shown.map(([, cellOf]): Line => [cellOf(person)]));
+  const legend = [
+    people.some(({ questions }) => questions.answered > 0) && 'Questions: right at the first try, of those answered.',
+    people.some(({ exercises, levels }) => exercises.helped + levels.helped > 0) && 'In brackets: solved after seeing the solution.',
+  ].flatMap((sentence): readonly Line[] => (sentence === false ? [] : [[styled(sentence, 'dim')]]));
+  return [{ kind: 'table', columns, rows }, ...(legend.length === 0 ? [] : [GAP, textBlock(...legend)])];
+}
+
+/** Two downloads by one person differ at the end of their names. */
+function endOfPath(path: string): string {
+  const characters = [...path];
+  return sanitizeForTerminal(characters.length > MAX_PATH_LENGTH ? `…${characters.slice(1 - MAX_PATH_LENGTH).join('')}` : path);
+}
+
+function describeHardest(tasks: readonly TaskResults[]): readonly Block[] {
+  const attempted = sortHardestFirst(tasks);
+  if (attempted.length === 0) return [textBlock(['Nobody has attempted a question or an exercise.'])];
+  const unlisted = attempted.length - MAX_LISTED_TASKS;
+  const untouched = tasks.filter(({ attempted, notScored }) => attempted + notScored === 0).length;
+  const rest = [
+    unlisted > 0 && `--json and --csv have ${unlisted} more, none of them harder.`,
+    untouched > 0 && `Nobody attempted the other ${untouched === 1 ? 'one' : untouched}.`,
+  ].filter((sentence) => sentence !== false);
+  return [
+    textBlock([styled('Questions and exercises, hardest first', 'heading')]),
+    ...attempted.slice(0, MAX_LISTED_TASKS).flatMap((task) => [GAP, describeTask(task)]),
+    ...(rest.length === 0 ? [] : [GAP, textBlock([styled(rest.join(' '), 'dim')])]),
+  ];
+}
+
+function describeTask(task: TaskResults): Block {
+  const { kind, attempted, right, helped, notAttempted, wrongAnswers } = task;
+  // Only a share of none or all gives an empty or a full bar.
+  const rounded = Math.round((BAR_WIDTH * right) / attempted);
+  const filled = Math.min(Math.max(rounded, right === 0 ? 0 : 1), right === attempted ? BAR_WIDTH : BAR_WIDTH - 1);
+  const counts = [
+    `${right} of ${attempted} ${kind === 'question' ? 'right' : 'solved'} (${Math.round((100 * right) / attempted)}%)`,
+    helped > 0 && `${helped} more after seeing the solution`,
+    notAttempted > 0 && `${notAttempted} did not try`,
+  ].filter((count) => count !== false);
+  const commonest = wrongAnswers.filter(({ count }) => count === wrongAnswers[0]?.count).slice(0, 3);
+  const indent = ' '.repeat(INDENT);
+  const lines: readonly Line[] = [
+    [styled('█'.repeat(filled), 'ok'), styled('░'.repeat(BAR_WIDTH - filled), 'dim'), '  ', styled(labelOf(task), 'strong')],
+    [indent, counts.join(', ')],
+    ...commonest.map(({ answer, count }, i) => [
+      indent,
+      styled(`${i === 0 ? 'commonest wrong answer' : 'equally common'} (${count}): `, 'dim'),
+      clipInput(answer, MAX_TEXT_LENGTH),
+    ]),
+  ];
+  return { kind: 'text', lines, hangingIndent: INDENT };
+}
+
+const labelOf = ({ section, title }: ClassTask): string => clipInput(`${section} ${title}`.trim(), MAX_TEXT_LENGTH);
+
+function describeAnswer({ kind }: ClassTask, { result, answer }: TaskAnswer): string {
+  if (kind === 'written') return answer ?? 'written';
+  return result === 'wrong' && answer !== undefined ? `wrong: ${answer}` : result;
+}
+
+/** The cells of `--csv`: a header, and a row per person with a column for each task that anyone attempted. */
+export function tabulateClass({ people, tasks }: ClassResults): readonly (readonly (string | number)[])[] {
+  const totals: Readonly<Record<string, (person: PersonResults) => string | number>> = {
+    name: ({ name }) => name,
+    file: ({ file }) => file,
+    'questions answered': ({ questions }) => questions.answered,
+    'questions right': ({ questions }) => questions.right,
+    'exercises solved': ({ exercises }) => exercises.solved,
+    'levels solved': ({ levels }) => levels.solved,
+    'solved after seeing the solution': ({ exercises, levels }) => exercises.helped + levels.helped,
+    'written answers': ({ written }) => written,
+    'labs passed': ({ labs }) => labs.length,
+  };
+  const attempted = tasks.filter(({ notAttempted }) => notAttempted < people.length);
+  const rowOf = (person: PersonResults): readonly (string | number)[] => [
+    ...Object.values(totals).map((cellOf) => cellOf(person)),
+    ...attempted.map((task) => {
+      const answer = person.answers[task.id];
+      return answer === undefined ? '' : describeAnswer(task, answer);
+    }),
+  ];
+  return [[...Object.keys(totals), ...attempted.map(labelOf)], ...people.map(rowOf)];
+}

@@ -1,0 +1,218 @@
+import type { Scoring } from '../../book/exercises/kind.ts';
+import { kindOf } from '../../book/exercises/registry.ts';
+import { displayNumberOf } from '../../book/levels.ts';
+import { parseFragment } from '../../book/markdown/fragment.ts';
+import { plainText } from '../../book/markdown/model.ts';
+import { EMPTY_PROGRESS, type ExerciseProgress, exerciseProgress, type ReaderProgress } from '../../book/progress.ts';
+import type { AnswerChoice, Prediction } from '../../book/types.ts';
+import { isBuiltInChapter } from '../reference/glossary.ts';
+import { exerciseOf, listTasks } from '../review/items.ts';
+import type { ReviewItem } from '../state/page-parts.ts';
+import { recordedChoice } from './anchors.ts';
+import { listLabResults } from './labs.ts';
+import { migrateProgress } from './migrate.ts';
+import type { NamedBook } from './transfer.ts';
+
+// The results of several people in one book. `progress FILE... --json` prints `ClassResults`, so
+// its field names are public.
+
+/**
+ * - `right`: a question answered correctly at the first try, or an exercise solved without its solution.
+ * - `wrong`: a wrong first answer, or an exercise that was tried and not solved.
+ * - `helped`: an exercise solved after seeing the solution.
+ * - `not scored`: a written answer, or an answer given after using the question's cluster.
+ */
+export type TaskResult = 'right' | 'wrong' | 'helped' | 'not scored' | 'not attempted';
+
+export interface ClassTask {
+  /** The slugs of the chapter and the task, such as `one-seat/split`. */
+  readonly id: string;
+  readonly kind: 'question' | 'exercise' | 'level' | 'written';
+  /** Such as `1.3` or `Level 3`. */
+  readonly section: string;
+  readonly title: string;
+}
+
+export interface TaskAnswer extends Pick<ExerciseProgress, 'attempts' | 'hints'> {
+  readonly result: TaskResult;
+  /** The choice or the text that the person gave, if it was stored. */
+  readonly answer: string | undefined;
+}
+
+export interface PersonResults {
+  readonly name: string;
+  readonly file: string;
+  readonly questions: { readonly answered: number; readonly right: number };
+  readonly exercises: SolvedCounts;
+  readonly levels: SolvedCounts;
+  /** The number of written answers. */
+  readonly written: number;
+  /** The names of the labs passed. */
+  readonly labs: readonly string[];
+  /** By task id. Tasks that were not attempted are left out. */
+  readonly answers: Readonly<Record<string, TaskAnswer>>;
+}
+
+/** `helped` counts those of `solved` that were solved after seeing the solution. */
+export interface SolvedCounts {
+  readonly attempted: number;
+  readonly solved: number;
+  readonly helped: number;
+}
+
+export interface TaskResults extends ClassTask {
+  /** The people whose result is `right`, `wrong` or `helped`. */
+  readonly attempted: number;
+  readonly right: number;
+  readonly wrong: number;
+  readonly helped: number;
+  readonly notScored: number;
+  readonly notAttempted: number;
+  /** The commonest first. */
+  readonly wrongAnswers: readonly { readonly answer: string; readonly count: number }[];
+}
+
+export interface ClassResults {
+  readonly book: string;
+  readonly people: readonly PersonResults[];
+  /** In reading order. */
+  readonly tasks: readonly TaskResults[];
+  /** The ids of the attempted tasks, by the share who got them right, lowest first. */
+  readonly hardest: readonly string[];
+  readonly duplicateNames: readonly { readonly name: string; readonly files: readonly string[] }[];
+}
+
+interface BookTask {
+  readonly task: ClassTask;
+  readonly item: ReviewItem;
+  /** `label` is the text without markup. */
+  readonly choices: readonly (AnswerChoice & { readonly label: string })[];
+}
+
+const KINDS: Readonly<Record<Scoring, ClassTask['kind']>> = { question: 'question', exercise: 'exercise', ungraded: 'written' };
+
+const withoutMarkup = (markdown: string): string => plainText(parseFragment(markdown));
+
+function predictionOf(item: ReviewItem): Prediction | undefined {
+  const block = item.section.blocks[item.index];
+  if (block?.kind === 'run') return block.prediction;
+  const exercise = exerciseOf(item);
+  const player = exercise && kindOf(exercise).player;
+  return exercise && player && 'toRun' in player ? player.toRun(exercise).prediction : undefined;
+}
+
+function toBookTask(item: ReviewItem): BookTask {
+  const { chapter, section, name } = item;
+  const exercise = exerciseOf(item);
+  const prediction = predictionOf(item);
+  const kind = exercise === undefined ? 'question' : KINDS[kindOf(exercise).scoring];
+  const task: ClassTask = {
+    id: `${chapter.slug}/${name}`,
+    kind: kind === 'exercise' && chapter.layout === 'levels' ? 'level' : kind,
+    section: displayNumberOf(chapter, section),
+    title: exercise?.title || withoutMarkup(exercise?.question ?? prediction?.ask ?? '') || section.title,
+  };
+  const choices = (prediction?.choices ?? []).map((choice) => ({ ...choice, label: withoutMarkup(choice.text) }));
+  return { task, item, choices };
+}
+
+function resultOf({ kind }: ClassTask, { state, attempts, choice, sawSolution }: ExerciseProgress): TaskResult {
+  if (kind === 'written') return state === 'solved' ? 'not scored' : 'not attempted';
+  if (kind !== 'question') {
+    if (state === 'solved') return sawSolution ? 'helped' : 'right';
+    return attempts > 0 ? 'wrong' : 'not attempted';
+  }
+  if (state === 'solved') return 'right';
+  if (state === 'missed') return 'wrong';
+  return choice === undefined ? 'not attempted' : 'not scored';
+}
+
+/** A choice has its current wording, so that answers from before an edit are counted with the later ones. */
+function answerOf({ choices }: BookTask, record: ExerciseProgress): string | undefined {
+  const current = choices[recordedChoice(choices, record) ?? -1];
+  return current?.label ?? record.answer?.text ?? record.written?.answers[0]?.text;
+}
+
+function countResults(answers: readonly (TaskAnswer | undefined)[]): Readonly<Record<TaskResult, number>> {
+  const counts = { right: 0, wrong: 0, helped: 0, 'not scored': 0, 'not attempted': 0 };
+  for (const answer of answers) counts[answer?.result ?? 'not attempted']++;
+  return counts;
+}
+
+function summarizeTask(task: ClassTask, people: readonly PersonResults[]): TaskResults {
+  const answers = people.map((person) => person.answers[task.id]);
+  const { right, wrong, helped, 'not scored': notScored, 'not attempted': notAttempted } = countResults(answers);
+  const counts = new Map<string, number>();
+  for (const given of answers)
+    if (given?.result === 'wrong' && given.answer !== undefined) counts.set(given.answer, (counts.get(given.answer) ?? 0) + 1);
+  const wrongAnswers = [...counts].map(([answer, count]) => ({ answer, count })).sort((a, b) => b.count - a.count);
+  return { ...task, attempted: right + wrong + helped, right, wrong, helped, notScored, notAttempted, wrongAnswers };
+}
+
+/** Of two tasks with the same share, the one that more people attempted comes first. */
+export const sortHardestFirst = (tasks: readonly TaskResults[]): readonly TaskResults[] =>
+  tasks.filter(({ attempted }) => attempted > 0).sort((a, b) => a.right / a.attempted - b.right / b.attempted || b.attempted - a.attempted);
+
+function findDuplicateNames(people: readonly PersonResults[]): ClassResults['duplicateNames'] {
+  const byName = new Map<string, { readonly name: string; readonly files: string[] }>();
+  for (const { name, file } of people) {
+    const entry = byName.get(name.toLowerCase()) ?? { name, files: [] };
+    entry.files.push(file);
+    byName.set(name.toLowerCase(), entry);
+  }
+  return [...byName.values()].filter(({ files }) => files.length > 1);
+}
+
+/** Collects a class one person at a time, and keeps only what the report needs of each. */
+export class ClassRegister {
+  readonly book: NamedBook;
+  readonly people: PersonResults[] = [];
+  private parsedTasks: readonly BookTask[] | undefined;
+
+  constructor(book: NamedBook) {
+    this.book = book;
+  }
+
+  /** Lazy, because listing them parses the whole book. */
+  private get tasks(): readonly BookTask[] {
+    this.parsedTasks ??= this.book.chapters.flatMap((chapter) => listTasks(chapter, EMPTY_PROGRESS)).map(toBookTask);
+    return this.parsedTasks;
+  }
+
+  add(name: string, file: string, stored: ReaderProgress): void {
+    const { chapters } = this.book;
+    const progress = migrateProgress(stored, chapters);
+    const answers: Record<string, TaskAnswer> = {};
+    for (const entry of this.tasks) {
+      const record = exerciseProgress(progress, entry.item.chapter.slug, entry.item.name);
+      const result = resultOf(entry.task, record);
+      const { attempts, hints } = record;
+      if (result !== 'not attempted') answers[entry.task.id] = { result, answer: answerOf(entry, record), attempts, hints };
+    }
+    const countKind = (kind: ClassTask['kind']): Readonly<Record<TaskResult, number>> =>
+      countResults(this.tasks.filter(({ task }) => task.kind === kind).map(({ task }) => answers[task.id]));
+    const countSolved = (kind: ClassTask['kind']): SolvedCounts => {
+      const { right, wrong, helped } = countKind(kind);
+      return { attempted: right + wrong + helped, solved: right + helped, helped };
+    };
+    const { right, wrong } = countKind('question');
+    const labs = chapters.some(isBuiltInChapter) ? listLabResults(progress) : [];
+    this.people.push({
+      name,
+      file,
+      questions: { answered: right + wrong, right },
+      exercises: countSolved('exercise'),
+      levels: countSolved('level'),
+      written: countKind('written')['not scored'],
+      labs: labs.filter(({ passed }) => passed).map(({ lab }) => lab),
+      answers,
+    });
+  }
+
+  summarize(): ClassResults {
+    const { book, people } = this;
+    const tasks = this.tasks.map(({ task }) => summarizeTask(task, people));
+    const hardest = sortHardestFirst(tasks).map(({ id }) => id);
+    return { book: book.title, people, tasks, hardest, duplicateNames: findDuplicateNames(people) };
+  }
+}

@@ -1,0 +1,167 @@
+import { existsSync, mkdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { CliWorkspace } from '../harness/cli-workspace.ts';
+import { TemporaryHome } from '../harness/terminal.ts';
+
+const LESSON = `---
+title: Shop
+slug: shop
+---
+
+\`\`\`guess
+ask: Who has the **seat**?
+choices: [{ value: ana }, { value: ben, text: "=ben" }, { value: cy }]
+\`\`\`
+
+\`\`\`cap name=seat
+set seat ana
+read seat
+\`\`\`
+
+\`\`\`exercise
+kind: do
+slug: buy
+title: Buy it
+question: Give the seat to ben.
+goal: expect seat@a = ben
+solution: set seat ben
+\`\`\`
+`;
+
+let workspace: CliWorkspace;
+let home: TemporaryHome;
+beforeEach(() => {
+  workspace = new CliWorkspace();
+  home = new TemporaryHome();
+  workspace.writeFile('shop.md', LESSON);
+  mkdirSync(join(workspace.path, 'class'));
+});
+afterEach(() => {
+  workspace.remove();
+  home.remove();
+});
+
+const run = (...args) => workspace.run(['progress', ...args], '', home.env);
+const report = (...args) => run('class', '--book', 'shop.md', ...args);
+const record = (state, fields = {}) => ({ state, attempts: 1, hints: 0, sawSolution: false, ...fields });
+const chose = (choice, state = choice === 0 ? 'solved' : 'missed') => record(state, { choice });
+
+function submit(file, exercises, { name, slug = 'shop', title = 'Shop' } = {}) {
+  const progress = { version: 1, chapters: { [slug]: { exercises } } };
+  const book = { title, chapters: { [slug]: title } };
+  workspace.writeFile(`class/${file}.json`, JSON.stringify({ format: 'cap-tutor progress', version: 1, name, book, progress }));
+}
+
+describe('cap-tutor progress FILE...', () => {
+  it('ranks by the share of those who tried, names the commonest wrong choice, and stores nothing', () => {
+    submit('1', { seat: chose(0), buy: record('solved') }, { name: 'Ana' });
+    submit('ben', { seat: chose(1), buy: record('solved', { sawSolution: true }) });
+    submit('cy', { seat: chose(1), buy: record('skipped', { attempts: 0 }) });
+    submit('dee', { seat: chose(2) });
+    submit('eve', { seat: chose(2, 'skipped') });
+    const { stdout, stderr, code } = report();
+    expect([stderr, code]).toEqual(['', 0]);
+    expect(stdout).toMatch(/^Ana +1 of 1 +1 of 1\nben +0 of 1 +1 of 1 \(1\)\ncy +0 of 1\n/m);
+    expect(stdout).toMatch(
+      /███░{7} .*Who has the seat\?\n +1 of 4 right \(25%\)\n +commonest wrong answer \(2\): =ben\n\n█{5}░{5} .*Buy it/,
+    );
+    expect(stdout).toContain('1 of 2 solved (50%), 1 more after seeing the solution, 3 did');
+    const { tasks, hardest, people } = JSON.parse(report('--json').stdout);
+    expect(hardest).toEqual(['shop/seat', 'shop/buy']);
+    expect(tasks[0]).toMatchObject({ attempted: 4, right: 1, wrong: 3, notScored: 1, notAttempted: 0 });
+    expect(people[3].answers).toEqual({ 'shop/seat': { result: 'wrong', answer: 'cy', attempts: 1, hints: 0 } });
+    expect(existsSync(home.stateFolder)).toBe(false);
+  });
+
+  it('names each bad file with its cause, and reports the others', () => {
+    submit('ana', { seat: chose(0) });
+    submit('other', {}, { slug: 'bank', title: 'Bank' });
+    workspace.writeFile('class/cut.json', '{"format":');
+    workspace.writeFile('class/big.json', ' '.repeat(5 * 1024 * 1024));
+    const { stdout, stderr, code } = report('missing.json');
+    expect([code, stdout.split('\n')[0]]).toEqual([2, 'Shop: 1 person']);
+    for (const cause of [
+      /big\.json: it is larger than 4 MB/,
+      /cut\.json: it is truncated/,
+      /other\.json: .* book "Bank"/,
+      /missing\.json: /,
+    ])
+      expect(stderr).toMatch(cause);
+    expect(JSON.parse(report('--json').stdout).errors).toHaveLength(3);
+    expect(run('class').stderr).toContain('"Shop", which is not built in');
+  });
+
+  it('points out one name in two files, but reads a file that is named twice only once', () => {
+    submit('a', { seat: chose(0) }, { name: 'Zoë' });
+    submit('b', { seat: chose(1) }, { name: ' ZOE\u0308' });
+    const { stdout, stderr, code } = report('class/a.json');
+    expect([code, stdout.split('\n')[0]]).toEqual([0, 'Shop: 2 people']);
+    expect(stdout).toMatch(/ZOË +class.b\.json +0 of 1/);
+    expect(stderr).toMatch(/a\.json and .*b\.json have the same name, "Zoë"/);
+  });
+
+  it('keeps names as text, in the terminal and in a spreadsheet', () => {
+    submit('a', { seat: chose(1) }, { name: ' =SUM(1,"2")\u001b[2J\nZoë' });
+    expect(report().stdout).toContain('=SUM(1,"2")·[2J Zoë');
+    const [header, row] = report('--csv').stdout.split('\r\n');
+    expect(header).toMatch(/^\ufeffname,file,.*Who has the seat\?$/);
+    expect(row).toMatch(/^"'=SUM\(1,""2""\)·\[2J Zoë",class.a\.json,1,0,.*,wrong: =ben$/);
+  });
+
+  it("reads every release's exports of the built-in book, with a page of levels among them", () => {
+    for (const [i, file] of ['424b6a70', '424b6a70/page', '6ff9e2de', '6ff9e2de/page'].entries())
+      workspace.writeFile(`class/${i}.json`, readFileSync(`test/compat/${file}/exported-progress.json`));
+    submit('4', { replicas: record('solved') }, { slug: 'levels', title: 'Break the cluster' });
+    submit('5', {}, { slug: 'cap-60', title: 'CAP in an hour' });
+    const { people, errors } = JSON.parse(run('class', '--json').stdout);
+    expect(people.map(({ questions, levels, labs }) => [questions.right, levels.solved, labs.length])).toEqual([
+      [1, 0, 1],
+      [1, 0, 0],
+      [1, 2, 1],
+      [1, 1, 0],
+      [0, 1, 0],
+    ]);
+    expect(errors).toMatchObject([{ error: expect.stringContaining('"CAP in an hour"') }]);
+    expect(run('class/5.json')).toMatchObject({ code: 0, stdout: expect.stringContaining('CAP in an hour: 1 person') });
+    expect(run('--book', 'levels', '--import', 'class/4.json').code).toBe(0);
+    expect(JSON.parse(run('--json').stdout).levels[0].status).toBe('solved');
+  });
+
+  it('reports an export under the name that it was given', () => {
+    expect(run('--book', 'cap-60', '--export', 'class/a.json', '--name', 'Ana Silva').code).toBe(0);
+    expect(run('class').stdout).toMatch(/^Ana Silva$/m);
+    for (const args of [['--name', 'Ana'], ['--export', 'b.json', '--name', ' '], ['--csv'], ['class', '--import', 'class/a.json']])
+      expect(run(...args)).toMatchObject({ code: 2, stdout: '' });
+  });
+});
+
+describe('cap-tutor author check', () => {
+  const check = (...args) => workspace.run(['author', 'check', '--seeds', '1', ...args]);
+
+  it('checks a folder, and warns like export about a lesson that is left out', () => {
+    workspace.writeFile('class/01-shop.md', LESSON);
+    workspace.writeFile('class/03-demo.cap', 'set x 1\n');
+    const result = check('class');
+    expect(result).toMatchObject({ code: 0, stdout: expect.stringContaining('01-shop.md: no problems') });
+    expect(result.stderr).toContain('"03-demo.cap" is not part of the book');
+    expect(workspace.run(['export', 'class', '-o', 'kit.md']).stderr).toBe(result.stderr);
+    workspace.writeFile('class/02-again.md', LESSON);
+    expect(check('class')).toMatchObject({ code: 1, stdout: expect.stringContaining('slug shop') });
+  });
+
+  it('points out hidden terms only where they are hidden', () => {
+    const summarized = LESSON.replace('slug: shop', 'slug: shop\nsummary: A seat.');
+    expect(check(workspace.writeFile('01-shop.md', summarized)).stdout).toContain('is numbered and has a summary');
+    expect(check(workspace.writeFile('shop.md', summarized)).stdout).not.toContain('★');
+  });
+
+  it("warns about remark's notes, except in code", () => {
+    const { stdout } = check(workspace.writeFile('deck.md', '# One\n\n```text\n???\n```\n\n# Two\n\nText.\n???\nThe answer.\n'));
+    expect(stdout.match(/:\d+:1: advice: remark's/g)).toEqual([":10:1: advice: remark's"]);
+  });
+
+  it('lists the answers that a design accepts', () => {
+    expect(check('cap-60').stdout).toContain('exercise levels accepts\n  write: quorum, read: quorum\n');
+  });
+});
