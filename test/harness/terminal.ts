@@ -223,9 +223,15 @@ export class TemporaryHome {
     };
   }
 
-  remove(): void {
-    // A program that has just lost its terminal may still be saving its state.
-    rmSync(this.path, { recursive: true, force: true, maxRetries: 10 });
+  remove(attempts = 5): void {
+    try {
+      rmSync(this.path, { recursive: true, force: true, maxRetries: 3 });
+    } catch (error) {
+      // A program that has just lost its terminal may still be saving its state, and the retries
+      // of rmSync do not look for new files.
+      if (attempts === 1) throw error;
+      this.remove(attempts - 1);
+    }
   }
 }
 
