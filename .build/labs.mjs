@@ -26,7 +26,7 @@ function readLab(file, common) {
   const unwrap = ({ text }) => text.replaceAll('\n', ' ');
   const code = (tokens) => tokens.map(({ text }) => `${text}\n`).join('\n');
   const fields = load(header, { filename: file });
-  const handlers = [fields.write, 'read', ...(fields.nodes.length > 1 ? ['onMessage'] : [])];
+  const handlers = [fields.write, ...(fields.alsoCas ? ['cas'] : []), 'read', ...(fields.nodes.length > 1 ? ['onMessage'] : [])];
   const signatures = common.get('Signatures').filter(({ text }) => handlers.some((name) => text.includes(`function ${name}(`)));
   return {
     name: basename(file, '.md'),
@@ -36,7 +36,8 @@ function readLab(file, common) {
     starter: code([...common.get('Starter'), ...section('Starter')]),
     blank: code([...common.get('Starter'), ...signatures]),
     solution: code(section('Solution')),
-    scripts: section('Scripts').map(({ text }) => text.split(/\n|; /)),
+    scripts: section('Scripts').flatMap(({ type, text }) => (type === 'code' ? [text.split(/\n|; /)] : [])),
+    editorFiles: { 'lab.d.ts': code(common.get('Declarations')), 'jsconfig.json': code(common.get('Editor settings')) },
   };
 }
 

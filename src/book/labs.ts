@@ -14,6 +14,8 @@ export interface Lab {
   readonly nodes: readonly string[];
   /** The operation that a solution defines besides `read`. */
   readonly write: 'set' | 'add' | 'cas';
+  /** Set if a solution defines `cas` as well, and clients use it on keys that have a value. */
+  readonly alsoCas?: true;
   /** A model of `check`, or `no stale read`. */
   readonly guarantee?: string;
   /**
@@ -30,6 +32,8 @@ export interface Lab {
   readonly solution: string;
   /** The commands of the scripts that are run before the random runs. */
   readonly scripts: readonly (readonly string[])[];
+  /** The files that let an editor complete and check the API, by name. */
+  readonly editorFiles: Readonly<Record<string, string>>;
 }
 
 /** In the order of study. An exported page has none. */

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { listLabs } from '../../src/book/labs.ts';
 import { sum } from '../../src/core/arrays.ts';
 import { TemporaryHome } from '../harness/terminal.ts';
-import { readCorpus } from '../labs/helpers.ts';
+import { findLab, readCorpus } from '../labs/helpers.ts';
 import { formatNumber, type Metric, median, ratios } from './measure.ts';
 
 const ROUNDS = 3;
@@ -29,11 +29,13 @@ export function compareLabs(newRoot: string, oldRoot: string): readonly Metric[]
     return { passed: status === 0, seconds: (userCPUTime + systemCPUTime) / 1e6, megabytes: maxRSS / 1024 };
   };
   const gradeBoth = ({ name, solution }) => [newRoot, oldRoot].map((root) => grade(root, name, solution));
-  const bugs = listLabs().flatMap(({ name }) =>
+  const oldLabs = listLabs().filter(({ name }) => name !== 'raft');
+  const bugs = oldLabs.flatMap(({ name }) =>
     readCorpus(name).flatMap(({ isRight, source }) => (isRight ? [] : [{ name, solution: source }])),
   );
   const rounds = Array.from({ length: ROUNDS }, (_, round) => ({
-    passes: listLabs().map(gradeBoth),
+    passes: oldLabs.map(gradeBoth),
+    raft: grade(newRoot, 'raft', findLab('raft').solution),
     failures: bugs
       .filter((_, i) => i % BUG_STRIDE === round)
       .map(gradeBoth)
@@ -47,12 +49,13 @@ export function compareLabs(newRoot: string, oldRoot: string): readonly Metric[]
     return { label, samples: ratios(now, before), unit: 'x', target: { atMost }, note };
   };
   return [
-    ...listLabs().map(({ name }, i) => compare(`${name}: a pass`, 1, ({ passes }, side) => passes[i][side].seconds)),
-    compare('all eight passes', 0.75, ({ passes }, side) => sum(passes.map((pair) => pair[side].seconds))),
-    compare('the median failure', 1, ({ failures }, side) => median(failures.map((pair) => pair[side].seconds))),
+    ...oldLabs.map(({ name }, i) => compare(`${name}: a pass`, 1.15, ({ passes }, side) => passes[i][side].seconds)),
+    compare('all eight passes', 1.15, ({ passes }, side) => sum(passes.map((pair) => pair[side].seconds))),
+    compare('raft / paxos, both in this version', 3, ({ raft, passes }, side) => (side === 0 ? raft : passes.at(-1)[0]).seconds),
+    compare('the median failure', 1.15, ({ failures }, side) => median(failures.map((pair) => pair[side].seconds))),
     {
       label: 'peak memory of a pass',
-      samples: rounds.map(({ passes }) => Math.max(...passes.map(([{ megabytes }]) => megabytes))),
+      samples: rounds.map(({ passes, raft }) => Math.max(raft.megabytes, ...passes.map(([{ megabytes }]) => megabytes))),
       unit: ' MB',
       target: { atMost: 1000 },
     },

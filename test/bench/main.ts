@@ -16,6 +16,7 @@ import { huntBenchmark } from './suites/hunt.ts';
 import { idleClusterBenchmark } from './suites/idle-cluster.ts';
 import { inputLatencyBenchmark } from './suites/input-latency.ts';
 import { kubernetesBenchmark } from './suites/kubernetes.ts';
+import { labWatchBenchmark } from './suites/lab-watch.ts';
 import { lessonsBenchmark } from './suites/lessons.ts';
 import { linearizabilityBenchmark } from './suites/linearizability.ts';
 import { measureEviction, playBenchmark } from './suites/play.ts';
@@ -35,6 +36,7 @@ const benchmarks: readonly Benchmark[] = [
   scriptLengthBenchmark,
   exportBenchmark,
   classReportBenchmark,
+  labWatchBenchmark,
   huntBenchmark,
   idleClusterBenchmark,
   kubernetesBenchmark,

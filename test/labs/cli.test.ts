@@ -1,9 +1,11 @@
+import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { listLabs } from '../../src/book/labs.ts';
+import { createApi } from '../../src/labs/runtime/api.ts';
 import { CliWorkspace } from '../harness/cli-workspace.ts';
-import { startCapTutor, TemporaryHome, TestTerminal } from '../harness/terminal.ts';
+import { PROJECT_ROOT, startCapTutor, TemporaryHome, TestTerminal } from '../harness/terminal.ts';
 import { findLab } from './helpers.ts';
 
 let place: CliWorkspace;
@@ -48,6 +50,7 @@ describe('cap-tutor lab', () => {
     ['durable', ['set', 'read']],
     ['counter', ['add', 'read', 'onMessage']],
     ['paxos', ['cas', 'read', 'onMessage']],
+    ['raft', ['set', 'cas', 'read', 'onMessage']],
   ])('writes only the signatures of %s with --blank, and overwrites nothing', (name, functions) => {
     expect(run(`lab ${name} --blank`)).toMatchObject({ code: 0, stderr: '' });
     expect(read(`${name}.js`).match(/(?<=^async function )\w+(?=.*\{\}$)/gm)).toEqual(functions);
@@ -55,6 +58,32 @@ describe('cap-tutor lab', () => {
     place.writeFile('own.js', '// mine');
     expect(run(`lab ${name} own.js --blank`)).toMatchObject({ code: 2, stderr: expect.stringContaining('own.js already exists') });
     expect(read('own.js')).toBe('// mine');
+  });
+
+  it('writes declarations that match the runtime and accept every starter, but never over a file', () => {
+    place.writeFile('jsconfig.json', '{}');
+    expect(run('lab abd --blank').stdout).toContain('and lab.d.ts for your editor');
+    expect(read('jsconfig.json')).toBe('{}');
+
+    const declared = [...read('lab.d.ts').matchAll(/^declare \w+ (\w+)/gm)].map(([, name]) => name);
+    expect(declared.sort()).toEqual([...Object.keys(createApi({ realm: {} })), 'me', 'nodes', 'others', 'majority'].sort());
+    const members = [...read('lab.d.ts').matchAll(/^ {2}(\w+)\(/gm)].map(([, name]) => name);
+    const probe = `${declared.map((name) => `void ${name};`).join('')} function set() {}`;
+    place.writeFile('probe.js', `${probe} const read = () => [disk, console].flatMap(Object.keys).join('-');`);
+    expect(run('run --code probe.js --json -', 'read x').stdout).toContain(members.join('-'));
+
+    place.writeFile('jsconfig.json', findLab('abd').editorFiles['jsconfig.json']);
+    for (const { name, starter, solution } of listLabs()) {
+      place.writeFile(`${name}.js`, starter);
+      place.writeFile(`${name}-solution.js`, solution);
+    }
+    place.writeFile('probe.js', 'disk.put("x", 1);');
+    const tsc = join(PROJECT_ROOT, 'node_modules/typescript/bin/tsc');
+    const { stdout } = spawnSync(process.execPath, [tsc, '-p', 'jsconfig.json', '--pretty', 'false'], {
+      cwd: place.path,
+      encoding: 'utf8',
+    });
+    expect(stdout.trim().split('\n')).toEqual([expect.stringMatching(/^probe\.js.*'put' does not exist/)]);
   });
 
   it('gives the same results in any time zone and locale', () => {
@@ -77,7 +106,7 @@ describe('cap-tutor lab', () => {
   });
 
   it.each([
-    ['lab raft', 'the labs are durable, backup'],
+    ['lab zab', 'the labs are durable, backup'],
     ['lab abd missing.js', 'missing.js'],
     ['lab abd --seed x', '--seed'],
     ['lab abd --watch --json', 'cannot be used with'],
@@ -122,6 +151,11 @@ describe('cap-tutor lab', () => {
     }
     expect(term.screen()).toMatch(/✗ durable: not linearizable.*the power loss erased.*Hint 3 of 3/s);
     expect(term.screen()).not.toContain('Hint 2');
+    term.send('s');
+    await term.waitForText('Press s again');
+    expect(term.screen()).not.toContain('function read');
+    term.send('f');
+    await term.waitUntil((screen) => /Press s again.*✗ durable/s.test(screen));
     term.send('o');
     // Until the prompt is drawn, the terminal itself would consume Ctrl-D.
     await term.waitUntil((screen) => /Ctrl-D leaves the prompt\.\nmine .*>/.test(screen));
@@ -131,8 +165,8 @@ describe('cap-tutor lab', () => {
     place.writeFile('durable.js', 'function (');
     await term.waitForText('durable.js:1:10: SyntaxError');
     place.writeFile('durable.js', findLab('durable').solution);
-    await term.waitForText('random runs');
-    expect(term.screen()).toContain('SyntaxError');
+    await term.waitUntil((screen) => /The last failure is gone.*random runs/s.test(screen));
+    expect(term.screen()).not.toContain('✗');
     term.send('\u0003');
     expect((await term.waitForExit()).code).toBe(130);
   });

@@ -28,6 +28,7 @@ const STARTER_FAILURES = {
   quorum: 'no stale read',
   abd: 'linearizable',
   paxos: 'linearizable',
+  raft: 'linearizable',
 };
 
 const SAME_ENTRY = 'it only replaces an entry with itself';
@@ -64,22 +65,22 @@ function expectShortFailure(name, source, seed = 1, maxLength = MAX_SCRIPT_LENGT
   const { passed, failure } = grade(name, source, undefined, seed);
   expect(passed).toBe(false);
   expect(failure.script.length).toBeLessThanOrEqual(maxLength);
-  if (failure.check !== 'no errors') expectToReproduce(failure.script);
+  if (failure.check !== 'no errors') expectToReproduce(failure.script, name === 'counter' ? 0 : 'none');
   return failure;
 }
 
 /** The printed script must give the printed reads in an ordinary session too. */
-function expectToReproduce(script) {
+function expectToReproduce(script, noValue) {
   const session = openSession();
   for (const { command } of script) expect(executeLine(session, command).at(-1).problem).toBeUndefined();
   const reads = [...session.state.results.map.values()].filter(({ kind, outcome }) => kind === 'read' && outcome === 'ok');
-  expect(reads.map(({ n }) => script[n - 1].result)).toEqual(reads.map(({ value }) => String(value ?? 'none')));
+  expect(reads.map(({ n }) => script[n - 1].result)).toEqual(reads.map(({ value }) => String(value ?? noValue)));
 }
 
 describe.each(listLabs())('the lab $name', ({ name, starter, solution, hints }) => {
   it('has a starter that fails for its own reason, graded hints, and a solution that passes', () => {
     expect(expectShortFailure(name, starter).check).toBe(STARTER_FAILURES[name]);
-    expect(hints).toHaveLength(3);
+    expect(hints).toHaveLength(name === 'raft' ? 5 : 3);
     expect(grade(name, solution, RUNS_OF_A_PASS)).toMatchObject({ passed: true });
   });
 
@@ -89,7 +90,8 @@ describe.each(listLabs())('the lab $name', ({ name, starter, solution, hints }) 
       else expect(expectShortFailure(name, source, seed, LONGER_SCRIPTS[title]).check).not.toBe('no errors');
   });
 
-  it.skipIf(!isThoroughMode).each(listMutants(solution))('grades the mutant at line $name', (mutant) => {
+  // Much of Raft only saves time, so its corpus has chosen mutants instead.
+  it.skipIf(!isThoroughMode || name === 'raft').each(listMutants(solution))('grades the mutant at line $name', (mutant) => {
     if (`${name} ${mutant.name}` in CORRECT_MUTANTS) expect(grade(name, mutant.source)).toMatchObject({ passed: true });
     else expectShortFailure(name, mutant.source);
   });

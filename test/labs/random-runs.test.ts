@@ -14,12 +14,12 @@ import { LEARNER_SYSTEM, registerLearnerSystem } from '../../src/systems/index.t
 import { executeLine } from '../harness/session-scripts.ts';
 import { findLab } from './helpers.ts';
 
-/** Runs with these numbers are scheduled in all three labs, except the last, which is long. */
-const RUNS = [...Array.from({ length: 20 }, (_, i) => 8 * i + 1), 100];
+/** The first twenty are scheduled in all these labs. The others have a catch-up, a repeated value and many writes. */
+const RUNS = [...Array.from({ length: 20 }, (_, i) => 8 * i + 1), 2, 27, 6, 46, 100];
 
 afterAll(() => registerLearnerSystem(undefined));
 
-it.each(['paxos', 'abd', 'causal'])('a scheduled run of %s has the same history as its script in a session', (name) => {
+it.each(['paxos', 'abd', 'causal', 'raft'])('a scheduled run of %s has the same history as its script in a session', (name) => {
   const lab = findLab(name);
   registerLearnerSystem(createLearnerSystem(compileCode({ file: 'store.js', source: lab.solution })));
   const statements = new StatementCache(openSession(), LEARNER_SYSTEM);
@@ -29,6 +29,8 @@ it.each(['paxos', 'abd', 'causal'])('a scheduled run of %s has the same history 
     executeRandomRun(new RandomScript(run, new SeededRandom(1, 'lab', n)), n);
     const session = openSession();
     for (const line of [formatUseCommand(run.trial.setup), ...run.trial.lines]) executeLine(session, line);
+    const values = run.trial.lines.flatMap((line) => /^(?:set|cas) .*(v\d+)/.exec(line)?.[1] ?? []);
+    if (name === 'paxos' || n % 10 !== 6) expect(new Set(values).size).toBe(values.length);
     expect(operationHistoryOf(run.trial.state).length).toBeGreaterThan(1);
     expect(operationHistoryOf(session.state)).toEqual(operationHistoryOf(run.trial.state));
   }

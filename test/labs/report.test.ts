@@ -1,15 +1,16 @@
 import { afterAll, describe, expect, it } from 'vitest';
 import { openSession } from '../../src/commands/index.ts';
 import { describeGrade } from '../../src/frontends/labs/describe-lab.ts';
-import { loadCode } from '../../src/frontends/labs/load-code.ts';
+import { compileCode, loadCode } from '../../src/frontends/labs/load-code.ts';
 import { parseClusterSetup } from '../../src/hunt/run-trials.ts';
 import { StatementCache } from '../../src/hunt/trial.ts';
 import { describeFailure } from '../../src/labs/grading/failure.ts';
+import { gradeSolution } from '../../src/labs/grading/grade.ts';
 import { LabRun } from '../../src/labs/grading/lab-run.ts';
 import { registerLearnerSystem } from '../../src/systems/index.ts';
 import { render } from '../../src/view/render.ts';
 import { executeLine, formatReply } from '../harness/session-scripts.ts';
-import { findLab } from './helpers.ts';
+import { findLab, grade } from './helpers.ts';
 
 afterAll(() => registerLearnerSystem(undefined));
 
@@ -48,7 +49,7 @@ const withFunction = (name, code) => `${findLab(name).solution.replace(/function
 describe('the changes on disk', () => {
   it('show a write that a power loss erased', () => {
     const text = report('durable', findLab('durable').starter, 'set x apple; powerloss a; restart; read x');
-    expect(text).toContain('a #2 x = "apple" #2: set x apple a #3 the power loss erased that change, which was not flushed');
+    expect(text).toContain('a #2 ✗ x = "apple" #2: set x apple a #3 the power loss erased the change marked ✗, which was not flushed');
   });
 
   it('show a lost update, and blame no flush', () => {
@@ -70,13 +71,15 @@ describe('the changes on disk', () => {
     const source = `const read = (key) => disk.get(key);
       const onMessage = ({ key, n }) => disk.set(key, (disk.get(key) ?? 0) + n);
       function add(key, n) { onMessage({ key, n }); for (const ms of [1, 500]) setTimeout(() => send(others, { key, n }), ms); }`;
-    expect(report('counter', source, 'add x 8 @b; wait 10s; read x@a')).toContain('x = 8 from b: x 8 a #3 x = 16 from b: x 8');
+    expect(report('counter', source, 'add x 8 @b; wait 10s; read x@a')).toContain('a c #3 x = 8 from b: x 8 a c #3 x = 16 from b: x 8');
   });
 
   it('show a message that a node ignored', () => {
     const source = withFunction('gossip', 'function isNewer(entry, other) { return !other || entry.time > other.time; }');
     const text = report('gossip', source, 'set x apple @a; set x banana @b; wait 10s; read x@a; read x@b');
-    expect(text).toContain('a #2 x = {value:"apple",time:1} #2: set x apple a #4 no change by the message from b: gossip x banana 1');
+    expect(text).toMatch(
+      /a #2 x = \{value:"apple",time:1\} #2: set x apple .* a (c )?#4 no change by the message from b: gossip x banana 1/,
+    );
   });
 
   it('show a write that its own node replaced with an older one', () => {
@@ -89,16 +92,63 @@ describe('the changes on disk', () => {
     const source = `function read() {}
       function set(key, value) { disk.set('state', { log: [...(disk.get('state')?.log ?? []), { key, value }], term: 1 }); }`;
     const text = report('durable', source, `${Array.from({ length: 70 }, (_, i) => `set x v${i}`).join('; ')}; read x`);
-    expect(text).toContain('(4 of 70)');
+    expect(text).toContain('(6 of 70)');
+    expect(text).toContain('`--full` shows them');
     expect(text).toContain('a #71 state.log[69] = {key:"x",value:"v69"} #71: set x v69');
   });
 });
 
+describe('the messages received', () => {
+  const COUNTS_DUPLICATES = `const calls = new Map();
+    const quorum = (body) => new Promise((resolve) => {
+      const id = me + calls.size;
+      calls.set(id, { replies: [], resolve });
+      for (const ms of [1, 200]) setTimeout(() => send(nodes, { ...body, id }), ms);
+    });
+    function onMessage({ type, id, key, value }, from) {
+      if (type === 'put') disk.set(key, value);
+      if (type !== 'reply') return send(from, { type: 'reply', id, value: disk.get(key) ?? null });
+      const call = calls.get(id);
+      if (call.replies.push(value) === majority) call.resolve(call.replies.find(Boolean));
+    }
+    const set = (key, value) => quorum({ type: 'put', key, value });
+    const read = (key) => quorum({ type: 'get', key });`;
+
+  it("include the node's own, count equal ones, and end at the reply", () => {
+    const text = report('quorum', COUNTS_DUPLICATES, 'partition c; set x apple; read x@c; wait 1s');
+    expect(text).toContain('a #3 from a: put x apple a0 a #3 from a, b: reply a0 apple c #4');
+    expect(text).toContain('c #4 from c (2 times): get x c0 c #4 from c (2 times): reply c0 none Changes');
+  });
+
+  it('show a local read, and retries do not hide the election', () => {
+    const source = findLab('raft').solution.replace("submit(['read', key])", 'values.get(key)');
+    const text = report('raft', source, 'wait 1s; partition a; set y one @a; set x apple @b; read x@a');
+    expect(text).toContain('a #6 none');
+    expect(text).toMatch(/a #2 vote = .* #4 vote = \{term:2/);
+  });
+});
+
 describe('the reason', () => {
+  it('names no source for a value that was written twice', () => {
+    const source = "const read = () => (disk.get('x') === 'on' ? 'off' : 'on'); const set = (key, value) => disk.set(key, value);";
+    const text = report('durable', source, 'set x on; set x off; set x on; set x off; read x');
+    expect(text).toMatch(/wrote off and #6 read on, which no order of the operations allows/);
+  });
+
+  it('says that a counter returned 0', () => {
+    const text = report('counter', 'const read = () => 0; function add() {}', 'add x 1; wait 10s; read x');
+    expect(text).toMatch(/a returned 0, .* read x 0 /);
+  });
+
+  it('says what a `cas` cannot have found', () => {
+    const source = 'function read() {} function set() {} const cas = () => true;';
+    expect(report('raft', source, 'set x apple; cas x pear plum')).toContain('returned true, although x cannot have been pear');
+  });
+
   it('says that both `cas` calls returned true', () => {
     const text = report('paxos', 'function read() {} const cas = () => true;', 'cas x none apple; cas x none banana');
     expect(text).toContain('Both `cas` calls (#2 and #3) returned true');
-    expect(text).toContain('cas x none banana true No disk changed.');
+    expect(text).toMatch(/cas x none banana true .* a #2 none a #3 none No disk changed\./);
   });
 
   it('does not take a `cas` for a read, or its own timer for a fault', () => {
@@ -129,6 +179,24 @@ describe('the reason', () => {
   });
 });
 
+describe('the last failure', () => {
+  function regrade(name, source) {
+    const { failure } = grade(name, findLab(name).starter);
+    const events = [];
+    const plan = { seed: 1, hasScripts: true, runs: [], lastFailure: failure, onLastFailureGone: () => events.push('gone') };
+    const result = gradeSolution(findLab(name), compileCode({ file: 'store.js', source }), plan);
+    return [...events, result.passed ? 'passed' : result.isRepeat ? 'repeated' : 'failed'];
+  }
+
+  it.each([
+    ['abd', 'repeated'],
+    ['gossip', 'failed'],
+  ])('of %s is gone only if its script passes', (name, withStarter) => {
+    expect(regrade(name, findLab(name).starter)).toEqual([withStarter]);
+    expect(regrade(name, findLab(name).solution)).toEqual(['gone', 'passed']);
+  });
+});
+
 describe('console.log', () => {
   const source = `console.log('up');
     function read() {}
@@ -137,6 +205,12 @@ describe('console.log', () => {
   it('is in the report, as text', () => {
     expect(report('durable', source, 'set x v; read x')).toContain('a #2 · = "·" #2: set x v console.log: a #1 up a #2 0 ·[2J');
     expect(report('durable', source, 'set x cranberry; read x')).toContain('console.log (the last 6 of 10): a #2 3');
+  });
+
+  it('is printed whole by `log`, also from before a crash, and a flood is cut with a notice', () => {
+    loadCode({ file: 'store.js', source });
+    expect(print('set x ab; crash a; restart; log a')).toMatch(/a up a #1 0 ·\[2J a #1 1 ·\[2J a #3 up\s*$/);
+    expect(print(`set x ${'v'.repeat(200)}; `.repeat(6).concat('log'))).toContain('the last 1000 of 1203 lines; last=1203 shows them all');
   });
 
   it('is in the diagram, which shows the end of an `ask` once', () => {

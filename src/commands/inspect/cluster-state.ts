@@ -17,6 +17,7 @@ import { legendBlock } from '../../view/cluster/symbols.ts';
 import { figureBlock } from '../../view/diagram/figure.ts';
 import { isDown, type NodeOverview } from '../../view/view-model.ts';
 import { noArgumentsParser, rejectExtraArguments } from '../arguments.ts';
+import { listPrintedLines } from './printed-lines.ts';
 
 export const showCommand: Command<null> = {
   verb: 'show',
@@ -146,8 +147,10 @@ export const logCommand: Command<{ readonly word: WordToken | null; readonly las
     if (count === undefined || /^[1-9]\d*$/.test(count.text)) return { word, last: Number(count?.text ?? Number.POSITIVE_INFINITY) };
     return new Problem('last= must be a number of lines, at least 1', 'for example: log a last=2', statement.place);
   },
-  run: synchronousCommand((context: CommandContext, { word, last }): CommandResult | Problem => {
+  *run(context: CommandContext, { word, last }): Generator<void, CommandResult | Problem> {
     const selected = selectNodes(context, word);
-    return isProblem(selected) ? selected : { blocks: renderLogs(context, selected, last) };
-  }),
+    if (isProblem(selected)) return selected;
+    const { printRule } = context.state.system;
+    return { blocks: printRule ? yield* listPrintedLines(context, printRule, selected, last) : renderLogs(context, selected, last) };
+  },
 };

@@ -23,6 +23,7 @@ Examples:
 const MODES = {
   watch: 'grade again on every save',
   open: 'open a failure at the prompt',
+  full: 'show every row of a report',
   task: 'show the task',
   hint: 'show the next hint',
   solution: 'show a commented solution',

@@ -6,7 +6,7 @@ import { type Grade, mergeGrades, RANDOM_RUNS, stoppedGrade } from '../../labs/g
 import { clearHeapOptions } from '../io/memory-guard.ts';
 import { errorCodeOf } from '../io/output.ts';
 import { ProgressMeter } from '../io/progress-meter.ts';
-import type { GradeMessage, GradeRequest, GradeWorkerData } from './grade-worker.ts';
+import { type GradeMessage, type GradeRequest, type GradeWorkerData, LAST_FAILURE_GONE } from './grade-worker.ts';
 import { cpuTimeMs, MAX_STEP_MS } from './sandbox.ts';
 import { SharedRuns } from './shared-runs.ts';
 
@@ -17,13 +17,24 @@ const RESOURCE_LIMITS = { maxOldGenerationSizeMb: 260, maxYoungGenerationSizeMb:
 const RUNS_BEFORE_MORE_THREADS = 150;
 const POLL_INTERVAL_MS = 50;
 
+export interface GradeControl {
+  readonly signal?: AbortSignal;
+  readonly onLastFailureGone?: () => void;
+}
+
 /** Resolves to undefined if `signal` aborts the grading. */
-export async function gradeInWorkers(request: GradeRequest, signal?: AbortSignal): Promise<Grade | Problem | undefined> {
+export async function gradeInWorkers(
+  request: GradeRequest,
+  { signal, onLastFailureGone }: GradeControl = {},
+): Promise<Grade | Problem | undefined> {
   clearHeapOptions();
   const threads = Math.min(MAX_THREADS, availableParallelism());
   const runs = SharedRuns.create(threads);
   const meter = new GradeProgressMeter(process.stderr);
-  const first = new GradeThread(request, runs, 0);
+  const first = new GradeThread(request, runs, 0, () => {
+    meter.clear();
+    onLastFailureGone?.();
+  });
   const started = [first];
   const timer = setInterval(() => {
     meter.show(runs);
@@ -53,7 +64,7 @@ class GradeThread {
   private stop: (cause: string) => void = () => {};
   private last = { step: 0, cpuMs: 0 };
 
-  constructor(request: GradeRequest, runs: SharedRuns, thread: number) {
+  constructor(request: GradeRequest, runs: SharedRuns, thread: number, onLastFailureGone?: () => void) {
     this.runningStep = () => runs.stepOf(thread);
     this.worker = new Worker(new URL('./cli.js', import.meta.url), {
       argv: ['lab-worker'],
@@ -65,7 +76,7 @@ class GradeThread {
         runs.stop();
         resolve(stoppedGrade(`${request.code.file}: ${cause}`));
       };
-      this.worker.on('message', resolve);
+      this.worker.on('message', (message) => (message === LAST_FAILURE_GONE ? onLastFailureGone?.() : resolve(message)));
       this.worker.on('error', (error) =>
         errorCodeOf(error) === 'ERR_WORKER_OUT_OF_MEMORY' ? this.stop('the code ran out of memory') : reject(error),
       );

@@ -1,7 +1,7 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import type { Lab } from '../../book/labs.ts';
 import { isProblem, type Problem } from '../../core/problem.ts';
-import { type Grade, gradeSolution, stoppedGrade } from '../../labs/grading/grade.ts';
+import { type Grade, type GradePlan, gradeSolution, stoppedGrade } from '../../labs/grading/grade.ts';
 import { createEngine } from '../../labs/runtime/engine.ts';
 import type { Code } from './load-code.ts';
 import { createSandbox } from './sandbox.ts';
@@ -11,6 +11,7 @@ export interface GradeRequest {
   readonly lab: Lab;
   readonly code: Code;
   readonly seed: number;
+  readonly lastFailure?: GradePlan['lastFailure'];
 }
 
 export interface GradeWorkerData extends GradeRequest {
@@ -19,7 +20,10 @@ export interface GradeWorkerData extends GradeRequest {
   readonly thread: number;
 }
 
-/** A worker's only message. */
+/** Sent before the result, if the script of `lastFailure` passes. */
+export const LAST_FAILURE_GONE = 'gone';
+
+/** A worker's result. */
 export type GradeMessage = Grade | Pick<Problem, 'what' | 'remedy'>;
 
 /** Does one thread's part of the grading. Returns false if called on the main thread. */
@@ -28,7 +32,7 @@ export function runGradeWorker(): boolean {
   return parentPort !== null;
 }
 
-function grade({ lab, code, seed, cells, thread }: GradeWorkerData): GradeMessage {
+function grade({ lab, code, seed, lastFailure, cells, thread }: GradeWorkerData): GradeMessage {
   const runs = new SharedRuns(cells);
   const sandbox = createSandbox();
   const engine = createEngine(code.file, code.source, {
@@ -44,5 +48,12 @@ function grade({ lab, code, seed, cells, thread }: GradeWorkerData): GradeMessag
   });
   if (isProblem(engine)) return { what: engine.what, remedy: engine.remedy };
   if ('text' in engine) return stoppedGrade(engine.text);
-  return gradeSolution(lab, engine, { seed, hasScripts: thread === 0, runs: runs.take(), onFailure: () => runs.stop() });
+  return gradeSolution(lab, engine, {
+    seed,
+    hasScripts: thread === 0,
+    runs: runs.take(),
+    onFailure: () => runs.stop(),
+    lastFailure: thread === 0 ? lastFailure : undefined,
+    onLastFailureGone: () => parentPort?.postMessage(LAST_FAILURE_GONE),
+  });
 }

@@ -1,5 +1,6 @@
 import { lstatSync } from 'node:fs';
-import { labProgress, listLabs } from '../../book/labs.ts';
+import { dirname, join } from 'node:path';
+import { type Lab, labProgress, listLabs } from '../../book/labs.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
 import { clipInput, joinWithAnd, toJsonLine } from '../../core/text.ts';
 import { labTable } from '../../reader/progress/labs.ts';
@@ -13,7 +14,7 @@ import { isFolder, listClassFiles } from '../io/class-files.ts';
 import { isPattern } from '../io/file-patterns.ts';
 import { renderOptionsFor } from '../io/output.ts';
 import { loadProgress } from '../io/progress-file.ts';
-import { describeTask, GAP, withCode } from './describe-lab.ts';
+import { describeTask, GAP, NO_LIMITS, USUAL_LIMITS, withCode } from './describe-lab.ts';
 import { gradeClass } from './grade-class.ts';
 import { LabWatcher } from './watch.ts';
 import { Workbench, type WorkbenchOptions } from './workbench.ts';
@@ -26,6 +27,7 @@ export interface LabArgs {
   readonly ascii?: boolean;
   readonly blank?: boolean;
   readonly json?: boolean;
+  readonly full?: boolean;
   readonly watch?: boolean;
   readonly open?: boolean;
   readonly task?: boolean;
@@ -57,11 +59,13 @@ export async function runLabCommand(args: LabArgs, runRepl: WorkbenchOptions['ru
   if (solution) workbench.printSolution();
   if (task || hint || solution) return EXIT_CODE.ok;
   const { path } = workbench.options;
-  const isNew = blank ? writeStarter(lab.blank, path) : file === undefined && writeStarter(lab.starter, path);
+  const isNew = blank ? writeNewFile(lab.blank, path) : file === undefined && writeNewFile(lab.starter, path);
   if (isProblem(isNew)) return reportProblem(isNew);
   if (blank && !isNew)
     return reportProblem(new Problem(`${path} already exists`, 'name another file after the lab, or omit --blank to grade this one'));
-  if (isNew && !args.json) workbench.print(...describeTask(lab), GAP, textBlock([`Wrote a starter to ${path}.`]));
+  const extras = isNew ? writeEditorFiles(lab, path) : [];
+  const wrote = `Wrote a starter to ${path}${extras.length === 0 ? '' : `, and ${joinWithAnd(extras)} for your editor`}.`;
+  if (isNew && !args.json) workbench.print(...describeTask(lab), GAP, textBlock([wrote]));
   if (watch) return new LabWatcher(workbench).run(isNew);
   if (blank) return EXIT_CODE.ok;
   if (isNew && !args.json) workbench.print(GAP);
@@ -80,15 +84,19 @@ function printLabs({ json, ascii }: LabArgs): number {
 }
 
 /** Returns false if anything has that name already. */
-function writeStarter(starter: string, path: string): boolean | Problem {
+function writeNewFile(text: string, path: string): boolean | Problem {
   try {
     if (lstatSync(path, { throwIfNoEntry: false }) !== undefined) return false;
-    createFile(path, starter);
+    createFile(path, text);
     return true;
   } catch (error) {
     return explainWriteError(`${path} cannot be written`, error, 'start the lab in another folder');
   }
 }
+
+/** Returns the names of those that it wrote. The lab works without them, so a failure is not reported. */
+const writeEditorFiles = ({ editorFiles }: Lab, starter: string): readonly string[] =>
+  Object.entries(editorFiles).flatMap(([name, text]) => (writeNewFile(text, join(dirname(starter), name)) === true ? [name] : []));
 
 async function gradeOnce(workbench: Workbench, args: LabArgs): Promise<number> {
   const result = await workbench.grade();
@@ -97,7 +105,7 @@ async function gradeOnce(workbench: Workbench, args: LabArgs): Promise<number> {
   const { lab, path, seed } = workbench.options;
   const { code, grade } = result;
   if (args.json) process.stdout.write(`${toJsonLine({ format: 1, lab: lab.name, file: path, seed, ...grade })}\n`);
-  else workbench.print(...workbench.describeGrade(grade));
+  else workbench.print(...workbench.describeGrade(grade, args.full ? NO_LIMITS : USUAL_LIMITS));
   if (grade.passed) return EXIT_CODE.ok;
   const { failure } = grade;
   if (args.json || failure.script.length === 0) return EXIT_CODE.checkFailed;

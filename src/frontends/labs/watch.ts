@@ -1,13 +1,14 @@
 import { unwatchFile, watchFile } from 'node:fs';
 import { isProblem } from '../../core/problem.ts';
 import { sanitizeForTerminal } from '../../core/text.ts';
+import type { LabFailure } from '../../labs/grading/failure.ts';
 import type { Grade } from '../../labs/grading/grade.ts';
 import { type Block, styled, textBlock } from '../../view/block.ts';
 import { formatErrorMessage } from '../diagnostics.ts';
 import { EXIT_CODE } from '../exit-codes.ts';
 import { canRedraw } from '../io/output.ts';
 import { setTerminalOwner, suspend } from '../io/suspend.ts';
-import { describeTask, GAP, type ReportLimits } from './describe-lab.ts';
+import { describeTask, GAP, NO_LIMITS, type ReportLimits } from './describe-lab.ts';
 import type { GradedCode, Workbench } from './workbench.ts';
 
 /** Polling also sees an editor that saves by replacing the file. */
@@ -15,12 +16,12 @@ const POLL_INTERVAL_MS = 150;
 const screenRows = (): number => process.stdout.rows || 24;
 /** Scrolls the screen's text away, so that it stays in the scrollback. */
 const newScreen = (): string => (canRedraw(process.stdout) ? `${'\n'.repeat(screenRows())}\u001b[H` : '\n');
-/** From the whole report to the least of it. Evidence goes before commands do. */
+/** From the usual report to the least of it. Evidence goes before commands do. */
 const REPORT_SIZES: readonly ReportLimits[] = [
-  ...[6, 3, 2].map((rows) => ({ commands: Infinity, changes: rows, logs: rows })),
-  ...[Infinity, 12, 9].map((commands) => ({ commands, changes: 1, logs: 1 })),
-  ...[12, 9, 6, 3].map((commands) => ({ commands, changes: 0, logs: 0 })),
-];
+  ...[6, 3, 2].map((rows) => ({ commands: Infinity, rows })),
+  ...[Infinity, 12, 9].map((commands) => ({ commands, rows: 1 })),
+  ...[12, 9, 6, 3].map((commands) => ({ commands, rows: 0 })),
+].map(({ commands, rows }) => ({ commands, messages: rows, changes: rows, logs: rows, remedy: 'Press `f` for the full report.' }));
 const [CTRL_C, CTRL_D, CTRL_Z] = ['\u0003', '\u0004', '\u001a'];
 
 /** `lab --watch`: grades on every save, and answers keys in between. */
@@ -29,6 +30,9 @@ export class LabWatcher {
   private readonly hasKeys = process.stdin.isTTY === true;
   private grading: AbortController | undefined;
   private graded: GradedCode | undefined;
+  /** It outlasts a save with a syntax error. */
+  private lastFailure: LabFailure | undefined;
+  private lastKey = '';
   private isAtPrompt = false;
   private changedAtPrompt = false;
   private exit: (code: number) => void = () => {};
@@ -73,13 +77,15 @@ export class LabWatcher {
     else if (keys === CTRL_Z) suspend();
     else if (keys === '\r') this.onSave();
     else if (this.grading === undefined) this.answer(keys);
+    this.lastKey = keys;
   };
 
   private answer(key: string): void {
-    const { workbench } = this;
+    const { workbench, graded } = this;
     const printers: Readonly<Record<string, () => void>> = {
       h: () => workbench.print(workbench.takeHint()),
-      s: () => workbench.printSolution(),
+      s: () => (this.lastKey === 's' ? workbench.printSolution() : workbench.print(textBlock(['Press s again to see the solution.']))),
+      ...(graded?.grade.passed === false && { f: () => workbench.print(...workbench.describeGrade(graded.grade, NO_LIMITS)) }),
       t: () => workbench.print(...describeTask(workbench.options.lab)),
     };
     if (key === 'o') this.open().catch(this.fail);
@@ -102,8 +108,14 @@ export class LabWatcher {
     const grading = new AbortController();
     this.grading = grading;
     this.graded = undefined;
-    // The last result stays on the screen until there is a new one.
-    const result = await workbench.grade(grading.signal);
+    const onLastFailureGone = (): void => {
+      if (grading.signal.aborted) return;
+      this.lastFailure = undefined;
+      process.stdout.write(newScreen());
+      workbench.print(textBlock([styled('✓ The last failure is gone: its script passes now.', 'ok')], ['Searching for other failures.']));
+    };
+    // Otherwise the last result stays on the screen until there is a new one.
+    const result = await workbench.grade({ signal: grading.signal, onLastFailureGone }, this.lastFailure);
     if (result === undefined || grading.signal.aborted) return;
     this.grading = undefined;
     if (isProblem(result)) {
@@ -112,6 +124,7 @@ export class LabWatcher {
       this.printKeys();
     } else {
       this.graded = result;
+      if (!result.grade.passed && result.grade.failure.script.length > 0) this.lastFailure = result.grade.failure;
       this.showGrade(result.grade);
     }
   }
@@ -120,8 +133,9 @@ export class LabWatcher {
   private showGrade(grade: Grade, hint?: Block): void {
     const { workbench } = this;
     const keys = this.describeKeys();
+    const repeat = !grade.passed && grade.isRepeat ? [textBlock([styled('The last script still fails.', 'dim')])] : [];
     const screens = REPORT_SIZES.flatMap((limits) => {
-      const report = [...workbench.describeGrade(grade, limits), ...(hint === undefined ? [] : [GAP, hint])];
+      const report = [...repeat, ...workbench.describeGrade(grade, limits), ...(hint === undefined ? [] : [GAP, hint])];
       return [
         [...report, GAP, ...keys],
         [...report.filter((block) => block !== GAP), ...keys.slice(-1)],

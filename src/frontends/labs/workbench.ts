@@ -11,7 +11,7 @@ import { renderOptionsFor } from '../io/output.ts';
 import { BUILT_IN_FILE, loadProgress, saveProgress } from '../io/progress-file.ts';
 import type { ReplOptions } from '../repl/repl.ts';
 import { describeGrade, describeHint, GAP, type ReportLimits, withCode } from './describe-lab.ts';
-import { gradeInWorkers } from './grade-in-workers.ts';
+import { type GradeControl, gradeInWorkers } from './grade-in-workers.ts';
 import { type Code, loadCode, readCode } from './load-code.ts';
 
 export interface WorkbenchOptions {
@@ -44,12 +44,12 @@ export class Workbench {
     return render(blocks, renderOptionsFor(process.stdout, this.options.ascii));
   }
 
-  /** Grades the file as it is now, and stores a pass. Resolves to undefined if `signal` aborts it. */
-  async grade(signal?: AbortSignal): Promise<GradedCode | Problem | undefined> {
+  /** Grades the file as it is now, and stores a pass. Resolves to undefined if it is aborted. */
+  async grade(control?: GradeControl, lastFailure?: LabFailure): Promise<GradedCode | Problem | undefined> {
     const { lab, path, seed } = this.options;
     const code = readCode(path);
     if (isProblem(code)) return code;
-    const grade = await gradeInWorkers({ lab, code, seed }, signal);
+    const grade = await gradeInWorkers({ lab, code, seed, lastFailure }, control);
     if (grade === undefined || isProblem(grade)) return grade;
     if (grade.passed) this.record({ state: 'solved' });
     return { code, grade };
@@ -87,7 +87,7 @@ export class Workbench {
   async openFailure(code: Code, { script, op }: LabFailure): Promise<number> {
     const problem = loadCode(code);
     if (problem !== undefined) return reportProblem(problem);
-    const commands = op === undefined ? '`play`, `show` and `undo`' : `\`why ${op}\`, \`play ${op}\`, \`diagram\` and \`undo\``;
+    const commands = op === undefined ? '`play`, `show`, `log` and `undo`' : `\`why ${op}\`, \`play ${op}\`, \`log\` and \`undo\``;
     const opening = {
       lines: script.map(({ command }) => command),
       advice: [GAP, textBlock(withCode(`Try ${commands}. Ctrl-D leaves the prompt.`))],

@@ -1,21 +1,25 @@
 import { openSession } from '../../commands/index.ts';
+import { groupBy } from '../../core/arrays.ts';
 import type { MachineId, OpId } from '../../core/ids.ts';
 import { isProblem } from '../../core/problem.ts';
 import { clipInput } from '../../core/text.ts';
+import type { Operation } from '../../history/operation.ts';
 import { StatementCache, Trial } from '../../hunt/trial.ts';
 import { operationHistoryOf } from '../../session/history-operations.ts';
 import { SessionState } from '../../session/state.ts';
-import { TRACE_BOOT, TRACE_CALL_CLOSED, TRACE_MESSAGE, TRACE_REASON, TRACE_TIMER, Trace } from '../../sim/trace.ts';
+import { TRACE_BOOT, TRACE_CALL_CLOSED, TRACE_REASON, TRACE_TIMER, Trace } from '../../sim/trace.ts';
 import { LEARNER_SYSTEM } from '../../systems/index.ts';
 import type { DiskRecord } from '../runtime/types.ts';
 import { defectOf, recordsOf } from '../system/inspect.ts';
 import { describe, labelOf, type Message } from '../system/messages.ts';
 import { rules } from '../system/rules.ts';
+import { listReceived, messageAt, type ReceivedMessages } from './received-messages.ts';
 
 // What a replay of a failure shows of the disks and the logs. Nothing here interprets the learner's data.
 
-const MAX_CHANGES_PER_NODE = 4;
-const MAX_LOGS = 6;
+/** Erased changes are counted separately. */
+const MAX_CHANGES_PER_NODE = 100;
+const MAX_LOGS = 500;
 /** A longer record is reduced to the part that changed. */
 const RECORD_LENGTH = 44;
 const MAX_TEXT_LENGTH = 120;
@@ -31,6 +35,10 @@ export interface DiskChange {
   readonly cause: string;
   /** The number of the `powerloss` that erased it. */
   readonly erasedBy?: number;
+  /** The name under which it is stored. */
+  readonly record?: string;
+  /** Set if it has a value that a client wrote, or else the key of the failed operation. */
+  readonly mentions?: 'value' | 'key';
 }
 
 export interface LogLine {
@@ -45,6 +53,7 @@ export interface Evidence {
   readonly changeCount: number;
   readonly logs: readonly LogLine[];
   readonly logCount: number;
+  readonly received: readonly ReceivedMessages[];
 }
 
 interface DiskEvent {
@@ -58,35 +67,47 @@ interface DiskEvent {
   erasedBy?: number;
 }
 
-/** Replays a script with tracing. It prefers the last erased change, and then those that mention the key of command `op`. */
-export function collectEvidence({ setup, lines, state }: Trial, op: OpId | undefined): Evidence | undefined {
+/** Replays a script with tracing. `op` is the failed operation, and `named` are those that the reason is about. */
+export function collectEvidence({ setup, lines, state }: Trial, op: OpId | undefined, named: readonly OpId[]): Evidence | undefined {
   const history = operationHistoryOf(state);
   const key = history.find(({ id }) => id === op)?.key;
-  const written = history.filter((each) => (key ?? each.key) === each.key && each.effect !== 'read' && each.effect !== 'add');
-  const values = written.map(({ value }) => JSON.stringify(value));
+  const values = valuesOf(history.filter((each) => (key ?? each.key) === each.key));
+  const allValues = valuesOf(history);
   const trial = new Trial(new StatementCache(openSession(), LEARNER_SYSTEM), setup, Number.POSITIVE_INFINITY);
   const { trace, events, logs } = observeReplay(trial, lines, values);
   // The trace counts towards the code's memory, so the replay of a busy store can stop where the run did not.
   if (trial.state.world.machines.some((machine) => defectOf(machine)?.isRunaway)) return undefined;
   const origins = new Set(events.flatMap(({ origin, record }) => (record === undefined ? [] : [origin])));
+  const describeRecord = ([name, json]: DiskRecord, before: string | undefined): Pick<DiskChange, 'stored' | 'record' | 'mentions'> => {
+    const stored = clipInput(describeChange(name, before && JSON.parse(before), JSON.parse(json)), MAX_TEXT_LENGTH);
+    const record = clipInput(name, MAX_TEXT_LENGTH);
+    if (allValues.some((value) => stored.includes(value))) return { stored, record, mentions: 'value' };
+    return stored.split(/\W/).includes(key ?? '') ? { stored, record, mentions: 'key' } : { stored, record };
+  };
   const toChange = ({ node, command, origin, record, before, erasedBy }: DiskEvent): DiskChange => ({
     node: state.name(node),
     command,
-    ...(record && { stored: clipInput(describeChange(record[0], before && JSON.parse(before), JSON.parse(record[1])), MAX_TEXT_LENGTH) }),
+    ...(record === undefined ? { mentions: 'value' } : describeRecord(record, before)),
     cause: describeOrigin(trace, origin, state),
     ...(erasedBy === undefined ? {} : { erasedBy }),
   });
-  const isRelevant = ({ stored }: DiskChange): boolean =>
-    stored === undefined || stored.split(/\W/).includes(key ?? '') || values.some((value) => stored.includes(value));
-  const changes = state.world.machines.flatMap(({ self }) => {
-    const own = events.filter(({ node, origin, record }) => node === self && (record !== undefined || !origins.has(origin))).map(toChange);
-    const erased = own.findLast(({ erasedBy }) => erasedBy !== undefined);
-    const rank = (change: DiskChange): number => (change === erased ? 2 : Number(isRelevant(change)));
-    const chosen = own.toSorted((a, b) => rank(a) - rank(b)).slice(-MAX_CHANGES_PER_NODE);
-    return own.filter((change) => chosen.includes(change));
-  });
-  return { changes, changeCount: events.filter(({ record }) => record).length, logs: logs.slice(-MAX_LOGS), logCount: logs.length };
+  const listed = events.filter(({ origin, record }) => record !== undefined || !origins.has(origin));
+  const latest = new Set(
+    [...groupBy(listed, ({ node, erasedBy }) => `${node} ${erasedBy === undefined}`).values()].flatMap((own) =>
+      own.slice(-MAX_CHANGES_PER_NODE),
+    ),
+  );
+  const changes = listed.filter((event) => latest.has(event)).map(toChange);
+  // An operation without a reply has decided nothing, unless that is the failure.
+  const operations = history.filter(({ id, status }) => named.includes(id) && (status !== 'unknown' || id === op));
+  const received = operations.map((operation) => listReceived(trace, operation, state));
+  const changeCount = events.filter(({ record }) => record).length;
+  return { changes, changeCount, logs: logs.slice(-MAX_LOGS), logCount: logs.length, received };
 }
+
+/** The written values, as JSON. */
+const valuesOf = (operations: readonly Operation[]): readonly string[] =>
+  operations.flatMap(({ effect, value }) => (effect === 'read' || effect === 'add' ? [] : [JSON.stringify(value)]));
 
 function observeReplay(
   trial: Trial,
@@ -138,10 +159,6 @@ function observeReplay(
   return { trace, events, logs };
 }
 
-function messageAt(trace: Trace, row: number): Exclude<Message, { status: string }> | undefined {
-  return trace.kind(row) === TRACE_MESSAGE ? (trace.data(row) as Exclude<Message, { status: string }>) : undefined;
-}
-
 /** Code that has waited for a flush is still handling whatever started the flush. */
 function findOrigin(trace: Trace, handler: number): number {
   let row = handler;
@@ -169,12 +186,13 @@ function describeChange(path: string, before: unknown, after: unknown): string {
   const whole = `${path} = ${formatData(after)}`;
   if (whole.length <= RECORD_LENGTH || !isObject(after)) return whole;
   const old = isObject(before) ? before : {};
-  const names = [...new Set([...Object.keys(after), ...Object.keys(old)])];
-  const changed = names.filter((name) => JSON.stringify(old[name]) !== JSON.stringify(after[name]));
+  const isShorter = Array.isArray(after) && Array.isArray(old) && after.length < old.length;
+  const names = new Set([...Object.keys(after), ...(isShorter ? ['length'] : Object.keys(old))]);
+  const changed = [...names].filter((name) => JSON.stringify(old[name]) !== JSON.stringify(after[name]));
+  const stepTo = (name: string): string => (Array.isArray(after) && name !== 'length' ? `[${name}]` : `.${name}`);
   const [only] = changed;
-  if (only !== undefined && changed.length === 1)
-    return describeChange(Array.isArray(after) ? `${path}[${only}]` : `${path}.${only}`, old[only], after[only]);
-  const parts = changed.map((name) => describeChange(Array.isArray(after) ? `[${name}]` : `.${name}`, old[name], after[name]));
+  if (only !== undefined && changed.length === 1) return describeChange(path + stepTo(only), old[only], after[only]);
+  const parts = changed.map((name) => describeChange(stepTo(name), old[name], after[name]));
   const partial = `${path}${parts.join(', ')}`;
   return parts.length > 0 && partial.length < whole.length ? partial : whole;
 }

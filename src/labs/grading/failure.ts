@@ -1,3 +1,4 @@
+import type { Lab } from '../../book/labs.ts';
 import { openSession } from '../../commands/index.ts';
 import { isProblem } from '../../core/problem.ts';
 import { runToCompletion } from '../../core/run-to-completion.ts';
@@ -5,10 +6,10 @@ import { assertDefined } from '../../core/unreachable.ts';
 import { operationHistoryOf } from '../../session/history-operations.ts';
 import { runStatement } from '../../session/run-statement.ts';
 import { formatUseCommand } from '../../session/script.ts';
-import { displayValue } from '../../view/operation-result.ts';
 import type { ResultRecord } from '../../view/view-model.ts';
 import { collectEvidence, type Evidence } from './evidence.ts';
 import type { LabRun } from './lab-run.ts';
+import { displayRead } from './requirements.ts';
 
 /** A failed requirement, as plain data. The field names are those of `lab --json`. */
 export interface LabFailure {
@@ -24,8 +25,8 @@ export interface LabFailure {
   readonly evidence?: Evidence;
 }
 
-export function describeFailure({ trial, violation, isRunaway }: LabRun): LabFailure {
-  const { check, reason, op } = assertDefined(violation, 'the run failed');
+export function describeFailure({ lab, trial, violation, isRunaway }: LabRun): LabFailure {
+  const { check, reason, op, named = op === undefined ? [] : [op] } = assertDefined(violation, 'the run failed');
   const commands = [formatUseCommand(trial.setup), ...trial.lines];
   const casCalls = operationHistoryOf(trial.state).flatMap(({ id, effect }) => (effect === 'cas' ? [id] : []));
   const script = commands.map((command, i) => {
@@ -33,13 +34,13 @@ export function describeFailure({ trial, violation, isRunaway }: LabRun): LabFai
     if (result !== undefined)
       return {
         command,
-        result: result.error === reason ? 'the code stopped' : describeResult(result, casCalls.includes(i + 1)),
+        result: result.error === reason ? 'the code stopped' : describeResult(lab, result, casCalls.includes(i + 1)),
         ...(result.stale === true ? { stale: true as const } : {}),
       };
     return trial.state.open.has(i + 1) ? { command, result: 'no reply yet' } : { command };
   });
   const explanation = op === undefined ? undefined : explain(commands, op);
-  const evidence = isRunaway ? undefined : collectEvidence(trial, op);
+  const evidence = isRunaway ? undefined : collectEvidence(trial, op, named);
   return {
     check,
     reason,
@@ -50,8 +51,8 @@ export function describeFailure({ trial, violation, isRunaway }: LabRun): LabFai
   };
 }
 
-function describeResult({ outcome, kind, value, compared, error }: ResultRecord, isCas: boolean): string {
-  if (outcome === 'ok') return kind === 'read' ? displayValue(value ?? null) : isCas ? 'true' : 'ok';
+function describeResult(lab: Lab, { outcome, kind, value, compared, error }: ResultRecord, isCas: boolean): string {
+  if (outcome === 'ok') return kind === 'read' ? displayRead(lab, value ?? null) : isCas ? 'true' : 'ok';
   return compared === true ? 'false' : `${outcome === 'fail' ? 'failed' : 'unknown'}: ${error}`;
 }
 

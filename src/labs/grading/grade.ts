@@ -6,15 +6,17 @@ import { runToCompletion } from '../../core/run-to-completion.ts';
 import { joinWithAnd } from '../../core/text.ts';
 import { type HuntCounterexample, parseClusterSetup, toCounterexample } from '../../hunt/run-trials.ts';
 import { type ShrinkTarget, shrinkScript } from '../../hunt/shrink.ts';
+import { withReadableValues } from '../../hunt/simplify-script.ts';
 import { StatementCache } from '../../hunt/trial.ts';
+import { operationHistoryOf } from '../../session/history-operations.ts';
 import type { ClusterSetup } from '../../session/state.ts';
 import { LEARNER_SYSTEM, registerLearnerSystem } from '../../systems/index.ts';
-import type { Engine } from '../runtime/types.ts';
+import type { Engine, Verb } from '../runtime/types.ts';
 import { createLearnerSystem } from '../system/index.ts';
 import { describeFailure, type LabFailure } from './failure.ts';
 import { DEADLINE_US, LabRun } from './lab-run.ts';
 import { executeRandomRun } from './random-run.ts';
-import { RandomScript } from './random-script.ts';
+import { RandomScript, withDistinctValues } from './random-script.ts';
 
 export const RANDOM_RUNS = 5000;
 
@@ -31,6 +33,9 @@ export interface GradePlan {
   readonly runs: Iterable<number>;
   /** Called before a failure is shrunk. */
   readonly onFailure?: () => void;
+  /** The failure of an earlier version of the file, to try first. */
+  readonly lastFailure?: Pick<LabFailure, 'check' | 'script'> | undefined;
+  readonly onLastFailureGone?: () => void;
 }
 
 /** What was tried. */
@@ -41,17 +46,17 @@ export interface Tally {
   faults: number;
 }
 
-/** `run` is the number of the random run that failed, or 0 if an earlier check did. */
+/** `run` is the number of the random run that failed, or 0 if an earlier check did. `isRepeat` is set if that was `lastFailure`. */
 export type Grade =
   | { readonly passed: true; readonly tried: Readonly<Tally> }
-  | { readonly passed: false; readonly run: number; readonly failure: LabFailure };
+  | { readonly passed: false; readonly run: number; readonly failure: LabFailure; readonly isRepeat?: true };
 
 /** The grade of code that could not be run. */
 export const stoppedGrade = (reason: string): Grade => ({ passed: false, run: 0, failure: { check: 'no errors', reason, script: [] } });
 
 /** Runs a lab's scripts and then its random runs, until one fails. It replaces the system `mine`. */
 export function gradeSolution(lab: Lab, engine: Engine, plan: GradePlan): Grade {
-  const verbs = [lab.write, 'read'] as const;
+  const verbs: readonly Verb[] = lab.alsoCas ? [lab.write, 'cas', 'read'] : [lab.write, 'read'];
   const missing = verbs.filter((verb) => !engine.verbs.includes(verb));
   if (missing.length > 0) return stoppedGrade(`${engine.file} must define ${joinWithAnd(missing.map((verb) => `the function ${verb}`))}`);
   // Shrinking must not turn to an operation that the lab does not ask for.
@@ -61,8 +66,18 @@ export function gradeSolution(lab: Lab, engine: Engine, plan: GradePlan): Grade 
     plan.onFailure?.();
     return { passed: false, run, failure: describeFailure(grader.shrink(grader.findLaterError(failed) ?? failed)) };
   };
+  const { lastFailure } = plan;
+  // A report's script has no `expect`, so only the lab's own scripts can repeat that kind of failure.
+  const wasExpectation = lastFailure?.check === 'expectation';
+  const repeated = lastFailure === undefined || wasExpectation ? undefined : grader.repeat(lastFailure);
+  if (repeated?.violation !== undefined) {
+    plan.onFailure?.();
+    return { passed: false, run: 0, failure: describeFailure(grader.findLaterError(repeated) ?? repeated), isRepeat: true };
+  }
+  if (repeated !== undefined && !repeated.isOver) plan.onLastFailureGone?.();
   const failedScript = plan.hasScripts ? grader.runScripts() : undefined;
   if (failedScript !== undefined) return fail(0, failedScript);
+  if (wasExpectation) plan.onLastFailureGone?.();
   for (const n of plan.runs) {
     const run = grader.runRandomly(plan.seed, n);
     if (run.violation !== undefined) return fail(n, run);
@@ -115,6 +130,12 @@ class Grader {
     return undefined;
   }
 
+  repeat({ script }: Pick<LabFailure, 'script'>): LabRun | undefined {
+    const [use = '', ...lines] = script.map(({ command }) => command);
+    const setup = parseClusterSetup(this.statements, use.replace(/^use /, ''));
+    return isProblem(setup) ? undefined : this.replay(setup, lines);
+  }
+
   runRandomly(seed: number, n: number): LabRun {
     const random = new SeededRandom(seed, 'lab', n);
     const run = new LabRun(this.lab, this.statements, { ...this.setup, seed: random.uint32() });
@@ -153,9 +174,15 @@ class Grader {
       failed.trial.setup,
       all.filter((line, i) => i === all.length - 1 || !/\bread /.test(line)),
     );
-    const start = quiet.violation?.check === failed.violation?.check ? quiet : failed;
-    const { setup, lines } = runToCompletion(shrinkScript(target, counterexampleOf(start))).found;
-    const shrunk = replay(setup, lines);
+    const orElse = (candidate: LabRun, known: LabRun): LabRun =>
+      candidate.violation?.check === known.violation?.check ? candidate : known;
+    // `why` and `play` can follow a write only if no other has its value.
+    const preferDistinct = (run: LabRun): LabRun =>
+      repeatsValue(run) ? orElse(replay(run.trial.setup, withDistinctValues(run.trial.lines)), run) : run;
+    const { found } = runToCompletion(shrinkScript(target, counterexampleOf(preferDistinct(orElse(quiet, failed)))));
+    const distinct = preferDistinct(replay(found.setup, found.lines));
+    const shrunk = orElse(replay(found.setup, withReadableValues(distinct.trial.lines) ?? distinct.trial.lines), distinct);
+    const { setup, lines } = shrunk.trial;
     // A memory limit need not be reached at the same place again.
     if (shrunk.violation === undefined) return failed;
     // Only the guarantee is about clients, so any other failure reads better without their names.
@@ -178,6 +205,11 @@ class Grader {
     this.tally.operations += state.history.length + state.open.size;
     this.tally.faults += faults;
   }
+}
+
+function repeatsValue({ trial }: LabRun): boolean {
+  const values = operationHistoryOf(trial.state).flatMap(({ effect, value }) => (effect === 'write' || effect === 'cas' ? [value] : []));
+  return new Set(values).size < values.length;
 }
 
 const counterexampleOf = ({ trial }: LabRun): HuntCounterexample =>

@@ -1,9 +1,13 @@
+import { recordsOf } from '../system/inspect.ts';
 import { scheduleEvents } from './event-schedule.ts';
 import type { RandomScript } from './random-script.ts';
-import { scheduleRounds } from './round-schedule.ts';
+import { scheduleReturningValue, scheduleRounds } from './round-schedule.ts';
 
 /** The waits between the attempts after a repair. Together they reach the deadline. */
 const RECOVERY_WAITS = ['600ms', '1400ms', '3s', '5s'];
+
+/** A node that has stored nothing this long after a repair is not waited for. */
+const CATCH_UP_US = 3_000_000;
 
 interface Opening {
   readonly weight: number;
@@ -24,11 +28,13 @@ const OPENINGS: readonly Opening[] = [
   { weight: 0.5, minNodes: 3, actions: [0, 2], execute: openWithDeposedLeader },
 ];
 
-type RunKind = 'actions' | 'long' | 'rounds' | 'events';
+type RunKind = 'actions' | 'long' | 'catch-up' | 'rounds' | 'returning value' | 'events';
 
 /** Each scheduler finds bugs that random actions miss, and misses most of theirs. Agreement has the deepest bugs. */
 function kindOfRun({ run: { lab }, isCausal }: RandomScript, n: number): RunKind {
   if (n % 100 === 0) return 'long';
+  if (n % 25 === 2 && lab.available !== 'healthy') return 'catch-up';
+  if (n % 40 === 6 && lab.available === 'majority' && lab.write === 'set') return 'returning value';
   if (lab.available === 'majority' && n % (lab.write === 'cas' ? 2 : 4) === 1) return 'rounds';
   return isCausal && n % 8 === 1 ? 'events' : 'actions';
 }
@@ -36,6 +42,8 @@ function kindOfRun({ run: { lab }, isCausal }: RandomScript, n: number): RunKind
 /** Generates and executes run number `n`: writes and faults, then reads that show the damage. */
 export function executeRandomRun(script: RandomScript, n: number): void {
   const { random } = script;
+  // Only a lab with `set` allows it, and most bugs are easier to see with distinct values.
+  script.repeatsValues = script.run.lab.write === 'set' && n % 10 === 6;
   // Some solutions first elect a leader.
   if (random.chance(0.5)) script.execute(`wait ${random.chance(0.8) ? '1s' : '4s'}`);
   for (const stage of STAGES[kindOfRun(script, n)]) stage(script);
@@ -44,7 +52,9 @@ export function executeRandomRun(script: RandomScript, n: number): void {
 const STAGES: Readonly<Record<RunKind, readonly ((script: RandomScript) => void)[]>> = {
   actions: [actRandomly, endWithRecovery],
   long: [writeMany, endWithRecovery],
+  'catch-up': [interruptCatchUp, endWithRecovery],
   rounds: [scheduleRounds, readEveryMajority],
+  'returning value': [scheduleReturningValue, readEveryMajority],
   events: [scheduleEvents],
 };
 
@@ -82,6 +92,29 @@ function writeMany(script: RandomScript): void {
     if (pauses) script.execute('wait 10ms');
     if (random.chance(0.3)) script.read(random.pick(present), 'x', false);
   }
+}
+
+/** A node misses writes to several keys, and restarts when it has begun to store them. */
+function interruptCatchUp(script: RandomScript): void {
+  const { random, nodes, run } = script;
+  const [absent = '', ...present] = random.shuffle(nodes);
+  const writers = random.chance(0.7) ? present.slice(0, 1) : present;
+  script.keys = random.chance(0.6) ? ['x', 'y'] : ['x', 'y', 'z'];
+  script.execute(`partition ${absent}`);
+  for (let left = random.pick([3, 4, 5, 8, 20]); left > 0; left--) script.write(random.pick(writers), random.pick(script.keys), false);
+  if (random.chance(0.7)) script.execute(`slow disk ${absent} 400ms`);
+  script.execute('heal');
+  // Some stores repair a node only when a key is read.
+  if (run.lab.available === 'majority') script.read(absent, random.pick(script.keys), true);
+  const machine = run.trial.node(nodes.indexOf(absent));
+  const { length } = recordsOf(machine);
+  run.advance((trial) => trial.waitUntil(trial.state.world.nowUs + CATCH_UP_US, () => recordsOf(machine).length > length));
+  if (random.chance(0.5)) script.passTime();
+  script.execute(`partition ${absent}`);
+  script.restart([absent], random.pick(['crash', 'powerloss']));
+  script.execute(`slow disk ${absent} 0ms`);
+  if (run.lab.available === 'isolated') script.readAllKeys([absent]);
+  else script.repair();
 }
 
 function openWithFaults(script: RandomScript): void {

@@ -10,7 +10,7 @@ export class RandomScript {
   readonly run: LabRun;
   readonly random: SeededRandom;
   readonly nodes: readonly string[];
-  readonly keys: readonly string[];
+  keys: readonly string[];
   readonly isCausal: boolean;
   /** The chance that an action is at the same node as the last. */
   private readonly stickiness: number;
@@ -18,6 +18,10 @@ export class RandomScript {
   private readonly bits: readonly number[];
   private node: string;
   private writes = 0;
+  /** If true, the writes to a key mostly alternate between two values. */
+  repeatsValues = false;
+  /** The last two values sent to each key. */
+  private readonly sent = new Map<string, readonly string[]>();
 
   constructor(run: LabRun, random: SeededRandom) {
     this.run = run;
@@ -85,12 +89,19 @@ export class RandomScript {
     for (const node of nodes) for (const key of this.random.shuffle(this.keys)) this.read(node, key, false);
   }
 
-  /** Every write has its own value. */
   write(node: string, key: string, inBackground: boolean): void {
-    const { write } = this.run.lab;
+    const { random } = this;
+    const { write, alsoCas } = this.run.lab;
     const n = ++this.writes;
-    const operands = { set: `v${n}`, cas: `none v${n}`, add: 1 << (this.bits[n - 1] ?? n % MAX_AMOUNT_BITS) };
-    this.operate(node, `${write} ${key} ${operands[write]}`, inBackground);
+    const earlier = this.sent.get(key) ?? [];
+    // Usually the value before the last returns, and sometimes the last is written again.
+    const repeated = this.repeatsValues ? earlier.at(random.chance(0.8) ? -2 : -1) : undefined;
+    const value = repeated ?? `v${n}`;
+    this.sent.set(key, [...earlier.slice(-1), value]);
+    const operands = { set: value, cas: `none ${value}`, add: 1 << (this.bits[n - 1] ?? n % MAX_AMOUNT_BITS) };
+    const isCas = alsoCas === true && random.chance(0.3);
+    const expected = isCas ? (earlier.at(random.chance(0.7) ? -1 : -2) ?? 'none') : undefined;
+    this.operate(node, isCas ? `cas ${key} ${expected} ${value}` : `${write} ${key} ${operands[write]}`, inBackground);
   }
 
   private operate(node: string, operation: string, inBackground: boolean): void {
@@ -98,4 +109,18 @@ export class RandomScript {
     const client = available === 'isolated' && guarantee !== undefined ? `${STICKY_CLIENT_PREFIX}${node}: ` : '';
     this.execute(`${client}${operation} @${node}${inBackground ? ' &' : ''}`);
   }
+}
+
+const SET_OR_CAS = /\b((?:set|cas) \S+)( \S+)? ([a-z]\w*)/;
+
+/** Gives each write of a script a value of its own. A `cas` then expects the latest write of its old value. */
+export function withDistinctValues(lines: readonly string[]): readonly string[] {
+  const renamed = new Map<string, string>();
+  return lines.map((line, i) =>
+    line.replace(SET_OR_CAS, (_, start: string, expected: string | undefined, value: string) => {
+      const comparison = expected === undefined ? '' : ` ${renamed.get(expected.trim()) ?? 'none'}`;
+      renamed.set(value, `v${i + 1}`);
+      return `${start}${comparison} v${i + 1}`;
+    }),
+  );
 }

@@ -1,6 +1,7 @@
 import type { Lab } from '../../book/labs.ts';
 import { checkOperations, findModel } from '../../checkers/index.ts';
 import { maxOf, sum } from '../../core/arrays.ts';
+import type { Value } from '../../core/client-value-types.ts';
 import type { MachineId, OpId } from '../../core/ids.ts';
 import { joinWithAnd } from '../../core/text.ts';
 import { assertDefined } from '../../core/unreachable.ts';
@@ -21,6 +22,8 @@ export interface Violation {
   readonly reason: string;
   /** The operation whose result shows it. */
   readonly op?: OpId;
+  /** The operations that the reason is about, if there are others than `op`. */
+  readonly named?: readonly OpId[];
 }
 
 export function findBrokenGuarantee({ guarantee, available }: Lab, state: SessionState): Violation | undefined {
@@ -33,7 +36,7 @@ export function findBrokenGuarantee({ guarantee, available }: Lab, state: Sessio
   if (invented !== undefined) return { check: guarantee, reason: describeInventedValue(operations, invented), op: invented.id };
   const stale = reads.find(({ id }) => state.results.get(id)?.stale === true);
   if (guarantee === 'no stale read') {
-    if (stale !== undefined) return { check: guarantee, reason: describeStaleRead(operations, stale), op: stale.id };
+    if (stale !== undefined) return { check: guarantee, ...describeStaleRead(operations, stale), op: stale.id };
     return available === 'healthy' ? findReplacedValue(guarantee, operations, reads) : undefined;
   }
   const model = assertDefined(findModel(guarantee), 'a lab names a model');
@@ -48,9 +51,16 @@ export function findBrokenGuarantee({ guarantee, available }: Lab, state: Sessio
     0,
   );
   // The checker takes a `cas` for a read and a write, which its caller does not.
-  const reason = witness.some(({ effect }) => effect === 'cas') ? describeContradiction(witness) : verdict.reason;
-  return { check: guarantee, reason: reason ?? `the history is not ${guarantee}`, ...(op === 0 ? {} : { op }) };
+  const hasCas = witness.some(({ effect }) => effect === 'cas');
+  // Its reasons also name the write that a read saw, which a repeated value leaves open.
+  const hasRepeat = witness.some((operation) => countWrites(operations, operation) > 1);
+  const reason = hasCas || hasRepeat ? describeContradiction(witness) : verdict.reason;
+  const named = witness.map(({ id }) => id);
+  return { check: guarantee, reason: reason ?? `the history is not ${guarantee}`, named, ...(op === 0 ? {} : { op }) };
 }
+
+const countWrites = (operations: readonly Operation[], { key, value }: Operation): number =>
+  operations.filter((write) => mayHaveWritten(write, key) && write.value === value).length;
 
 const mayHaveWritten = ({ key, effect, status }: Operation, wanted: string): boolean =>
   key === wanted && effect !== 'read' && status !== 'fail';
@@ -63,13 +73,14 @@ function describeInventedValue(operations: readonly Operation[], { id, key, valu
   return `${read}, although its write (#${failed.id}) ${result}, which means that it had no effect`;
 }
 
-function describeStaleRead(operations: readonly Operation[], read: Operation): string {
-  const { latest, latestOp } = checkReadStaleness(operations, read);
+function describeStaleRead(operations: readonly Operation[], read: Operation): Pick<Violation, 'reason' | 'named'> {
+  const { latest, latestOp = read.id } = checkReadStaleness(operations, read);
   const write = `the write of ${displayValue(latest)} (#${latestOp})`;
-  return `#${read.id} read ${displayValue(read.value)}, although ${write} had been acknowledged before #${read.id} began`;
+  const reason = `#${read.id} read ${displayValue(read.value)}, although ${write} had been acknowledged before #${read.id} began`;
+  return { reason, named: [latestOp, read.id] };
 }
 
-/** Words operations on one key, among them a `cas`, that no order explains. */
+/** Words operations that no order explains, without saying which write a read saw. */
 function describeContradiction(witness: readonly Operation[]): string {
   const [first, second] = witness.filter(({ effect, status, expected }) => effect === 'cas' && status === 'ok' && expected === undefined);
   if (first !== undefined && second !== undefined)
@@ -79,9 +90,17 @@ function describeContradiction(witness: readonly Operation[]): string {
     .map(({ id, effect, status, value }) =>
       effect === 'read'
         ? `#${id} read ${displayValue(value)}`
-        : `the \`cas\` of ${displayValue(value)} (#${id}) returned ${status === 'ok'}`,
+        : effect === 'write'
+          ? `#${id} wrote ${displayValue(value)}`
+          : `the \`cas\` of ${displayValue(value)} (#${id}) returned ${status === 'ok'}`,
     );
-  if (witness.length === 1) return `${results[0]}, although no other write can have taken effect before it`;
+  const [only] = witness;
+  if (only !== undefined && witness.length === 1) {
+    const needed = only.effect === 'read' ? only.value : only.expected;
+    const fact =
+      needed === undefined ? 'no other write can have taken effect before it' : `${only.key} cannot have been ${displayValue(needed)}`;
+    return `${results[0]}, although ${fact}`;
+  }
   return `${joinWithAnd(results)}, which no order of the operations allows`;
 }
 
@@ -90,10 +109,11 @@ function describeContradiction(witness: readonly Operation[]): string {
  * was never acknowledged. A read of no value after an acknowledged write is stale anyway.
  */
 function findReplacedValue(check: string, operations: readonly Operation[], reads: readonly Operation[]): Violation | undefined {
-  for (const { id, key, value, callRank } of reads) {
+  for (const late of reads) {
+    const { id, key, value, callRank } = late;
     const writes = operations.filter((write) => mayHaveWritten(write, key));
     // A value that was written twice may return.
-    if (writes.filter((write) => write.value === value).length !== 1) continue;
+    if (countWrites(operations, late) !== 1) continue;
     const [seen] = reads.filter((read) => read.key === key && read.value === value).sort((a, b) => a.returnRank - b.returnRank);
     if (seen === undefined) continue;
     const later = writes.find(
@@ -101,10 +121,13 @@ function findReplacedValue(check: string, operations: readonly Operation[], read
     );
     if (later === undefined) continue;
     const replaced = `#${later.id} had replaced it with ${displayValue(later.value)} after #${seen.id} read it`;
-    return { check, reason: `#${id} read ${displayValue(value)}, although ${replaced}`, op: id };
+    return { check, reason: `#${id} read ${displayValue(value)}, although ${replaced}`, op: id, named: [later.id, id] };
   }
   return undefined;
 }
+
+/** The history has no value for a counter that is 0. */
+export const displayRead = ({ write }: Lab, value: Value): string => displayValue(write === 'add' ? (value ?? 0) : value);
 
 /** Whether a node restarted in a period. */
 export type RestartTest = (node: MachineId, fromUs: number, toUs: number) => boolean;
@@ -116,7 +139,7 @@ export function findDivergence(lab: Lab, state: SessionState, first: number, has
   for (const read of reads) {
     const other = reads.find(({ id, key, value }) => id < read.id && key === read.key && value !== read.value);
     const history = operations.filter(({ key }) => key === read.key);
-    const returned = ({ node, value }: Operation): string => `${state.name(node)} returned ${displayValue(value)}`;
+    const returned = ({ node, value }: Operation): string => `${state.name(node)} returned ${displayRead(lab, value)}`;
     const flaw = lab.write === 'add' ? describeWrongTotal(history, read) : describeWrongValue(history, read, hasRestarted);
     const reason = flaw === undefined ? other && `${returned(read)}, but ${returned(other)}` : `${returned(read)}, ${flaw}`;
     if (reason !== undefined) return { check: 'convergence', reason: `after time to converge, ${reason}`, op: read.id };
@@ -137,9 +160,12 @@ function describeWrongTotal(history: readonly Operation[], read: Operation): str
   return `although the acknowledged adds come to ${acknowledged}${unknown.length === 0 ? '' : `, and the others to ${sum(unknown)}`}`;
 }
 
-function describeWrongValue(history: readonly Operation[], { value }: Operation, hasRestarted: RestartTest): string | undefined {
+function describeWrongValue(history: readonly Operation[], read: Operation, hasRestarted: RestartTest): string | undefined {
+  const { value } = read;
   const writes = history.filter(({ effect, status }) => effect === 'write' && status === 'ok');
   if (value === null) return writes[0] && `although ${displayValue(writes[0].value)} was acknowledged`;
+  // A value that was written twice may have replaced its replacement.
+  if (countWrites(history, read) > 1) return undefined;
   const sightings = history.filter((operation) => operation.status === 'ok' && operation.value === value);
   const replacement = writes.find(
     (write) =>

@@ -37,6 +37,16 @@ export function scheduleRounds(script: RandomScript): void {
   new RoundScheduler(script).run();
 }
 
+/** Replaces a value while one node is cut off, and abandons a third write. With repeated values, that is the first again. */
+export function scheduleReturningValue(script: RandomScript): void {
+  const [absent = '', ...present] = script.random.shuffle(script.nodes);
+  script.write(script.pickNode(), 'x', false);
+  script.execute(`partition ${absent}`);
+  script.write(script.random.pick(present), 'x', false);
+  new RoundScheduler(script).abandonWrite(script.random.pick(present), absent);
+  script.repair();
+}
+
 class RoundScheduler {
   private readonly script: RandomScript;
   private readonly mix: Mix;
@@ -70,6 +80,12 @@ class RoundScheduler {
     }
     while (this.held.length > 0) this.resumeHeld();
     script.repair();
+  }
+
+  abandonWrite(node: string, isolated: string): void {
+    this.isolated = isolated;
+    this.script.write(node, 'x', true);
+    this.follow(node, 'abandoned', STALL_US);
   }
 
   /** Decides about each phase while its requests are in flight. */

@@ -75,6 +75,7 @@ export function createLearnerSystem(engine: Engine): System {
     inspect,
     probeCopy,
     identifiesWritesByValue: true,
+    printRule: rules.logged,
     defectOf: (machine) => defectOf(machine)?.text,
     alternatives: alternativesOnOtherNodes,
   };

@@ -1,0 +1,153 @@
+import type { Lab } from '../../book/labs.ts';
+import { groupBy } from '../../core/arrays.ts';
+import { formatThousands } from '../../hunt/report.ts';
+import type { DiskChange, Evidence } from '../../labs/grading/evidence.ts';
+import type { ReceivedMessage } from '../../labs/grading/received-messages.ts';
+import { type Line, styled } from '../../view/block.ts';
+
+/** The most rows for each operation's messages, for each node's disk, and for the log. */
+export interface EvidenceLimits {
+  readonly messages: number;
+  readonly changes: number;
+  readonly logs: number;
+}
+
+interface Part {
+  readonly lines: readonly Line[];
+  readonly isCut: boolean;
+}
+
+/** Longer records push their causes out of the column. */
+const MAX_RECORD_COLUMN = 46;
+
+export function describeEvidence(
+  lab: Lab,
+  evidence: Evidence,
+  limits: EvidenceLimits,
+): { readonly parts: readonly (readonly Line[])[]; readonly isCut: boolean } {
+  const parts = [
+    describeReceived(lab, evidence, limits.messages),
+    describeDisks(lab, evidence, limits.changes),
+    describeLogs(evidence, limits.logs),
+  ];
+  return { parts: parts.map(({ lines }) => lines), isCut: parts.some(({ isCut }) => isCut) };
+}
+
+const place = (nodes: string, command: number, width: number = 0): Line => [
+  '  ',
+  styled(nodes.padEnd(width), 'node'),
+  styled(`#${command}`.padStart(5), 'dim'),
+  '  ',
+];
+
+/** The `limit` items with the lowest rank, and of equal ones the latest, in their order. */
+function selectRows<T>(items: readonly T[], limit: number, rankOf: (item: T) => number): readonly T[] {
+  const chosen = new Set(
+    items
+      .toReversed()
+      .sort((a, b) => rankOf(a) - rankOf(b))
+      .slice(0, limit),
+  );
+  return items.filter((item) => chosen.has(item));
+}
+
+function describeReceived({ nodes, available }: Lab, { received }: Evidence, limit: number): Part {
+  // That a node heard nothing matters only if it is expected to ask the others.
+  const operations = received.filter(({ count }) => count > 0 || (nodes.length > 1 && available !== 'isolated'));
+  const isCut = operations.some(({ count, messages }) => count > Math.min(limit, messages.length));
+  if (limit === 0 || operations.length === 0) return { lines: [], isCut };
+  const describe = ({ text, isAnswer, from }: ReceivedMessage): string => {
+    const senders = Object.entries(from).map(([node, count]) => (count === 1 ? node : `${node} (${count} times)`));
+    return `${isAnswer ? 'answer of' : 'from'} ${senders.join(', ')}: ${text}`;
+  };
+  const rows = operations.flatMap(({ op, node, messages }) => {
+    const shown = selectRows(messages, limit, ({ isBackground }) => Number(isBackground === true));
+    return (shown.length === 0 ? ['none'] : shown.map(describe)).map((text) => [...place(node, op), text]);
+  });
+  return { lines: [[styled(`${isCut ? 'The last messages' : 'Messages'} received between request and reply:`, 'strong')], ...rows], isCut };
+}
+
+/**
+ * Keeps every erased change. The other places go to each record in turn, so that a busy log does not
+ * hide the votes. Of the changes by one repeated message, the first and the last are preferred.
+ */
+function selectChanges(changes: readonly DiskChange[], limit: number): readonly DiskChange[] {
+  const kept = changes.filter(({ erasedBy }) => erasedBy === undefined);
+  const relevanceOf = ({ mentions }: DiskChange): number => ['value', 'key', undefined].indexOf(mentions);
+  const ranks = new Map<DiskChange, number>();
+  for (const group of groupBy(kept, ({ record }) => record).values()) {
+    const isRetry = (change: DiskChange): boolean => {
+      const alike = group.filter(({ cause }) => cause === change.cause);
+      return change.cause !== 'timer' && alike.slice(1, -1).includes(change);
+    };
+    const best = group.toReversed().sort((a, b) => Number(isRetry(a)) - Number(isRetry(b)) || relevanceOf(a) - relevanceOf(b));
+    for (const [turn, change] of best.entries()) ranks.set(change, turn + relevanceOf(change) / 2);
+  }
+  const chosen = selectRows(kept, limit, (change) => ranks.get(change) ?? 0);
+  return changes.filter((change) => change.erasedBy !== undefined || chosen.includes(change));
+}
+
+function describeDisks({ nodes }: Lab, { changes, changeCount }: Evidence, limit: number): Part {
+  if (limit === 0) return { lines: [], isCut: changes.length > 0 };
+  if (changes.length === 0) return { lines: [['No disk changed.']], isCut: false };
+  const byNode = groupBy(changes, ({ node }) => node);
+  const selected = new Set([...byNode.values()].flatMap((own) => selectChanges(own, limit)));
+  const shown = changes.filter((change) => selected.has(change));
+  const rows = [...listChangeRows(shown), ...listPowerLosses(shown)].sort((a, b) => a.command - b.command);
+  const idle = nodes.filter((node) => !byNode.has(node)).join(' ');
+  const namesOf = (row: DiskRow): string => nodes.filter((node) => row.nodes.includes(node)).join(' ');
+  const column = Math.max(idle.length, ...rows.map((row) => namesOf(row).length));
+  const recordCount = shown.filter(({ stored }) => stored !== undefined).length;
+  const total = recordCount < changeCount ? ` (${recordCount} of ${formatThousands(changeCount)})` : '';
+  const lines: readonly Line[] = [
+    [styled(`Changes on disk${total}, by node and command:`, 'strong')],
+    ...rows.map((row) => [...place(namesOf(row), row.command, column), ...row.line]),
+    ...(idle === '' ? [] : [['  ', styled(idle.padEnd(column), 'node'), '       no changes']]),
+  ];
+  return { lines, isCut: total !== '' || shown.length < changes.length };
+}
+
+/** One change on one or more nodes, or a power loss. */
+interface DiskRow {
+  readonly nodes: string[];
+  readonly command: number;
+  readonly line: Line;
+}
+
+/** Equal changes share a row, provided that each node's rows stay in order. */
+function listChangeRows(changes: readonly DiskChange[]): readonly DiskRow[] {
+  const recordOf = ({ stored = '', erasedBy }: DiskChange): string => (erasedBy === undefined ? stored : `✗ ${stored}`);
+  const width = Math.max(...changes.map((change) => Math.min(recordOf(change).length, MAX_RECORD_COLUMN)));
+  const rows: (DiskRow & { readonly content: string })[] = [];
+  for (const change of changes) {
+    const { node, command, stored, cause, erasedBy } = change;
+    const content = JSON.stringify([command, stored, cause, erasedBy]);
+    const equal = rows.slice(rows.findLastIndex((row) => row.nodes.includes(node)) + 1).find((row) => row.content === content);
+    const record = stored === undefined ? 'no change by the message ' : `${recordOf(change).padEnd(width)}  `;
+    if (equal !== undefined) equal.nodes.push(node);
+    else
+      rows.push({
+        nodes: [node],
+        command,
+        content,
+        line: [erasedBy === undefined ? record : styled(record, 'lost'), styled(cause, 'dim')],
+      });
+  }
+  return rows;
+}
+
+function listPowerLosses(changes: readonly DiskChange[]): readonly DiskRow[] {
+  return [...groupBy(changes, ({ erasedBy }) => erasedBy)].flatMap(([command, lost]) => {
+    const what = lost.length === 1 ? 'the change marked ✗, which was' : 'the changes marked ✗, which were';
+    const line = [styled(`the power loss erased ${what} not flushed`, 'lost')];
+    return command === undefined ? [] : [{ nodes: lost.map(({ node }) => node), command, line }];
+  });
+}
+
+function describeLogs({ logs, logCount }: Evidence, limit: number): Part {
+  const shown = logs.slice(Math.max(0, logs.length - limit));
+  const isCut = shown.length < logCount;
+  if (shown.length === 0) return { lines: [], isCut };
+  const title = `console.log${isCut ? ` (the last ${shown.length} of ${formatThousands(logCount)})` : ''}:`;
+  return { lines: [[styled(title, 'strong')], ...shown.map(({ node, command, text }) => [...place(node, command), text])], isCut };
+}
