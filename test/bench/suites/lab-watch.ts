@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { startCapTutor, TemporaryHome } from '../../harness/terminal.ts';
+import { join, resolve } from 'node:path';
+import { TemporaryHome, TestTerminal } from '../../harness/terminal.ts';
 import { findLab } from '../../labs/helpers.ts';
 import { type Benchmark, formatNumber, type Metric } from '../measure.ts';
 
@@ -11,7 +11,12 @@ async function measureSave(name: string): Promise<Metric> {
   const home = new TemporaryHome();
   const file = join(home.path, `${name}.js`);
   writeFileSync(file, findLab(name).starter);
-  const term = startCapTutor(['lab', name, '--watch'], home, { cols: 80, rows: 24, cwd: home.path });
+  const term = new TestTerminal(process.execPath, [resolve('bin/cap-tutor.js'), 'lab', name, '--watch'], {
+    cols: 80,
+    rows: 24,
+    cwd: home.path,
+    env: home.env,
+  });
   try {
     await term.waitForText('o open at the prompt');
     const start = performance.now();
