@@ -150,6 +150,18 @@ describe('cap-tutor author check', () => {
     expect(check('class')).toMatchObject({ code: 1, stdout: expect.stringContaining('slug shop') });
   });
 
+  it('prefers a folder of lessons to a built-in name, as export does, but not another folder', () => {
+    mkdirSync(join(workspace.path, 'levels'));
+    const exportLevels = (file) => {
+      expect(workspace.run(['export', 'levels', '-o', file]).code).toBe(0);
+      return readFileSync(join(workspace.path, file), 'utf8');
+    };
+    expect(exportLevels('built-in.md')).toContain('Break the cluster');
+    workspace.writeFile('levels/01-shop.md', LESSON);
+    expect(exportLevels('own.md')).toContain('# Shop');
+    expect(check('levels').stdout).toContain('01-shop.md: no problems');
+  });
+
   it('points out hidden terms only where they are hidden', () => {
     const summarized = LESSON.replace('slug: shop', 'slug: shop\nsummary: A seat.');
     expect(check(workspace.writeFile('01-shop.md', summarized)).stdout).toContain('is numbered and has a summary');

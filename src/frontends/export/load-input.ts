@@ -9,7 +9,7 @@ import { assertDefined } from '../../core/unreachable.ts';
 import { numberWorkshopScenes } from '../../reader/links/scene-numbers.ts';
 import { loadBookFolder } from '../io/book-folder.ts';
 import { builtInChaptersFolder } from '../io/built-in-files.ts';
-import { isFile, resolveLessonPath } from '../io/lesson-file.ts';
+import { isFile, resolveBookOrLessonPath } from '../io/lesson-file.ts';
 import { monitoredSessions } from '../io/lesson-progress.ts';
 import { exitIfMemoryIsFull } from '../io/memory-guard.ts';
 import { checkLessonExists, findInvalidCommands } from '../present/load.ts';
@@ -30,7 +30,7 @@ export interface ExportInput {
 /** Loads a lesson, a folder or by default the built-in book. The systems must have been loaded. */
 export function loadExportInput(nameOrPath: string | undefined): ExportInput | readonly Problem[] {
   const builtIn = nameOrPath === undefined;
-  const path = builtIn ? builtInChaptersFolder() : resolveLessonPath(nameOrPath);
+  const path = builtIn ? builtInChaptersFolder() : resolveBookOrLessonPath(nameOrPath);
   const book = checkLessonExists(path) ?? loadBookFolder(builtIn ? undefined : path);
   if (isProblem(book)) return [book];
   const open = monitoredSessions(path);

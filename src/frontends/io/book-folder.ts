@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, realpathSync } from 'node:fs';
+import { readdirSync, realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { type Book, listChapters, parseBook } from '../../book/contents.ts';
 import { LEVELS_SLUG, withBookPointers } from '../../book/levels.ts';
@@ -8,7 +8,7 @@ import { isProblem, Problem } from '../../core/problem.ts';
 import { clipInput, joinWithAnd } from '../../core/text.ts';
 import { findLocation } from '../../reader/controller/locations.ts';
 import { builtInChaptersFolder } from './built-in-files.ts';
-import { isFile, LESSON_EXTENSION, listWorkshops, readLessonText, selectLessonFiles } from './lesson-file.ts';
+import { isFile, isLessonFolder, LESSON_EXTENSION, listWorkshops, readLessonText, selectLessonFiles } from './lesson-file.ts';
 import { exitIfMemoryIsFull } from './memory-guard.ts';
 import { describeSystemError } from './output.ts';
 
@@ -67,11 +67,11 @@ export function loadBookFolder(folder: string | undefined): LoadedBook | Problem
 }
 
 /**
- * Resolves the `--book` of `progress`. Unless the path exists, it may name a built-in workshop.
+ * Resolves the `--book` of `progress`. Unless it is a file or a folder of lessons, it may name a built-in workshop.
  * Undefined stands for the built-in book, which holds the results of the levels.
  */
 export function resolveBookPath(path: string | undefined): string | undefined {
-  if (path === undefined || existsSync(path)) return path;
+  if (path === undefined || isFile(path) || isLessonFolder(path)) return path;
   return path === LEVELS_SLUG ? undefined : (listWorkshops().find(({ name }) => name === path)?.path ?? path);
 }
 

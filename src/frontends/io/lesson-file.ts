@@ -29,6 +29,14 @@ const namesIn = (folder: string): readonly string[] => (existsSync(folder) ? rea
 export const selectLessonFiles = (names: readonly string[]): readonly string[] =>
   names.filter((name) => LESSON_EXTENSION.test(name) && !/^(readme)?\./i.test(name)).sort();
 
+export function isLessonFolder(path: string): boolean {
+  try {
+    return selectLessonFiles(readdirSync(path)).length > 0;
+  } catch {
+    return false;
+  }
+}
+
 /** The workshops that ship with the package. */
 export function listWorkshops(): readonly Workshop[] {
   const folder = join(builtInChaptersFolder(), 'workshops');
@@ -48,6 +56,9 @@ export function resolveLessonPath(name: string): string {
   if (chapter !== undefined) return join(builtInChaptersFolder(), chapter.file);
   return listWorkshops().find((workshop) => workshop.name === name)?.path ?? name;
 }
+
+/** For a command that also takes a folder: the user's folder of lessons wins over a built-in name. */
+export const resolveBookOrLessonPath = (name: string): string => (isLessonFolder(name) ? name : resolveLessonPath(name));
 
 /** Reads a lesson's source, rejecting one that is too long or a script in a newer format. */
 export function readLessonText(path: string): string | Problem {
