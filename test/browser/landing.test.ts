@@ -117,3 +117,12 @@ it.each([LAPTOP, PHONE])('repeats the stale read of its story from the menu of a
   await page.getByRole('slider').press('End');
   await expect.poll(() => page.getByRole('log').innerText()).toMatch(/read price @c; play.*stale/is);
 });
+
+test("a node's menu closes when the window changes size", async () => {
+  const page = await openPage(await exportPage());
+  await page.getByRole('button', { name: 'Open the playground' }).click();
+  await nodeButton(page, 'c').click();
+  await page.getByRole('menu').waitFor();
+  await page.setViewportSize({ width: 800, height: 700 });
+  await expect.poll(() => page.getByRole('menu').count()).toBe(0);
+});

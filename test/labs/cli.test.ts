@@ -88,11 +88,14 @@ describe('cap-tutor lab', () => {
 
   it('gives the same results in any time zone and locale', () => {
     const parts = `new Date().getHours(), new Date(0), +new Date(1970, 0, 1), Date.parse('1970-01-01T00:00'), +new Date('Jan 1 1970'),
-      Date.parse('1970-01-01T01:00+01:00'), new Date(0).toLocaleDateString(), (1234.5).toLocaleString(), 'ä'.localeCompare('z'), typeof Temporal`;
+      Date.parse('1970-01-01T01:00+01:00'), new Date(0).toLocaleDateString(), (1234.5).toLocaleString(), 'ä'.localeCompare('z'), typeof Temporal,
+      Date() === String(new Date())`;
     place.writeFile('store.js', `function set() {}\nfunction read() { return [${parts}].join('|'); }`);
     for (const TZ of ['Asia/Tokyo', 'America/Lima']) {
       const { stdout } = place.run(['run', '--code', 'store.js', '--json', '-'], 'read x', { ...home.env, TZ, LC_ALL: 'sv_SE.UTF-8' });
-      expect(stdout).toContain('0|Thu Jan 01 1970 00:00:00 GMT+0000 (Coordinated Universal Time)|0|0|0|0|1/1/1970|1,234.5|-1|undefined');
+      expect(stdout).toContain(
+        '0|Thu Jan 01 1970 00:00:00 GMT+0000 (Coordinated Universal Time)|0|0|0|0|1/1/1970|1,234.5|-1|undefined|true',
+      );
     }
   });
 

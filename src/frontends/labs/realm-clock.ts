@@ -47,7 +47,7 @@ export function prepareClock(host: RealmHost): void {
   SystemDate.parse = (text) => parseAsUtc(String(text));
   const VirtualDate = new Proxy(SystemDate, {
     construct: (target, args, subclass) => Reflect.construct(target, [timeOf(args)], subclass),
-    apply: () => new SystemDate(host.nowMs()).toUTCString(),
+    apply: () => new SystemDate(host.nowMs()).toString(),
   });
   Reflect.set(globalThis, 'Date', VirtualDate);
   for (const name of Object.getOwnPropertyNames(prototype).filter((each) => /^[gs]etUTC/.test(each)))

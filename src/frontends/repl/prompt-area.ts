@@ -31,22 +31,11 @@ export class PromptArea {
   draw(row: PromptRow, drawPicture: () => readonly Line[]): void {
     const lines = this.picture.length === 0 ? drawPicture() : [];
     this.row = row;
-    this.write(lines);
-    if (lines.length === 0 || !IS_MULTIPLEXER) return;
-    // When rows wrap, tmux pushes as many off the top of the screen, even if the bottom is empty.
-    // Blank rows keep the picture far enough from the top for the window to halve.
-    this.askForCursor((rowsAbove) => {
-      const gap = 2 * lines.length + 1 - rowsAbove;
-      if (gap > 0) this.write([...Array.from({ length: gap }, () => []), ...lines], moveUp(lines.length));
-    });
-  }
-
-  private write(lines: readonly Line[], toTop: string = ''): void {
     const options = renderOptionsFor(process.stdout, this.ascii);
     let picture = '';
     if (lines.length > 0) {
       this.picture = lines.map((line) => textWidth(renderLine(line, { ...options, colour: false })));
-      picture = toTop + ERASE_DOWN + lines.map((line) => `${renderLine(line, options)}\n`).join('');
+      picture = ERASE_DOWN + lines.map((line) => `${renderLine(line, options)}\n`).join('');
     }
     // In one write, or the input row would flicker.
     process.stdout.write(picture + (this.row?.text ?? ''));
@@ -64,7 +53,8 @@ export class PromptArea {
     const columns = process.stdout.columns || 80;
     const { cursorColumn } = this.row;
     // A cursor beyond the new width has either wrapped with its row or stayed in the last column.
-    // After two spaces it is on a later row in both cases. Only multiplexers are known to wrap it.
+    // After two spaces it is on a later row in both cases. The count assumes that only multiplexers
+    // wrap it. VTE and Windows Terminal do too, so there a row of the old picture can remain.
     const [spaces, inputRows] = cursorColumn < columns ? ['', 0] : ['  ', IS_MULTIPLEXER ? Math.floor((cursorColumn + 1) / columns) : 1];
     const widths = [...this.stranded, ...this.picture];
     const up = inputRows + sum(widths.map((width) => heightOf(width, columns)));

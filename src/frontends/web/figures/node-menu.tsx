@@ -1,4 +1,4 @@
-import { type KeyboardEvent, type ReactElement, useLayoutEffect, useRef } from 'react';
+import { type KeyboardEvent, type ReactElement, useEffect, useLayoutEffect, useRef } from 'react';
 import type { NodeAction } from '../../../view/cluster/stage-actions.ts';
 import '../styles/node-menu.css';
 
@@ -26,6 +26,13 @@ export function NodeMenu({ name, anchor, actions, onCommand, onClose }: NodeMenu
     menu.style.top = `${fitsBelow ? bottom + MARGIN : Math.max(MARGIN, top - menu.offsetHeight - MARGIN)}px`;
     menu.querySelector('button')?.focus({ preventScroll: true });
   }, [anchor]);
+
+  // The menu is placed only once. Hiding it sends the toggle event that closes it.
+  useEffect(() => {
+    const hideMenu = (): void => ref.current?.hidePopover();
+    window.addEventListener('resize', hideMenu);
+    return () => window.removeEventListener('resize', hideMenu);
+  }, []);
 
   // Hiding a popover returns the focus to where it was.
   const hide = (): void => {
