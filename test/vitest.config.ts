@@ -1,5 +1,5 @@
 import { fileURLToPath } from 'node:url';
-import { defineConfig } from 'vitest/config';
+import { configDefaults, defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { listProjects } from './harness/projects.ts';
 
@@ -44,6 +44,8 @@ export default defineConfig(({ mode }) => ({
   root,
   test: {
     sequence: { sequencer: SlowestFirstSequencer },
+    // Node loads src itself, so Vitest does not know which tests import a source file.
+    forceRerunTriggers: [...configDefaults.forceRerunTriggers, `${root.replaceAll('\\', '/')}src/**`],
     // By default one core would stay idle.
     maxWorkers: '100%',
     projects: listProjects(root).map(({ name, files }) => ({

@@ -1,8 +1,10 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { keyboardDecoder, needsAscii } from '../../src/frontends/io/locale.ts';
+import { lacksPosix } from '../harness/platform.ts';
 import { startCapTutor, TemporaryHome, TestTerminal } from '../harness/terminal.ts';
 
-it.each([
+// Windows has no locale variables, so the program never falls back to ASCII there.
+it.skipIf(lacksPosix).each([
   [{}, false],
   [{ LANG: 'POSIX' }, true],
   [{ LC_ALL: 'C', LANG: 'en_US.UTF-8' }, true],
@@ -17,7 +19,7 @@ it('reads the keyboard in the character set of the locale', () => {
   expect(keyboardDecoder({ LANG: 'C' })(Buffer.from('é'))).toBe('é');
 });
 
-it('writes only ASCII at the prompt in the C locale', async () => {
+it.skipIf(lacksPosix)('writes only ASCII at the prompt in the C locale', async () => {
   const home = new TemporaryHome();
   onTestFinished(() => {
     TestTerminal.killAll();

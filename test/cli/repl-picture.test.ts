@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { applyStyle } from '../../src/view/theme.ts';
-import { lacksPosix } from '../harness/platform.ts';
+import { lacksPosix, rewritesEscapes } from '../harness/platform.ts';
 import { CLI_PATH, keys, startCapTutor, TemporaryHome, TestTerminal } from '../harness/terminal.ts';
 
 let home: TemporaryHome;
@@ -34,7 +34,7 @@ describe('the picture above the prompt', () => {
     term.raw = '';
     term.send('undo');
     await term.waitForText('> undo');
-    expect(term.raw).not.toMatch(PICTURE);
+    if (!rewritesEscapes) expect(term.raw).not.toMatch(PICTURE);
     term.send('\r');
     await term.waitUntil((screen) => /x=apple.*x=apple.*╳.*x=apple/.test(screen));
     expect(term.scrollback().match(/┌ a/g)).toHaveLength(1);
@@ -44,8 +44,7 @@ describe('the picture above the prompt', () => {
     const term = await startRepl();
     term.send('set x apple\rread');
     await term.waitUntil((screen) => /✓ ok.*\n\n *┌ a[^>]*> read/.test(screen));
-    // ConPTY rewrites escape sequences.
-    if (lacksPosix) return;
+    if (rewritesEscapes) return;
     expect(term.raw).toContain(`${applyStyle('etcd 0 s> ', 'strong')}${applyStyle('set x apple', 'command')}\r\n`);
     expect(term.raw).toContain(applyStyle('read', 'command'));
   });
@@ -134,6 +133,6 @@ describe('the picture above the prompt', () => {
     const term = await startRepl({ env: { NO_COLOR: '1' } }, ['--ascii']);
     term.send('set x "\\u001b[31m"\r');
     await term.waitUntil((screen) => /(x=.*31m.*){3}/.test(screen));
-    expect(term.raw).not.toMatch(/\u001b\[[\d;]*m|[^\0-\x7f]/);
+    if (!rewritesEscapes) expect(term.raw).not.toMatch(/\u001b\[[\d;]*m|[^\0-\x7f]/);
   });
 });

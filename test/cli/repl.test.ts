@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { lacksPosix } from '../harness/platform.ts';
+import { lacksPosix, rewritesEscapes } from '../harness/platform.ts';
 import { keys, startCapTutor, TemporaryHome, TestTerminal } from '../harness/terminal.ts';
 
 let home: TemporaryHome;
@@ -28,7 +28,7 @@ describe('the prompt', () => {
     await term.waitForText('did you mean read?');
     term.send(keys.ctrl('d'));
     expect((await term.waitForExit()).code).toBe(0);
-    expect(term.raw.endsWith('\u001b[?2004l\r\n')).toBe(true);
+    if (!rewritesEscapes) expect(term.raw.endsWith('\u001b[?2004l\r\n')).toBe(true);
   });
 
   it.each([
@@ -200,7 +200,7 @@ describe('plain terminals', () => {
     await term.waitForText('✓ ok  x=1');
     term.send(keys.ctrl('d'));
     expect((await term.waitForExit()).code).toBe(0);
-    expect(term.raw).not.toContain('\u001b');
+    if (!rewritesEscapes) expect(term.raw).not.toContain('\u001b');
   });
 
   it('NO_COLOR disables colours and --ascii replaces glyphs', async () => {
@@ -208,7 +208,7 @@ describe('plain terminals', () => {
     await term.waitForText('etcd 0 s> ');
     term.send('set x 1\r');
     await term.waitForText('+ ok  from a');
-    expect(term.raw).not.toMatch(/\u001b\[[\d;]*m/);
+    if (!rewritesEscapes) expect(term.raw).not.toMatch(/\u001b\[[\d;]*m/);
   });
 
   it('starts with the requested cluster', async () => {

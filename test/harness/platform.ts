@@ -3,3 +3,6 @@
  * that needs one of them is declared with `it.skipIf(lacksPosix)`.
  */
 export const lacksPosix: boolean = process.platform === 'win32';
+
+/** True where the pseudo-terminal (ConPTY) adds and rewrites escape sequences, so raw output is not the program's own. */
+export const rewritesEscapes: boolean = process.platform === 'win32';

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { textWidth } from '../../src/view/text-width.ts';
-import { lacksPosix } from '../harness/platform.ts';
+import { lacksPosix, rewritesEscapes } from '../harness/platform.ts';
 import { CLI_PATH, keys, startCapTutor, TemporaryHome, TestTerminal, type TestTerminalOptions } from '../harness/terminal.ts';
 import { writeBookFolder } from './small-book.ts';
 
@@ -68,7 +68,7 @@ describe('the first frame', () => {
     term.send(keys.enter);
     await term.waitForText('> set x apple');
     expect(term.screen()).toMatch(/^[\n -~]*$/);
-    expect(term.raw).not.toMatch(/\u001b\[[\d;]*[1-9][\d;]*m/);
+    if (!rewritesEscapes) expect(term.raw).not.toMatch(/\u001b\[[\d;]*[1-9][\d;]*m/);
     term.send(keys.ctrl('c'));
     await term.waitForText('Press Ctrl-C again to quit.');
     await quitWith(term, keys.ctrl('c'));
