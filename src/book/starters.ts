@@ -37,7 +37,7 @@ choices:
     outcome: unknown
 ${FENCE}
 
-${FENCE}cap name=isolated-read
+${FENCE}cap
 use etcd; set x old; settle
 partition c
 set x new

@@ -67,6 +67,7 @@ export const saveCommand: Command<SaveArgs> = {
   example: 'save tour.cap',
   group: 'session',
   changes: 'view',
+  revealsNothing: () => true,
   recorded: false,
   parse: parseSaveArgs,
   run: synchronousCommand((context: CommandContext, { path: argument, force }) => {

@@ -8,7 +8,7 @@ import type { SessionFactory } from '../book/types.ts';
 import { describeAcceptedAnswers, findExerciseAdvice, validateChapter } from '../book/validate/chapter.ts';
 import { lintChapter, lintMeasuredNumbers } from '../book/validate/lint.ts';
 import { findUnrecordedPictures, validatePictures } from '../book/validate/pictures.ts';
-import { findHiddenTerms, findRemarkNotes, findUnsavedQuestions } from '../book/validate/surprises.ts';
+import { findHiddenTerms, findRemarkNotes } from '../book/validate/surprises.ts';
 import { pushAll } from '../core/arrays.ts';
 import { isProblem, Problem } from '../core/problem.ts';
 import { sanitizeForTerminal } from '../core/text.ts';
@@ -20,7 +20,7 @@ import { findOrderWarnings, loadBookFolder } from './io/book-folder.ts';
 import { builtInChaptersFolder } from './io/built-in-files.ts';
 import { isFolder } from './io/class-files.ts';
 import { rejectUnmatchedPattern } from './io/file-patterns.ts';
-import { LESSON_EXTENSION, readLessonText, resolveLessonPath } from './io/lesson-file.ts';
+import { LESSON_EXTENSION, readLessonText, resolveBookOrLessonPath } from './io/lesson-file.ts';
 import { clearLessonProgress, monitoredSessions } from './io/lesson-progress.ts';
 import { exitIfMemoryIsFull } from './io/memory-guard.ts';
 import { errorCodeOf } from './io/output.ts';
@@ -60,7 +60,7 @@ interface CheckOptions {
 
 /** Implements `cap-tutor author check`. */
 export function checkChapters(chapters: readonly string[], options: CheckOptions): number {
-  const paths = chapters.map((name) => (isFolder(name) ? name : resolveLessonPath(name)));
+  const paths = chapters.map(resolveBookOrLessonPath);
   const exitCode = mostSevereExitCode(paths.map((path) => (isFolder(path) ? checkFolder : checkChapter)(path, options)));
   for (const warning of findOrderWarnings(paths)) process.stderr.write(formatWarning(warning));
   return exitCode;
@@ -127,7 +127,6 @@ function findProblems(text: string, file: string, { seeds, strict }: CheckOption
     ...findUnrecordedPictures(chapter),
     ...findExerciseAdvice(chapter, withFirstSeed),
     ...(isMarkdown ? findRemarkNotes(chapter, lines) : []),
-    ...findUnsavedQuestions(chapter),
     ...(isBuiltInChapter(chapter) ? [] : findHiddenTerms(chapter)),
   ];
   return {

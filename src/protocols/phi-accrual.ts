@@ -54,12 +54,6 @@ export class PhiDetector implements Copyable {
     return this.downCount === 0 || this.downSinceUs[peer] === -1;
   }
 
-  listDown(): readonly MachineId[] {
-    const peers: MachineId[] = [];
-    if (this.downCount > 0) for (let peer = 0; peer < this.downSinceUs.length; peer++) if (!this.isUp(peer)) peers.push(peer);
-    return peers;
-  }
-
   /** Marks the peer as up. Returns true if it had been convicted. */
   recordHeartbeat(peer: MachineId, nowUs: number): boolean {
     const intervalUs = nowUs - (this.lastHeartbeatUs[peer] as number);

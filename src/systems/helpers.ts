@@ -188,7 +188,7 @@ export function inspectQuorumNode<K>(machine: Machine, process: string, filter: 
     state === undefined ? recoverFromDisk(log) : { valuesByKey: state.data.map, hints: [...state.hints.map.values()] };
   const keys = sortedByKey(filter(valuesByKey)).map(([key, copy]) => ({ key, ...view(copy) }));
   const hintViews = hints.map(({ home, key, copy }) => ({ home, key, ...view(copy) }));
-  const down = state?.detector.listDown() ?? [];
+  const down = state === undefined ? [] : listDown(state.detector);
   const role = state === undefined ? 'down' : 'replica';
   return {
     role,
@@ -434,3 +434,10 @@ export const UNSUPPORTED_STATEMENT_FORMS: readonly ToolForm[] = [
     note: 'the only table is kv (k, v), which always exists',
   },
 ];
+
+/** The peers that a failure detector has marked down. It has -1 for the others. */
+export function listDown({ downSinceUs }: { readonly downSinceUs: Float64Array }): readonly MachineId[] {
+  const peers: MachineId[] = [];
+  for (let peer = 0; peer < downSinceUs.length; peer++) if (downSinceUs[peer] !== -1) peers.push(peer);
+  return peers;
+}

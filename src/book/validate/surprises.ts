@@ -33,12 +33,3 @@ export function findHiddenTerms({ file, technical, layout, terms }: Chapter): re
     ),
   ];
 }
-
-/** An answer is stored under the name of its block. */
-export function findUnsavedQuestions({ file, sections }: Chapter): readonly Problem[] {
-  const what = 'this block has no name, so the answer to its question is in no score and no class report';
-  return sections
-    .flatMap(({ blocks }) => blocks)
-    .filter((block) => block.kind === 'run' && block.prediction !== undefined && block.name === undefined)
-    .map(({ at }) => new Problem(what, 'name it, as in ```cap name=stale-read', { ...at, file }));
-}

@@ -35,6 +35,7 @@ export const switchClientCommand: Command<ClientArgs> = {
   example: 'as alice@b',
   group: 'session',
   changes: 'world',
+  revealsNothing: () => true,
   parse: parseClientArgs,
   run: synchronousCommand((context: CommandContext, args) => {
     const client = context.getOrCreateClient(args.name, args.home);
@@ -152,6 +153,8 @@ export const configCommand: Command<ConfigArgs> = {
   example: 'config',
   group: 'session',
   changes: 'world',
+  // Without arguments, it only lists settings.
+  revealsNothing: ({ words, options }) => words.length + options.length === 0,
   parse: parseConfig,
   run: synchronousCommand(runConfig),
 };

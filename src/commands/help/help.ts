@@ -321,6 +321,7 @@ export const optionsCommand: Command<null> = {
   example: 'options',
   group: 'session',
   changes: 'view',
+  revealsNothing: () => true,
   parse: noArgumentsParser('options'),
   run: synchronousCommand((context: CommandContext) => {
     const { state } = context;

@@ -26,6 +26,7 @@ export const forkCommand: Command<WordToken> = {
   example: 'fork before',
   group: 'time',
   changes: 'view',
+  revealsNothing: () => true,
   recorded: false,
   parse: timelineNameParser('fork before'),
   run: synchronousCommand((context: CommandContext, word): CommandResult | Problem => {
@@ -83,6 +84,7 @@ export const branchesCommand: Command<null> = {
   example: 'branches',
   group: 'time',
   changes: 'view',
+  revealsNothing: () => true,
   recorded: false,
   parse: noArgumentsParser('branches'),
   run: synchronousCommand((context: CommandContext) => {

@@ -3,7 +3,7 @@ import type { Operation } from '../../history/operation.ts';
 import { inspectNode } from '../../session/cluster-overview.ts';
 import type { SessionInternals } from '../../session/command.ts';
 import { EVENTS_PER_SLICE } from '../../session/time-slice.ts';
-import { lifeOf, mayBeRetransmitted, TraceIndex, type WriteLife } from '../../why/index.ts';
+import { lifeOf, mayStillArrive, TraceIndex } from '../../why/index.ts';
 import { reflectsWrite, writesOfCommand, writesTo } from './missed-writes.ts';
 import type { ObservedRun } from './observe-run.ts';
 import { observeRun } from './observe-run.ts';
@@ -18,7 +18,7 @@ export function isLostWrite(session: SessionInternals, n: number, run?: Observed
     // What a learner's code does with a write cannot be told from the values on its disks.
     if (life?.origin === undefined)
       return session.state.system.identifiesWritesByValue !== true && !isReplaceable(session, write) && !isShown(session, write);
-    if (run !== undefined && life.lossBy() !== undefined && mayStillArrive(run, life)) return false;
+    if (run !== undefined && life.lossBy() !== undefined && mayStillArrive(run, new TraceIndex(run.trace), life)) return false;
     // A delete whose tombstone was purged has no copies, but still has its effect.
     if (life.lossBy() !== undefined) return write.value !== null || !(isReplaceable(session, write) || isShown(session, write));
     return life.nodesWith(['visible', 'stored', 'hinted']).length === 0 && !isReplaceable(session, write);
@@ -37,12 +37,6 @@ export function* checkLostWrite(session: SessionInternals, n: number): Generator
     context.budget = EVENTS_PER_SLICE;
     yield;
   }
-}
-
-/** True if a message of the write is on its way to a running server. */
-function mayStillArrive({ trace, state, gaps, facts }: ObservedRun, life: WriteLife): boolean {
-  if (mayBeRetransmitted(facts, life)) return true;
-  return gaps !== true && new TraceIndex(trace).underwayTo(life.write.op).some((node) => state.world.machines[node]?.up === true);
 }
 
 function acknowledgedWritesOf({ state }: SessionInternals, n: number): readonly Operation[] {

@@ -88,6 +88,8 @@ export function* observeRun(context: ReplayContext, entry: TimelineEntry, option
     before: before ?? end,
     after: after ?? end,
     now: end,
+    stalledStreams: findStalledStreams(state),
+    running: state.world.machines.flatMap(({ self, up }) => (up ? [self] : [])),
     reachesPresent: (options.last ?? session.head) === session.head,
   };
   return { ...traceContext, facts, state };
@@ -125,10 +127,10 @@ function takeSnapshot(state: SessionState, row: number, readsAtOnce: boolean): S
   };
   if (readsAtOnce) for (const node of state.nodes.keys()) valuesOn(node);
   const oddities = state.system.probeCluster?.(state.world.machines, state.world.config as object) ?? [];
-  return { row, atUs: state.world.nowUs, valuesOn, oddities, stalledStreams: findStalledStreams(state) };
+  return { row, atUs: state.world.nowUs, valuesOn, oddities };
 }
 
-function findStalledStreams({ world, system, servers }: SessionState): Snapshot['stalledStreams'] {
+function findStalledStreams({ world, system, servers }: SessionState): RunToExplain['facts']['stalledStreams'] {
   return [...world.stalledChannels.values()]
     .map(({ events }) => events.first)
     .filter(({ from, to }) => to.machine.up && to.self < servers.length && system.leaderProbe?.upstream?.(to.machine)?.source === from.self)

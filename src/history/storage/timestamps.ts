@@ -7,15 +7,15 @@ import { type EventRanking, radixArgsort, rankBySorting, tryDenseRanking } from 
  * possible, which halves the memory and often lets them serve as ranks directly.
  */
 export class OperationTimestamps {
-  private call = new Int32Array(0);
+  private integerCalls = new Int32Array(0);
   /** Each operation's return timestamp, or `NEVER` if it never returned. */
-  private ret = new Int32Array(0);
+  private integerReturns = new Int32Array(0);
   /**
    * Floating-point timestamp arrays, which replace the integer arrays once a timestamp does not fit
    * in 32 bits.
    */
-  private calls: Float64Array<ArrayBufferLike> | undefined;
-  private returns: Float64Array<ArrayBufferLike> = new Float64Array(0);
+  private floatCalls: Float64Array<ArrayBufferLike> | undefined;
+  private floatReturns: Float64Array<ArrayBufferLike> = new Float64Array(0);
   /**
    * The precision lost by rounding each row's call and return timestamps to doubles, interleaved.
    * Empty if none was lost.
@@ -27,22 +27,22 @@ export class OperationTimestamps {
    * number of rows.
    */
   put(i: number, call: number, ret: number, capacity: number): void {
-    if (this.calls === undefined && call === (call | 0) && (ret === (ret | 0) ? ret < NEVER : ret === Number.POSITIVE_INFINITY)) {
-      if (i >= this.call.length) {
-        this.call = copyInto(this.call, new Int32Array(capacity));
-        this.ret = copyInto(this.ret, new Int32Array(capacity));
+    if (this.floatCalls === undefined && call === (call | 0) && (ret === (ret | 0) ? ret < NEVER : ret === Number.POSITIVE_INFINITY)) {
+      if (i >= this.integerCalls.length) {
+        this.integerCalls = copyInto(this.integerCalls, new Int32Array(capacity));
+        this.integerReturns = copyInto(this.integerReturns, new Int32Array(capacity));
       }
-      this.call[i] = call;
-      this.ret[i] = ret === Number.POSITIVE_INFINITY ? NEVER : ret;
+      this.integerCalls[i] = call;
+      this.integerReturns[i] = ret === Number.POSITIVE_INFINITY ? NEVER : ret;
       return;
     }
-    if (this.calls === undefined || i >= this.calls.length) {
+    if (this.floatCalls === undefined || i >= this.floatCalls.length) {
       const [calls, returns] = this.toArrays(i);
-      this.calls = copyInto(calls, new Float64Array(capacity));
-      this.returns = copyInto(returns, new Float64Array(capacity));
+      this.floatCalls = copyInto(calls, new Float64Array(capacity));
+      this.floatReturns = copyInto(returns, new Float64Array(capacity));
     }
-    this.calls[i] = call;
-    this.returns[i] = ret;
+    this.floatCalls[i] = call;
+    this.floatReturns[i] = ret;
   }
 
   putRemainders(i: number, call: number, ret: number, capacity: number): void {
@@ -61,33 +61,40 @@ export class OperationTimestamps {
    * to break ties between rounded values.
    */
   private exactNumbers(count: number): readonly [Float64Array, Float64Array] {
-    const rounded = this.toArrays(count);
+    const [roundedCalls, roundedReturns] = this.toArrays(count);
+    // Event 2i is the call of row i, and event 2i + 1 its return.
+    const timeOf = (event: number): number => (event % 2 === 0 ? roundedCalls : roundedReturns)[event >> 1];
     const remainders = copyInto(this.remainders.subarray(0, 2 * count), new Float64Array(2 * count));
-    const events = radixArgsort(remainders);
-    const times = new Float64Array(events).map((event) => rounded[event & 1][event >> 1]);
-    const exact = [new Float64Array(count), new Float64Array(count)] as const;
+    // The sort is stable, so sorting by remainder and then by time breaks ties by remainder.
+    const byRemainder = radixArgsort(remainders);
+    const byTime = radixArgsort(Float64Array.from(byRemainder, timeOf)).map((position) => byRemainder[position]);
+    const [calls, returns] = [new Float64Array(count), new Float64Array(count)];
     let rank = 0;
     let previous = -1;
-    for (const i of radixArgsort(times)) {
-      const event = events[i];
-      if (previous < 0 || times[i] !== times[previous] || remainders[event] !== remainders[events[previous]]) rank++;
-      exact[event & 1][event >> 1] = Number.isFinite(times[i]) ? rank : times[i];
-      previous = i;
+    for (const event of byTime) {
+      const time = timeOf(event);
+      const isTie = previous >= 0 && time === timeOf(previous) && remainders[event] === remainders[previous];
+      if (!isTie) rank++;
+      (event % 2 === 0 ? calls : returns)[event >> 1] = Number.isFinite(time) ? rank : time;
+      previous = event;
     }
-    return exact;
+    return [calls, returns];
   }
 
   /** The call and return timestamps of the first `count` rows. */
   toArrays(count: number): readonly [Float64Array, Float64Array] {
-    if (this.calls !== undefined) return [this.calls.subarray(0, count), this.returns.subarray(0, count)];
-    const returns = Float64Array.from(this.ret.subarray(0, count), (ret) => (ret === NEVER ? Number.POSITIVE_INFINITY : ret));
-    return [Float64Array.from(this.call.subarray(0, count)), returns];
+    if (this.floatCalls !== undefined) return [this.floatCalls.subarray(0, count), this.floatReturns.subarray(0, count)];
+    const returns = Float64Array.from(this.integerReturns.subarray(0, count), (ret) => (ret === NEVER ? Number.POSITIVE_INFINITY : ret));
+    return [Float64Array.from(this.integerCalls.subarray(0, count)), returns];
   }
 
   /** The ranks of the first `count` rows. */
   toRanking(count: number): EventRanking {
     if (this.remainders.length > 0) return rankBySorting(...this.exactNumbers(count));
-    const dense = this.calls === undefined ? tryDenseRanking(this.call.subarray(0, count), this.ret.subarray(0, count)) : undefined;
+    const dense =
+      this.floatCalls === undefined
+        ? tryDenseRanking(this.integerCalls.subarray(0, count), this.integerReturns.subarray(0, count))
+        : undefined;
     return dense ?? rankBySorting(...this.toArrays(count));
   }
 }

@@ -67,7 +67,7 @@ export function createVersionedRows(): VersionedRows {
 
 type Writes = Iterable<readonly [key: string, value: RowValue]>;
 
-/** A row as the `state` command shows it. `unread` marks a write that is not yet visible. */
+/** A row as the `state` command shows it. */
 export interface InspectedRow {
   readonly key: string;
   readonly value: string | number;

@@ -17,12 +17,6 @@ export class FailureDetector implements Copyable {
     return this.down === 0 || this.downSinceUs[peer] === -1;
   }
 
-  listDown(): readonly MachineId[] {
-    const peers: MachineId[] = [];
-    if (this.down > 0) for (let peer = 0; peer < this.downSinceUs.length; peer++) if (!this.isUp(peer)) peers.push(peer);
-    return peers;
-  }
-
   /** Records a message from the peer. Returns true if it had been marked down. */
   markUp(peer: MachineId, nowUs: number): boolean {
     this.lastContactUs[peer] = nowUs;

@@ -6,7 +6,6 @@ import { commandNamed } from '../../commands/index.ts';
 import { renderGuidance } from '../../commands/prompt/interpret.ts';
 import { pushAll } from '../../core/arrays.ts';
 import { isProblem, type Problem } from '../../core/problem.ts';
-import type { Statement } from '../../lang/statement.ts';
 import type { CommandReply, FileAccess, SessionApi } from '../../session/types.ts';
 import { type Block, type Line, textBlock, toPlainText } from '../../view/block.ts';
 import { problemBlocks } from '../../view/error-display.ts';
@@ -16,10 +15,6 @@ import { exampleWithKey } from '../format/command-line.ts';
 import { renderSystemComparison } from '../format/system-comparison.ts';
 import { describeLostWrite } from '../format/write-status.ts';
 import type { ExercisePart } from '../state/page-parts.ts';
-
-/** These commands show no data, role or result, and change none. Without arguments, `config` only lists settings. */
-const revealsNothing = ({ verb, words, options }: Statement): boolean =>
-  ['save', 'options', 'as', 'fork', 'branches'].includes(verb) || (verb === 'config' && words.length + options.length === 0);
 
 export interface LineResult {
   readonly blocks: readonly Block[];
@@ -60,8 +55,10 @@ export function* runReaderLine(
     const reply = yield* runStatement(session, statement, undefined, undefined, files === 'replayed' ? undefined : files);
     if (reply.quit === true) return { blocks, numbers, quit: true, ...effect };
     if (reply.problem === undefined) numbers.push(reply.n);
-    effect.usedCluster ||= reply.problem === undefined && reply.isReference !== true && !revealsNothing(statement);
-    effect.changedCluster ||= reply.problem === undefined && commandNamed(statement.verb)?.changes !== 'view';
+    const command = commandNamed(statement.verb);
+    const revealsNothing = reply.isReference === true || command?.revealsNothing?.(statement) === true;
+    effect.usedCluster ||= reply.problem === undefined && !revealsNothing;
+    effect.changedCluster ||= reply.problem === undefined && command?.changes !== 'view';
     if (files === 'replayed' && statement.verb === 'save') blocks.push(textBlock([{ text: 'not repeated when resuming', style: 'dim' }]));
     else if (reply.problem !== undefined && statements.length === 1)
       return { blocks: reject(reply.problem), numbers, quit: false, ...effect, problem: reply.problem };

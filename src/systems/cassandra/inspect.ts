@@ -6,7 +6,7 @@ import { formatCount } from '../../core/text.ts';
 import { isEmptyRow, type LwwRow, NO_TIMESTAMP, newestTimestamp } from '../../protocols/last-write-wins.ts';
 import type { Disk } from '../../sim/disk.ts';
 import type { Machine } from '../../sim/entities.ts';
-import { describeVersions, formatNodeList, formatPeerLines } from '../helpers.ts';
+import { describeVersions, formatNodeList, formatPeerLines, listDown } from '../helpers.ts';
 import type { KeyFilter, LogTable, NodeState, StoredEntry } from '../system.ts';
 import type { Hint } from './messages.ts';
 import type { CassandraConfig } from './options.ts';
@@ -31,7 +31,7 @@ function withDataCentre(state: NodeState, dc: string): NodeState {
 function inspectUp(state: CassandraState, disk: Disk<CommitLogRecord>, self: MachineId, filter: KeyFilter): NodeState {
   const table = filter(state.table.map);
   const hints = [...state.hints.map.values()];
-  const down = state.peers.listDown().filter((peer) => peer !== self);
+  const down = listDown(state.peers).filter((peer) => peer !== self);
   const stats: NodeState['stats'][number][] = [];
   if (hints.length > 0) stats.push(['hints', String(hints.length)]);
   if (down.length > 0) stats.push(['down', formatNodeList(down), 'marked down:']);

@@ -4,7 +4,7 @@ import { compareNumbers } from '../../core/order.ts';
 import { TRACE_FAULT, TRACE_FINISHED, TRACE_INVOKED } from '../../sim/trace.ts';
 import { findLeaderWithout, leadersOf } from '../facts/leaders.ts';
 import { findDiscardReasons, findReplicationObstacles } from '../facts/replication.ts';
-import { mayBeRetransmitted } from '../facts/run-facts.ts';
+import { mayStillArrive } from '../facts/run-facts.ts';
 import { findObstacle, MESSAGE_OBSTACLES, periodBetween } from '../facts/waits.ts';
 import type { CopyChange, WriteLife } from '../facts/write-life.ts';
 import type { IndexedRun } from '../indexed-run.ts';
@@ -95,17 +95,11 @@ function describeLosses(run: IndexedRun, lives: readonly WriteLife[]): readonly 
       ? [clause('{nodes:nodes} discarded them', { nodes })]
       : describeDrops(run, last, drops);
   // An unacknowledged write is only called discarded, which stays true if its client retries it.
-  const lost = removed.filter((life) => life.write.status !== 'ok' || !isOnItsWay(run, life));
+  const isFinal = (life: WriteLife): boolean => life.lossBy() === life.lossBy(after.row) && !mayStillArrive(run.context, run.index, life);
+  const lost = removed.filter((life) => life.write.status !== 'ok' || isFinal(life));
   const ops = removed.filter((life) => !lost.includes(life)).map(({ write }) => write.op);
   const underway = ops.length === 0 ? [] : [clause('no node had {ops:command} any more, but messages were still on their way', { ops })];
   return [...describeEnds(lost, 'lost', after.atUs), ...underway, ...failover, ...causes];
-}
-
-/** True if a message that could restore a write was undelivered after the command, and has not come to nothing since. */
-function isOnItsWay({ index, context: { facts } }: IndexedRun, life: WriteLife): boolean {
-  const { op, key } = life.write;
-  if (life.lossBy() !== life.lossBy(facts.after.row)) return true;
-  return mayBeRetransmitted(facts, life) || index.underwayTo(op).some((node) => facts.replicasOf(key).includes(node));
 }
 
 /** True if a later write began on a node that had this one, which makes it an ordinary overwrite. */

@@ -2,6 +2,7 @@ import type { MachineId, OpId } from '../../core/ids.ts';
 import type { CopyState } from '../../sim/copy-state.ts';
 import type { Value } from '../../sim/process.ts';
 import type { ProbedReason } from '../../systems/system.ts';
+import type { TraceIndex } from '../trace/trace-index.ts';
 import type { Leadership } from './leadership.ts';
 import type { WriteLife } from './write-life.ts';
 
@@ -30,6 +31,10 @@ export interface RunFacts {
   readonly before: Snapshot;
   readonly after: Snapshot;
   readonly now: Snapshot;
+  /** At the end of the trace: the replication streams to running replicas that await retransmission, with the time of their oldest message. */
+  readonly stalledStreams: readonly { readonly from: MachineId; readonly sentUs: number }[];
+  /** The nodes that are running at the end of the trace. */
+  readonly running: readonly MachineId[];
   /** False if the trace ends before the latest command. */
   readonly reachesPresent: boolean;
 }
@@ -50,8 +55,6 @@ export interface Snapshot {
   /** The last trace row before the snapshot. */
   readonly row: number;
   readonly atUs: number;
-  /** The replication streams to running replicas that await retransmission, with the time of their oldest message. */
-  readonly stalledStreams: readonly { readonly from: MachineId; readonly sentUs: number }[];
   /** What `System.probeCluster` found. */
   readonly oddities: readonly ProbedReason[];
   /** The values that a node shows, by key. */
@@ -69,7 +72,20 @@ export function lifeOf({ writes }: RunFacts, op: OpId, key?: string): WriteLife 
   return writes.find(({ write }) => write.op === op && (key === undefined || write.key === key));
 }
 
-/** True if a node that has dropped a write is still retransmitting what it sent before then. */
-export function mayBeRetransmitted({ now }: RunFacts, life: WriteLife): boolean {
-  return life.dropsBy().some(({ node, atUs }) => now.stalledStreams.some(({ from, sentUs }) => from === node && sentUs < atUs));
+/**
+ * True if a message may still restore a write: one is on its way to a running node that should store
+ * it, or a node that has dropped the write is still retransmitting what it sent before then.
+ */
+export function mayStillArrive(
+  { facts, gaps }: { readonly facts: RunFacts; readonly gaps?: boolean },
+  index: TraceIndex,
+  life: WriteLife,
+): boolean {
+  const { op, key } = life.write;
+  const isRetransmitted = life
+    .dropsBy()
+    .some(({ node, atUs }) => facts.stalledStreams.some(({ from, sentUs }) => from === node && sentUs < atUs));
+  const isReceiver = (node: MachineId): boolean => facts.running.includes(node) && facts.replicasOf(key).includes(node);
+  // After a gap, a message without a delivery may have arrived unrecorded.
+  return isRetransmitted || (gaps !== true && index.underwayTo(op).some(isReceiver));
 }
