@@ -56,6 +56,30 @@ export const KNOWN_DIFFERENCES: readonly KnownDifference[] = [
     reason: 'The partition races with the start-up checks of the new member. The simulator skips them in a healthy cluster.',
   },
   {
+    system: 'kafka',
+    steps: { 'too few in-sync replicas': [4], 'a minimum of three with one broker down': [4], 'restarted followers cannot lead': [4] },
+    simulated: {
+      outcome: 'fail',
+      error: 'NOT_ENOUGH_REPLICAS: Messages are rejected since there are fewer in-sync replicas than required.',
+    },
+    reason: 'The leader rejects every attempt in both. The Java producer only logs that error, and reports a timeout.',
+  },
+  {
+    system: 'kafka',
+    steps: { 'two brokers down': [8], 'restarted followers cannot lead': [8] },
+    simulated: {
+      outcome: 'fail',
+      error: 'LEADER_NOT_AVAILABLE: There is no leader for this topic-partition as we are in the middle of a leadership election.',
+    },
+    reason: 'The partition has no leader in both. The Java consumer reports only its timeout.',
+  },
+  {
+    system: 'kafka',
+    steps: { 'a paused leader': [5, 6], 'slow and paused followers': [7], 'an isolated leader': [7] },
+    simulated: { error: 'REQUEST_TIMED_OUT: The request timed out.' },
+    reason: 'The Java producer words a timeout in two ways, depending on whether the request or the record expires first.',
+  },
+  {
     system: 'cassandra',
     steps: { 'compare-and-set after a coordinator crash': [5] },
     simulated: { error: '[applied] = False, v = ana' },
