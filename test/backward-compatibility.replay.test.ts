@@ -20,6 +20,8 @@ interface Correction {
   readonly accepts?: Readonly<Record<string, readonly number[]>>;
 }
 
+const SECONDARIES_LAG = "HBase's secondary replicas receive a write up to 1 s after";
+
 const CORRECTIONS: Readonly<Record<string, readonly Correction[]>> = {
   f010230: [
     {
@@ -47,12 +49,18 @@ const CORRECTIONS: Readonly<Record<string, readonly Correction[]>> = {
     },
     { reason: '`cancel` does not end the wait for a semi-synchronous replica', fails: { 'mysql-my-4-1.cap': [40, 43] } },
     { reason: 'CouchDB accepts a `w` above its number of replicas', fails: {}, accepts: { 'couchdb-requests-1.cap': [71] } },
+    { reason: SECONDARIES_LAG, fails: { '09-key.md': [305] } },
   ],
   '901a00a6': [
     { reason: '`member add` needs healthy members that are a majority', fails: { 'etcd-membership-changes-1.cap': [8, 9, 13] } },
     { reason: 'A failed retry reports its own error', fails: { 'mongodb-elections-1.cap': [11] } },
     { reason: 'A write with an unknown `w`', fails: {}, accepts: { 'mongodb-requests-1.cap': [29] } },
+    {
+      reason: SECONDARIES_LAG,
+      fails: { 'hbase-single-server-per-row-3.cap': [5], 'hbase-timeline-reads-1.cap': [8], '09-locks-and-leases.md': [364] },
+    },
   ],
+  '4934a00c': [{ reason: SECONDARIES_LAG, fails: { '09-locks-and-leases.md': [450] } }],
   '424b6a70': [
     {
       reason: 'A ZooKeeper client keeps its session while any server accepts connections',
@@ -63,7 +71,9 @@ const CORRECTIONS: Readonly<Record<string, readonly Correction[]>> = {
       fails: { 'etcd-reconfiguration-checks-4.cap': [4], 'etcd-reconfiguration-checks-7.cap': [3] },
     },
     { reason: 'A new etcd member that the quorum needs', fails: { 'etcd-reconfiguration-checks-10.cap': [2] } },
+    { reason: SECONDARIES_LAG, fails: { '09-locks-and-leases.md': [448] } },
   ],
+  '6ff9e2de': [{ reason: SECONDARIES_LAG, fails: { '09-locks-and-leases.md': [453] } }],
 };
 
 interface ReleasedScript {

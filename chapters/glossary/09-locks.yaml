@@ -175,9 +175,11 @@
   example:
     - use hbase consistency=timeline
     - set x 1
+    - wait 5s
+    - set x 2
     - powerloss a
     - read x@b
-    - expect 1; expect took < 50ms
+    - expect 1; expect stale; expect took < 50ms
   see: [region server]
 
 - term: mutual exclusion

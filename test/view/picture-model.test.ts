@@ -23,7 +23,8 @@ describe('a stale value', () => {
   it.each(systems.map(({ name }) => name).filter((name) => !['rdbms', 'couchdb', 'kubernetes'].includes(name)))(
     'is marked on the replica that missed a write in %s',
     (system) => {
-      const script = `use ${system}; set x 1; settle; partition c; set x 2; wait 100ms`;
+      // HBase's secondaries lag by a second even without a fault.
+      const script = `use ${system}; set x 1; settle; partition c; set x 2; wait ${system === 'hbase' ? '1100ms' : '100ms'}`;
       expect(staleNodes(modelOf(script))).toBe('c');
       expect(staleNodes(modelOf(`${script}; heal; wait 1m; ${system === 'dynamo' || system === 'riak' ? 'read x; ' : ''}settle`))).toBe('');
     },

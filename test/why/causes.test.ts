@@ -21,6 +21,11 @@ describe('why', () => {
     [
       'an unflushed write',
       'hbase; set x 1; powerloss a dn1 dn2 dn3; restart; read x',
+      /is lost.*b became primary without the write.*had not flushed the write to disk before `powerloss/,
+    ],
+    [
+      'an unflushed write that had reached the secondaries',
+      'hbase; set x 1; wait 2s; powerloss a dn1 dn2 dn3; restart; read x',
       /is lost.*had not flushed the write to disk before `powerloss.* missing from the write-ahead log/,
     ],
     [

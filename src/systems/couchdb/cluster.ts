@@ -119,7 +119,7 @@ export function onRequestTimeout(env: CouchEnv, state: CouchState, effects: Couc
   explainSilence(env, effects, [...job.calls.values()]);
   const timedOut = job.edit === undefined || job.results.length === 0;
   if (timedOut) effects.because?.(rules.replicasTimedOut, { node: env.self, key: job.key, limit: REQUEST_TIMEOUT_US });
-  finishJob(state, effects, job, timedOut ? TIMEOUT_ERROR : resultWithoutQuorum(env, effects, job));
+  finishJob(state, effects, job, timedOut ? timeoutError(job) : resultWithoutQuorum(env, effects, job));
 }
 
 function explainSilence(env: CouchEnv, effects: CouchEffects, awaited: readonly MachineId[]): void {
@@ -127,12 +127,10 @@ function explainSilence(env: CouchEnv, effects: CouchEffects, awaited: readonly 
   if (peers.length > 0) effects.because?.(rules.failureUndetected, { node: env.self, peers, limit: NET_TICKTIME_US });
 }
 
-const TIMEOUT_ERROR: CouchResponse = {
-  kind: 'error',
-  status: 500,
-  error: 'timeout',
-  reason: 'The request could not be processed in a reasonable amount of time.',
-};
+/** fabric_doc_open reports a timeout, whereas fabric_doc_update reports only that no replica replied. */
+function timeoutError({ edit }: CoordinatorJob): CouchResponse {
+  return { kind: 'error', status: 500, error: 'error', reason: edit === undefined ? 'timeout' : 'internal_server_error' };
+}
 
 function tryFinish(env: CouchEnv, state: CouchState, effects: CouchEffects, job: CoordinatorJob): void {
   if (job.edit === undefined) tryFinishRead(env, state, effects, job);

@@ -22,7 +22,7 @@ const SEPARATE_DATABASES = {
 export const couchdb: System = {
   ...SYSTEM_CATALOG.couchdb,
   modelNotes: [
-    'Modelled on CouchDB 3.4. Each node is an independent database, as if on separate laptops. It serves ' +
+    'Modelled on CouchDB 3.4, and compared with 3.3.1. Each node is an independent database, as if on separate laptops. It serves ' +
       'requests locally, and `replicate a b` copies changes from a to b. A document is a tree of revisions with ' +
       'real revision ids. Given the same leaves, every database picks the same winner: not deleted, then the ' +
       'longer history, then the larger hash. Other live leaves remain as conflicts until you `resolve` or ' +
@@ -32,7 +32,9 @@ export const couchdb: System = {
       '409 Conflict if you update an existing document without reading it, or if it has changed since you read ' +
       'it.',
     "A value is stored in the document's field `v`. A quoted JSON object is stored as the whole document: " +
-      '`set x "{\\"foo\\":\\"bar\\"}"`.',
+      '`set x "{\\"foo\\":\\"bar\\"}"`. CouchDB reserves fields that start with `_`: an `_id` is ignored in favour of the key, ' +
+      'and fields such as `_rev` and `_deleted` are refused here.',
+    '`docs_written` counts the revisions that one `replicate` copied. CouchDB adds those of earlier runs of the same replication.',
     'With `cluster=true`, the nodes form one cluster with q shards and n replicas, and a coordinator waits for ' +
       'r or w responses. A write stored on fewer than w replicas returns `202 Accepted` instead of an error, and ' +
       'internal replication completes it later. An unresponsive node is marked down after a minute; until then ' +

@@ -4,6 +4,7 @@ import { replicasRequired } from '../../protocols/quorum/consistency-levels.ts';
 import type { Outcome } from '../../sim/process.ts';
 import { alternativesOnOtherNodes, parseTimeoutOption, standardOperations } from '../helpers.ts';
 import type { AlternativeCommand, OperationCall, OperationSpec } from '../system.ts';
+import { bodyOf } from './revision-tree.ts';
 import type { CouchConfig } from './types.ts';
 
 interface RequestBase {
@@ -32,6 +33,9 @@ export type CouchRequest = RequestBase &
  */
 const REVISION_PATTERN = /^\d+-./;
 
+/** couch_doc:transfer_fields interprets or rejects these fields instead of storing them. */
+const RESERVED_FIELD = /^_(?!access$|replication_(?:id|stats|state|state_time|state_reason)$)/;
+
 function buildRequest(call: OperationCall, config: object): CouchRequest | Problem {
   const { key = '', value = null, options, nodes = [] } = call;
   const { cluster, n } = config as CouchConfig;
@@ -46,6 +50,12 @@ function buildRequest(call: OperationCall, config: object): CouchRequest | Probl
   const { rev } = options;
   if (rev !== undefined && !REVISION_PATTERN.test(rev))
     return new Problem('Invalid rev format', 'copy it from a reply or from state: 1-c23f3b376d193322b0a6ab3453b06bcc');
+  const reserved = Object.keys(bodyOf(value)).find((field) => RESERVED_FIELD.test(field));
+  if (reserved !== undefined)
+    return new Problem(
+      `CouchDB reserves the field ${reserved}, and it is not simulated`,
+      'rename the field; to name a revision use rev=, and to delete a document use delete',
+    );
   return {
     ...common,
     kind: call.verb === 'resolve' ? 'resolve' : 'put',

@@ -104,12 +104,16 @@ export function createChildRevision(parent: RevId | null, value: string | null, 
   return { id: `${generation + 1}-${toHex(md5(termToBinary(encodeList(parts))))}`, parent, value, by };
 }
 
-/** A JSON object is stored as the whole document, and any other value in the field `v`. */
-function bodyOf(value: string | null): Json {
+/**
+ * A JSON object is stored as the whole document, and any other value in the field `v`. The `_id` is
+ * not part of the body, so it does not affect the revision id.
+ */
+export function bodyOf(value: string | null): Readonly<Record<string, Json>> {
   if (value === null) return {};
   if (!value.startsWith('{')) return { v: value };
   try {
-    return JSON.parse(value) as Json;
+    const { _id, ...body } = JSON.parse(value) as Record<string, Json>;
+    return body;
   } catch {
     return { v: value };
   }

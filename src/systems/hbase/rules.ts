@@ -24,6 +24,8 @@ export const rules = defineRules({
     template: '{server:node} answered from a secondary replica of the region',
     summary:
       '{server:node} answered from a secondary replica, which may be stale, as consistency=timeline allows when the primary does not answer in time',
+    staleSummary:
+      '{server:node} answered from a secondary replica, as consistency=timeline allows when the primary does not answer in time. The primary sends a write to its secondaries up to 1 s after acknowledging it',
     caption: '{server:node} answered from its secondary replica of the region, which can lag behind the primary',
   },
   walAppendStarted: {

@@ -32,6 +32,7 @@ import {
   openInitialWal,
   recordWait,
   requestWalLease,
+  shipEdits,
   writeWalBatch,
 } from './wal.ts';
 
@@ -76,7 +77,7 @@ export const regionServer: Process<RegionServerState, number, HBaseMessage, HBas
       effects.reply(call, { kind: 'owner', at: assignment.at, epoch: assignment.epoch });
     else if (message.kind === 'tail' && wal?.online === true && wal.epoch === message.epoch) {
       wal.secondaries.add(call);
-      effects.sendOnCall(call, { kind: 'edits', edits: region?.edits.items.slice() ?? [] });
+      effects.sendOnCall(call, { kind: 'edits', edits: region?.edits.items.slice(0, wal.shipped) ?? [] });
     } else effects.close(call);
   },
 
@@ -114,7 +115,13 @@ export const regionServer: Process<RegionServerState, number, HBaseMessage, HBas
     if (kind === regionServerTimers.reconnect) connect(env, server, effects);
     else if (server.wal === undefined) return;
     else if (kind === regionServerTimers.logSyncTimeout) checkWalSyncTimeout(env, server, effects, server.wal);
+    else if (kind === regionServerTimers.logPoll) shipEdits(server, effects, server.wal);
     else requestWalLease(env, effects, server.wal);
+  },
+
+  scheduledWork(_env, { wal, region }) {
+    const hasUnshipped = wal?.online === true && wal.shipped < (region?.edits.length ?? 0);
+    return hasUnshipped ? 'replication to the secondary replicas' : undefined;
   },
 
   pendingWork(env, { wal, assignment, awaitsSnapshot }, reach) {

@@ -102,6 +102,8 @@ export interface Wal {
   batch: readonly (readonly [PendingMutation, Outcome])[];
   queue: readonly PendingMutation[];
   readonly secondaries: Set<OpId>;
+  /** How many of the region's edits the secondaries may have. The others wait for the next poll of the log. */
+  shipped: number;
 }
 
 export interface RegionServerState {
@@ -128,6 +130,7 @@ export const regionServerTimers = timerKinds({
   logRetry: 'background',
   leaseRecovery: 'once',
   logSyncTimeout: 'once',
+  logPoll: 'once',
 });
 
 /**

@@ -17,6 +17,12 @@ import {
 } from './types.ts';
 
 /**
+ * replication.source.sleepforretries: how long the source that feeds the secondaries sleeps when it
+ * finds nothing new in the log. The model always takes the whole interval.
+ */
+const LOG_POLL_US = 1_000_000;
+
+/**
  * The region owner's write-ahead log in HDFS. A new owner takes the lease (`lease`), recovers the
  * last file (`recover`), copies its edits to a new file (`create`) and registers that with the
  * NameNode (`name`). Only then does it serve requests (`write`), so the next owner finds every edit
@@ -24,7 +30,7 @@ import {
  */
 export function newWal(epoch: number): Wal {
   const empty = { calls: new Map(), outstanding: new Set<OpId>(), secondaries: new Set<OpId>(), edits: [], batch: [], queue: [] };
-  return { epoch, stage: 'lease', online: false, syncTimerSet: false, file: epoch * WAL_FILES_PER_EPOCH, ...empty };
+  return { epoch, stage: 'lease', online: false, syncTimerSet: false, file: epoch * WAL_FILES_PER_EPOCH, shipped: 0, ...empty };
 }
 
 function callAll(effects: HBaseEffects, wal: Wal, stage: Wal['stage'], nodes: readonly MachineId[], message: HBaseMessage): void {
@@ -122,6 +128,7 @@ function advanceStage(env: ServerEnv, server: RegionServerState, effects: HBaseE
       if (effects.because !== undefined) traceLostEdits(env, server, effects, wal);
       effects.announce?.('failover', `${nodeReference(env.self)} took over the region`);
       server.region = regionFromEdits([]);
+      wal.shipped = wal.edits.length;
     }
     wal.online = true;
     wal.stage = 'write';
@@ -182,8 +189,10 @@ export function recordWait(effects: HBaseEffects, { stage, batch, queue, calls, 
 
 function commitBatch(env: ServerEnv, { region }: RegionServerState, effects: HBaseEffects, wal: Wal): void {
   const { edits, batch } = wal;
-  applyEdits(assertDefined(region, 'an open region is in memory'), edits);
-  if (edits.length > 0) for (const call of wal.secondaries) effects.sendOnCall(call, { kind: 'edits', edits });
+  const open = assertDefined(region, 'an open region is in memory');
+  const isFirstUnshipped = edits.length > 0 && open.edits.length === wal.shipped;
+  applyEdits(open, edits);
+  if (isFirstUnshipped) effects.timer(regionServerTimers.logPoll, 0, LOG_POLL_US, LOG_POLL_US);
   for (const [{ call }, outcome] of batch) {
     effects.serving(call);
     const where = env.config.hsync ? 'on disk' : 'in memory';
@@ -193,4 +202,11 @@ function commitBatch(env: ServerEnv, { region }: RegionServerState, effects: HBa
   if (batch.length > 0) effects.because?.(rules.regionUpdated, { server: env.self });
   wal.edits = [];
   wal.batch = [];
+}
+
+/** Sends the secondaries every edit that was logged since the last poll. */
+export function shipEdits({ region }: RegionServerState, effects: HBaseEffects, wal: Wal): void {
+  const edits = assertDefined(region, 'an open region is in memory').edits.items.slice(wal.shipped);
+  wal.shipped += edits.length;
+  for (const call of wal.secondaries) effects.sendOnCall(call, { kind: 'edits', edits });
 }

@@ -36,8 +36,10 @@ describe.each(CASES)('$system', ({ system, options, beside, write }) => {
         executeLine(session, `use ${system} ${options} seed=${seed}`);
         for (const [n, [at, ...rest]] of rounds.entries()) for (const line of [`${write(n)} @${at} &`, ...rest]) executeLine(session, line);
         for (const line of ['heal', 'restart', 'resume', 'wait']) executeLine(session, line);
-        const end = ['settle', write(rounds.length), 'expect ok', 'read x', 'expect ok', 'expect check linearizable', 'expect converged'];
-        expect(runToTranscript(session, end)).not.toMatch(/✗|not settled/);
+        const end = ['settle', write(rounds.length), 'expect ok', 'read x', 'expect ok', 'expect check linearizable'];
+        // HBase's secondaries lag by a second.
+        if (system === 'hbase') end.push('wait 1100ms');
+        expect(runToTranscript(session, [...end, 'expect converged'])).not.toMatch(/✗|not settled/);
       }),
       { numRuns: 40 },
     );
