@@ -1,4 +1,5 @@
 /** Every recorded result that the simulator does not reproduce. */
+import { COUCHDB_HBASE_DIFFERENCES } from './couchdb-hbase-differences.ts';
 import type { Observation } from './recordings.ts';
 
 export interface KnownDifference {
@@ -11,6 +12,7 @@ export interface KnownDifference {
 }
 
 export const KNOWN_DIFFERENCES: readonly KnownDifference[] = [
+  ...COUCHDB_HBASE_DIFFERENCES,
   {
     system: 'etcd',
     steps: { 'read during an election': [4] },

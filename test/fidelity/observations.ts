@@ -1,11 +1,13 @@
 /** Converts recorded and simulated results to one form, so that they can be compared exactly. */
 import type { Cluster } from '../../src/library/index.ts';
+import { HBASE_VARIABLE_TEXT, replyFacts } from './couchdb-hbase-replies.ts';
 import type { Observation, Step } from './recordings.ts';
 
 type Result = ReturnType<Cluster['run']>;
 
 /** The parts of a real error that the simulator leaves out, or that change from run to run. */
 const VARIABLE_TEXT = [
+  ...HBASE_VARIABLE_TEXT,
   // The prefix that Cassandra's Python driver adds to errors, and its suffix on timeouts.
   /^\w+: Error from server: (?=code=)/,
   / info=\{.*'received_responses'.*\}$/,
@@ -50,7 +52,7 @@ function replicaStatus(rows: readonly { field: string; value: unknown }[]): obje
 function returnedValue({ kind, value }: Result): unknown {
   if (kind === 'get' && Array.isArray(value)) return Number(value[0].ready.split('/')[1]);
   if (kind === 'replica_status' && Array.isArray(value)) return replicaStatus(value);
-  return kind === 'read' ? value : undefined;
+  return kind === 'read' || kind === 'conflicts' ? value : undefined;
 }
 
 export function observeSimulated(result: Result): Observation {
@@ -61,6 +63,6 @@ export function observeSimulated(result: Result): Observation {
     outcome,
     value: returnedValue(result),
     replicas: replicas === undefined ? undefined : Number(replicas),
-    output: kind === 'apply' || kind === 'replace' ? note : undefined,
+    output: kind === 'apply' || kind === 'replace' ? note : replyFacts(note),
   };
 }

@@ -4,6 +4,7 @@ import { cluster } from '../../src/library/index.ts';
 import { KNOWN_DIFFERENCES } from './known-differences.ts';
 import { observeRecorded, observeSimulated } from './observations.ts';
 import { RECORDINGS } from './recordings.ts';
+import { runStep } from './run-step.ts';
 
 function readBookFile(path: string): string {
   return readFileSync(new URL(`../../chapters/${path}`, import.meta.url), 'utf8');
@@ -15,7 +16,7 @@ describe.each(RECORDINGS)('recordings of $system $version', ({ system, topic, ve
   it.each(scenes)('$name', async ({ name, steps }) => {
     const simulation = await cluster();
     for (const [index, step] of steps.entries()) {
-      const result = simulation.run(step.command);
+      const result = runStep(simulation, steps, index);
       const label = `step ${index + 1}, ${step.command}`;
       if (step.outcome === undefined) {
         expect(['done', 'ok'], label).toContain(result.outcome);
