@@ -12,15 +12,26 @@ const REMEDY = '--initial 0 for all keys, or --initial x=0,y=0';
  * model depends on particular values, so this returns an equivalent history in which each key's
  * initial value and nil are swapped.
  */
-export function withInitialValues({ columns, types }: TypedHistory, text: string): TypedHistory | Problem {
+export function withInitialValues(recorded: TypedHistory, text: string): TypedHistory | Problem {
+  const { columns, types } = recorded;
   const unsupported = types.find(({ name }) => !REGISTER_TYPES.includes(name));
-  if (unsupported !== undefined || (columns.effects & (1 << APPEND)) !== 0)
+  if (!acceptsInitialValues(recorded))
     return new Problem(
       `--initial: a ${unsupported?.name ?? 'string with appends'} always starts empty`,
       'only registers can have an initial value',
     );
   const initialCodes = parseInitialValues(columns, text);
   if (isProblem(initialCodes)) return initialCodes;
+  return { columns: { ...swapInitialValues(recorded, initialCodes), notes: [...columns.notes, `the initial value is ${text}`] }, types };
+}
+
+/** True if `--initial` applies to the history. */
+export function acceptsInitialValues({ columns, types }: TypedHistory): boolean {
+  return types.every(({ name }) => REGISTER_TYPES.includes(name)) && (columns.effects & (1 << APPEND)) === 0;
+}
+
+/** Swaps nil with the value code that `initialCodes` gives for each key. */
+export function swapInitialValues({ columns, types }: TypedHistory, initialCodes: readonly number[]): HistoryColumns {
   const { dictionary, status, effect, key, value, expected, transactions } = columns;
   const nilCode = dictionary.ofPrinted('nil');
   const empty = dictionary.find('');
@@ -36,15 +47,14 @@ export function withInitialValues({ columns, types }: TypedHistory, text: string
     ...columns,
     value: value.map((code, i) => (effect[i] !== TXN && hasValue(effect[i], i) ? swap(code, key[i]) : code)),
     expected: expected.map((code, i) => (effect[i] === CAS ? swap(code, key[i]) : code)),
-    notes: [...columns.notes, `the initial value is ${text}`],
     initial: new Map(columns.keys.map((name, k) => [name, initialCodes[k]])),
   };
-  if (transactions === undefined) return { columns: changed, types };
+  if (transactions === undefined) return changed;
   const values = transactions.value.slice();
   for (let row = 0; row < columns.count; row++)
     for (let m = transactions.from[row]; m < transactions.from[row + 1]; m++)
       if (hasValue(transactions.f[m], row)) values[m] = swap(values[m], transactions.key[m]);
-  return { columns: { ...changed, transactions: { ...transactions, value: values } }, types };
+  return { ...changed, transactions: { ...transactions, value: values } };
 }
 
 /** Returns the value code of each key's initial value. */

@@ -82,9 +82,6 @@ export function parseModel(name: string, bound: string | undefined, at?: SourceS
   return new Problem(`"${clipInput(bound)}" is not a valid number of versions`, `for example ${model.name}=2; 1 means the newest`, at);
 }
 
-/** Allows a search of about a minute and under a gigabyte of memory. */
-export const DEFAULT_STEP_BUDGET = 20_000_000;
-
 /** The consistency models requested by the caller, and at most one data type. */
 export interface ModelSelection {
   /** If empty, the strongest model that supports the history is used. */

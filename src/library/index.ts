@@ -1,13 +1,8 @@
 import * as checkers from '../checkers/index.ts';
 import { linearizable } from '../checkers/linearizable.ts';
 import { combineValidity, type Finding as Found, type TypedHistory } from '../checkers/model.ts';
-import {
-  checkHistoryFile,
-  DEFAULT_STEP_BUDGET,
-  parseModelSelection,
-  resolveDataTypes,
-  resolveModels,
-} from '../checkers/model-selection.ts';
+import { checkHistoryFile, parseModelSelection, resolveDataTypes, resolveModels } from '../checkers/model-selection.ts';
+import { DEFAULT_STEP_BUDGET } from '../checkers/shared/search-limits.ts';
 import { strictSerializable } from '../checkers/transactions/serializable.ts';
 import { isProblem, type Problem } from '../core/problem.ts';
 import { runToCompletion } from '../core/run-to-completion.ts';

@@ -102,6 +102,7 @@ describe('check', () => {
     for (let i = 0; i < 9; i++) rows.push(`{"p":40,"k":1,"f":"r","v":${i % 2},"c":${200 + 2 * i},"r":${201 + 2 * i}}`);
     const { stdout, code } = workspace.run(['check', '-', '--model', 'sequential', '--steps', '50'], rows.join('\n'));
     expect(stdout).toMatch(/^\? undecided/);
+    expect(stdout).toContain('the step budget ran out\nraise the budget with --steps\na shorter history,');
     expect(code).toBe(3);
   });
 });
@@ -117,6 +118,33 @@ describe('check: values', () => {
     expect(stdout).toContain('✓ ok "1"\n');
     expect(stdout).toContain('1 was written, but a number and a string are different values\n');
     expect(workspace.run(['check', '-'], read('0')).stdout).toContain('if that was the initial value, pass --initial 0\n');
+  });
+
+  const op = (p: number, f: string, v: unknown, c: number, k = 'x'): string => JSON.stringify({ p, f, k, v, c, r: c + 1 });
+  const hintsFor = (rows: readonly string[], ...args: string[]): string[] =>
+    workspace.run(['check', '-', ...args], rows.join('\n')).stdout.match(/(?<=pass --initial ).*/g) ?? [];
+
+  it('suggests an initial value that is also written later', () => {
+    const models = 'linearizable,sequential,causal,regular,k-staleness,read-your-writes';
+    expect(hintsFor([op(0, 'read', 0, 1), op(0, 'write', 0, 3)], '--model', models)).toEqual(Array(6).fill('0'));
+    expect(hintsFor([op(0, 'cas', [0, 1], 1), op(1, 'write', 0, 3)])).toEqual(['0']);
+  });
+
+  it('suggests an initial value although the history has another violation', () => {
+    const rows = [op(0, 'read', 0, 1), op(0, 'write', 0, 3), op(0, 'write', 1, 5), op(0, 'read', 0, 7)];
+    expect(hintsFor(rows)).toEqual(['0']);
+    expect(hintsFor(rows, '--initial', '0')).toEqual([]);
+  });
+
+  it('does not suggest an initial value that would already have been overwritten', () => {
+    expect(hintsFor([op(0, 'write', 1, 1), op(1, 'read', 0, 3), op(0, 'write', 0, 5)])).toEqual([]);
+  });
+
+  it('names the keys that need an initial value', () => {
+    const rows = [op(0, 'read', 0, 1), op(0, 'write', 0, 3), op(0, 'read', 5, 5, 'y'), op(0, 'write', 5, 7, 'y')];
+    expect(hintsFor(rows)).toEqual(['x=0', 'y=5']);
+    expect(hintsFor(rows, '--initial', 'x=0')).toEqual(['y=5']);
+    expect(hintsFor(['{"p":0,"f":"txn","v":[["r","x",1],["r","y",2]],"c":1,"r":2}'])).toEqual(['x=1,y=2']);
   });
 
   it('does not offer a failed write as the value that was meant', () => {

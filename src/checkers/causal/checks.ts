@@ -1,5 +1,6 @@
 import type { CheckProgress } from '../model.ts';
 import { THIN_AIR } from '../shared/reads-from.ts';
+import type { StepBudget } from '../shared/search-limits.ts';
 import { type EffectiveHistory, NONE } from './effective-operations.ts';
 import { type CausalGraph, collectProofRows, findBlockingCycle, findCausalPath, type PathStep } from './explain.ts';
 import { type CausalVariant, type MissedWrite, MissedWriteScan } from './missed-writes.ts';
@@ -46,10 +47,6 @@ export type CausalCheckResult = Refutation | { readonly order?: Int32Array } | '
 
 export type CausalCheck = (history: EffectiveHistory, budget: StepBudget) => Generator<CheckProgress, CausalCheckResult>;
 
-export interface StepBudget {
-  steps: number;
-}
-
 const ROWS_PER_YIELD = 16_384;
 /**
  * The number of vector clock entries merged between yields, and the most that may be stored (1 GB).
@@ -88,7 +85,11 @@ function* checkCausalPasts(
     const { placedCount, steps } = clocks;
     ended = clocks.advance(chunk);
     budget.steps -= clocks.placedCount - placedCount + clocks.steps - steps;
-    if (budget.steps < 0 || clocks.entries.length > MAX_CLOCK_ENTRIES) return 'out';
+    if (budget.steps < 0) return 'out';
+    if (clocks.entries.length > MAX_CLOCK_ENTRIES) {
+      budget.limitMet = 'the vector clocks reached their memory limit (1 GB)';
+      return 'out';
+    }
     yield { done: clocks.placedCount, of: history.count };
   }
   if (!clocks.complete) return refuteByCausalCycle({ history, edges, followsSource: always }, clocks);

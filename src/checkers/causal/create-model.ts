@@ -1,6 +1,7 @@
 import { APPEND, FAIL, type HistoryColumns } from '../../history/columns.ts';
 import type { CheckerOptions, CheckProgress, ConsistencyModel, TypedHistory, Verdict } from '../model.ts';
 import { withEmptyStringAsNil } from '../shared/reads-from.ts';
+import { describeLimit, type StepBudget } from '../shared/search-limits.ts';
 import type { CausalCheck } from './checks.ts';
 import { describeCausalViolation } from './describe.ts';
 import { searchReadsFrom, searchReadsFromSync } from './reads-from-search.ts';
@@ -28,8 +29,9 @@ export function createCausalModel(info: Omit<ConsistencyModel, 'dataTypes' | 'ch
           reason: `${info.name} does not support string appends: a read cannot be matched to a single write`,
         };
       const normalized = withEmptyStringAsNil(columns, types);
-      const { outcome, conflictRows } = yield* searchReadsFrom(normalized, check, { steps });
-      if (outcome === 'out') return { valid: 'undecided', reason: 'the step budget ran out' };
+      const budget: StepBudget = { steps };
+      const { outcome, conflictRows } = yield* searchReadsFrom(normalized, check, budget);
+      if (outcome === 'out') return { valid: 'undecided', reason: describeLimit(budget) };
       if (outcome !== undefined) {
         const hasOrder = order === true && 'order' in outcome && outcome.order !== undefined;
         return { valid: true, ...(hasOrder ? { order: Array.from(outcome.order) } : {}) };

@@ -1,7 +1,8 @@
 import { type HistoryColumns, OK, UNKNOWN } from '../../history/columns.ts';
 import type { CheckProgress } from '../model.ts';
 import { computeReadsFrom, computeSessionOrder, enumerateReadsFrom } from '../shared/reads-from.ts';
-import type { CausalCheck, CausalCheckResult, StepBudget } from './checks.ts';
+import type { StepBudget } from '../shared/search-limits.ts';
+import type { CausalCheck, CausalCheckResult } from './checks.ts';
 import { buildEffectiveHistory, type EffectiveHistory, NONE } from './effective-operations.ts';
 
 export interface ReadsFromSearchResult {

@@ -2,10 +2,11 @@ import type { HistoryColumns } from '../../history/columns.ts';
 import type { CheckerOptions, CheckProgress, Finding, KeyFinding } from '../model.ts';
 import { toExplanation } from '../shared/explanation.ts';
 import { groupRowsByKey } from '../shared/rows.ts';
+import { describeLimit, memoryLimitMb, type StepBudget } from '../shared/search-limits.ts';
 import { counterAmountsOf } from './data-types/counters.ts';
 import { decideLinearizable, type ObjectTypeName } from './decide.ts';
 import { describeObjectViolation } from './describe-violation.ts';
-import { objectHistoryOf, type StepBudget } from './object-history.ts';
+import { objectHistoryOf } from './object-history.ts';
 import { findCounterexample } from './shrink.ts';
 
 /**
@@ -47,8 +48,11 @@ export function* checkObjects(
       const before = keyBudget.steps;
       const finding = yield* checkObject(columns, rowsOf(key), type, keyBudget, { order, verdictOnly });
       budget.steps -= before - Math.max(0, keyBudget.steps);
-      if (finding === undefined) undecided.push(key);
-      else findings.set(key, finding);
+      // A key that met its memory limit is tried again only if more steps would raise that limit.
+      const isHopeless = keyBudget.limitMet !== undefined && memoryLimitMb(before) >= memoryLimitMb(budget.steps);
+      if (finding !== undefined) findings.set(key, finding);
+      else if (isHopeless) findings.set(key, { valid: 'undecided', reason: describeLimit(keyBudget) });
+      else undecided.push(key);
       if (!verdictOnly || finding?.valid !== false) continue;
       // If only the verdict is needed, one invalid key is enough.
       fallback = { valid: 'undecided', reason: 'not checked, because another key is already invalid' };

@@ -1,13 +1,14 @@
 import type { CheckProgress } from '../model.ts';
 import { checkRegisterByZones } from '../registers/gibbons-korach-zones.ts';
 import { createRegisterModel } from '../registers/model.ts';
+import { type SearchMemory, type StepBudget, withMemoryLimit } from '../shared/search-limits.ts';
 import { checkCounter, counterAmountsOf } from './data-types/counters.ts';
 import { checkList } from './data-types/lists.ts';
 import { checkLock } from './data-types/locks.ts';
 import { checkQueue } from './data-types/queues.ts';
 import { createCounterModel, createLockModel, createSequenceModel, createSetModel } from './data-types/sequential-specifications.ts';
 import { checkSet } from './data-types/sets.ts';
-import type { LinearizabilityResult, ObjectHistory, StepBudget } from './object-history.ts';
+import type { LinearizabilityResult, ObjectHistory } from './object-history.ts';
 import { CounterSlack } from './search/counter-bounds-pruning.ts';
 import { searchLinearization } from './search/linearization-search.ts';
 import type { ObjectModel } from './sequential-specification.ts';
@@ -61,21 +62,23 @@ export function decideBySearch(
   budget: StepBudget,
   wantOrder = false,
 ): Generator<CheckProgress, LinearizabilityResult> {
-  return searchLinearization(history, modelOf(history, type), budget, wantOrder);
+  return withMemoryLimit<LinearizabilityResult>(budget, { valid: undefined }, (memory) =>
+    searchLinearization(history, modelOf(history, type, memory), budget, memory, wantOrder),
+  );
 }
 
-function modelOf(history: ObjectHistory, type: SearchableType): ObjectModel {
+function modelOf(history: ObjectHistory, type: SearchableType, memory: SearchMemory): ObjectModel {
   switch (type) {
     case 'counter': {
       const amounts = counterAmountsOf(history);
-      return createCounterModel(history, amounts, new CounterSlack(history, amounts));
+      return createCounterModel(history, amounts, memory, new CounterSlack(history, amounts));
     }
     case 'set':
-      return createSetModel(history);
+      return createSetModel(history, memory);
     case 'queue':
-      return createSequenceModel(history);
+      return createSequenceModel(history, memory);
     case 'lock':
-      return createLockModel(history);
+      return createLockModel(history, memory);
     default:
       return createRegisterModel(history);
   }

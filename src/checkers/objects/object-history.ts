@@ -100,7 +100,7 @@ function assignLocalRanks({ call }: HistoryColumns, rows: Int32Array, ends: Floa
   return { ...local, events: local.events.slice(0, rank + 1) };
 }
 
-/** The result of checking one object. `valid` is undefined if the step budget ran out. */
+/** The result of checking one object. `valid` is undefined if the search gave up. */
 export interface LinearizabilityResult {
   readonly valid: boolean | undefined;
   /** If valid and requested: a linearization, as indices into the object's history. */
@@ -112,11 +112,6 @@ export interface LinearizabilityResult {
    * linearizable up to that return.
    */
   readonly furthest?: number;
-}
-
-/** The remaining search budget. A step is one attempt to place an operation next in the order. */
-export interface StepBudget {
-  steps: number;
 }
 
 export const VALID_RESULT: LinearizabilityResult = { valid: true };

@@ -5,9 +5,10 @@ import { NO_VALUE } from '../../history/value-dictionary.ts';
 import type { CheckProgress } from '../model.ts';
 import { registerShrinkRules } from '../registers/shrink.ts';
 import { sortedUniqueRows } from '../shared/rows.ts';
+import type { StepBudget } from '../shared/search-limits.ts';
 import type { ShrinkRules } from '../shrink-rules.ts';
 import { decideLinearizable, isRegisterType, type ObjectTypeName } from './decide.ts';
-import { type LinearizabilityResult, type ObjectHistory, objectHistoryOf, type StepBudget } from './object-history.ts';
+import { type LinearizabilityResult, type ObjectHistory, objectHistoryOf } from './object-history.ts';
 
 const INDETERMINATE_PROGRESS: CheckProgress = { done: 0, of: 0 };
 

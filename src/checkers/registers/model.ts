@@ -1,9 +1,9 @@
-import { lowerBound } from '../../core/order.ts';
 import { APPEND, CAS, NEVER, READ } from '../../history/columns.ts';
 import { unquoteText } from '../../history/value-dictionary.ts';
 import { Interner } from '../objects/data-types/sequential-specifications.ts';
 import type { ObjectOperations } from '../objects/object-history.ts';
 import { ILLEGAL_STEP, type ObjectModel } from '../objects/sequential-specification.ts';
+import { findObservedPrefix } from '../shared/string-appends.ts';
 
 /**
  * The sequential model of a register: a string model if the operations include appends, otherwise a
@@ -141,7 +141,7 @@ function createStringModel({ effect, value, expected, unequal, ret, texts }: Obj
   const stateOf = (text: string): number => {
     const known = states.find(text);
     if (known !== undefined) return known;
-    return observedStrings[lowerBound(observedStrings, text)]?.startsWith(text) === true ? states.intern(text) : UNSEEN;
+    return states.intern(findObservedPrefix(observedStrings, text));
   };
   const operandState = operands.map((text, i) => (effect[i] === APPEND ? -1 : stateOf(text)));
   const expectedState = compared.map((text) => (text === undefined ? -1 : stateOf(text)));

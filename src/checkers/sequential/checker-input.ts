@@ -5,6 +5,7 @@ import { createCounterModel, createSequenceModel, createSetModel } from '../obje
 import type { ObjectOperations } from '../objects/object-history.ts';
 import type { ObjectModel } from '../objects/sequential-specification.ts';
 import { createRegisterModel } from '../registers/model.ts';
+import type { SearchMemory } from '../shared/search-limits.ts';
 
 /** One object in a sequential consistency problem: its type and its operations. */
 export interface SequentialObject {
@@ -104,15 +105,15 @@ function objectOperationsOf({ status, effect, value, expected, process, dictiona
 }
 
 /** Creates the sequential specification for an object's data type. */
-export function createObjectModel({ type, operations }: SequentialObject): ObjectModel {
+export function createObjectModel({ type, operations }: SequentialObject, memory: SearchMemory): ObjectModel {
   switch (type.name) {
     case 'counter':
-      return createCounterModel(operations, counterAmountsOf(operations));
+      return createCounterModel(operations, counterAmountsOf(operations), memory);
     case 'set':
-      return createSetModel(operations);
+      return createSetModel(operations, memory);
     case 'list':
     case 'queue':
-      return createSequenceModel(operations);
+      return createSequenceModel(operations, memory);
     default:
       return createRegisterModel(operations);
   }

@@ -1,6 +1,6 @@
 import type { CheckProgress } from '../model.ts';
-import type { StepBudget } from '../objects/object-history.ts';
-import { createObjectModel, type SequentialObject, type SequentialProblem } from './checker-input.ts';
+import { type StepBudget, withMemoryLimit } from '../shared/search-limits.ts';
+import type { SequentialObject, SequentialProblem } from './checker-input.ts';
 import { addCounterOrderEdges, addListOrderEdges, addSetOrderEdges } from './collection-and-counter-edges.ts';
 import { addReadsFromEdges, type ImpossibleReads, RegisterSaturation } from './infer-register-order.ts';
 import { PrecedenceGraph } from './precedence-graph.ts';
@@ -8,7 +8,7 @@ import { searchSequentialOrder } from './search.ts';
 
 /** The result of checking sequential consistency. */
 export interface SequentialResult {
-  /** Undefined if the step budget ran out. */
+  /** Undefined if the search gave up. */
   readonly valid: boolean | undefined;
   /** If valid: the operations in an order that explains the observed results. */
   readonly order?: readonly number[];
@@ -37,12 +37,19 @@ const MAX_PROOF_PATHS = 200;
  * forced by reads are collected in a graph: a cycle proves a violation, and an acyclic graph guides
  * a complete search.
  */
-export function* decideSequential(
+export function decideSequential(
   problem: SequentialProblem,
   budget: StepBudget,
   logSteps: number = LOG_ORDER_STEPS_PER_OPERATION,
 ): Generator<CheckProgress, SequentialResult> {
-  const graph = new PrecedenceGraph(problem);
+  // The graph can have an edge for every pair of a read and a process, so it needs a limit too.
+  return withMemoryLimit<SequentialResult>(budget, { valid: undefined }, (memory) =>
+    decideWithGraph(new PrecedenceGraph(problem, memory), budget, logSteps),
+  );
+}
+
+function* decideWithGraph(graph: PrecedenceGraph, budget: StepBudget, logSteps: number): Generator<CheckProgress, SequentialResult> {
+  const { problem } = graph;
   const registers: Exclude<ReturnType<typeof addReadsFromEdges>, ImpossibleReads | undefined>[] = [];
   for (const [n, object] of problem.objects.entries()) {
     yield { done: n, of: problem.objects.length };
@@ -55,15 +62,14 @@ export function* decideSequential(
   if (cyclic !== undefined) return cyclic;
   const limit = Math.min(budget.steps, logSteps * problem.count);
   const logBudget: StepBudget = { steps: limit };
-  const found = yield* searchSequentialOrder(problem, problem.objects.map(createObjectModel), graph.successorsWithRealTime(), logBudget);
+  const found = yield* searchSequentialOrder(problem, graph.successorsWithRealTime(), logBudget);
   if (found.valid === true) return found;
   budget.steps -= limit - logBudget.steps;
   if (registers.length > 0 && graph.nodes * problem.chains.length <= MAX_CLOCK_ENTRIES) {
     const violation = yield* saturate(graph, new RegisterSaturation(graph, registers));
     if (violation !== undefined) return violation;
   }
-  // Object models track the remaining operations, so each search needs fresh ones.
-  return yield* searchSequentialOrder(problem, problem.objects.map(createObjectModel), graph.successors(), budget);
+  return yield* searchSequentialOrder(problem, graph.successors(), budget);
 }
 
 /** Adds implied edges until it reaches a fixed point, a cycle or the round limit. */

@@ -1,6 +1,6 @@
-import { doubleCapacity } from '../../core/arrays.ts';
 import { READ } from '../../history/columns.ts';
 import type { CheckProgress } from '../model.ts';
+import type { SearchMemory } from '../shared/search-limits.ts';
 import type { SequentialProblem } from './checker-input.ts';
 import type { SuccessorLists } from './search.ts';
 
@@ -20,6 +20,7 @@ const CLOCK_ENTRIES_PER_YIELD = 1_000_000;
 export class PrecedenceGraph {
   readonly problem: SequentialProblem;
   nodes: number;
+  private readonly memory: SearchMemory;
   private from = new Int32Array(1024);
   private to = new Int32Array(1024);
   /** For an edge derived from a path, the endpoints of that path; otherwise -1. */
@@ -36,7 +37,8 @@ export class PrecedenceGraph {
   /** The nodes in topological order. */
   order = new Int32Array(0);
 
-  constructor(problem: SequentialProblem) {
+  constructor(problem: SequentialProblem, memory: SearchMemory) {
+    this.memory = memory;
     this.problem = problem;
     this.nodes = problem.count;
     for (const [i, certain] of problem.completed.entries()) {
@@ -66,10 +68,10 @@ export class PrecedenceGraph {
   }
 
   private grow(): void {
-    this.from = doubleCapacity(this.from);
-    this.to = doubleCapacity(this.to);
-    this.pathFrom = doubleCapacity(this.pathFrom);
-    this.pathTo = doubleCapacity(this.pathTo);
+    this.from = this.memory.double(this.from);
+    this.to = this.memory.double(this.to);
+    this.pathFrom = this.memory.double(this.pathFrom);
+    this.pathTo = this.memory.double(this.pathTo);
   }
 
   /** Builds the adjacency lists. */

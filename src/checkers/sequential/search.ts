@@ -1,10 +1,10 @@
 import { CAS, DEQUEUE } from '../../history/columns.ts';
 import type { CheckProgress } from '../model.ts';
-import type { StepBudget } from '../objects/object-history.ts';
 import { SetInterner } from '../objects/search/set-interner.ts';
-import { VisitedSet } from '../objects/search/visited-set.ts';
 import { ILLEGAL_STEP, type ObjectModel } from '../objects/sequential-specification.ts';
-import type { SequentialProblem } from './checker-input.ts';
+import { type SearchMemory, type StepBudget, withMemoryLimit } from '../shared/search-limits.ts';
+import { VisitedSet } from '../shared/visited-set.ts';
+import { createObjectModel, type SequentialProblem } from './checker-input.ts';
 import { VectorInterner } from './vector-interner.ts';
 
 /**
@@ -33,11 +33,12 @@ const OPERATIONS_PER_YIELD = 10_000;
  */
 export function searchSequentialOrder(
   problem: SequentialProblem,
-  models: readonly ObjectModel[],
   successors: SuccessorLists,
   budget: StepBudget,
 ): Generator<CheckProgress, OrderSearchResult> {
-  return new SequentialSearch(problem, models, successors, budget).run();
+  return withMemoryLimit<OrderSearchResult>(budget, { valid: undefined }, (memory) =>
+    new SequentialSearch(problem, successors, budget, memory).run(),
+  );
 }
 
 class SequentialSearch {
@@ -67,7 +68,9 @@ class SequentialSearch {
   private stateVector: number;
   private positions: number;
   private takenSet = 0;
-  private readonly visited = new VisitedSet(4);
+  private readonly visited: VisitedSet;
+  /** A buffer for the current configuration. */
+  private readonly row = new Int32Array(3);
   private done = 0;
   private readonly completedCount: number;
   /**
@@ -79,25 +82,27 @@ class SequentialSearch {
   private readonly resumePoints: number[] = [];
   private at = -1;
 
-  constructor(problem: SequentialProblem, models: readonly ObjectModel[], successors: SuccessorLists, budget: StepBudget) {
+  constructor(problem: SequentialProblem, successors: SuccessorLists, budget: StepBudget, memory: SearchMemory) {
+    const models = problem.objects.map((target) => createObjectModel(target, memory));
     this.problem = problem;
     this.models = models;
     this.successors = successors;
     this.budget = budget;
+    this.visited = new VisitedSet(memory);
     const { count, completed, chains, object, local } = problem;
     this.inDegree = new Int32Array(successors.from.length);
     for (const to of successors.to) this.inDegree[to]++;
     this.heads = new Int32Array(chains.length);
     this.states = new Int32Array(models.length);
-    this.stateVectors = new VectorInterner(models.length);
+    this.stateVectors = new VectorInterner(models.length, memory);
     this.stateVector = this.stateVectors.zeros();
-    this.positionVectors = new VectorInterner(chains.length);
+    this.positionVectors = new VectorInterner(chains.length, memory);
     this.positions = this.positionVectors.zeros();
     this.unknown = Int32Array.from({ length: count }, (_, i) => i).filter((i) => completed[i] === 0);
     this.unknownConditionals = this.unknown.filter((i) => this.isConditional(i));
     this.completedCount = count - this.unknown.length;
     this.taken = new Uint8Array(count);
-    this.sets = new SetInterner(count);
+    this.sets = new SetInterner(count, memory);
     this.kind = Int32Array.from(object, (target, i) => models[target]?.kind[local[i]]);
     const latest = new Map<string, number>();
     this.previousEquivalent = new Int32Array(count).fill(-1);
@@ -314,11 +319,10 @@ class SequentialSearch {
   }
 
   private markVisited(): boolean {
-    const { row } = this.visited;
-    row[0] = this.done + 1;
-    row[1] = this.positions;
-    row[2] = this.stateVector;
-    row[3] = this.takenSet;
-    return this.visited.add();
+    const { row } = this;
+    row[0] = this.positions;
+    row[1] = this.stateVector;
+    row[2] = this.takenSet;
+    return this.visited.add(row);
   }
 }

@@ -3,8 +3,8 @@ import { CAS, type HistoryColumns, READ, WRITE } from '../../history/columns.ts'
 import type { DataType } from '../data-types.ts';
 import type { CheckProgress } from '../model.ts';
 import { isRegisterType, type ObjectTypeName } from '../objects/decide.ts';
-import type { StepBudget } from '../objects/object-history.ts';
 import { minimizeRows, shrinkRulesFor } from '../objects/shrink.ts';
+import type { StepBudget } from '../shared/search-limits.ts';
 import type { ShrinkRules } from '../shrink-rules.ts';
 import { buildSequentialProblem } from './checker-input.ts';
 import { decideSequential } from './decide.ts';

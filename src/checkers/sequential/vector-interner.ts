@@ -1,16 +1,18 @@
-import { createTreeNodes } from '../shared/pair-interner.ts';
+import { createTreeNodes, type PairInterner } from '../shared/pair-interner.ts';
+import type { SearchMemory } from '../shared/search-limits.ts';
 
 /**
  * Interns fixed-length integer vectors: two vectors are equal if and only if their ids are. Each is
  * a hash-consed binary tree, so updating one entry copies one path.
  */
 export class VectorInterner {
-  private readonly nodes = createTreeNodes();
+  private readonly nodes: PairInterner;
   private readonly depth: number;
   /** A buffer for the nodes on the path being updated. */
   private readonly path: Int32Array;
 
-  constructor(length: number) {
+  constructor(length: number, memory: SearchMemory) {
+    this.nodes = createTreeNodes(memory);
     let depth = 1;
     while (1 << depth < length) depth++;
     this.depth = depth;

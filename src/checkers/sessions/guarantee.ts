@@ -17,6 +17,14 @@ export interface SessionViolation {
   readonly reason: string;
 }
 
+/** A summary of the violations under all assignments, of which there may be millions. */
+interface Refutation {
+  /** The rows used in any violation. */
+  readonly rows: ReadonlySet<number>;
+  /** Set if one violation refutes every assignment. */
+  readonly reason: string | undefined;
+}
+
 /**
  * A session guarantee, defined by how to find its violations. The history is split into groups of
  * rows (usually one per process), whose reads can be assigned sources independently.
@@ -83,9 +91,9 @@ function* checkRegisters(
       const found = guarantee.findViolation(observations, group, readsFrom.source);
       if (found !== undefined) return { valid: false, witness: sortedUniqueRows(found.rows), reason: found.reason };
     } else if (!passesGreedyAssignment(guarantee, observations, group)) {
-      const violations = yield* searchAssignments(guarantee, observations, group, rows, budget);
-      if (violations === undefined) undecided = true;
-      else if (violations.length > 0) return combineViolations(guarantee, columns, violations, shouldShrink);
+      const result = yield* searchAssignments(guarantee, observations, group, rows, budget);
+      if (result === undefined) undecided = true;
+      else if (result !== 'valid') return combineViolations(guarantee, columns, result, shouldShrink);
     }
     yield { done: Math.floor((columns.count * (group + groupCount)) / (2 * groupCount)), of: columns.count };
   }
@@ -137,31 +145,30 @@ function passesGreedyAssignment(guarantee: SessionGuarantee, observations: Sessi
   return guarantee.findViolation(observations, group, source) === undefined;
 }
 
-/**
- * Returns an empty list if some assignment is valid, all violations found if none is, or undefined
- * if the budget ran out.
- */
+/** Returns undefined if the budget ran out. */
 function* searchAssignments(
   guarantee: SessionGuarantee,
   observations: SessionIndex,
   group: number,
   ambiguous: readonly number[],
   budget: { steps: number },
-): Generator<CheckProgress, readonly SessionViolation[] | undefined> {
+): Generator<CheckProgress, Refutation | 'valid' | undefined> {
   const { columns, readsFrom } = observations;
-  const found: SessionViolation[] = [];
+  const rows = new Set<number>();
+  let reason: string | undefined;
   const checkCost = 1 + (Math.floor(columns.count / guarantee.groupCount(observations)) >> 2);
   const assignments = enumerateReadsFrom(readsFrom, budget, ambiguous);
-  for (let assignment = assignments.next(); assignment.done !== true; ) {
+  for (let assignment = assignments.next(), tries = 1; assignment.done !== true; tries++) {
     const violation = guarantee.findViolation(observations, group, assignment.value);
-    if (violation === undefined) return [];
-    found.push(violation);
+    if (violation === undefined) return 'valid';
+    for (const row of violation.rows) rows.add(row);
+    reason = tries === 1 ? violation.reason : undefined;
     budget.steps -= checkCost;
     if (budget.steps < 0) return undefined;
-    if ((found.length & 0x3f) === 0) yield { done: 0, of: columns.count };
+    if ((tries & 0x3f) === 0) yield { done: 0, of: columns.count };
     assignment = assignments.next(violation.rows);
   }
-  return budget.steps < 0 ? undefined : found;
+  return budget.steps < 0 ? undefined : { rows, reason };
 }
 
 function thinAirFinding(columns: HistoryColumns, row: number): Finding {
@@ -185,10 +192,9 @@ function thinAirFinding(columns: HistoryColumns, row: number): Finding {
 function combineViolations(
   guarantee: SessionGuarantee,
   columns: HistoryColumns,
-  violations: readonly SessionViolation[],
+  { rows, reason }: Refutation,
   shouldShrink: boolean,
 ): Finding {
-  const rows = new Set(violations.flatMap((violation) => violation.rows));
   let witness = withSources(columns, sortedUniqueRows(rows));
   const isInvalid = (subset: readonly number[]): boolean =>
     runToCompletion(checkRegisters(guarantee, selectRows(columns, subset), SHRINK_STEPS, false)).valid === false;
@@ -215,9 +221,7 @@ function combineViolations(
   if (recheck?.valid === false && recheck.reason !== undefined) return { ...recheck, witness };
   const ids = joinWithAnd(witness.map((row) => `#${columns.id[row]}`));
   const genericReason = `the reads among ${ids} violate the guarantee, whichever writes they read from`;
-  const [only] = violations;
-  const reason = violations.length === 1 && only !== undefined ? only.reason : genericReason;
-  return { valid: false, witness, reason };
+  return { valid: false, witness, reason: reason ?? genericReason };
 }
 
 function codeRead({ effect, value, expected }: HistoryColumns, row: number): number {

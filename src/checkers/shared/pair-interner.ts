@@ -1,4 +1,5 @@
 import { doubleCapacity } from '../../core/arrays.ts';
+import type { SearchMemory } from './search-limits.ts';
 
 const INITIAL_CAPACITY = 64;
 
@@ -14,6 +15,12 @@ export class PairInterner {
   private table = new Int32Array(INITIAL_CAPACITY * 2);
   private mask = INITIAL_CAPACITY * 2 - 1;
   private count = 0;
+  private readonly memory: SearchMemory | undefined;
+
+  /** Pass `memory` if the number of pairs depends on a search, and not only on the history. */
+  constructor(memory?: SearchMemory) {
+    this.memory = memory;
+  }
 
   get size(): number {
     return this.count;
@@ -50,6 +57,7 @@ export class PairInterner {
   }
 
   private grow(): void {
+    this.memory?.reserve(this.left.byteLength + this.right.byteLength + this.table.byteLength);
     this.left = doubleCapacity(this.left);
     this.right = doubleCapacity(this.right);
     this.table = new Int32Array(this.table.length * 2);
@@ -62,8 +70,8 @@ export class PairInterner {
  * A store of hash-consed binary trees. A node is the pair of its children, so two trees are equal
  * if and only if their ids are, and updating a leaf copies one path. Id 0 is the null node.
  */
-export function createTreeNodes(): PairInterner {
-  const nodes = new PairInterner();
+export function createTreeNodes(memory: SearchMemory): PairInterner {
+  const nodes = new PairInterner(memory);
   nodes.add(0, -1);
   return nodes;
 }

@@ -1,3 +1,4 @@
+import { lowerBound } from '../../core/order.ts';
 import { APPEND, type HistoryColumns } from '../../history/columns.ts';
 import type { DataType } from '../data-types.ts';
 import type { KeyFinding } from '../model.ts';
@@ -11,6 +12,15 @@ export function keysWithStringAppends({ count, effect, key, keys }: HistoryColum
   if (types.some((type) => type.holdsStrings))
     for (let i = 0; i < count; i++) if (effect[i] === APPEND && types[key[i]]?.holdsStrings === true) hasAppends[key[i]] = 1;
   return hasAppends;
+}
+
+/**
+ * Returns `text` if it is a prefix of one of the `observed` strings, which must be sorted. The
+ * result is a slice of that string, so storing it does not copy its characters.
+ */
+export function findObservedPrefix(observed: readonly string[], text: string): string | undefined {
+  const candidate: string | undefined = observed[lowerBound(observed, text)];
+  return candidate?.startsWith(text) === true ? candidate.slice(0, text.length) : undefined;
 }
 
 export const STRING_APPENDS_UNDECIDED: Pick<KeyFinding, 'valid' | 'reason'> = {

@@ -1,6 +1,7 @@
 import { APPEND, type HistoryColumns, NEVER } from '../../history/columns.ts';
 import { unquoteText } from '../../history/value-dictionary.ts';
 import { Interner } from '../objects/data-types/sequential-specifications.ts';
+import { findObservedPrefix } from '../shared/string-appends.ts';
 import { isOkRead } from './group-reads-by-write.ts';
 
 /**
@@ -11,6 +12,9 @@ const MAX_OPERATIONS_WITH_APPENDS = 100;
 
 export const exceedsAppendSearchLimit = (rows: readonly number[]): boolean => rows.length > MAX_OPERATIONS_WITH_APPENDS;
 
+/** The id shared by all strings that no further appends can turn into the result of a read. */
+const UNSEEN = -1;
+
 /**
  * Computes a register's value id after a write: the written value or, for an append, the
  * concatenated string.
@@ -18,8 +22,11 @@ export const exceedsAppendSearchLimit = (rows: readonly number[]): boolean => ro
 export class RegisterValues {
   /** Interned strings, present only if there are appends. The empty string has id 0, like nil. */
   private readonly strings: Interner<string> | undefined;
+  /** The strings that reads returned, sorted. */
+  private readonly observed: readonly string[];
 
-  constructor(texts?: Interner<string>) {
+  constructor(texts?: Interner<string>, observed: readonly string[] = []) {
+    this.observed = observed;
     this.strings = texts;
   }
 
@@ -29,14 +36,16 @@ export class RegisterValues {
 
   after(op: SearchOperation, newest: number): number {
     if (this.strings === undefined || !op.appends) return op.value;
+    if (newest === UNSEEN) return UNSEEN;
     const { values } = this.strings;
-    return this.strings.intern(`${values[newest]}${values[op.value]}`);
+    const prefix = findObservedPrefix(this.observed, `${values[newest]}${values[op.value]}`);
+    return prefix === undefined ? UNSEEN : this.strings.intern(prefix);
   }
 
   /** True if appends alone could turn `newest` into `value`. */
   isPrefixOf(newest: number, value: number): boolean {
     const all = this.strings?.values ?? [];
-    return all[value].startsWith(all[newest]);
+    return newest !== UNSEEN && all[value].startsWith(all[newest]);
   }
 }
 
@@ -57,7 +66,9 @@ export function toSearchOperations(
     call: call[row],
     end: ret[row] === NEVER ? Number.POSITIVE_INFINITY : ret[row],
   }));
-  return { ops, values: new RegisterValues(hasAppends ? strings : undefined) };
+  if (!hasAppends) return { ops, values: new RegisterValues() };
+  const observed = ops.filter(({ read }) => read).map((op) => strings.values[op.value]);
+  return { ops, values: new RegisterValues(strings, observed.sort()) };
 }
 
 /**

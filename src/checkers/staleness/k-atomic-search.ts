@@ -1,9 +1,13 @@
 import { NO_VALUE } from '../../history/value-dictionary.ts';
 import type { CheckProgress } from '../model.ts';
+import { type SearchMemory, type StepBudget, withMemoryLimit } from '../shared/search-limits.ts';
+import { VisitedSet } from '../shared/visited-set.ts';
 import { RegisterValues, type SearchOperation } from './k-atomic-search-input.ts';
 
-/** Trying a write costs several steps because its configuration is stored as a string. */
+/** Trying a write costs several steps because it scans the open operations and copies the window. */
 const STEPS_PER_WRITE = 8;
+/** The number of words in a stored configuration before its window. */
+const HEADER_WORDS = 3;
 
 interface Frame {
   /**
@@ -12,11 +16,10 @@ interface Frame {
    */
   readonly index: number;
   readonly forced: boolean;
-  /**
-   * The highest linearized index and the k newest values before this step, saved for backtracking.
-   */
+  /** The highest linearized index before this step, saved for backtracking. */
   readonly top: number;
-  readonly window: readonly number[];
+  /** The value that this step pushed out of the window, if any. */
+  readonly evicted: number | undefined;
 }
 
 /**
@@ -26,15 +29,15 @@ interface Frame {
  *
  * A configuration is the set of operations taken and the k newest values; failed ones are memoized.
  * A legal read is taken immediately, since it changes nothing. Each write tried costs eight steps.
- * Returns undefined if the budget runs out.
+ * Returns undefined if it meets a limit.
  */
 export function isKAtomic(
   ops: readonly SearchOperation[],
   k: number,
-  budget: { steps: number },
+  budget: StepBudget,
   values: RegisterValues = new RegisterValues(),
 ): Generator<CheckProgress, boolean | undefined> {
-  return new KAtomicSearch(ops, k, budget, values).run();
+  return withMemoryLimit(budget, undefined, (memory) => new KAtomicSearch(ops, k, budget, values, memory).run());
 }
 
 const isOverwrite = ({ read, appends }: SearchOperation): boolean => !read && !appends;
@@ -42,7 +45,7 @@ const isOverwrite = ({ read, appends }: SearchOperation): boolean => !read && !a
 class KAtomicSearch {
   private readonly ops: readonly SearchOperation[];
   private readonly k: number;
-  private readonly budget: { steps: number };
+  private readonly budget: StepBudget;
   private readonly values: RegisterValues;
   private readonly taken: Uint8Array;
   /**
@@ -53,7 +56,9 @@ class KAtomicSearch {
   /** The number of remaining reads and writes of each value. */
   private readonly readsLeft = new Map<number, number>();
   private readonly writesLeft = new Map<number, number>();
-  private readonly failed = new Set<string>();
+  private readonly visited: VisitedSet;
+  /** A buffer for the current configuration. */
+  private readonly row: Int32Array;
   private readonly stack: Frame[] = [];
   private window: readonly number[] = [NO_VALUE];
   private completedLeft = 0;
@@ -63,7 +68,9 @@ class KAtomicSearch {
   private base = 0;
   private top = -1;
 
-  constructor(ops: readonly SearchOperation[], k: number, budget: { steps: number }, values: RegisterValues) {
+  constructor(ops: readonly SearchOperation[], k: number, budget: StepBudget, values: RegisterValues, memory: SearchMemory) {
+    this.visited = new VisitedSet(memory);
+    this.row = new Int32Array(HEADER_WORDS + Math.min(k, ops.length + 1) + (ops.length >> 5) + 1);
     this.ops = ops.toSorted((a, b) => a.call - b.call);
     this.k = k;
     this.budget = budget;
@@ -89,13 +96,9 @@ class KAtomicSearch {
       if (op >= 0) {
         this.take(op, false);
         from = 0;
-        if (!this.isDeadEnd()) {
-          // Continue only from a new configuration. A known one has either failed or is still on
-          // the stack.
-          const known = this.failed.size;
-          this.failed.add(this.configuration());
-          if (this.failed.size > known) continue;
-        }
+        // Continue only from a new configuration. A known one has either failed or is still on
+        // the stack.
+        if (!this.isDeadEnd() && this.markVisited()) continue;
       }
       const back = this.backtrack();
       if (back === undefined) return false;
@@ -165,7 +168,8 @@ class KAtomicSearch {
 
   private take(i: number, forced: boolean): void {
     const op = this.ops[i];
-    this.stack.push({ index: i, forced, top: this.top, window: this.window });
+    const evicted = op.read ? undefined : this.window.at(this.k - 1);
+    this.stack.push({ index: i, forced, top: this.top, evicted });
     this.top = Math.max(this.top, i);
     this.taken[i] = 1;
     if (this.isCompleted(op)) this.completedLeft--;
@@ -187,7 +191,7 @@ class KAtomicSearch {
       if (isOverwrite(op)) this.overwritesLeft++;
       const left = op.read ? this.readsLeft : this.writesLeft;
       left.set(op.value, (left.get(op.value) as number) + 1);
-      this.window = frame.window;
+      if (!op.read) this.window = frame.evicted === undefined ? this.window.slice(1) : [...this.window.slice(1), frame.evicted];
       this.top = frame.top;
       this.base = Math.min(this.base, frame.index);
       if (!frame.forced) return frame.index;
@@ -200,9 +204,9 @@ class KAtomicSearch {
    */
   private isDeadEnd(): boolean {
     if (this.values.hasAppends) return this.isDeadEndWithAppends();
-    for (const value of (this.stack.at(-1) as Frame).window)
-      if ((this.readsLeft.get(value) ?? 0) > 0 && (this.writesLeft.get(value) ?? 0) === 0 && !this.window.includes(value)) return true;
-    return false;
+    const { evicted } = this.stack.at(-1) as Frame;
+    if (evicted === undefined || this.window.includes(evicted)) return false;
+    return (this.readsLeft.get(evicted) ?? 0) > 0 && (this.writesLeft.get(evicted) ?? 0) === 0;
   }
 
   /**
@@ -216,10 +220,20 @@ class KAtomicSearch {
     return false;
   }
 
-  private configuration(): string {
-    const rest: number[] = [];
-    for (let i = this.base; i <= this.top; i++) if (this.taken[i] === 1) rest.push(i);
-    return `${this.base} ${rest.join(' ')} ${this.window.join(' ')}`;
+  /** Records the configuration. Returns true if it had not been visited. */
+  private markVisited(): boolean {
+    const { row, base, top, window, taken } = this;
+    row[0] = base;
+    row[1] = top;
+    row[2] = window.length;
+    let length = HEADER_WORDS;
+    for (const value of window) row[length++] = value;
+    for (let from = base; from <= top; from += 32) {
+      let bits = 0;
+      for (let i = Math.min(from + 31, top); i >= from; i--) bits = (bits << 1) | taken[i];
+      row[length++] = bits;
+    }
+    return this.visited.add(row, length);
   }
 }
 

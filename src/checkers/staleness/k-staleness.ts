@@ -3,6 +3,7 @@ import { type ConsistencyModel, combineKeyFindings, type Finding, type Metric } 
 import { describeOverwrittenRead, formatRowIds } from '../shared/format.ts';
 import { withEmptyStringAsNil } from '../shared/reads-from.ts';
 import { sortedUniqueRows } from '../shared/rows.ts';
+import { describeLimit, type StepBudget } from '../shared/search-limits.ts';
 import { keysWithStringAppends } from '../shared/string-appends.ts';
 import { findZoneConflict } from './conflicting-value-intervals.ts';
 import { buildValueClusters, type IndexedHistory, indexHistory, relevantRowsOfKey } from './group-reads-by-write.ts';
@@ -45,27 +46,34 @@ export const kStaleness: ConsistencyModel = {
     const columns = withEmptyStringAsNil(recorded, types);
     const hasAppends = keysWithStringAppends(columns, types);
     const history = indexHistory(columns, hasAppends);
-    const budget = { steps };
+    const budget: StepBudget = { steps };
     const { findings, min, max, worstKey } = yield* measureStalenessByKey(
       history,
       1,
       (key) => measureKAtomicity(history, key, budget),
-      (key, versions) => findingForKey(history, key, versions, bound),
+      (key, versions) => findingForKey(history, key, versions, bound, budget),
     );
     const figures: Metric[] = [{ name: 'k', value: min, unit: 'versions' }];
     if (max > min) figures.push({ name: 'k-at-most', value: max, unit: 'versions' });
     const verdict = { ...combineKeyFindings(findings), figures };
     if (verdict.valid !== true) return verdict;
-    if (max > min) return { ...verdict, reason: `k is at least ${min} and at most ${max}; finding the exact value took too long` };
+    if (max > min)
+      return { ...verdict, reason: `k is at least ${min} and at most ${max}; ${describeLimit(budget)} before the exact value was found` };
     const evidence = worstKey < 0 ? undefined : findDirectEvidence(history, worstKey, min - 1);
     return evidence === undefined ? verdict : { ...verdict, reason: `worst case: ${evidence.reason}` };
   },
 };
 
-function findingForKey(history: IndexedHistory, key: number, { min, max }: KAtomicityBounds, bound: number | undefined): Finding {
+function findingForKey(
+  history: IndexedHistory,
+  key: number,
+  { min, max }: KAtomicityBounds,
+  bound: number | undefined,
+  budget: StepBudget,
+): Finding {
   const limit = bound ?? MAX_VERSIONS;
   if (max <= limit) return { valid: true };
-  if (min <= limit) return { valid: 'undecided', reason: `k is at least ${min} and at most ${max}, and the step budget ran out` };
+  if (min <= limit) return { valid: 'undecided', reason: `k is at least ${min} and at most ${max}, and ${describeLimit(budget)}` };
   return violationFinding(history, key, Math.max(0, Math.floor(limit)));
 }
 

@@ -6,6 +6,7 @@ import { explainUnsourcedRead } from '../shared/explanation.ts';
 import { describePastWrite, formatRowIds, formatRowValue } from '../shared/format.ts';
 import { withEmptyStringAsNil } from '../shared/reads-from.ts';
 import { groupRowsByKey, sortedUniqueRows } from '../shared/rows.ts';
+import { describeLimit, type StepBudget } from '../shared/search-limits.ts';
 import { keysWithStringAppends, STRING_APPENDS_UNDECIDED } from '../shared/string-appends.ts';
 import { type IndexedHistory, indexHistory, isOkRead, relevantRowsOfKey } from './group-reads-by-write.ts';
 import { isKAtomic } from './k-atomic-search.ts';
@@ -76,7 +77,7 @@ export const regularRegister: ConsistencyModel = {
 };
 
 /** Checks that each read, taken alone, is linearizable together with all writes of the key. */
-function* checkKeyWithAppends(history: IndexedHistory, key: number, budget: { steps: number }): Generator<CheckProgress, Finding> {
+function* checkKeyWithAppends(history: IndexedHistory, key: number, budget: StepBudget): Generator<CheckProgress, Finding> {
   const { columns } = history;
   const rows = relevantRowsOfKey(history, key);
   if (exceedsAppendSearchLimit(rows)) return STRING_APPENDS_UNDECIDED;
@@ -84,7 +85,7 @@ function* checkKeyWithAppends(history: IndexedHistory, key: number, budget: { st
   const hasOrder = (
     part: HistoryColumns,
     subset: readonly number[],
-    stepBudget: { steps: number },
+    stepBudget: StepBudget,
   ): Generator<CheckProgress, boolean | undefined> => {
     const { ops, values } = toSearchOperations(part, subset, true);
     return isKAtomic(ops, 1, stepBudget, values);
@@ -93,7 +94,7 @@ function* checkKeyWithAppends(history: IndexedHistory, key: number, budget: { st
     if (!isOkRead(columns, read)) continue;
     const subset = sortedUniqueRows([...writes, read]);
     const found = yield* hasOrder(columns, subset, budget);
-    if (found === undefined) return { valid: 'undecided', reason: 'the step budget ran out' };
+    if (found === undefined) return { valid: 'undecided', reason: describeLimit(budget) };
     if (found) continue;
     const isInvalid = (part: HistoryColumns): boolean =>
       runToCompletion(hasOrder(part, Array.from(part.id.keys()), { steps: 20_000 })) === false;

@@ -5,6 +5,7 @@ import { type CheckProgress, type ConsistencyModel, combineKeyFindings, type Fin
 import { formatRowIds, formatRowValue } from '../shared/format.ts';
 import { withEmptyStringAsNil } from '../shared/reads-from.ts';
 import { sortedUniqueRows } from '../shared/rows.ts';
+import { describeLimit, type StepBudget } from '../shared/search-limits.ts';
 import { keysWithStringAppends } from '../shared/string-appends.ts';
 import { findZoneConflict } from './conflicting-value-intervals.ts';
 import { buildValueClusters, type IndexedHistory, indexHistory, relevantRowsOfKey, type ValueClusters } from './group-reads-by-write.ts';
@@ -83,7 +84,7 @@ function* checkTimedHistory(
   bound: number | undefined,
 ): Generator<CheckProgress, Verdict> {
   const history = indexHistory(columns, appendKeys);
-  const budget = { steps };
+  const budget: StepBudget = { steps };
   const {
     findings,
     worstKey,
@@ -93,7 +94,7 @@ function* checkTimedHistory(
     history,
     0,
     (key) => stalenessOf(columns, history, key, budget),
-    (key, range) => findingForKey(columns, history, key, range, bound),
+    (key, range) => findingForKey(columns, history, key, range, bound, budget),
   );
   const figures: Metric[] = [{ name: 'staleness', value: minUs, unit: 'us' }];
   if (maxUs > minUs) figures.push({ name: 'staleness-at-most', value: maxUs, unit: 'us' });
@@ -111,7 +112,7 @@ function* stalenessOf(
   columns: TimedColumns,
   history: IndexedHistory,
   key: number,
-  budget: { steps: number },
+  budget: StepBudget,
 ): Generator<CheckProgress, StalenessBounds> {
   const rows = relevantRowsOfKey(history, key);
   const hasAppends = history.hasAppends[key] === 1;
@@ -175,7 +176,7 @@ function searchWithDelta(
   columns: TimedColumns,
   rows: readonly number[],
   us: number,
-  budget: { steps: number },
+  budget: StepBudget,
   hasAppends: boolean,
 ): Generator<CheckProgress, boolean | undefined> {
   const { ops, values } = toSearchOperations(columns, rows, hasAppends);
@@ -193,11 +194,12 @@ function findingForKey(
   key: number,
   { min: minUs, max: maxUs }: StalenessBounds,
   bound: number | undefined,
+  budget: StepBudget,
 ): Finding {
   const limitUs = bound ?? Number.MAX_VALUE;
   if (maxUs <= limitUs) return { valid: true };
   if (minUs <= limitUs)
-    return { valid: 'undecided', reason: `reads are at least ${formatDuration(minUs)} stale, and the step budget ran out` };
+    return { valid: 'undecided', reason: `reads are at least ${formatDuration(minUs)} stale, and ${describeLimit(budget)}` };
   return stalenessCounterexample(history, key, {
     findDirectEvidence: (part, k) => findDirectEvidence(part.columns as TimedColumns, part, k, limitUs),
     isTooStale: (part, k) => runToCompletion(stalenessOf(part.columns as TimedColumns, part, k, { steps: 20_000 })).min > limitUs,

@@ -1,5 +1,6 @@
 import type { CheckerOptions, CheckProgress, TypedHistory, Verdict } from '../model.ts';
 import { prefixExplanation } from '../shared/explanation.ts';
+import { describeLimit, type StepBudget } from '../shared/search-limits.ts';
 import { analyzeTransactions, collectDependencyEdges, type TransactionAnalysis } from './analysis.ts';
 import { AnomalyCollector } from './anomalies.ts';
 import { type ExplanationClause, formatRowId } from './explain/format.ts';
@@ -72,7 +73,8 @@ function* decide(recorded: TypedHistory, options: CheckerOptions, realTime: bool
   const order = yield* topologicalSort(graph);
   if (order === undefined) yield* reportCycles(analysis, graph, realTime, anomalies);
   if (!anomalies.isEmpty || order === undefined) return { verdict: invalidVerdict(anomalies) };
-  const result = yield* findSerialization(analysis, { edges, graph, order }, realTime, { steps: options.steps });
+  const budget: StepBudget = { steps: options.steps };
+  const result = yield* findSerialization(analysis, { edges, graph, order }, realTime, budget);
   if (result.kind === 'order')
     return {
       verdict: { valid: true, ...(options.order === true ? { order: Array.from(result.order, (t) => history.row[t]) } : {}) },
@@ -89,7 +91,7 @@ function* decide(recorded: TypedHistory, options: CheckerOptions, realTime: bool
     return { verdict, part: yield* extractTransactions(recorded, verdict.witness ?? [], realTime) };
   }
   if (result.kind === 'open')
-    return { verdict: { valid: 'undecided', reason: 'the step budget ran out without finding an anomaly or a valid order' } };
+    return { verdict: { valid: 'undecided', reason: `${describeLimit(budget)} without finding an anomaly or a valid order` } };
   return {
     verdict: noOrderVerdict(history, anomalies),
     part: { recorded, rows: Array.from({ length: recorded.columns.count }, (_, row) => row) },

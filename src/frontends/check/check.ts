@@ -2,12 +2,13 @@ import { withInitialValues } from '../../checkers/initial-values.ts';
 import type { CheckerOptions, TypedHistory } from '../../checkers/model.ts';
 import {
   checkHistoryFile,
-  DEFAULT_STEP_BUDGET,
   parseModelSelection,
   type RequestedModel,
   resolveDataTypes,
   resolveModels,
 } from '../../checkers/model-selection.ts';
+import { DEFAULT_STEP_BUDGET } from '../../checkers/shared/search-limits.ts';
+import { suggestInitialValues } from '../../checkers/suggest-initial-values.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
 import { clipInput, sanitizeForTerminal } from '../../core/text.ts';
 import type { HistoryColumns } from '../../history/columns.ts';
@@ -23,7 +24,7 @@ import { SignalHandler } from '../io/signals.ts';
 import { openHistoryInput, readHistoryInput } from './history-input.ts';
 import { verdictJsonLines } from './json-report.ts';
 import { checkHistoryFitsInMemory, estimateCheckBytes } from './memory-limit.ts';
-import { verdictBlocks } from './text-report.ts';
+import { MAX_COUNTEREXAMPLES, verdictBlocks } from './text-report.ts';
 import { type ModelVerdict, toModelVerdict } from './verdict-by-key.ts';
 
 /** Estimated heap usage of the verdict for one key. */
@@ -76,7 +77,7 @@ export async function runCheckCommand(options: CheckOptions): Promise<number> {
       const result = await checkModel(requested, recorded, { steps, order: options.order }, meter, file);
       meter.clear();
       if (isProblem(result)) return reportUsageError(result);
-      verdicts.push(result);
+      verdicts.push(options.json ? result : withSuggestedInitialValues(result, requested, recorded));
     }
     // Applying `--initial` rewrites values for the checkers; the output shows them as recorded.
     await printVerdicts(verdicts, { ...columns, notes: recorded.columns.notes }, options);
@@ -116,6 +117,15 @@ async function checkModel(
     meter.showChecking(model.name, step.value.done, step.value.of);
     await yieldToEventLoop();
   }
+}
+
+/** Looks for initial values that explain the counterexamples that the text report shows. */
+function withSuggestedInitialValues(verdict: ModelVerdict, requested: RequestedModel, recorded: TypedHistory): ModelVerdict {
+  const shown = new Set(verdict.parts.filter(({ valid }) => valid === false).slice(0, MAX_COUNTEREXAMPLES));
+  const parts = verdict.parts.map((part) =>
+    shown.has(part) ? { ...part, initialValues: suggestInitialValues(requested, recorded, part.witness ?? []) } : part,
+  );
+  return { ...verdict, parts };
 }
 
 async function printVerdicts(verdicts: readonly ModelVerdict[], columns: HistoryColumns, options: CheckOptions): Promise<void> {

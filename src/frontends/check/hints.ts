@@ -1,19 +1,37 @@
+import type { InitialValue } from '../../checkers/suggest-initial-values.ts';
 import type { HistoryColumns } from '../../history/columns.ts';
 import { CAS, OK, WRITE } from '../../history/columns.ts';
 import { unquoteText } from '../../history/value-dictionary.ts';
 import type { VerdictPart } from './verdict-by-key.ts';
 
-/** Suggests a likely recording mistake when a read returned a value that was never written. */
-export function unwrittenValueHint({ key, unsourcedRead }: VerdictPart, columns: HistoryColumns): string | undefined {
-  if (unsourcedRead?.suggestsInitial !== true) return undefined;
-  const readValue = unsourcedRead.value;
-  // Only a complete, single-word value can be used in a hint.
-  if (/^$|\s/.test(readValue) || readValue.endsWith('…') || readValue === 'nil') return undefined;
-  const similar = findSimilarWrittenValue(columns, readValue);
+/** Suggests a likely recording mistake when a read returned a value that nothing had written yet. */
+export function recordingHint(part: VerdictPart, columns: HistoryColumns): string | undefined {
+  const { key, unsourcedRead, initialValues } = part;
+  const readValue = unsourcedRead?.suggestsInitial === true && isUsable(unsourcedRead.value) ? unsourcedRead.value : undefined;
+  const similar = readValue === undefined ? undefined : findSimilarWrittenValue(columns, readValue);
   if (similar !== undefined) return `${similar} was written, but a number and a string are different values`;
-  const omitKey = columns.keys.length === 1 || key === 'all keys';
-  const argument = `${omitKey ? '' : `${unquoteText(key).replace(/^:/, '')}=`}${readValue}`;
-  return `if that was the initial value, pass --initial ${/^[\w.:=-]+$/.test(argument) ? argument : `'${argument}'`}`;
+  const argument = initialValues === undefined ? undefined : formatInitialValues(initialValues, key, columns);
+  if (argument !== undefined) return initialHint(argument);
+  if (readValue === undefined) return undefined;
+  return initialHint(columns.keys.length === 1 || key === 'all keys' ? readValue : `${formatKey(key)}=${readValue}`);
+}
+
+/** Only a complete, single-word value can be used in a hint. */
+const isUsable = (value: string): boolean => !/^$|\s|…$/.test(value) && value !== 'nil';
+
+const formatKey = (key: string): string => unquoteText(key).replace(/^:/, '');
+
+function initialHint(argument: string): string {
+  return `if that was the initial value, pass --initial ${/^[\w.,:=-]+$/.test(argument) ? argument : `'${argument}'`}`;
+}
+
+/** Formats the argument of `--initial`. One value needs no key if the verdict covers all keys. */
+function formatInitialValues(values: readonly InitialValue[], partKey: string, { keys, dictionary }: HistoryColumns): string | undefined {
+  const texts = values.map(({ code }) => dictionary.text(code) ?? '');
+  if (!texts.every(isUsable)) return undefined;
+  const coversAllKeys = keys.length === 1 || partKey === 'all keys';
+  if (coversAllKeys && values[0]?.key === undefined) return texts[0];
+  return values.map(({ key }, i) => `${formatKey(key === undefined ? partKey : (keys[key] as string))}=${texts[i]}`).join(',');
 }
 
 /** Finds an acknowledged value that differs from `readValue` only in quoting, such as 1 and "1". */

@@ -4,14 +4,15 @@ import { formatCount } from '../../core/text.ts';
 import { type HistoryColumns, operationAt } from '../../history/columns.ts';
 import { type Block, type Line, styled, textBlock } from '../../view/block.ts';
 import { drawCounterexample } from './counterexample-timeline.ts';
-import { unwrittenValueHint } from './hints.ts';
+import { recordingHint } from './hints.ts';
 import type { ModelVerdict, VerdictPart } from './verdict-by-key.ts';
 
 /** With more keys than this, valid keys are counted instead of listed. */
 const MAX_LISTED_KEYS = 20;
-const MAX_COUNTEREXAMPLES = 5;
+export const MAX_COUNTEREXAMPLES = 5;
 /** Maximum number of operations printed for `--order`. */
 const MAX_ORDER_LENGTH = 1000;
+const EASIER_HISTORY = 'a shorter history, fewer processes or unique values make the search easier';
 
 /** Builds the text report: the overall verdict, the verdict per key, and counterexamples. */
 export function verdictBlocks(verdict: ModelVerdict, file: string, columns: HistoryColumns): readonly Block[] {
@@ -44,8 +45,11 @@ function verdictLabel(valid: Validity): Line[number] {
 function undecidedBlock(parts: readonly VerdictPart[]): Block {
   const undecidedParts = parts.filter(({ valid }) => valid === 'undecided');
   const reasons = [...new Set(undecidedParts.map(({ reason }) => reason ?? 'the step budget ran out'))];
-  const steps = reasons.some((reason) => reason.includes('budget')) ? ['raise the budget with --steps'] : [];
-  return textBlock(...[...reasons, ...steps].map((line): Line => [line]));
+  const remedies = [
+    ...(reasons.some((reason) => reason.includes('budget')) ? ['raise the budget with --steps'] : []),
+    ...(reasons.some((reason) => /budget|limit/.test(reason)) ? [EASIER_HISTORY] : []),
+  ];
+  return textBlock(...[...reasons, ...remedies].map((line): Line => [line]));
 }
 
 function keyTableBlocks(parts: readonly VerdictPart[]): readonly Block[] {
@@ -74,7 +78,7 @@ function counterexampleBlocks(part: VerdictPart, showKey: boolean, columns: Hist
   if (columns.contradiction !== undefined) return [textBlock([]), textBlock([columns.contradiction.reason])];
   const lines = witness.map((row) => `#${columns.id[row]} on line ${columns.line[row]}`).join(', ');
   const valid = prefix === undefined ? [] : [[styled(`valid for its first ${prefix === 1 ? 'event' : `${prefix} events`}`, 'dim')]];
-  const hint = unwrittenValueHint(part, columns);
+  const hint = recordingHint(part, columns);
   return [
     textBlock([]),
     textBlock([...(showKey ? [styled(key, 'key'), ': '] : []), reason ?? 'no valid order exists']),

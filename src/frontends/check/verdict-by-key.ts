@@ -1,4 +1,5 @@
 import type { Finding, Metric, TypedHistory, Validity, Verdict } from '../../checkers/model.ts';
+import type { InitialValue } from '../../checkers/suggest-initial-values.ts';
 
 /**
  * A model's verdict on one key, or on all keys together. Operations are identified by row index.
@@ -6,6 +7,8 @@ import type { Finding, Metric, TypedHistory, Validity, Verdict } from '../../che
 export interface VerdictPart extends Finding {
   readonly key: string;
   readonly operations: number;
+  /** If invalid: initial values that would explain the counterexample. */
+  readonly initialValues?: readonly InitialValue[] | undefined;
 }
 
 /** One consistency model's verdict on a whole history. */

@@ -84,7 +84,7 @@ export const objectCheckerBugs = [
     ['an acquire with an unknown outcome always succeeds', 'if (unknown) continue;', ''],
   ]),
   ...defineBugs({ model: SEARCH_ONLY_MODEL, type: 'lock', path: 'objects/data-types/sequential-specifications.ts' }, [
-    ['any process may release a lock', 'return holder[state] === process[i] && tokensMatch(', 'return tokensMatch('],
+    ['any process may release a lock', 'return holder === process[i] && tokensMatch(', 'return tokensMatch('],
   ]),
   ...defineBugs({ model: SEARCH_ONLY_MODEL, type: 'queue', path: 'objects/data-types/sequential-specifications.ts' }, [
     ['a dequeue may return any item', 'known[i] === 1 && sequences.oldest(state) !== value[i] ? ILLEGAL_STEP : ', ''],

@@ -1,5 +1,7 @@
 import { ACQUIRE, ADD, APPEND, ENQUEUE, NEVER, READ } from '../../../history/columns.ts';
 import { NO_VALUE } from '../../../history/value-dictionary.ts';
+import { PairInterner } from '../../shared/pair-interner.ts';
+import type { SearchMemory } from '../../shared/search-limits.ts';
 import type { ObjectOperations } from '../object-history.ts';
 import type { CounterSlack } from '../search/counter-bounds-pruning.ts';
 import { SequenceInterner } from '../search/sequence-interner.ts';
@@ -27,13 +29,35 @@ export class Interner<T> {
   }
 }
 
+/** Assigns consecutive ids to integers of up to 53 bits, each stored as two 32-bit halves. */
+class SumInterner {
+  private readonly halves: PairInterner;
+
+  constructor(memory: SearchMemory) {
+    this.halves = new PairInterner(memory);
+  }
+
+  intern(sum: number): number {
+    return this.halves.add(Math.floor(sum / 2 ** 32), sum | 0);
+  }
+
+  sumOf(id: number): number {
+    return this.halves.left[id] * 2 ** 32 + (this.halves.right[id] >>> 0);
+  }
+}
+
 /**
  * The sequential model of a counter. Increments commute, so the search takes only those that add up
  * to the next read. `slack` adds pruning based on real time.
  */
-export function createCounterModel(operations: ObjectOperations, { amount }: CounterAmounts, slack?: CounterSlack): ObjectModel {
+export function createCounterModel(
+  operations: ObjectOperations,
+  { amount }: CounterAmounts,
+  memory: SearchMemory,
+  slack?: CounterSlack,
+): ObjectModel {
   const { count, effect } = operations;
-  const sums = new Interner<number>();
+  const sums = new SumInterner(memory);
   sums.intern(0);
   const kinds = new Interner<number>();
   const readOnly = Uint8Array.from(effect, (opType) => (opType === READ ? 1 : 0));
@@ -60,7 +84,7 @@ export function createCounterModel(operations: ObjectOperations, { amount }: Cou
     readOnly,
     kind,
     step(state, i) {
-      const sum = sums.values[state];
+      const sum = sums.sumOf(state);
       if (readOnly[i] === 1) return amount[i] === sum ? state : ILLEGAL_STEP;
       const after = sum + amount[i];
       const nearest = reads[lowest];
@@ -79,22 +103,22 @@ export function createCounterModel(operations: ObjectOperations, { amount }: Cou
       lowest = Math.min(lowest, position[i]);
     },
     goals: {
-      distance: (state, goal) => Math.abs(sums.values[state] - amount[goal]),
-      prepare: (state, goal, subset) => subsetSums.build(subset, amount[goal] - sums.values[state]),
-      canReach: (state, goal, i) => subsetSums.has(amount[goal] - sums.values[state] - amount[i], i),
+      distance: (state, goal) => Math.abs(sums.sumOf(state) - amount[goal]),
+      prepare: (state, goal, subset) => subsetSums.build(subset, amount[goal] - sums.sumOf(state)),
+      canReach: (state, goal, i) => subsetSums.has(amount[goal] - sums.sumOf(state) - amount[i], i),
     },
   };
 }
 
 /** The sequential model of a set. Updates of different elements commute. */
-export function createSetModel(operations: ObjectOperations): ObjectModel {
+export function createSetModel(operations: ObjectOperations, memory: SearchMemory): ObjectModel {
   const { count, effect, value } = operations;
   const elements = new ElementInterner();
   const element = Int32Array.from(value, (code, i) => (effect[i] === READ ? -1 : elements.intern(code)));
   const readResults = Array.from({ length: count }, (_, i) =>
     effect[i] === READ ? Array.from(elementsRead(operations, i), (code) => elements.intern(code)) : undefined,
   );
-  const sets = new SetInterner(elements.size);
+  const sets = new SetInterner(elements.size, memory);
   const seen = Int32Array.from({ length: count }, (_, i) => {
     const readElements = readResults[i];
     if (readElements === undefined) return 0;
@@ -139,12 +163,12 @@ export function createSetModel(operations: ObjectOperations): ObjectModel {
 const noop = (): void => undefined;
 
 /** The sequential model of a list or a queue. */
-export function createSequenceModel({ effect, value, texts, process, call, ret }: ObjectOperations): ObjectModel {
+export function createSequenceModel({ effect, value, texts, process, call, ret }: ObjectOperations, memory: SearchMemory): ObjectModel {
   // The dequeues of a drain overlap in one process, and must be taken in the order of their rows.
   const continuesDrain = (i: number): boolean =>
     call !== undefined && process[i] === process[i - 1] && call[i] < ret[i - 1] && ret[i - 1] !== NEVER;
   const taken = new Uint8Array(effect.length);
-  const sequences = new SequenceInterner();
+  const sequences = new SequenceInterner(memory);
   const kinds = new Interner<string>();
   const readOnly = Uint8Array.from(effect, (opType, i) => {
     if (opType === READ) return 1;
@@ -182,16 +206,10 @@ export function createSequenceModel({ effect, value, texts, process, call, ret }
  * The sequential model of a lock. Its state is the holder, the holder's token and the last token
  * issued.
  */
-export function createLockModel({ effect, value, process, texts }: ObjectOperations): ObjectModel {
-  const states = new Interner<string>();
-  const holder: number[] = [];
-  const token: number[] = [];
-  const newest: number[] = [];
-  const stateOf = (owner: number, heldToken: number, last: number): number => {
-    const state = states.intern(`${owner} ${heldToken} ${last}`);
-    [holder[state], token[state], newest[state]] = [owner, heldToken, last];
-    return state;
-  };
+export function createLockModel({ effect, value, process, texts }: ObjectOperations, memory: SearchMemory): ObjectModel {
+  const holders = new PairInterner(memory);
+  const states = new PairInterner(memory);
+  const stateOf = (owner: number, heldToken: number, last: number): number => states.add(holders.add(owner, heldToken), last);
   const FREE = -1;
   stateOf(FREE, NO_VALUE, NO_VALUE);
   const kinds = new Interner<string>();
@@ -200,11 +218,13 @@ export function createLockModel({ effect, value, process, texts }: ObjectOperati
     kind: Int32Array.from(effect, (opType, i) => kinds.intern(`${opType} ${value[i]} ${process[i]}`)),
     step(state, i) {
       const heldToken = value[i];
-      const last = newest[state];
+      const holder = holders.left[states.left[state]];
+      const token = holders.right[states.left[state]];
+      const last = states.right[state];
       if (effect[i] !== ACQUIRE) {
-        return holder[state] === process[i] && tokensMatch(heldToken, token[state]) ? stateOf(FREE, NO_VALUE, last) : ILLEGAL_STEP;
+        return holder === process[i] && tokensMatch(heldToken, token) ? stateOf(FREE, NO_VALUE, last) : ILLEGAL_STEP;
       }
-      if (holder[state] !== FREE || !isNewerToken(texts, heldToken, last)) return ILLEGAL_STEP;
+      if (holder !== FREE || !isNewerToken(texts, heldToken, last)) return ILLEGAL_STEP;
       return stateOf(process[i], heldToken, heldToken === NO_VALUE ? last : heldToken);
     },
     onTake: noop,

@@ -1,10 +1,11 @@
 import { NEVER } from '../../../history/columns.ts';
 import type { CheckProgress } from '../../model.ts';
-import type { LinearizabilityResult, ObjectHistory, StepBudget } from '../object-history.ts';
+import type { SearchMemory, StepBudget } from '../../shared/search-limits.ts';
+import { VisitedSet } from '../../shared/visited-set.ts';
+import type { LinearizabilityResult, ObjectHistory } from '../object-history.ts';
 import { ILLEGAL_STEP, type ObjectModel } from '../sequential-specification.ts';
 import { assignConcurrencySlots, PendingEventList } from './pending-events.ts';
 import { SetInterner } from './set-interner.ts';
-import { VisitedSet } from './visited-set.ts';
 
 /**
  * The phases tried at each search node, in order: choose a goal (the next read to satisfy),
@@ -47,9 +48,10 @@ export function* searchLinearization(
   history: ObjectHistory,
   model: ObjectModel,
   budget: StepBudget,
+  memory: SearchMemory,
   wantOrder: boolean,
 ): Generator<CheckProgress, LinearizabilityResult> {
-  const search = new LinearizationSearch(history, model, budget);
+  const search = new LinearizationSearch(history, model, budget, memory);
   for (;;) {
     const result = search.run(wantOrder, budget.steps - STEPS_PER_YIELD);
     if (result !== undefined) return result;
@@ -81,6 +83,8 @@ class LinearizationSearch {
   private takenSet = 0;
   private readonly slot: Int32Array;
   private readonly visited: VisitedSet;
+  /** A buffer for the current configuration. */
+  private readonly row: Int32Array;
   private readonly frames: BacktrackStack = { entry: [], unknownIndex: [], state: [], goal: [], last: [], phase: [], at: [] };
   private state = 0;
   private goal: number = NO_GOAL;
@@ -96,7 +100,7 @@ class LinearizationSearch {
    */
   private goalPrepared = false;
 
-  constructor(history: ObjectHistory, model: ObjectModel, budget: StepBudget) {
+  constructor(history: ObjectHistory, model: ObjectModel, budget: StepBudget, memory: SearchMemory) {
     const { count, ret } = history;
     this.history = history;
     this.model = model;
@@ -104,7 +108,7 @@ class LinearizationSearch {
     this.pending = new PendingEventList(history, (i) => ret[i] !== NEVER);
     this.unknown = Int32Array.from({ length: count }, (_, i) => i).filter((i) => ret[i] === NEVER);
     this.taken = new Uint8Array(this.unknown.length);
-    this.sets = new SetInterner(this.unknown.length);
+    this.sets = new SetInterner(this.unknown.length, memory);
     const latest = new Map<number, number>();
     this.previousEquivalent = this.unknown.map((i, u) => {
       const kind = model.kind[i];
@@ -113,7 +117,8 @@ class LinearizationSearch {
       return equivalent;
     });
     this.slot = assignConcurrencySlots(history);
-    this.visited = new VisitedSet(HEADER_WORDS + 1 + (this.slot.reduce((max, slot) => Math.max(max, slot), 0) >> 5));
+    this.visited = new VisitedSet(memory);
+    this.row = new Int32Array(HEADER_WORDS + 1 + (this.slot.reduce((max, slot) => Math.max(max, slot), 0) >> 5));
   }
 
   /**
@@ -350,7 +355,7 @@ class LinearizationSearch {
 
   /** Records the configuration. Returns true if it had not been visited. */
   private markVisited(state: number, goal: number, last: number): boolean {
-    const { row } = this.visited;
+    const { row } = this;
     const { events } = this.history;
     row.fill(0);
     let entry = this.pending.next[0];
@@ -366,7 +371,7 @@ class LinearizationSearch {
     row[2] = goal;
     row[3] = last;
     row[4] = this.takenSet;
-    return this.visited.add();
+    return this.visited.add(row);
   }
 
   /** The remaining operation that returns first. */

@@ -1,4 +1,8 @@
+import { createTreeNodes, PairInterner } from '../../shared/pair-interner.ts';
+import type { SearchMemory } from '../../shared/search-limits.ts';
+
 const HASH_BASE = 0x01000193;
+const INITIAL_CAPACITY = 16;
 
 /**
  * Interns FIFO sequences of value codes: two sequences are equal if and only if their ids are, and
@@ -6,76 +10,86 @@ const HASH_BASE = 0x01000193;
  * compared only if their rolling hashes match.
  */
 export class SequenceInterner {
-  // Nodes of the tree; 0 is the root. `jump` skips ancestors so that any of them is found in
-  // logarithmic time (Myers 1983).
-  private readonly parent = [0];
-  private readonly jump = [0];
-  private readonly depth = [0];
-  private readonly code = [0];
-  private readonly children = new Map<number, Map<number, number>>();
-  // For each interned sequence: its last tree node, its length and its hash.
-  private readonly node = [0];
-  private readonly length = [0];
-  private readonly hash = [0];
-  private readonly byHash = new Map<number, number[]>();
+  private readonly memory: SearchMemory;
+  // Nodes of the tree, as pairs of parent and code; 0 is the root. `jump` skips ancestors so that
+  // any of them is found in logarithmic time (Myers 1983).
+  private readonly tree: PairInterner;
+  private jump = new Int32Array(INITIAL_CAPACITY);
+  private depth = new Int32Array(INITIAL_CAPACITY);
+  // Sequences, as pairs of bucket and length, with the last tree node and the hash of each. The
+  // bucket is the hash or, after a collision, the next free number.
+  private readonly sequences: PairInterner;
+  private node = new Int32Array(INITIAL_CAPACITY);
+  private hash = new Int32Array(INITIAL_CAPACITY);
   private readonly powers = [1];
 
-  constructor() {
-    this.byHash.set(0, [0]);
+  constructor(memory: SearchMemory) {
+    this.memory = memory;
+    this.tree = createTreeNodes(memory);
+    this.sequences = new PairInterner(memory);
+    this.sequences.add(0, 0);
   }
 
   push(state: number, code: number): number {
-    const length = this.length[state];
     const hash = (Math.imul(this.hash[state], HASH_BASE) + code) | 0;
-    return this.intern(this.child(this.node[state], code), length + 1, hash);
+    return this.intern(this.child(this.node[state], code), this.lengthOf(state) + 1, hash);
   }
 
   /** The value at the front of the sequence. */
   oldest(state: number): number {
     const node = this.node[state];
-    return this.code[this.ancestor(node, this.depth[node] - this.length[state] + 1)];
+    return this.tree.right[this.ancestor(node, this.depth[node] - this.lengthOf(state) + 1)];
   }
 
   shift(state: number): number {
-    const length = this.length[state];
+    const length = this.lengthOf(state);
     if (length === 1) return 0;
     const hash = (this.hash[state] - Math.imul(this.oldest(state), this.power(length - 1))) | 0;
     return this.intern(this.node[state], length - 1, hash);
   }
 
+  private lengthOf(state: number): number {
+    return this.sequences.right[state];
+  }
+
   private intern(node: number, length: number, hash: number): number {
-    const bucket = this.byHash.get(hash);
-    const known = bucket?.find((state) => this.length[state] === length && this.suffixesEqual(this.node[state], node, length));
-    if (known !== undefined) return known;
-    const state = this.node.push(node) - 1;
-    this.length.push(length);
-    this.hash.push(hash);
-    if (bucket === undefined) this.byHash.set(hash, [state]);
-    else bucket.push(state);
-    return state;
+    const fresh = this.sequences.size;
+    for (let bucket = hash; ; bucket = (bucket + 1) | 0) {
+      const state = this.sequences.add(bucket, length);
+      if (state === fresh) break;
+      if (this.hash[state] === hash && this.suffixesEqual(this.node[state], node, length)) return state;
+    }
+    if (fresh === this.node.length) {
+      this.node = this.memory.double(this.node);
+      this.hash = this.memory.double(this.hash);
+    }
+    this.node[fresh] = node;
+    this.hash[fresh] = hash;
+    return fresh;
   }
 
   /** True if two paths end in the same `length` codes. Stops early at a common ancestor. */
   private suffixesEqual(a: number, b: number, length: number): boolean {
+    const { left: parent, right: code } = this.tree;
     for (let [x, y, left] = [a, b, length]; left > 0 && x !== y; left--) {
-      if (this.code[x] !== this.code[y]) return false;
-      [x, y] = [this.parent[x], this.parent[y]];
+      if (code[x] !== code[y]) return false;
+      [x, y] = [parent[x], parent[y]];
     }
     return true;
   }
 
   private child(parent: number, code: number): number {
-    let siblings = this.children.get(parent);
-    if (siblings === undefined) this.children.set(parent, (siblings = new Map()));
-    const known = siblings.get(code);
-    if (known !== undefined) return known;
+    const fresh = this.tree.size;
+    const node = this.tree.add(parent, code);
+    if (node !== fresh) return node;
+    if (node === this.jump.length) {
+      this.jump = this.memory.double(this.jump);
+      this.depth = this.memory.double(this.depth);
+    }
     const jumpTarget = this.jump[parent];
     const even = this.depth[parent] - this.depth[jumpTarget] === this.depth[jumpTarget] - this.depth[this.jump[jumpTarget]];
-    const node = this.parent.push(parent) - 1;
-    this.jump.push(even ? this.jump[jumpTarget] : parent);
-    this.depth.push(this.depth[parent] + 1);
-    this.code.push(code);
-    siblings.set(code, node);
+    this.jump[node] = even ? this.jump[jumpTarget] : parent;
+    this.depth[node] = this.depth[parent] + 1;
     return node;
   }
 
@@ -83,7 +97,7 @@ export class SequenceInterner {
     let node = start;
     while (this.depth[node] > depth) {
       const jumpTarget = this.jump[node];
-      node = this.depth[jumpTarget] >= depth ? jumpTarget : this.parent[node];
+      node = this.depth[jumpTarget] >= depth ? jumpTarget : this.tree.left[node];
     }
     return node;
   }

@@ -1,4 +1,5 @@
-import { createTreeNodes } from '../../shared/pair-interner.ts';
+import { createTreeNodes, type PairInterner } from '../../shared/pair-interner.ts';
+import type { SearchMemory } from '../../shared/search-limits.ts';
 
 const LEAF_BITS = 5;
 
@@ -8,11 +9,12 @@ const LEAF_BITS = 5;
  * element copies one path.
  */
 export class SetInterner {
-  private readonly nodes = createTreeNodes();
+  private readonly nodes: PairInterner;
   private readonly depth: number;
 
   /** All elements must be less than `limit`. */
-  constructor(limit: number) {
+  constructor(limit: number, memory: SearchMemory) {
+    this.nodes = createTreeNodes(memory);
     let depth = 0;
     while (1 << (LEAF_BITS + depth) < limit) depth++;
     this.depth = depth;

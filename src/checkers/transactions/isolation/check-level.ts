@@ -1,4 +1,5 @@
 import type { CheckerOptions, CheckProgress, TypedHistory, Verdict } from '../../model.ts';
+import { describeLimit, type StepBudget } from '../../shared/search-limits.ts';
 import { analyzeTransactions, collectDependencyEdges, type TransactionAnalysis } from '../analysis.ts';
 import { AnomalyCollector, type AnomalyName } from '../anomalies.ts';
 import { invalidVerdict, reportCycles, SHRINK_STEP_BUDGET } from '../check.ts';
@@ -62,7 +63,7 @@ function* decide(recorded: TypedHistory, options: CheckerOptions, level: Isolati
   const analysis = yield* analyzeTransactions(recorded, anomalies);
   const { history } = analysis;
   const weak = reads === 'uncommitted' || reads === 'committed';
-  const budget = { steps: options.steps };
+  const budget: StepBudget = { steps: options.steps };
   let order = yield* (weak ? checkWeak : checkStrong)(analysis, level, anomalies, budget);
   if (!anomalies.isEmpty) return invalidVerdict(anomalies);
   if (order === 'open' && reads !== 'serial') {
@@ -70,7 +71,7 @@ function* decide(recorded: TypedHistory, options: CheckerOptions, level: Isolati
     const serial = yield* findSerialOrder(analysis, sessions, { steps: options.steps >> 2 });
     if (typeof serial !== 'string') order = serial;
   }
-  if (order === 'open') return { valid: 'undecided', reason: 'the step budget ran out without finding an anomaly or a valid order' };
+  if (order === 'open') return { valid: 'undecided', reason: `${describeLimit(budget)} without finding an anomaly or a valid order` };
   if (order !== 'none')
     return { valid: true, ...(options.order === true && reads === 'serial' ? { order: Array.from(order, (t) => history.row[t]) } : {}) };
   anomalies.add('no-order', () => ({
@@ -85,7 +86,7 @@ function* checkWeak(
   analysis: TransactionAnalysis,
   { reads }: IsolationLevel,
   anomalies: AnomalyCollector,
-  budget: { steps: number },
+  budget: StepBudget,
 ): Generator<CheckProgress, SerialOrderResult> {
   const committed = reads === 'committed';
   anomalies.retain(FORBIDS[reads]);
@@ -99,7 +100,7 @@ function* checkStrong(
   analysis: TransactionAnalysis,
   { reads, sessions }: IsolationLevel,
   anomalies: AnomalyCollector,
-  budget: { steps: number },
+  budget: StepBudget,
 ): Generator<CheckProgress, SerialOrderResult> {
   const snapshots = reads === 'snapshot';
   const graph = yield* buildDependencyGraph(yield* collectDependencyEdges(analysis, false));

@@ -1,4 +1,5 @@
 import type { CheckProgress } from '../../model.ts';
+import type { StepBudget } from '../../shared/search-limits.ts';
 import { analyzeTransactions, collectDependencyEdges, type TransactionAnalysis } from '../analysis.ts';
 import { AnomalyCollector } from '../anomalies.ts';
 import { buildDependencyGraph, type DependencyGraph, type EdgeList, INFERRED_EDGE, WR, WW } from '../graph/dependency-graph.ts';
@@ -11,7 +12,7 @@ import { splitTransactions } from './snapshot-to-serializable.ts';
 export function* findSerialOrder(
   analysis: TransactionAnalysis,
   sessions: boolean,
-  budget: { steps: number },
+  budget: StepBudget,
 ): Generator<CheckProgress, SerialOrderResult> {
   return yield* findOrder(analysis, yield* collectDependencyEdges(analysis, false), sessions, budget);
 }
@@ -24,7 +25,7 @@ export function* findSnapshotOrder(
   analysis: TransactionAnalysis,
   graph: DependencyGraph,
   sessions: boolean,
-  budget: { steps: number },
+  budget: StepBudget,
 ): Generator<CheckProgress, SerialOrderResult> {
   const { recorded, snapshot, commit } = yield* splitTransactions(analysis);
   const halves = yield* analyzeTransactions(recorded, new AnomalyCollector());
@@ -43,7 +44,7 @@ function* findOrder(
   analysis: TransactionAnalysis,
   edges: EdgeList,
   sessions: boolean,
-  budget: { steps: number },
+  budget: StepBudget,
 ): Generator<CheckProgress, SerialOrderResult> {
   if (sessions) yield* visitSessionOrder(analysis.history, (earlier, later) => edges.add(earlier, later, INFERRED_EDGE));
   const graph = yield* buildDependencyGraph(edges);

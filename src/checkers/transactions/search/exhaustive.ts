@@ -1,6 +1,9 @@
 import { OK } from '../../../history/columns.ts';
 import { NO_VALUE } from '../../../history/value-dictionary.ts';
 import type { CheckProgress } from '../../model.ts';
+import { createTreeNodes, type PairInterner } from '../../shared/pair-interner.ts';
+import { type SearchMemory, type StepBudget, withMemoryLimit } from '../../shared/search-limits.ts';
+import { VisitedSet } from '../../shared/visited-set.ts';
 import type { DependencyGraph } from '../graph/dependency-graph.ts';
 import { listElementsOf } from '../lists/versions.ts';
 import { isRead, isUpdate, type TransactionHistory } from '../transaction-history.ts';
@@ -11,16 +14,14 @@ const MAX_TRANSACTIONS = 4_000;
 
 /** Interns lists: 0 is the empty list, and every other id is a shorter list plus one element. */
 class ListInterner {
-  private readonly ids = new Map<string, number>();
+  private readonly nodes: PairInterner;
+
+  constructor(memory: SearchMemory) {
+    this.nodes = createTreeNodes(memory);
+  }
 
   append(list: number, element: number): number {
-    const signature = `${list} ${element}`;
-    let id = this.ids.get(signature);
-    if (id === undefined) {
-      id = this.ids.size + 1;
-      this.ids.set(signature, id);
-    }
-    return id;
+    return this.nodes.add(list, element);
   }
 
   intern(elements: Int32Array): number {
@@ -50,34 +51,38 @@ export function* searchAllOrders(
   history: TransactionHistory,
   isList: Uint8Array,
   graph: DependencyGraph,
-  budget: { steps: number },
+  budget: StepBudget,
 ): Generator<CheckProgress, SerialOrderResult> {
-  if (history.count > MAX_TRANSACTIONS) return 'open';
-  const searcher = new ExhaustiveSearch(history, isList, graph);
-  for (let i = 0; budget.steps > 0; i++) {
-    if ((i & 0xff) === 0) yield { done: searcher.depth, of: history.count };
-    const done = searcher.step(budget);
-    if (done !== undefined) return done ? Int32Array.from(searcher.order) : 'none';
+  if (history.count > MAX_TRANSACTIONS) {
+    budget.limitMet = `the search reached its size limit (${MAX_TRANSACTIONS} transactions, or half as many with snapshots)`;
+    return 'open';
   }
-  return 'open';
+  return yield* withMemoryLimit<SerialOrderResult>(budget, 'open', (memory) =>
+    new ExhaustiveSearch(history, isList, graph, memory).run(budget),
+  );
 }
 
 class ExhaustiveSearch {
-  readonly order: number[] = [];
+  private readonly order: number[] = [];
   private readonly frames: Frame[] = [];
-  private readonly seen = new Set<string>();
+  private readonly visited: VisitedSet;
+  /** A buffer for the current configuration: `state`, then a bitset of the placed transactions. */
+  private readonly row: Int32Array;
   private readonly state: Int32Array;
   private readonly inDegree: Int32Array;
   private readonly placed: Uint8Array;
   private acknowledgedLeft: number;
-  private readonly contents = new ListInterner();
+  private readonly contents: ListInterner;
   /** The interned result of each list read. */
   private readonly readResults: Int32Array;
   private readonly history: TransactionHistory;
   private readonly isList: Uint8Array;
   private readonly graph: DependencyGraph;
 
-  constructor(history: TransactionHistory, isList: Uint8Array, graph: DependencyGraph) {
+  constructor(history: TransactionHistory, isList: Uint8Array, graph: DependencyGraph, memory: SearchMemory) {
+    this.visited = new VisitedSet(memory);
+    this.row = new Int32Array(isList.length + (history.count >> 5) + 1);
+    this.contents = new ListInterner(memory);
     this.history = history;
     this.isList = isList;
     this.graph = graph;
@@ -91,15 +96,20 @@ class ExhaustiveSearch {
     this.frames.push({ candidates: this.candidates(), tried: 0, undo: [] });
   }
 
-  get depth(): number {
-    return this.order.length;
+  *run(budget: StepBudget): Generator<CheckProgress, SerialOrderResult> {
+    for (let i = 0; budget.steps > 0; i++) {
+      if ((i & 0xff) === 0) yield { done: this.order.length, of: this.history.count };
+      const done = this.step(budget);
+      if (done !== undefined) return done ? Int32Array.from(this.order) : 'none';
+    }
+    return 'open';
   }
 
   /**
    * Tries one candidate or backtracks once. Returns true when an order is complete, false when none
    * exists, and otherwise undefined.
    */
-  step(budget: { steps: number }): boolean | undefined {
+  private step(budget: StepBudget): boolean | undefined {
     const frame = this.frames.at(-1);
     if (frame === undefined) return false;
     const t = frame.candidates[frame.tried++];
@@ -116,12 +126,10 @@ class ExhaustiveSearch {
     this.place(t);
     if (this.acknowledgedLeft === 0) return true;
     budget.steps -= (this.history.count >> 5) + this.state.length;
-    const signature = this.stateKey();
-    if (this.seen.has(signature)) {
+    if (!this.markVisited()) {
       this.unplace(this.order.pop() as number, undo);
       return undefined;
     }
-    this.seen.add(signature);
     // A read-only transaction cannot block another, so its alternatives need not be tried.
     if (undo.length === 0) frame.tried = frame.candidates.length;
     budget.steps -= this.history.count >> 3;
@@ -198,16 +206,12 @@ class ExhaustiveSearch {
     }
   }
 
-  private stateKey(): string {
-    let bits = 0;
-    let signature = '';
-    for (let t = 0; t < this.placed.length; t++) {
-      bits = bits * 2 + this.placed[t];
-      if (t % 30 === 29) {
-        signature += `${bits.toString(36)} `;
-        bits = 0;
-      }
-    }
-    return `${signature}${bits.toString(36)}|${this.state.join(' ')}`;
+  /** Records the configuration. Returns true if it had not been visited. */
+  private markVisited(): boolean {
+    const { row, state } = this;
+    row.set(state);
+    row.fill(0, state.length);
+    for (const t of this.order) row[state.length + (t >> 5)] |= 1 << (t & 31);
+    return this.visited.add(row);
   }
 }

@@ -1,4 +1,5 @@
 import type { CheckProgress } from '../../model.ts';
+import type { StepBudget } from '../../shared/search-limits.ts';
 import { addTimeDerivedEdges, type TransactionAnalysis } from '../analysis.ts';
 import type { DependencyGraph, EdgeList } from '../graph/dependency-graph.ts';
 import { buildDependencyGraph } from '../graph/dependency-graph.ts';
@@ -44,7 +45,7 @@ export function* findSerialization(
   analysis: TransactionAnalysis,
   base: SortedGraph,
   realTime: boolean,
-  budget: { steps: number },
+  budget: StepBudget,
 ): Generator<CheckProgress, SerializationResult> {
   const { history, isList, hasRepeatedValues } = analysis;
   const verify = function* (candidate: SerialOrderResult): Generator<CheckProgress, SerializationResult> {
@@ -72,9 +73,9 @@ export function* findSerialization(
 
 /** Runs `spend` with `steps` taken from the budget, and refunds the unused steps. */
 function* withSubBudget<T>(
-  budget: { steps: number },
+  budget: StepBudget,
   steps: number,
-  spend: (subBudget: { steps: number }) => Generator<CheckProgress, T>,
+  spend: (subBudget: StepBudget) => Generator<CheckProgress, T>,
 ): Generator<CheckProgress, T> {
   const subBudget = { steps };
   budget.steps -= steps;
@@ -92,7 +93,7 @@ function* solvePreferringRealTime(
   analysis: TransactionAnalysis,
   { edges, graph, order }: SortedGraph,
   realTime: boolean,
-  budget: { steps: number },
+  budget: StepBudget,
 ): Generator<CheckProgress, SerialOrderResult> {
   if (realTime) return yield* solveVersionOrder(analysis, graph, order, budget);
   const { nodes, count } = edges;

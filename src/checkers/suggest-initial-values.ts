@@ -1,0 +1,104 @@
+import { runToCompletion } from '../core/run-to-completion.ts';
+import { CAS, CAS_MISMATCH, FAIL, type HistoryColumns, OK, READ, selectRows, TXN, WRITE } from '../history/columns.ts';
+import { NO_VALUE } from '../history/value-dictionary.ts';
+import { acceptsInitialValues, swapInitialValues } from './initial-values.ts';
+import type { TypedHistory, Validity } from './model.ts';
+import { checkRequestedModel, type RequestedModel } from './model-selection.ts';
+import { sortedUniqueRows } from './shared/rows.ts';
+
+/** These limits keep the extra checks much cheaper than shrinking the counterexample. */
+const MAX_WITNESS_ROWS = 200;
+const MAX_CANDIDATES = 8;
+const STEPS_PER_CHECK = 200_000;
+
+export interface InitialValue {
+  /** An index into `columns.keys`, or undefined for every key of the counterexample. */
+  readonly key: number | undefined;
+  readonly code: number;
+}
+
+/** A value that a successful read or compare-and-set found in a register. */
+interface Observation extends InitialValue {
+  readonly key: number;
+  readonly row: number;
+}
+
+/**
+ * Finds initial values under which the model accepts a counterexample. The rest of the history may
+ * still be invalid: a missing initial value often hides a real violation.
+ */
+export function suggestInitialValues(
+  requested: RequestedModel,
+  recorded: TypedHistory,
+  witness: readonly number[],
+): readonly InitialValue[] | undefined {
+  if (!acceptsInitialValues(recorded) || witness.length > MAX_WITNESS_ROWS) return undefined;
+  const { columns } = recorded;
+  // A failed write in a counterexample is the likelier source of the value.
+  const { status, effect, value } = columns;
+  const wasRead = (code: number): boolean => witness.some((row) => effect[row] === READ && value[row] === code);
+  const isFailedWrite = (row: number): boolean => status[row] === FAIL || (status[row] === CAS_MISMATCH && wasRead(value[row]));
+  if (witness.some(isFailedWrite)) return undefined;
+  const isOpen = (key: number): boolean => (columns.initial?.get(columns.keys[key]) ?? NO_VALUE) === NO_VALUE;
+  const observations = witness.flatMap((row) => observationsOf(columns, row)).filter(({ key, code }) => code !== NO_VALUE && isOpen(key));
+  const candidates = observations.slice(0, MAX_CANDIDATES);
+  if (candidates.length === 0) return undefined;
+  const rows = sortedUniqueRows([...witness, ...candidates.flatMap((read) => findEarlierWrites(columns, read))]);
+  const { part, keys } = extractRows(recorded, rows);
+  const validityWith = (values: readonly InitialValue[]): Validity => {
+    const codes = keys.map((k) => values.find(({ key }) => (key ?? k) === k)?.code ?? NO_VALUE);
+    const swapped = { ...part, columns: swapInitialValues(part, codes) };
+    return runToCompletion(checkRequestedModel(requested, swapped, { steps: STEPS_PER_CHECK, verdictOnly: true })).valid;
+  };
+  // Some models need more than the witness to find the violation. Any value would then seem to help.
+  if (validityWith([]) !== false) return undefined;
+  const firstPerKey = candidates.filter((read) => read === candidates.find(({ key }) => key === read.key));
+  const sharedValues = keys.every(isOpen) ? [...new Set(candidates.map(({ code }) => code))] : [];
+  const guesses = [...sharedValues.map((code) => [{ key: undefined, code }]), ...candidates.map((read) => [read]), firstPerKey];
+  return guesses.find((values) => validityWith(values) === true);
+}
+
+function observationsOf({ status, effect, key, value, expected, transactions }: HistoryColumns, row: number): readonly Observation[] {
+  if (status[row] !== OK) return [];
+  if (effect[row] === READ) return [{ row, key: key[row], code: value[row] }];
+  if (effect[row] === CAS) return [{ row, key: key[row], code: expected[row] }];
+  if (effect[row] !== TXN || transactions === undefined) return [];
+  const reads: Observation[] = [];
+  for (let m = transactions.from[row]; m < transactions.from[row + 1]; m++)
+    if (transactions.f[m] === READ) reads.push({ row, key: transactions.key[m], code: transactions.value[m] });
+  return reads;
+}
+
+/**
+ * The first acknowledged write that returned before a read began, and the first one in the read's
+ * process. A counterexample may omit them, but they can rule out that the read saw the initial value.
+ */
+function findEarlierWrites({ status, effect, key, process, call, ret }: HistoryColumns, read: Observation): readonly number[] {
+  const found: number[] = [];
+  for (let row = 0; row < read.row; row++) {
+    const isWrite = (effect[row] === WRITE || effect[row] === CAS) && status[row] === OK;
+    if (!isWrite || key[row] !== read.key || ret[row] > call[read.row]) continue;
+    if (process[row] === process[read.row]) return [...found, row];
+    if (found.length === 0) found.push(row);
+  }
+  return found;
+}
+
+/** The history of `rows`, with only the keys that they use. `keys` gives their original indices. */
+function extractRows(
+  { columns, types }: TypedHistory,
+  rows: readonly number[],
+): { readonly part: TypedHistory; readonly keys: readonly number[] } {
+  const selected = selectRows(columns, Int32Array.from(rows));
+  const { transactions } = selected;
+  const keys = [...new Set(transactions?.key ?? selected.key)];
+  const indexOf = new Map(keys.map((key, index) => [key, index]));
+  const renumber = (column: Int32Array): Int32Array => column.map((key) => indexOf.get(key) ?? 0);
+  const renumbered: HistoryColumns = {
+    ...selected,
+    keys: keys.map((key) => columns.keys[key]),
+    key: renumber(selected.key),
+    ...(transactions && { transactions: { ...transactions, key: renumber(transactions.key) } }),
+  };
+  return { part: { columns: renumbered, types: keys.map((key) => types[key]) }, keys };
+}
