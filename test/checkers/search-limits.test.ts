@@ -148,6 +148,21 @@ it('names the size limit of the search over all orders of transactions', () => {
   expect([valid, reason]).toEqual(['undecided', expect.stringContaining('the search reached its size limit (4000 transactions')]);
 });
 
+describe('reads of the initial state among many writers', () => {
+  const writes = (count: number): object[] => times(count, (i) => op(1000 + i, 'write', i, i, i + 1));
+  const nilReads = (count: number): object[] => times(count, (i) => op(0, 'read', null, 5000 + 2 * i, 5001 + 2 * i));
+
+  it('do not need an edge for each pair', () => {
+    inflateMemoryUse();
+    expect(check('sequential', [...writes(200), ...nilReads(200)]).valid).toBe(true);
+  });
+
+  it('still precede every write', () => {
+    const { valid, witness } = check('sequential', [...writes(100), op(0, 'read', 7, 200, 201), ...nilReads(1)]);
+    expect([valid, witness]).toEqual([false, [7, 100, 101]]);
+  });
+});
+
 describe('the tables of a search', () => {
   it('finds visited rows of any length after growing', () => {
     const visited = new VisitedSet(new SearchMemory(100));

@@ -83,6 +83,8 @@ export class RegisterSaturation {
 }
 
 const MULTIPLE_WRITERS = -2;
+/** With more writing processes, reads of the initial state share their edges through one node. */
+const MAX_DIRECT_WRITERS = 64;
 
 /**
  * Adds an edge to each register read from its source, if that is unambiguous. Undefined for a
@@ -108,6 +110,7 @@ export function addReadsFromEdges(
   }
   const reads: number[] = [];
   const source: number[] = [];
+  const initialReads: number[] = [];
   for (let n = 0; n < count; n++) {
     const i = ops[n];
     const isRead = effect[n] === READ || (effect[n] === CAS && unequal[n] === 0);
@@ -118,7 +121,13 @@ export function addReadsFromEdges(
     reads.push(i);
     source.push(write);
     if (write >= 0) graph.add(write, i);
+    else if (effect[n] === READ && byProcess.size > MAX_DIRECT_WRITERS) initialReads.push(i);
     else for (const processWrites of byProcess.values()) orderInitialRead(graph, i, processWrites);
+  }
+  if (initialReads.length > 0) {
+    const boundary = graph.addAuxNode();
+    for (const read of initialReads) graph.add(read, boundary);
+    for (const [first] of byProcess.values()) graph.add(boundary, first);
   }
   const writes = new Map([...byProcess].map(([process, processWrites]) => [process, Int32Array.from(processWrites)]));
   return { read: Int32Array.from(reads), source: Int32Array.from(source), writes };

@@ -1,7 +1,7 @@
 import { doubleCapacity } from '../../core/arrays.ts';
 import type { SearchMemory } from './search-limits.ts';
 
-const INITIAL_CAPACITY = 64;
+const INITIAL_CAPACITY = 8;
 
 /**
  * Assigns dense ids to integer pairs such as (key, value), in order of first appearance. Uses open
