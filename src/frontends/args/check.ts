@@ -38,7 +38,7 @@ extra fields are ignored. A completion that changes the function, key or
 arguments of its invocation makes the history invalid.
 
 Exit codes: 0 valid, 1 invalid, 2 unreadable input or unsuitable model,
-3 undecided within the step budget.
+3 undecided within the step and memory limits.
 
 Examples:
   cap-tutor check history.edn
