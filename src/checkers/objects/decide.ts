@@ -11,6 +11,7 @@ import { checkSet } from './data-types/sets.ts';
 import type { LinearizabilityResult, ObjectHistory } from './object-history.ts';
 import { CounterSlack } from './search/counter-bounds-pruning.ts';
 import { searchLinearization } from './search/linearization-search.ts';
+import { SequenceInterner } from './search/sequence-interner.ts';
 import type { ObjectModel } from './sequential-specification.ts';
 
 /** The data types that the linearizability checker supports. */
@@ -76,7 +77,7 @@ function modelOf(history: ObjectHistory, type: SearchableType, memory: SearchMem
     case 'set':
       return createSetModel(history, memory);
     case 'queue':
-      return createSequenceModel(history, memory);
+      return createSequenceModel(history, new SequenceInterner(memory));
     case 'lock':
       return createLockModel(history, memory);
     default:

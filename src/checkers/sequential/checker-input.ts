@@ -3,6 +3,7 @@ import type { DataType } from '../data-types.ts';
 import { counterAmountsOf } from '../objects/data-types/counters.ts';
 import { createCounterModel, createSequenceModel, createSetModel } from '../objects/data-types/sequential-specifications.ts';
 import type { ObjectOperations } from '../objects/object-history.ts';
+import type { SequenceInterner } from '../objects/search/sequence-interner.ts';
 import type { ObjectModel } from '../objects/sequential-specification.ts';
 import { createRegisterModel } from '../registers/model.ts';
 import type { SearchMemory } from '../shared/search-limits.ts';
@@ -105,7 +106,7 @@ function objectOperationsOf({ status, effect, value, expected, process, dictiona
 }
 
 /** Creates the sequential specification for an object's data type. */
-export function createObjectModel({ type, operations }: SequentialObject, memory: SearchMemory): ObjectModel {
+export function createObjectModel({ type, operations }: SequentialObject, memory: SearchMemory, sequences: SequenceInterner): ObjectModel {
   switch (type.name) {
     case 'counter':
       return createCounterModel(operations, counterAmountsOf(operations), memory);
@@ -113,7 +114,7 @@ export function createObjectModel({ type, operations }: SequentialObject, memory
       return createSetModel(operations, memory);
     case 'list':
     case 'queue':
-      return createSequenceModel(operations, memory);
+      return createSequenceModel(operations, sequences);
     default:
       return createRegisterModel(operations);
   }

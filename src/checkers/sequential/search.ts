@@ -1,5 +1,6 @@
 import { CAS, DEQUEUE } from '../../history/columns.ts';
 import type { CheckProgress } from '../model.ts';
+import { SequenceInterner } from '../objects/search/sequence-interner.ts';
 import { SetInterner } from '../objects/search/set-interner.ts';
 import { ILLEGAL_STEP, type ObjectModel } from '../objects/sequential-specification.ts';
 import { type SearchMemory, type StepBudget, withMemoryLimit } from '../shared/search-limits.ts';
@@ -83,7 +84,9 @@ class SequentialSearch {
   private at = -1;
 
   constructor(problem: SequentialProblem, successors: SuccessorLists, budget: StepBudget, memory: SearchMemory) {
-    const models = problem.objects.map((target) => createObjectModel(target, memory));
+    // There may be thousands of queues and lists, so they share one table.
+    const sequences = new SequenceInterner(memory);
+    const models = problem.objects.map((target) => createObjectModel(target, memory, sequences));
     this.problem = problem;
     this.models = models;
     this.successors = successors;

@@ -4,7 +4,7 @@ import { PairInterner } from '../../shared/pair-interner.ts';
 import type { SearchMemory } from '../../shared/search-limits.ts';
 import type { ObjectOperations } from '../object-history.ts';
 import type { CounterSlack } from '../search/counter-bounds-pruning.ts';
-import { SequenceInterner } from '../search/sequence-interner.ts';
+import type { SequenceInterner } from '../search/sequence-interner.ts';
 import { SetInterner } from '../search/set-interner.ts';
 import { SuffixSubsetSums } from '../search/subset-sums.ts';
 import { ILLEGAL_STEP, type ObjectModel } from '../sequential-specification.ts';
@@ -163,12 +163,14 @@ export function createSetModel(operations: ObjectOperations, memory: SearchMemor
 const noop = (): void => undefined;
 
 /** The sequential model of a list or a queue. */
-export function createSequenceModel({ effect, value, texts, process, call, ret }: ObjectOperations, memory: SearchMemory): ObjectModel {
+export function createSequenceModel(
+  { effect, value, texts, process, call, ret }: ObjectOperations,
+  sequences: SequenceInterner,
+): ObjectModel {
   // The dequeues of a drain overlap in one process, and must be taken in the order of their rows.
   const continuesDrain = (i: number): boolean =>
     call !== undefined && process[i] === process[i - 1] && call[i] < ret[i - 1] && ret[i - 1] !== NEVER;
   const taken = new Uint8Array(effect.length);
-  const sequences = new SequenceInterner(memory);
   const kinds = new Interner<string>();
   const readOnly = Uint8Array.from(effect, (opType, i) => {
     if (opType === READ) return 1;
