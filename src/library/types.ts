@@ -68,7 +68,7 @@ export interface OperationRef {
 
 /** A model's verdict on one key or on the whole history. */
 export interface Finding {
-  /** `unknown` if the step budget ran out or the history is inconclusive; `reason` says which. */
+  /** `unknown` if a search met its step or memory limit, or the history is inconclusive; `reason` says which. */
   readonly valid: boolean | 'unknown';
   /** A one-sentence explanation, in which `#n` refers to the operation with id n. */
   readonly reason?: string;
