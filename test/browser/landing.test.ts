@@ -118,7 +118,7 @@ it.each([LAPTOP, PHONE])('repeats the stale read of its story from the menu of a
   await expect.poll(() => page.getByRole('log').innerText()).toMatch(/read price @c; play.*stale/is);
 });
 
-test("a node's menu closes when the window changes size", async () => {
+it("a node's menu closes when the window changes size", async () => {
   const page = await openPage(await exportPage());
   await page.getByRole('button', { name: 'Open the playground' }).click();
   await nodeButton(page, 'c').click();
