@@ -109,7 +109,8 @@ function findProblems(text: string, file: string, { seeds, strict }: CheckOption
     validateChapter(chapter, (options) => open({ seed, ...options }), editorial);
   const withFirstSeed: SessionFactory = (options) => open({ seed: 1, ...options });
   const lines = text.split(/\r?\n/);
-  const unclosed = isMarkdown ? new MarkdownDocument(lines).unclosedFences : [];
+  const document = isMarkdown ? new MarkdownDocument(lines) : undefined;
+  const unclosed = document?.unclosedFences ?? [];
   // An unclosed block comes first, because it explains the errors in the text that it holds.
   const found = [...unclosed.filter(({ info }) => isBookFence(info)).map(({ problem }) => problem), ...problems];
   if (isMarkdown) pushAll(found, strict ? lintChapter(chapter, text) : lintMeasuredNumbers(chapter, lines));
@@ -126,7 +127,7 @@ function findProblems(text: string, file: string, { seeds, strict }: CheckOption
     ...(isMarkdown ? validatePictures(chapter, text, open) : []),
     ...findUnrecordedPictures(chapter),
     ...findExerciseAdvice(chapter, withFirstSeed),
-    ...(isMarkdown ? findRemarkNotes(chapter, lines) : []),
+    ...(document ? findRemarkNotes(chapter, document, lines) : []),
     ...(isBuiltInChapter(chapter) ? [] : findHiddenTerms(chapter)),
   ];
   return {

@@ -1,12 +1,12 @@
 import { Problem } from '../../core/problem.ts';
-import { MarkdownDocument } from '../markdown/document.ts';
+import type { MarkdownDocument } from '../markdown/document.ts';
 import type { Chapter } from '../types.ts';
 
 // Valid lessons that would show more or less than their author may expect.
 
 /** In remark, a line of three question marks starts a slide's speaker notes. */
-export function findRemarkNotes({ file }: Chapter, lines: readonly string[]): readonly Problem[] {
-  const segments = new MarkdownDocument(lines).segments.flatMap((segment) => (segment.kind === 'fence' ? [] : [segment]));
+export function findRemarkNotes({ file }: Chapter, document: MarkdownDocument, lines: readonly string[]): readonly Problem[] {
+  const segments = document.segments.flatMap((segment) => (segment.kind === 'fence' ? [] : [segment]));
   return segments.flatMap(({ tokens, line: first, lastLine }) => {
     const text = tokens.flatMap(({ type, raw }) => (type === 'code' ? [] : raw.split('\n')));
     if (!text.some(isNoteMark)) return [];
