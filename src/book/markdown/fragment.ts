@@ -22,6 +22,8 @@ export function parseFragment(source: string, keepsTags: boolean = false): reado
   return convertOrKeep(source, (text) => new TokenConverter(lexer).blocks(lexer.blockTokens(text)), paragraphOf);
 }
 
+export const withoutMarkup = (markdown: string): string => plainText(parseFragment(markdown));
+
 export function parseInlineFragment(source: string): readonly Inline[] {
   return convertOrKeep(
     source,

@@ -1,10 +1,10 @@
 import type { Scoring } from '../../book/exercises/kind.ts';
 import { kindOf } from '../../book/exercises/registry.ts';
 import { displayNumberOf } from '../../book/levels.ts';
-import { parseFragment } from '../../book/markdown/fragment.ts';
-import { plainText } from '../../book/markdown/model.ts';
+import { withoutMarkup } from '../../book/markdown/fragment.ts';
 import { EMPTY_PROGRESS, type ExerciseProgress, exerciseProgress, type ReaderProgress } from '../../book/progress.ts';
 import type { AnswerChoice, Prediction } from '../../book/types.ts';
+import { groupBy } from '../../core/arrays.ts';
 import { isBuiltInChapter } from '../reference/glossary.ts';
 import { exerciseOf, listTasks } from '../review/items.ts';
 import type { ReviewItem } from '../state/page-parts.ts';
@@ -91,8 +91,6 @@ interface BookTask {
 
 const KINDS: Readonly<Record<Scoring, ClassTask['kind']>> = { question: 'question', exercise: 'exercise', ungraded: 'written' };
 
-const withoutMarkup = (markdown: string): string => plainText(parseFragment(markdown));
-
 function predictionOf(item: ReviewItem): Prediction | undefined {
   const block = item.section.blocks[item.index];
   if (block?.kind === 'run') return block.prediction;
@@ -154,13 +152,9 @@ export const sortHardestFirst = (tasks: readonly TaskResults[]): readonly TaskRe
   tasks.filter(({ attempted }) => attempted > 0).sort((a, b) => a.right / a.attempted - b.right / b.attempted || b.attempted - a.attempted);
 
 function findDuplicateNames(people: readonly PersonResults[]): ClassResults['duplicateNames'] {
-  const byName = new Map<string, { readonly name: string; readonly files: string[] }>();
-  for (const { name, file } of people) {
-    const entry = byName.get(name.toLowerCase()) ?? { name, files: [] };
-    entry.files.push(file);
-    byName.set(name.toLowerCase(), entry);
-  }
-  return [...byName.values()].filter(({ files }) => files.length > 1);
+  return [...groupBy(people, ({ name }) => name.toLowerCase()).values()]
+    .filter((namesakes) => namesakes.length > 1)
+    .map((namesakes) => ({ name: namesakes[0]?.name ?? '', files: namesakes.map(({ file }) => file) }));
 }
 
 /** Collects a class one person at a time, and keeps only what the report needs of each. */

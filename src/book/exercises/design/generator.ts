@@ -1,6 +1,5 @@
 import { SeededRandom } from '../../../core/random.ts';
-import { parseFragment } from '../../markdown/fragment.ts';
-import { plainText } from '../../markdown/model.ts';
+import { withoutMarkup } from '../../markdown/fragment.ts';
 import type { SessionFactory, Task } from '../../types.ts';
 import type { Question, QuestionGenerator, QuestionText } from '../generator.ts';
 import { type Combination, distance } from '../parameters.ts';
@@ -52,11 +51,9 @@ function* describe(exercise: DesignQuestion, open: SessionFactory): Task<Questio
   const requirements = incidents.map(({ text }) => text);
   const explanation = [...incidents.map(({ feedback }) => feedback ?? ''), describeCost(exercise, solutions[0] ?? []), lesson];
   return {
-    question: [plainText(parseFragment(question)), list('Requirements:', requirements), list('Choose:', listOptions(exercise))].join(
-      '\n\n',
-    ),
+    question: [withoutMarkup(question), list('Requirements:', requirements), list('Choose:', listOptions(exercise))].join('\n\n'),
     answer,
     ...(alternatives.length === 0 ? {} : { alternatives }),
-    explanation: plainText(parseFragment(explanation.join('\n\n'))),
+    explanation: withoutMarkup(explanation.join('\n\n')),
   };
 }

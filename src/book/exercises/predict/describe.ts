@@ -4,8 +4,7 @@ import { errorLines, isReadOrFailure, summarizedSteps, summarizeResult } from '.
 import { render } from '../../../view/render.ts';
 import type { ClusterOverview, ResultRecord } from '../../../view/view-model.ts';
 import { visibleCommandsOf } from '../../command-lines.ts';
-import { parseFragment } from '../../markdown/fragment.ts';
-import { plainText } from '../../markdown/model.ts';
+import { withoutMarkup } from '../../markdown/fragment.ts';
 import { runStatement } from '../../run/statements.ts';
 import type { CommandLine, SessionFactory, StatementResult, Task } from '../../types.ts';
 import type { QuestionText } from '../generator.ts';
@@ -15,8 +14,6 @@ import { fillMarkdown, type PredictExercise } from './parse.ts';
 import type { UsableVariant } from './variants.ts';
 
 const PLAIN_OUTPUT = { width: 200, colour: false, ascii: false };
-
-const withoutMarkup = (markdown: string): string => plainText(parseFragment(markdown));
 
 const visibleCommands = (lines: readonly CommandLine[]): readonly string[] => visibleCommandsOf(lines).map(textWithAmpersand);
 
