@@ -221,8 +221,14 @@ function describeRival(run: IndexedRun, reading: Reading, life: WriteLife, cited
   if (nodes.length === 0) return [];
   const isApplied = life.nodesWith(APPLIED, row).length > 0;
   if (isApplied && nodes.some((node) => replicas.includes(node))) return [];
-  const template = isApplied
-    ? `{op:command} had reached only {nodes:nodes}${status === 'ok' ? '' : ', and had not been acknowledged'}`
-    : `{op:command} was stored on {nodes:nodes}, but had not ${status === 'ok' ? '' : 'been acknowledged or '}taken effect`;
-  return [clause(template, { op, nodes }, claimCopies(life, nodes, isApplied ? 'held' : 'not visible', atUs))];
+  // The node that applied the write may since have crashed, leaving it only in a log.
+  const hadTakenEffect = isApplied || (life.firstEffect !== undefined && life.firstEffect.row <= row);
+  if (!hadTakenEffect) {
+    const template = `{op:command} was stored on {nodes:nodes}, but had not ${status === 'ok' ? '' : 'been acknowledged or '}taken effect`;
+    return [clause(template, { op, nodes }, claimCopies(life, nodes, 'not visible', atUs))];
+  }
+  const hasLostCopy = life.dropsBy(row).some(({ node }) => !holders.includes(node));
+  const where = hasLostCopy ? 'remained only on' : 'had reached only';
+  const template = `{op:command} ${where} {nodes:nodes}${status === 'ok' ? '' : ', and had not been acknowledged'}`;
+  return [clause(template, { op, nodes }, claimCopies(life, nodes, 'held', atUs))];
 }

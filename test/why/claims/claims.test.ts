@@ -86,6 +86,15 @@ describe('the claims about a write that was late to take effect, or never did', 
   });
 });
 
+it.each([
+  ['hbase; set x 1; settle; set x 1; crash a; read x consistency=timeline @c', '(command 4) remained only on dn1, dn2 and dn3'],
+  ['postgresql; set x 1; settle; partition a; set x 1; crash a; read x @b', '(command 5) had reached only a'],
+  ['cassandra; set x 1; settle; partition c; set x 1 @b level=quorum; powerloss a; read x @c', '(command 5) remained only on b'],
+])('says where a write was after a node that applied it had failed: %s', (script, phrase) => {
+  expect(why(`${script}; why #`)).toContain(phrase);
+  expect(checkScript(`use ${script}`).filter(({ verdict }) => isContradiction(verdict))).toEqual([]);
+});
+
 it('does not say that a lost write had been acknowledged if only a later retry was', () => {
   const script = 'kafka seed=428; append x v1; settle; ana: append x v2 @a &; crash b; ben: read x @a; powerloss a; wait 1m';
   expect(why(`${script}; why 7 #`)).toContain('(command 4), whose outcome was unknown, was discarded');
