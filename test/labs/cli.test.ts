@@ -170,6 +170,12 @@ describe('cap-tutor lab', () => {
     place.writeFile('durable.js', findLab('durable').solution);
     await term.waitUntil((screen) => /The last failure is gone.*random runs/s.test(screen));
     expect(term.screen()).not.toContain('✗');
+    // A key that is pressed during grading does not count towards showing the solution.
+    term.send('s');
+    place.writeFile('durable.js', 'function (');
+    await term.waitForText('durable.js:1:10: SyntaxError');
+    term.send('s');
+    await term.waitForText('Press s again');
     term.send('\u0003');
     expect((await term.waitForExit()).code).toBe(130);
   });

@@ -77,7 +77,8 @@ export class LabWatcher {
     else if (keys === CTRL_Z) suspend();
     else if (keys === '\r') this.onSave();
     else if (this.grading === undefined) this.answer(keys);
-    this.lastKey = keys;
+    // An `s` that was ignored during grading must not count as the first of two.
+    this.lastKey = this.grading === undefined ? keys : '';
   };
 
   private answer(key: string): void {
