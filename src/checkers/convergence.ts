@@ -1,5 +1,5 @@
 import { checkCollectionConvergence } from './convergence/collections.ts';
-import { checkCounterConvergence } from './convergence/counters.ts';
+import { checkCounterConvergence, VALID_WITHIN_BOUNDS } from './convergence/counters.ts';
 import { type FinalKeyState, finalKeyStates } from './convergence/final-reads.ts';
 import { checkRegisterConvergence } from './convergence/registers.ts';
 import { type ConsistencyModel, combineKeyFindings, type Finding, type KeyFinding } from './model.ts';
@@ -47,7 +47,9 @@ export const convergence: ConsistencyModel = {
       if ((key & 0xff) === 0) yield { done: key, of: columns.keys.length };
     }
     const verdict = combineKeyFindings(findings);
-    if (verdict.valid !== true || findings.some(({ reason }) => reason === undefined)) return verdict;
+    if (verdict.valid !== true) return verdict;
+    if (findings.some(({ limit }) => limit !== undefined)) return { ...verdict, ...VALID_WITHIN_BOUNDS };
+    if (findings.some(({ reason }) => reason === undefined)) return verdict;
     return { ...verdict, reason: 'there is nothing to compare: no read began after all writes had ended' };
 
     function checkKey(finalState: FinalKeyState): Finding {

@@ -35,6 +35,14 @@ export interface CheckProgress {
   readonly of: number;
 }
 
+/** A limit at which a search gave up. */
+export interface SearchLimit {
+  /** A clause, such as "the step budget ran out". */
+  readonly description: string;
+  /** What a user of `cap-tutor check` can try. */
+  readonly remedies: readonly string[];
+}
+
 export type Validity = true | false | 'undecided';
 
 /**
@@ -50,6 +58,8 @@ export interface Finding {
    * the operation with id n.
    */
   readonly reason?: string;
+  /** Set if a search gave up, which leaves the result undecided or, as `reason` says, inexact. */
+  readonly limit?: SearchLimit;
   /** Set if the violation is a read of a value that nothing wrote. */
   readonly unsourcedRead?: UnsourcedRead | undefined;
   /** If invalid: the number of events in the longest valid prefix of the history. */

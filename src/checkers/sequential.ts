@@ -11,7 +11,7 @@ import { shrinkSequentialWitness } from './sequential/shrink.ts';
 import type { Explanation } from './shared/explanation.ts';
 import { formatRowValue } from './shared/format.ts';
 import { withEmptyStringAsNil } from './shared/reads-from.ts';
-import { describeLimit, type StepBudget } from './shared/search-limits.ts';
+import { limitOf, type StepBudget, undecidedAt } from './shared/search-limits.ts';
 
 /** The step budget for shrinking a counterexample. */
 const SHRINK_STEPS_PER_OPERATION = 200;
@@ -63,7 +63,7 @@ function* checkProblem(
   const budget: StepBudget = { steps };
   const decision = yield* decideSequential(problem, budget);
   const toRows = (ops: readonly number[] = []): readonly number[] => ops.map((i) => rows[i]);
-  if (decision.valid === undefined) return { valid: 'undecided', reason: describeLimit(budget) };
+  if (decision.valid === undefined) return undecidedAt(limitOf(budget));
   if (decision.valid) return { valid: true, ...(order ? { order: toRows(decision.order) } : {}) };
   if (verdictOnly) return { valid: false };
   const shrinkBudget = { steps: Math.max(MIN_SHRINK_STEPS, SHRINK_STEPS_PER_OPERATION * problem.count) };

@@ -15,8 +15,9 @@ export function withUncheckedOperations(model: ConsistencyModel, recorded: Typed
   if (model.eventual === true) {
     const { from, rows } = groupRowsByKey(columns);
     for (const [k, type] of types.entries()) {
-      // A valid key has a reason only if there were no final reads to compare.
-      if (verdict.keys?.[k].reason !== undefined) continue;
+      // Unless it met a limit, a valid key has a reason only if there were no final reads to compare.
+      const finding = verdict.keys?.[k];
+      if (finding?.reason !== undefined && finding.limit === undefined) continue;
       const reason = findUnreflectedUpdate(columns, Array.from(rows.subarray(from[k], from[k + 1])), type.name);
       if (reason !== undefined) reasons.set(k, `${reason}, ${USE_A_STRONGER_MODEL}`);
     }

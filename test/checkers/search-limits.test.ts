@@ -148,6 +148,45 @@ it('names the size limit of the search over all orders of transactions', () => {
   expect([valid, reason]).toEqual(['undecided', expect.stringContaining('the search reached its size limit (4000 transactions')]);
 });
 
+it.each(['regular', 'k-staleness', 't-staleness'])('names the size limit of %s on a string with appends', (model) => {
+  const appends = (count: number): object[] => [
+    ...afterwards(
+      'append',
+      times(count, () => 'a'),
+    ),
+    op(1, 'get', 'a'.repeat(count), 5000, 5001),
+  ];
+  expect(check(model, appends(99)).valid).toBe(true);
+  expect(check(model, appends(100))).toMatchObject({
+    valid: 'undecided',
+    reason: 'the search reached its size limit (100 operations on a string with appends)',
+    limit: { remedies: [expect.stringContaining('--model linearizable')] },
+  });
+  expect(check('linearizable', appends(100)).valid).toBe(true);
+});
+
+it('names the limit on vector clocks, which more steps do not raise', () => {
+  const staleReads = times(7000, (i) => op(1 + i, 'read', null, 10 + 2 * i, 11 + 2 * i));
+  expect(check('writes-follow-reads', [op(0, 'write', 1, 0, 1), ...staleReads])).toMatchObject({
+    valid: 'undecided',
+    reason: 'the vector clocks need more than their memory limit (512 MB)',
+    limit: { remedies: ['check a shorter history, or one with fewer processes'] },
+  });
+});
+
+it('says so if a counter had too many possible sums for an exact check of convergence', () => {
+  const oddRead = (count: number): object[] => [...times(count, (i) => op(i, 'add', 2 << i, i, null)), ...afterwards('read', [1])];
+  expect(check('convergence', oddRead(12)).valid).toBe(false);
+  expect(check('convergence', oddRead(13))).toMatchObject({ valid: true, reason: expect.stringContaining('(4096 possible sums)') });
+});
+
+it.each([DEFAULT_STEP_BUDGET, 3e9, 2 ** 32])('finds a version order with a budget of %i steps', (steps) => {
+  const write = (value: number): unknown[] => [['w', 'x', value]];
+  const filler = times(4000, (i) => op(998, 'txn', [['w', 'z', i]], 3000 + 2 * i, 3001 + 2 * i));
+  const reads = times(3, (i) => op(10 + i, 'txn', [['r', 'x', i]], 10 + i, 1100 + i));
+  expect(check('strict-serializable', [...concurrent(3, () => 'txn', write), ...reads, ...filler], steps).valid).toBe(true);
+});
+
 describe('reads of the initial state among many writers', () => {
   const writes = (count: number): object[] => times(count, (i) => op(1000 + i, 'write', i, i, i + 1));
   const nilReads = (count: number): object[] => times(count, (i) => op(0, 'read', null, 5000 + 2 * i, 5001 + 2 * i));

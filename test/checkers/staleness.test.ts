@@ -205,7 +205,7 @@ describe('string appends', () => {
     for (const model of [kStaleness, tStaleness, regularRegister])
       expect(checkModel(model, parseOperations(...many), kv)).toMatchObject({
         valid: 'undecided',
-        reason: expect.stringContaining('appends to strings'),
+        reason: expect.stringContaining('100 operations on a string with appends'),
       });
     expect(checkModel(kStaleness, parseOperations(...many.slice(1)), kv).valid).toBe(true);
     expect(checkModel(kStaleness, parseOperations('p w y a', 'p w y b', 'q r y a', ...many), kv)).toMatchObject({

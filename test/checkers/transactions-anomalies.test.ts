@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Verdict } from '../../src/checkers/model.ts';
+import { STEP_LIMIT } from '../../src/checkers/shared/search-limits.ts';
 import { buildDependencyGraph, connectAllPairs, EdgeList, RW } from '../../src/checkers/transactions/graph/dependency-graph.ts';
 import { isolationLevels } from '../../src/checkers/transactions/isolation/models.ts';
 import { serializable, strictSerializable } from '../../src/checkers/transactions/serializable.ts';
@@ -251,7 +252,11 @@ describe('anomaly detection', () => {
   it('is undecided when the budget runs out', () => {
     const lines = ['x=1', 'x=2', 'x=1', 'x:1', 'x:2', 'x:1', 'x:2'];
     const verdict = runToCompletion(serializable.check(toTransactionHistory('rw-register', parseHistory(lines, true)), { steps: 1 }));
-    expect(verdict).toEqual({ valid: 'undecided', reason: 'the step budget ran out without finding an anomaly or a valid order' });
+    expect(verdict).toEqual({
+      valid: 'undecided',
+      reason: 'no anomaly or valid order was found, and the step budget ran out',
+      limit: STEP_LIMIT,
+    });
   });
 });
 

@@ -105,6 +105,20 @@ describe('check', () => {
     expect(stdout).toContain('the step budget ran out\nraise the budget with --steps\na shorter history,');
     expect(code).toBe(3);
   });
+
+  it.each(['k-staleness', 't-staleness'])('names the limit that left the measurement of %s inexact', (model) => {
+    const rows = [
+      ['write', 1],
+      ['write', 1],
+      ['write', 2],
+      ['write', 2],
+      ['read', 1],
+    ].map(([f, value], i) => JSON.stringify({ process: 0, f, value, call: 10 * i, return: 10 * i + 1, at: 10 * i, took: 1 }));
+    const { stdout, code } = workspace.run(['check', '-', '--model', model, '--steps', '1'], rows.join('\n'));
+    expect(stdout.replace(/\s+/g, ' ')).toContain('the step budget ran out before the exact value was found raise the budget with --steps');
+    expect(code).toBe(0);
+    expect(workspace.run(['check', '-', '--model', model], rows.join('\n')).stdout).not.toContain('budget');
+  });
 });
 
 describe('check: values', () => {

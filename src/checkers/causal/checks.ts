@@ -1,6 +1,6 @@
 import type { CheckProgress } from '../model.ts';
 import { THIN_AIR } from '../shared/reads-from.ts';
-import type { StepBudget } from '../shared/search-limits.ts';
+import { type StepBudget, vectorClockLimit } from '../shared/search-limits.ts';
 import { type EffectiveHistory, NONE } from './effective-operations.ts';
 import { type CausalGraph, collectProofRows, findBlockingCycle, findCausalPath, type PathStep } from './explain.ts';
 import { type CausalVariant, type MissedWrite, MissedWriteScan } from './missed-writes.ts';
@@ -87,7 +87,7 @@ function* checkCausalPasts(
     budget.steps -= clocks.placedCount - placedCount + clocks.steps - steps;
     if (budget.steps < 0) return 'out';
     if (clocks.entries.length > MAX_CLOCK_ENTRIES) {
-      budget.limitMet = 'the vector clocks reached their memory limit (1 GB)';
+      budget.limitMet = vectorClockLimit(MAX_CLOCK_ENTRIES);
       return 'out';
     }
     yield { done: clocks.placedCount, of: history.count };

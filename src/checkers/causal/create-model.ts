@@ -1,7 +1,7 @@
 import { APPEND, FAIL, type HistoryColumns } from '../../history/columns.ts';
 import type { CheckerOptions, CheckProgress, ConsistencyModel, TypedHistory, Verdict } from '../model.ts';
 import { withEmptyStringAsNil } from '../shared/reads-from.ts';
-import { describeLimit, type StepBudget } from '../shared/search-limits.ts';
+import { limitOf, type StepBudget, undecidedAt } from '../shared/search-limits.ts';
 import type { CausalCheck } from './checks.ts';
 import { describeCausalViolation } from './describe.ts';
 import { searchReadsFrom, searchReadsFromSync } from './reads-from-search.ts';
@@ -31,7 +31,7 @@ export function createCausalModel(info: Omit<ConsistencyModel, 'dataTypes' | 'ch
       const normalized = withEmptyStringAsNil(columns, types);
       const budget: StepBudget = { steps };
       const { outcome, conflictRows } = yield* searchReadsFrom(normalized, check, budget);
-      if (outcome === 'out') return { valid: 'undecided', reason: describeLimit(budget) };
+      if (outcome === 'out') return undecidedAt(limitOf(budget));
       if (outcome !== undefined) {
         const hasOrder = order === true && 'order' in outcome && outcome.order !== undefined;
         return { valid: true, ...(hasOrder ? { order: Array.from(outcome.order) } : {}) };

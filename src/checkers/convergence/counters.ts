@@ -1,11 +1,20 @@
 import type { HistoryColumns } from '../../history/columns.ts';
-import type { Finding } from '../model.ts';
+import type { Finding, SearchLimit } from '../model.ts';
 import { formatRowValue } from '../shared/format.ts';
 import { sortedUniqueRows } from '../shared/rows.ts';
 import type { FinalKeyState } from './final-reads.ts';
 
 /** Beyond this many possible sums, any value between the minimum and the maximum is accepted. */
 const MAX_DISTINCT_SUMS = 4096;
+const SUM_LIMIT: SearchLimit = {
+  description: `the search reached its size limit (${MAX_DISTINCT_SUMS} possible sums)`,
+  remedies: ['for an exact check, use a history with fewer unknown outcomes'],
+};
+export const VALID_WITHIN_BOUNDS: Finding = {
+  valid: true,
+  reason: `${SUM_LIMIT.description}, so final reads were compared only with the lowest and highest sum`,
+  limit: SUM_LIMIT,
+};
 
 /**
  * Every final read must equal the sum of all acknowledged increments and a subset of those with
@@ -37,7 +46,7 @@ export function checkCounterConvergence(columns: HistoryColumns, { acknowledged,
   const isPossible = (read: number): boolean =>
     sums === undefined ? amountOf(read) >= low && amountOf(read) <= high : sums.has(amountOf(read));
   const invalidRead = reads.find((read) => !isPossible(read));
-  if (invalidRead === undefined) return { valid: true };
+  if (invalidRead === undefined) return sums === undefined ? VALID_WITHIN_BOUNDS : { valid: true };
   const suffix = unknown.length === 0 ? '' : ', and increments with unknown outcomes cannot explain the difference';
   const reason = `#${id[invalidRead]} read ${formatRowValue(columns, invalidRead)} although the acknowledged increments total ${sum}${suffix}`;
   return { valid: false, witness: sortedUniqueRows([...acknowledged, ...unknown, invalidRead]), reason };

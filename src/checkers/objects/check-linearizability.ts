@@ -2,7 +2,7 @@ import type { HistoryColumns } from '../../history/columns.ts';
 import type { CheckerOptions, CheckProgress, Finding, KeyFinding } from '../model.ts';
 import { toExplanation } from '../shared/explanation.ts';
 import { groupRowsByKey } from '../shared/rows.ts';
-import { describeLimit, memoryLimitMb, type StepBudget } from '../shared/search-limits.ts';
+import { limitOf, memoryLimitMb, STEP_LIMIT, type StepBudget, undecidedAt } from '../shared/search-limits.ts';
 import { counterAmountsOf } from './data-types/counters.ts';
 import { decideLinearizable, type ObjectTypeName } from './decide.ts';
 import { describeObjectViolation } from './describe-violation.ts';
@@ -38,7 +38,7 @@ export function* checkObjects(
   const findings = new Map<number, Finding>();
   const budget: StepBudget = { steps };
   let pending = keys;
-  let fallback: Finding = { valid: 'undecided', reason: 'the step budget ran out' };
+  let fallback: Finding = undecidedAt(STEP_LIMIT);
   for (let share = INITIAL_STEPS_PER_KEY; pending.length > 0 && budget.steps > 0; share *= BUDGET_GROWTH_FACTOR) {
     const undecided: number[] = [];
     for (const key of pending) {
@@ -51,7 +51,7 @@ export function* checkObjects(
       // A key that met its memory limit is tried again only if more steps would raise that limit.
       const isHopeless = keyBudget.limitMet !== undefined && memoryLimitMb(before) >= memoryLimitMb(budget.steps);
       if (finding !== undefined) findings.set(key, finding);
-      else if (isHopeless) findings.set(key, { valid: 'undecided', reason: describeLimit(keyBudget) });
+      else if (isHopeless) findings.set(key, undecidedAt(limitOf(keyBudget)));
       else undecided.push(key);
       if (!verdictOnly || finding?.valid !== false) continue;
       // If only the verdict is needed, one invalid key is enough.

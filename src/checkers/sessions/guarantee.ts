@@ -1,10 +1,11 @@
 import { runToCompletion } from '../../core/run-to-completion.ts';
 import { joinWithAnd } from '../../core/text.ts';
 import { CAS, formatColumnValue, type HistoryColumns, OK } from '../../history/columns.ts';
-import type { CheckProgress, ConsistencyModel, Finding, TypedHistory, Verdict } from '../model.ts';
+import type { CheckProgress, ConsistencyModel, Finding, SearchLimit, TypedHistory, Verdict } from '../model.ts';
 import { explainUnsourcedRead } from '../shared/explanation.ts';
 import { enumerateReadsFrom, isWrite, THIN_AIR, withEmptyStringAsNil } from '../shared/reads-from.ts';
 import { selectRows, sortedUniqueRows } from '../shared/rows.ts';
+import { STEP_LIMIT, undecidedAt } from '../shared/search-limits.ts';
 import { keysWithStringAppends, STRING_APPENDS_UNDECIDED } from '../shared/string-appends.ts';
 import { buildSessionIndex, isSuccessfulRead, type SessionIndex } from './session-index.ts';
 
@@ -30,8 +31,8 @@ interface Refutation {
  * rows (usually one per process), whose reads can be assigned sources independently.
  */
 export interface SessionGuarantee {
-  /** Returns a reason if the history is too large to check. */
-  tooLarge?(observations: SessionIndex): string | undefined;
+  /** Returns the limit that the history exceeds, if any. */
+  tooLarge?(observations: SessionIndex): SearchLimit | undefined;
   groupCount(observations: SessionIndex): number;
   /**
    * Returns the independently checked group of operations (usually a process) for a read that has
@@ -78,8 +79,8 @@ function* checkRegisters(
   yield { done: columns.count >> 2, of: columns.count };
   for (let i = 0; i < columns.count; i++)
     if (readsFrom.source[i] === THIN_AIR && isSuccessfulRead(columns, i)) return thinAirFinding(columns, i);
-  const sizeProblem = guarantee.tooLarge?.(observations);
-  if (sizeProblem !== undefined) return { valid: 'undecided', reason: sizeProblem };
+  const sizeLimit = guarantee.tooLarge?.(observations);
+  if (sizeLimit !== undefined) return undecidedAt(sizeLimit);
   const groupCount = guarantee.groupCount(observations);
   const ambiguous: number[][] = Array.from({ length: groupCount }, () => []);
   for (const row of readsFrom.ambiguousReads) if (columns.status[row] === OK) ambiguous[guarantee.groupOf(observations, row)]?.push(row);
@@ -101,6 +102,7 @@ function* checkRegisters(
     ? {
         valid: 'undecided',
         reason: 'values repeat, and the step budget ran out before every read could be matched to a write',
+        limit: STEP_LIMIT,
       }
     : { valid: true };
 }

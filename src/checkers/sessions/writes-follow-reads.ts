@@ -1,4 +1,5 @@
 import { INITIAL_STATE } from '../shared/reads-from.ts';
+import { vectorClockLimit } from '../shared/search-limits.ts';
 import { createSessionModel, type SessionGuarantee, type SessionViolation } from './guarantee.ts';
 import { formatReadValue } from './read-your-writes.ts';
 import { isSuccessfulRead, type SessionIndex } from './session-index.ts';
@@ -131,9 +132,7 @@ const guarantee: SessionGuarantee = {
   tooLarge({ columns, sessions }) {
     let vectors = 0;
     for (let i = 0; i < columns.count; i++) if (isSuccessfulRead(columns, i)) vectors += 2;
-    return (vectors + sessions.count) * sessions.count > MAX_CLOCK_ENTRIES
-      ? `too many processes (${sessions.count}) to check this many reads`
-      : undefined;
+    return (vectors + sessions.count) * sessions.count > MAX_CLOCK_ENTRIES ? vectorClockLimit(MAX_CLOCK_ENTRIES) : undefined;
   },
   findViolation: (observations, _group, source) => new WritesFollowReadsChecker(observations, source).find(),
 };

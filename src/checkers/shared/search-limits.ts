@@ -1,5 +1,5 @@
 import { doubleCapacity } from '../../core/arrays.ts';
-import type { CheckProgress } from '../model.ts';
+import type { CheckProgress, Finding, SearchLimit } from '../model.ts';
 
 /** Allows a search of about a minute. */
 export const DEFAULT_STEP_BUDGET = 20_000_000;
@@ -10,16 +10,35 @@ const DEFAULT_MEMORY_MB = 900;
 /** A `VisitedSet` cannot address more than 8 GB. */
 const MAX_MEMORY_MB = 8_000;
 
+const MORE_STEPS = 'raise the budget with --steps';
+const EASIER_HISTORY = 'a shorter history, fewer processes or unique values make the search easier';
+
+export const STEP_LIMIT: SearchLimit = { description: 'the step budget ran out', remedies: [MORE_STEPS, EASIER_HISTORY] };
+
 /** The remaining search budget. Each search defines its own step. */
 export interface StepBudget {
   steps: number;
-  /** Set by a search that gave up with steps left: a clause that names the limit it met. */
-  limitMet?: string | undefined;
+  /** Set by a search that gave up with steps left. */
+  limitMet?: SearchLimit | undefined;
 }
 
-/** A clause that says why a search with this budget gave up. */
-export function describeLimit({ steps, limitMet }: StepBudget): string {
-  return steps > 0 && limitMet !== undefined ? limitMet : 'the step budget ran out';
+/** The limit at which a search with this budget gave up. */
+export function limitOf({ steps, limitMet }: StepBudget): SearchLimit {
+  return steps > 0 && limitMet !== undefined ? limitMet : STEP_LIMIT;
+}
+
+/** The finding of a search that gave up. `known` is a clause that says what it had established. */
+export function undecidedAt(limit: SearchLimit, known?: string): Finding {
+  const reason = known === undefined ? limit.description : `${known}, and ${limit.description}`;
+  return { valid: 'undecided', reason, limit };
+}
+
+export function vectorClockLimit(entries: number): SearchLimit {
+  const limitMb = (entries * Int32Array.BYTES_PER_ELEMENT) / MEGABYTE;
+  return {
+    description: `the vector clocks need more than their memory limit (${limitMb} MB)`,
+    remedies: ['check a shorter history, or one with fewer processes'],
+  };
 }
 
 /** The limit grows with the step budget, so that one option raises both. */
@@ -65,8 +84,11 @@ export function* withMemoryLimit<T>(
     return yield* search(new SearchMemory(limitMb));
   } catch (error) {
     if (!(error instanceof MemoryLimitError)) throw error;
-    const scope = limitMb < MAX_MEMORY_MB ? ' at this step budget' : '';
-    budget.limitMet = `the search reached its memory limit (${limitMb} MB${scope})`;
+    const canGrow = limitMb < MAX_MEMORY_MB;
+    budget.limitMet = {
+      description: `the search reached its memory limit (${limitMb} MB${canGrow ? ' at this step budget' : ''})`,
+      remedies: canGrow ? [MORE_STEPS, EASIER_HISTORY] : [EASIER_HISTORY],
+    };
     return undecided;
   }
 }

@@ -1,5 +1,6 @@
 import { APPEND, type HistoryColumns, NEVER } from '../../history/columns.ts';
 import { unquoteText } from '../../history/value-dictionary.ts';
+import type { SearchLimit } from '../model.ts';
 import { Interner } from '../objects/data-types/sequential-specifications.ts';
 import { findObservedPrefix } from '../shared/string-appends.ts';
 import { isOkRead } from './group-reads-by-write.ts';
@@ -9,6 +10,11 @@ import { isOkRead } from './group-reads-by-write.ts';
  * orders, which is feasible only for short histories.
  */
 const MAX_OPERATIONS_WITH_APPENDS = 100;
+
+export const APPEND_SEARCH_LIMIT: SearchLimit = {
+  description: `the search reached its size limit (${MAX_OPERATIONS_WITH_APPENDS} operations on a string with appends)`,
+  remedies: ['check a shorter history, or try --model linearizable, which implies this model'],
+};
 
 export const exceedsAppendSearchLimit = (rows: readonly number[]): boolean => rows.length > MAX_OPERATIONS_WITH_APPENDS;
 

@@ -3,7 +3,7 @@ import { type ConsistencyModel, combineKeyFindings, type Finding, type Metric } 
 import { describeOverwrittenRead, formatRowIds } from '../shared/format.ts';
 import { withEmptyStringAsNil } from '../shared/reads-from.ts';
 import { sortedUniqueRows } from '../shared/rows.ts';
-import { describeLimit, type StepBudget } from '../shared/search-limits.ts';
+import { limitOf, type StepBudget, undecidedAt } from '../shared/search-limits.ts';
 import { keysWithStringAppends } from '../shared/string-appends.ts';
 import { findZoneConflict } from './conflicting-value-intervals.ts';
 import { buildValueClusters, type IndexedHistory, indexHistory, relevantRowsOfKey } from './group-reads-by-write.ts';
@@ -57,8 +57,13 @@ export const kStaleness: ConsistencyModel = {
     if (max > min) figures.push({ name: 'k-at-most', value: max, unit: 'versions' });
     const verdict = { ...combineKeyFindings(findings), figures };
     if (verdict.valid !== true) return verdict;
+    const limit = limitOf(budget);
     if (max > min)
-      return { ...verdict, reason: `k is at least ${min} and at most ${max}; ${describeLimit(budget)} before the exact value was found` };
+      return {
+        ...verdict,
+        reason: `k is at least ${min} and at most ${max}; ${limit.description} before the exact value was found`,
+        limit,
+      };
     const evidence = worstKey < 0 ? undefined : findDirectEvidence(history, worstKey, min - 1);
     return evidence === undefined ? verdict : { ...verdict, reason: `worst case: ${evidence.reason}` };
   },
@@ -73,7 +78,8 @@ function findingForKey(
 ): Finding {
   const limit = bound ?? MAX_VERSIONS;
   if (max <= limit) return { valid: true };
-  if (min <= limit) return { valid: 'undecided', reason: `k is at least ${min} and at most ${max}, and ${describeLimit(budget)}` };
+  const upperBound = Number.isFinite(max) ? ` and at most ${max}` : '';
+  if (min <= limit) return undecidedAt(limitOf(budget), `k is at least ${min}${upperBound}`);
   return violationFinding(history, key, Math.max(0, Math.floor(limit)));
 }
 

@@ -1,7 +1,7 @@
 import type { CheckProgress, Finding, KeyFinding } from '../model.ts';
-import { STRING_APPENDS_UNDECIDED } from '../shared/string-appends.ts';
+import { undecidedAt } from '../shared/search-limits.ts';
 import { describeThinAirRead, type IndexedHistory, relevantRowsOfKey } from './group-reads-by-write.ts';
-import { exceedsAppendSearchLimit } from './k-atomic-search-input.ts';
+import { APPEND_SEARCH_LIMIT, exceedsAppendSearchLimit } from './k-atomic-search-input.ts';
 
 /** Inclusive lower and upper bounds on a staleness measurement. */
 export interface StalenessBounds {
@@ -35,7 +35,7 @@ export function* measureStalenessByKey(
     const operations = rowsByKey.from[key + 1] - rowsByKey.from[key];
     yield { done: key, of: columns.keys.length };
     if (hasAppends[key] === 1 && exceedsAppendSearchLimit(relevantRowsOfKey(history, key))) {
-      findings.push({ key, operations, ...STRING_APPENDS_UNDECIDED });
+      findings.push({ key, operations, ...undecidedAt(APPEND_SEARCH_LIMIT) });
       continue;
     }
     const thinAirRead = history.thinAirRead[key];

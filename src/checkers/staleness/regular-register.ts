@@ -6,11 +6,11 @@ import { explainUnsourcedRead } from '../shared/explanation.ts';
 import { describePastWrite, formatRowIds, formatRowValue } from '../shared/format.ts';
 import { withEmptyStringAsNil } from '../shared/reads-from.ts';
 import { groupRowsByKey, sortedUniqueRows } from '../shared/rows.ts';
-import { describeLimit, type StepBudget } from '../shared/search-limits.ts';
-import { keysWithStringAppends, STRING_APPENDS_UNDECIDED } from '../shared/string-appends.ts';
+import { limitOf, type StepBudget, undecidedAt } from '../shared/search-limits.ts';
+import { keysWithStringAppends } from '../shared/string-appends.ts';
 import { type IndexedHistory, indexHistory, isOkRead, relevantRowsOfKey } from './group-reads-by-write.ts';
 import { isKAtomic } from './k-atomic-search.ts';
-import { exceedsAppendSearchLimit, toSearchOperations } from './k-atomic-search-input.ts';
+import { APPEND_SEARCH_LIMIT, exceedsAppendSearchLimit, toSearchOperations } from './k-atomic-search-input.ts';
 import { shrinkKeyHistory } from './shrink.ts';
 import { lastWriteBeforeEachRead, WriteIndex } from './write-index.ts';
 
@@ -80,7 +80,7 @@ export const regularRegister: ConsistencyModel = {
 function* checkKeyWithAppends(history: IndexedHistory, key: number, budget: StepBudget): Generator<CheckProgress, Finding> {
   const { columns } = history;
   const rows = relevantRowsOfKey(history, key);
-  if (exceedsAppendSearchLimit(rows)) return STRING_APPENDS_UNDECIDED;
+  if (exceedsAppendSearchLimit(rows)) return undecidedAt(APPEND_SEARCH_LIMIT);
   const writes = rows.filter((row) => !isOkRead(columns, row));
   const hasOrder = (
     part: HistoryColumns,
@@ -94,7 +94,7 @@ function* checkKeyWithAppends(history: IndexedHistory, key: number, budget: Step
     if (!isOkRead(columns, read)) continue;
     const subset = sortedUniqueRows([...writes, read]);
     const found = yield* hasOrder(columns, subset, budget);
-    if (found === undefined) return { valid: 'undecided', reason: describeLimit(budget) };
+    if (found === undefined) return undecidedAt(limitOf(budget));
     if (found) continue;
     const isInvalid = (part: HistoryColumns): boolean =>
       runToCompletion(hasOrder(part, Array.from(part.id.keys()), { steps: 20_000 })) === false;

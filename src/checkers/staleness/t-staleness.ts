@@ -5,7 +5,7 @@ import { type CheckProgress, type ConsistencyModel, combineKeyFindings, type Fin
 import { formatRowIds, formatRowValue } from '../shared/format.ts';
 import { withEmptyStringAsNil } from '../shared/reads-from.ts';
 import { sortedUniqueRows } from '../shared/rows.ts';
-import { describeLimit, type StepBudget } from '../shared/search-limits.ts';
+import { limitOf, type StepBudget, undecidedAt } from '../shared/search-limits.ts';
 import { keysWithStringAppends } from '../shared/string-appends.ts';
 import { findZoneConflict } from './conflicting-value-intervals.ts';
 import { buildValueClusters, type IndexedHistory, indexHistory, relevantRowsOfKey, type ValueClusters } from './group-reads-by-write.ts';
@@ -99,7 +99,10 @@ function* checkTimedHistory(
   const figures: Metric[] = [{ name: 'staleness', value: minUs, unit: 'us' }];
   if (maxUs > minUs) figures.push({ name: 'staleness-at-most', value: maxUs, unit: 'us' });
   const verdict = { ...combineKeyFindings(findings), figures };
-  if (verdict.valid !== true || worstKey < 0) return verdict;
+  if (verdict.valid !== true) return verdict;
+  const limit = limitOf(budget);
+  if (maxUs > minUs) return { ...verdict, reason: `${limit.description} before the exact value was found`, limit };
+  if (worstKey < 0) return verdict;
   const evidence = findDirectEvidence(columns, history, worstKey, minUs - 1);
   return evidence === undefined ? verdict : { ...verdict, reason: `worst case: ${evidence.reason}` };
 }
@@ -198,8 +201,7 @@ function findingForKey(
 ): Finding {
   const limitUs = bound ?? Number.MAX_VALUE;
   if (maxUs <= limitUs) return { valid: true };
-  if (minUs <= limitUs)
-    return { valid: 'undecided', reason: `reads are at least ${formatDuration(minUs)} stale, and ${describeLimit(budget)}` };
+  if (minUs <= limitUs) return undecidedAt(limitOf(budget), `reads are at least ${formatDuration(minUs)} stale`);
   return stalenessCounterexample(history, key, {
     findDirectEvidence: (part, k) => findDirectEvidence(part.columns as TimedColumns, part, k, limitUs),
     isTooStale: (part, k) => runToCompletion(stalenessOf(part.columns as TimedColumns, part, k, { steps: 20_000 })).min > limitUs,

@@ -1,6 +1,6 @@
 import type { CheckerOptions, CheckProgress, TypedHistory, Verdict } from '../model.ts';
 import { prefixExplanation } from '../shared/explanation.ts';
-import { describeLimit, type StepBudget } from '../shared/search-limits.ts';
+import { limitOf, type StepBudget, undecidedAt } from '../shared/search-limits.ts';
 import { analyzeTransactions, collectDependencyEdges, type TransactionAnalysis } from './analysis.ts';
 import { AnomalyCollector } from './anomalies.ts';
 import { type ExplanationClause, formatRowId } from './explain/format.ts';
@@ -90,8 +90,7 @@ function* decide(recorded: TypedHistory, options: CheckerOptions, realTime: bool
     const verdict = invalidVerdict(anomalies);
     return { verdict, part: yield* extractTransactions(recorded, verdict.witness ?? [], realTime) };
   }
-  if (result.kind === 'open')
-    return { verdict: { valid: 'undecided', reason: `${describeLimit(budget)} without finding an anomaly or a valid order` } };
+  if (result.kind === 'open') return { verdict: undecidedAt(limitOf(budget), 'no anomaly or valid order was found') };
   return {
     verdict: noOrderVerdict(history, anomalies),
     part: { recorded, rows: Array.from({ length: recorded.columns.count }, (_, row) => row) },

@@ -12,7 +12,6 @@ const MAX_LISTED_KEYS = 20;
 export const MAX_COUNTEREXAMPLES = 5;
 /** Maximum number of operations printed for `--order`. */
 const MAX_ORDER_LENGTH = 1000;
-const EASIER_HISTORY = 'a shorter history, fewer processes or unique values make the search easier';
 
 /** Builds the text report: the overall verdict, the verdict per key, and counterexamples. */
 export function verdictBlocks(verdict: ModelVerdict, file: string, columns: HistoryColumns): readonly Block[] {
@@ -32,8 +31,7 @@ export function verdictBlocks(verdict: ModelVerdict, file: string, columns: Hist
   if (invalid.length > MAX_COUNTEREXAMPLES)
     blocks.push(textBlock([`${formatCount(invalid.length - MAX_COUNTEREXAMPLES, 'more invalid key')}; --json lists them all`]));
   for (const part of parts.filter(({ order }) => order !== undefined)) blocks.push(orderBlock(part, parts.length > 1, columns));
-  if (verdict.valid === 'undecided') blocks.push(undecidedBlock(parts));
-  return blocks;
+  return verdict.valid === false ? blocks : [...blocks, ...limitBlocks(verdict)];
 }
 
 function verdictLabel(valid: Validity): Line[number] {
@@ -41,15 +39,12 @@ function verdictLabel(valid: Validity): Line[number] {
   return valid ? styled('✓ valid', 'ok') : styled('✗ invalid', 'fail');
 }
 
-/** Lists the distinct reasons why the check was undecided. */
-function undecidedBlock(parts: readonly VerdictPart[]): Block {
-  const undecidedParts = parts.filter(({ valid }) => valid === 'undecided');
-  const reasons = [...new Set(undecidedParts.map(({ reason }) => reason ?? 'the step budget ran out'))];
-  const remedies = [
-    ...(reasons.some((reason) => reason.includes('budget')) ? ['raise the budget with --steps'] : []),
-    ...(reasons.some((reason) => /budget|limit/.test(reason)) ? [EASIER_HISTORY] : []),
-  ];
-  return textBlock(...[...reasons, ...remedies].map((line): Line => [line]));
+/** Lists the distinct reasons why the check was undecided or inexact, and what to try. */
+function limitBlocks({ overall, parts }: ModelVerdict): readonly Block[] {
+  const findings = [overall, ...parts].filter(({ valid, limit }) => valid === 'undecided' || limit !== undefined);
+  const reasons = new Set(findings.flatMap(({ reason }) => reason ?? []));
+  const remedies = new Set(findings.flatMap(({ limit }) => limit?.remedies ?? []));
+  return [...reasons, ...remedies].map((line) => textBlock([line]));
 }
 
 function keyTableBlocks(parts: readonly VerdictPart[]): readonly Block[] {

@@ -19,6 +19,8 @@ export interface ModelVerdict {
   readonly valid: Validity;
   readonly parts: readonly VerdictPart[];
   readonly figures: readonly Metric[];
+  /** The finding for the whole history. */
+  readonly overall: Finding;
 }
 
 /**
@@ -28,7 +30,7 @@ export interface ModelVerdict {
 export function toModelVerdict(model: string, { columns, types }: TypedHistory, { keys, figures = [], ...overall }: Verdict): ModelVerdict {
   const type = [...new Set(types.map(({ name }) => name))].join(', ');
   const { valid } = overall;
-  const summary = { model, type, valid, figures };
+  const summary = { model, type, valid, figures, overall };
   if (keys !== undefined) return { ...summary, parts: keys.map(({ key, ...part }) => ({ ...part, key: columns.keys[key] as string })) };
   const key = columns.keys.length === 1 ? (columns.keys[0] as string) : 'all keys';
   return { ...summary, parts: [{ ...overall, key, operations: columns.count }] };

@@ -1,5 +1,5 @@
 import type { CheckerOptions, CheckProgress, TypedHistory, Verdict } from '../../model.ts';
-import { describeLimit, type StepBudget } from '../../shared/search-limits.ts';
+import { limitOf, type StepBudget, undecidedAt } from '../../shared/search-limits.ts';
 import { analyzeTransactions, collectDependencyEdges, type TransactionAnalysis } from '../analysis.ts';
 import { AnomalyCollector, type AnomalyName } from '../anomalies.ts';
 import { invalidVerdict, reportCycles, SHRINK_STEP_BUDGET } from '../check.ts';
@@ -68,10 +68,10 @@ function* decide(recorded: TypedHistory, options: CheckerOptions, level: Isolati
   if (!anomalies.isEmpty) return invalidVerdict(anomalies);
   if (order === 'open' && reads !== 'serial') {
     // A serial order satisfies every level, and can be easier to find.
-    const serial = yield* findSerialOrder(analysis, sessions, { steps: options.steps >> 2 });
+    const serial = yield* findSerialOrder(analysis, sessions, { steps: Math.floor(options.steps / 4) });
     if (typeof serial !== 'string') order = serial;
   }
-  if (order === 'open') return { valid: 'undecided', reason: `${describeLimit(budget)} without finding an anomaly or a valid order` };
+  if (order === 'open') return undecidedAt(limitOf(budget), 'no anomaly or valid order was found');
   if (order !== 'none')
     return { valid: true, ...(options.order === true && reads === 'serial' ? { order: Array.from(order, (t) => history.row[t]) } : {}) };
   anomalies.add('no-order', () => ({

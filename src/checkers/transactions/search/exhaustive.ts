@@ -54,7 +54,10 @@ export function* searchAllOrders(
   budget: StepBudget,
 ): Generator<CheckProgress, SerialOrderResult> {
   if (history.count > MAX_TRANSACTIONS) {
-    budget.limitMet = `the search reached its size limit (${MAX_TRANSACTIONS} transactions, or half as many with snapshots)`;
+    budget.limitMet = {
+      description: `the search reached its size limit (${MAX_TRANSACTIONS} transactions, or half as many with snapshots)`,
+      remedies: ['check a shorter history, or one that writes no value twice to a key'],
+    };
     return 'open';
   }
   return yield* withMemoryLimit<SerialOrderResult>(budget, 'open', (memory) =>

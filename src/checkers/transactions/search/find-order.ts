@@ -60,11 +60,14 @@ export function* findSerialization(
       ? { kind: 'open' }
       : yield* verify(yield* withSubBudget(budget, steps, (subBudget) => solvePreferringRealTime(analysis, sorted, realTime, subBudget)));
   };
-  const quick = yield* attempt(base, Math.min(budget.steps >> 1, QUICK_STEPS_PER_TRANSACTION * history.count + QUICK_BASE_STEPS));
+  const quick = yield* attempt(
+    base,
+    Math.min(Math.floor(budget.steps / 2), QUICK_STEPS_PER_TRANSACTION * history.count + QUICK_BASE_STEPS),
+  );
   if (quick.kind === 'order') return quick;
   const { graph, order, orders } = yield* saturateVersionOrder(analysis, base.edges, base.graph, base.order, budget);
   if (order === undefined) return { kind: 'cycle', graph, orders };
-  const slow = yield* attempt({ edges: base.edges, graph, order }, budget.steps >> 1);
+  const slow = yield* attempt({ edges: base.edges, graph, order }, Math.floor(budget.steps / 2));
   if (slow.kind !== 'open') return slow;
   const last = yield* verify(hasRepeatedValues || realTime ? 'open' : yield* solveVersionOrder(analysis, graph, order, budget));
   if (last.kind !== 'open') return last;
