@@ -77,8 +77,7 @@ export class LabWatcher {
     else if (keys === CTRL_Z) suspend();
     else if (keys === '\r') this.onSave();
     else if (this.grading === undefined) this.answer(keys);
-    // An `s` that was ignored during grading must not count as the first of two.
-    this.lastKey = this.grading === undefined ? keys : '';
+    this.lastKey = keys;
   };
 
   private answer(key: string): void {
@@ -119,6 +118,8 @@ export class LabWatcher {
     const result = await workbench.grade({ signal: grading.signal, onLastFailureGone }, this.lastFailure);
     if (result === undefined || grading.signal.aborted) return;
     this.grading = undefined;
+    // An `s` from before this result must not count as the first of two.
+    this.lastKey = '';
     if (isProblem(result)) {
       process.stdout.write(newScreen());
       process.stderr.write(formatErrorMessage(result));
