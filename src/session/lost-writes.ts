@@ -140,7 +140,9 @@ function isLost(state: SessionState, write: FollowedWrite): boolean {
   return state.followedWrites.some((rival) => {
     // Under a leader, an earlier write wins only against one that is outside the log, and is not replicated.
     const nodes = state.system.hasLeader && rival.sinceUs < write.sinceUs ? superseded : replicas;
-    return rival.operation.key === key && nodes.every((node) => superseded.includes(node) && copyOn(state, rival, node) === 'visible');
+    if (rival.operation.key !== key || nodes.some((node) => copyOn(state, rival, node) !== 'visible')) return false;
+    // A replica can have the winner without knowing of the write that lost, as in CouchDB.
+    return nodes.every((node) => superseded.includes(node)) || !mayBeInFlight(state, write);
   });
 }
 
