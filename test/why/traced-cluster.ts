@@ -162,6 +162,7 @@ export class TracedCluster {
       after: now,
       now,
       reachesPresent: true,
+      looksAhead: false,
     };
     return { ...this.traceContext(), facts };
   }

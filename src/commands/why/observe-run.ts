@@ -91,6 +91,7 @@ export function* observeRun(context: ReplayContext, entry: TimelineEntry, option
     stalledStreams: findStalledStreams(state),
     running: state.world.machines.flatMap(({ self, up }) => (up ? [self] : [])),
     reachesPresent: (options.last ?? session.head) === session.head,
+    looksAhead: options.extraUs !== undefined,
   };
   return { ...traceContext, facts, state };
 }

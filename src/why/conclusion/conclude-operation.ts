@@ -89,7 +89,7 @@ function concludeUnavailable(diagnosis: Diagnosis, result: Unavailable, causes: 
   ];
   const vacancy = [...stated, ...reasons].flatMap(commandsCitedBy).length === 0 ? describeVacancy(run, causes) : [];
   const isQueued = input.outcome === undefined && findLocalWait(run, input.op) !== undefined;
-  const now = isRefused || isQueued ? [] : describeUncertainWrite(run.whole, input, hasElection);
+  const now = isRefused || isQueued || input.facts.looksAhead ? [] : describeUncertainWrite(run.whole, input, hasElection);
   return {
     told: stated.length === 0 ? describeRedirection(run, input) : [],
     reasons: [...reasons, ...vacancy, ...describeRefusedStart(run, causes)],

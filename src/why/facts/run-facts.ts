@@ -37,6 +37,8 @@ export interface RunFacts {
   readonly running: readonly MachineId[];
   /** False if the trace ends before the latest command. */
   readonly reachesPresent: boolean;
+  /** True if the trace goes on past the present, to find what a blocked operation waits for. `now` is then in the future. */
+  readonly looksAhead: boolean;
 }
 
 /** The data that answered a read, as recorded by the code that answered it. */

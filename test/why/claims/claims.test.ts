@@ -101,3 +101,20 @@ it('does not say that a lost write had been acknowledged if only a later retry w
   expect(why(`${script}; why 7 #`)).not.toContain('had been acknowledged');
   expect(why(`${script}; why 8 #`)).toContain('(command 4) was acknowledged after');
 });
+
+describe.each([
+  ['postgresql synchronous_standby_names=b', 'set x 2'],
+  ['mongodb', 'set x 2 w=3'],
+  ['redis', 'set x 2 wait=2'],
+])('a blocked write on %s', (setup, write) => {
+  const scriptWith = (fault) => `${setup}; set x 1; settle; ${fault}; partition b; ${write}`;
+
+  it.each(['delay a c 15ms', 'slow c 2s', 'slow a 8ms', 'slow disk a 10ms'])('has a cause, but no future copies, after %s', (fault) => {
+    expect(why(`${scriptWith(fault)}; why #`)).toContain('`partition b`');
+    expect(checkScript(`use ${scriptWith(fault)}`).filter(({ verdict }) => isContradiction(verdict))).toEqual([]);
+  });
+
+  it('has its copies listed once the messages have arrived', () => {
+    expect(why(`${scriptWith('delay a c 15ms')}; wait 100ms; why 6 #`)).toMatch(/c has applied the write|on a and c/);
+  });
+});
