@@ -71,6 +71,7 @@ describe('the claims about a write that was late to take effect, or never did', 
     ['use zookeeper seed=721; set x 1; settle; crash a; ana: cas x 1 2; wait 1m; ben: cas x 2 3 @b', 'had not taken effect'],
     ['use hbase seed=321; set x 1; settle; ana: delete x @a &; partition a; wait 2m', 'no read sees it'],
     ['use hbase seed=195; set x 1; settle; ana: set x 2 &; partition a; wait 2m', 'no read sees it'],
+    ['use hbase; set x 1; settle; set x 2; partition a; wait 2m; read x @b', 'had caught up since'],
     ['use rdbms seed=110; set x 1; settle; ana: set x 2 &; ben: read x; crash a; wait 2s', 'no read sees it'],
     [
       'use rdbms seed=110; set x 1; settle; ana: set x 2 &; ben: read x; crash a; wait 2s; restart; wait 15s',

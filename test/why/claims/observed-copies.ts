@@ -76,11 +76,11 @@ export function observeCopy(replay: Replay, state: SessionState, node: MachineId
   if (!issued.some(({ op }) => op === write.op)) return { isHeld: false, isVisible: false };
   const copy = write.kind === 'add' ? observeIncrement(replay, state, view, write, issued) : observeValue(replay, view, write, issued);
   // `inspect` does not show Cassandra's Paxos proposals, the writes that COPS has queued, or those
-  // that wait for the write-ahead log of an HBase primary.
+  // that wait for the write-ahead log of an HBase server that is the primary or is opening the region.
   const mayBeQueued =
     state.system.name === 'cops' ||
     (state.system.name === 'cassandra' && write.kind === 'cas') ||
-    (state.system.name === 'hbase' && view.role === 'primary');
+    (state.system.name === 'hbase' && (view.role === 'primary' || view.role === 'opening'));
   const isUnsure =
     copy.isHeld === false && mayBeQueued && (write.kind === 'delete' || replay.firstReceiptUs(write.op, node) <= state.world.nowUs);
   // A stopped node, or a ZooKeeper server without a leader, serves no reads, and shows what is on its
