@@ -9,6 +9,7 @@ import {
   createChildRevision,
   describeWinReason,
   EMPTY_TREE,
+  findRevision,
   isDeletion,
   mergeTrees,
   type RevId,
@@ -97,6 +98,18 @@ function otherLiveLeaves(tree: RevisionTree, base: Revision | undefined): readon
 
 function findLeaf(tree: RevisionTree, rev: RevId): Revision | undefined {
   return tree.leaves.find(({ id }) => id === rev);
+}
+
+/**
+ * A real request has one `_rev`, so a lagging replica must refuse it instead of choosing an older one.
+ * The coordinator's `tree` settles which it is, unless it lacks a revision that the client has seen.
+ */
+export function withBaseRevision(tree: RevisionTree, edit: DocumentEdit): DocumentEdit {
+  if (edit.kind !== 'put' || edit.rev !== undefined) return edit;
+  if (edit.seen.some((id) => findRevision(tree, id) === undefined)) return edit;
+  const exists = readWinningRevision(tree).kind === 'document';
+  const rev = exists ? (findBaseRevision(tree, edit)?.id ?? edit.seen[0]) : undefined;
+  return { ...edit, rev, seen: [] };
 }
 
 function findBaseRevision(tree: RevisionTree, { rev, seen }: Extract<DocumentEdit, { kind: 'put' }>): Revision | undefined {

@@ -42,6 +42,9 @@ export const couchdb: System = {
     'Two concurrent updates through one coordinator reach every replica in the same order here, so one of them ' +
       'gets 409. In CouchDB their workers can overtake each other and occasionally leave a conflict; send the ' +
       'updates to different nodes to see that outcome.',
+    'A real request names one revision. Here each replica chooses its own for `resolve`, and for an update ' +
+      'whose coordinator lacks a revision that the client has seen. If the replicas differ, the write can then ' +
+      'conflict with itself. To avoid that, give `rev=`.',
     'Not modelled: views, Mango queries, attachments, filters, continuous replication, compaction, revs_limit, users and permissions.',
   ],
   hasLeader: false,

@@ -14,7 +14,7 @@ import {
   onWorkerRequest,
   onWorkerResponse,
 } from './cluster.ts';
-import { applyEdit, explainRead, readWinningRevision } from './database.ts';
+import { applyEdit, explainRead, readWinningRevision, withBaseRevision } from './database.ts';
 import { beginReplication, onReplicationCall, onReplicationDisconnect, onReplicationResponse, onReplicationRetry } from './replicator.ts';
 import { EMPTY_TREE } from './revision-tree.ts';
 import {
@@ -55,8 +55,10 @@ export const server: Process<CouchState, DocumentEntry, CouchMessage, CouchConfi
         }
         return;
       case 'write':
-        if (cluster) coordinateRequest(env, state, effects, call, message.edit.key, message.w ?? w, message.edit);
-        else effects.reply(call, applyEdit(env, state, effects, message.edit));
+        if (cluster) {
+          const edit = withBaseRevision(state.docs.get(message.edit.key) ?? EMPTY_TREE, message.edit);
+          coordinateRequest(env, state, effects, call, edit.key, message.w ?? w, edit);
+        } else effects.reply(call, applyEdit(env, state, effects, message.edit));
         return;
       case 'replicate':
         beginReplication(state, effects, call, message.to);
