@@ -77,7 +77,7 @@ export function describeProvenance({ run, input, result, conditions }: Diagnosis
     .filter((life) => life.write.op !== input.op && isNews(life))
     // A delete would have given the same result as the read had.
     .filter(({ write }) => write.value !== null || input.outcome?.value !== null)
-    .flatMap((life) => describeRival(run, reading, life, cited))
+    .flatMap((life) => describeRival(run, reading, life, stated))
     .slice(-MAX_RIVALS);
   const overlap = describeOverlap(run, reading);
   const others = [...describeReplacedSiblings(run, sources), ...rivals, ...describeUncommittedWrite(run, input, stated)];
@@ -176,8 +176,14 @@ function describeMinorityCopy(run: IndexedRun, { row }: Reading, [life]: readonl
   ];
 }
 
+/** True if two rules cite the same write, or name the same losing version. */
+function isSameConflict(first: Clause, second: Clause): boolean {
+  const hasSameLoser = 'loser' in first.facts && first.facts['loser'] === second.facts['loser'];
+  return hasSameLoser || commandsCitedBy(first).some((n) => commandsCitedBy(second).includes(n));
+}
+
 /** Says why a write is not part of the value read. */
-function describeRival(run: IndexedRun, reading: Reading, life: WriteLife, cited: readonly number[]): readonly Clause[] {
+function describeRival(run: IndexedRun, reading: Reading, life: WriteLife, stated: readonly Clause[]): readonly Clause[] {
   const { row, replicas } = reading;
   const { op, status } = life.write;
   const invoked = run.index.lastRowOfKind(op, TRACE_INVOKED);
@@ -190,7 +196,7 @@ function describeRival(run: IndexedRun, reading: Reading, life: WriteLife, cited
     const verb = state === 'superseded' ? 'superseded' : status === 'ok' ? 'lost' : 'dropped';
     // Only a rule that names the winner explains a conflict, and the rules already given may have done so.
     const explains = (reason: Clause): boolean =>
-      state !== 'superseded' || ('winner' in reason.facts && !commandsCitedBy(reason).some((n) => cited.includes(n)));
+      state !== 'superseded' || ('winner' in reason.facts && !stated.some((rule) => isSameConflict(rule, reason)));
     return describeLoss(run, op, life, row)
       .filter(explains)
       .slice(-1)

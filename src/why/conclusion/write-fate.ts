@@ -57,10 +57,12 @@ export function concludeLostWrite(run: IndexedRun, { facts, op, key }: Operation
   const causes = describeLoss(run, op, life, row);
   const loss = causes.length > 0 || life === undefined ? causes : describeLateOverwrite(run, life, 0, row);
   const claims = life === undefined ? [] : [claimFate(life, 'lost', atUs)];
+  const isKept = loss.length > 0 && loss.every(({ rule }) => rule?.keepsLoser === true);
+  const fate = isKept ? 'ordinary reads no longer return it' : 'is now lost';
   const template =
     life?.attempts.length === 0
       ? 'the write was reported as successful, but no node has stored it'
-      : 'the write {acknowledged:clause}, but is now lost';
+      : `the write {acknowledged:clause}, but ${fate}`;
   const mattered = life?.dropsBy().length !== 0 && !wasErasedAfterReplication(run, life);
   const told = clause(template, { acknowledged: describeAcknowledgement(run, mattered ? life : undefined) }, ...claims);
   return { told: [told], reasons: [...failover, ...loss], now: describeKeyNow(run, life?.write.key ?? key) };

@@ -85,7 +85,7 @@ function checkVerdictsOfWhy(session: Session, script: string, earlierMarks: read
     const txn = session.state.results.get(write.id)?.txn;
     const n = txn === undefined ? write.id : results.findLast((row) => row.txn === txn)?.n;
     const explanation = formatReply(executeVerbatim(session.fork(), `why ${n}`)[0]).replace(/\s+/g, ' ');
-    if (!explanation.includes('is now lost')) return [];
+    if (!/is now lost|no longer return it/.test(explanation)) return [];
     const marks = later.length === 0 ? marksOf(session) : earlierMarks;
     return [{ kind: 'is marked', subject: `command ${n}`, script, holds: marks.some((mark) => isMarkOf(mark, write)) }];
   });
