@@ -7,6 +7,7 @@ import { VisitedSet } from '../../src/checkers/shared/visited-set.ts';
 import { runToCompletion } from '../../src/core/run-to-completion.ts';
 import type { HistoryColumns } from '../../src/history/columns.ts';
 import { readHistory } from '../../src/history/read.ts';
+import { cluster } from '../../src/library/index.ts';
 
 const MEMORY_LIMIT = 'the search reached its memory limit (900 MB at this step budget)';
 
@@ -178,6 +179,12 @@ it('says so if a counter had too many possible sums for an exact check of conver
   const oddRead = (count: number): object[] => [...times(count, (i) => op(i, 'add', 2 << i, i, null)), ...afterwards('read', [1])];
   expect(check('convergence', oddRead(12)).valid).toBe(false);
   expect(check('convergence', oddRead(13))).toMatchObject({ valid: true, reason: expect.stringContaining('(4096 possible sums)') });
+});
+
+it('keeps that caveat in the summary of `check all`', async () => {
+  const increments = Array.from({ length: 13 }, (_, i) => `add n ${2 << i} @a`).join('; ');
+  const { text } = (await cluster()).run(`use cassandra; cut a -> you; ${increments}; heal; read n; check all`);
+  expect(text.replace(/\s+/g, ' ')).toContain('convergence: 14 operations; the search reached its size limit (4096 possible sums)');
 });
 
 it.each([DEFAULT_STEP_BUDGET, 3e9, 2 ** 32])('finds a version order with a budget of %i steps', (steps) => {

@@ -101,7 +101,8 @@ export function renderVerdictSummary(verdicts: readonly SessionVerdict[]): reado
   const weakestModels = weakestViolatedModels(violated.map(({ requested: args }) => args.model));
   const first = violated.filter(({ requested: args }) => weakestModels.includes(args.model));
   const implied = violated.filter((verdict) => !first.includes(verdict));
-  const valid = verdicts.filter((verdict) => verdict.valid === true);
+  const valid = verdicts.filter((verdict) => verdict.valid === true && verdict.limit === undefined);
+  const inexact = verdicts.filter((verdict) => verdict.valid === true && verdict.limit !== undefined);
   const undecided = verdicts.filter((verdict) => verdict.valid === 'undecided');
   const operations = verdicts[0]?.operations.length ?? 0;
   const plain = valid.filter(({ figures }) => figures === undefined);
@@ -111,6 +112,7 @@ export function renderVerdictSummary(verdicts: readonly SessionVerdict[]): reado
     ...(implied.length === 0 ? [] : [[styled('✗ violated', 'fail'), `  ${names(implied)}: because a weaker model above is violated`]]),
     ...(plain.length === 0 ? [] : [[styled('✓ valid', 'ok'), `  ${names(plain)}: ${formatCount(operations, 'operation')}`]]),
     ...(measured.length === 0 ? [] : [[styled('✓ valid', 'ok'), `  ${measured.map(formatMeasuredModel).join(', ')}`]]),
+    ...inexact.map(renderVerdict),
     // Omit the measurements: they would count writes as lost that a later read may still return.
     ...notYetSatisfied.map(
       ({ requested: args, reason }): Line => [
