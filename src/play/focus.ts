@@ -110,7 +110,7 @@ function nameWrites(moment: Moment, { operationText }: Focus): Moment {
 
 function markOverdue(moment: Moment): Moment {
   if (moment.sentences.every(({ rule }) => rule === undefined)) return moment;
-  const late = clause('on a delayed message');
+  const late = clause('on receiving a delayed message');
   const mark = ({ opening, ...sentence }: Sentence): Sentence => ({
     ...sentence,
     opening: opening === undefined ? late : clause('{late:clause} {opening:clause}', { late, opening }),

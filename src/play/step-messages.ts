@@ -2,7 +2,7 @@ import { type MachineId, NO_OP } from '../core/ids.ts';
 import { TRACE_HEARTBEAT, TRACE_LOST, TRACE_TIMER } from '../sim/trace.ts';
 import type { PlayMessage } from '../view/view-model.ts';
 import { individualNodesIn, nodesIn, type TraceContext, type TraceIndex } from '../why/index.ts';
-import type { Moment } from './moment.ts';
+import { type Moment, SIMULTANEOUS_US } from './moment.ts';
 import type { Recorder } from './recorder.ts';
 
 /** A step goes back at most this many messages along its causal path. */
@@ -15,6 +15,8 @@ const BROADCAST_SPREAD_US = 2000;
 
 /** Decisions with these effects are about sending something, even if they name no receiver. */
 const SENDING_EFFECTS: readonly unknown[] = ['waited', 'stored', 'detected', 'noted', 'repaired', 'refused'];
+
+const hasCaption = ({ sentences, result }: Moment): boolean => sentences.length > 0 || result !== undefined;
 
 function tellsOfSending({ sentences }: Moment, to: MachineId): boolean {
   return sentences.some((sentence) => {
@@ -51,11 +53,21 @@ export class StepMessages {
       ...this.claim(this.sentBy(moment).filter((row) => !results.has(row) && tellsOfSending(moment, this.context.trace.peer(row)))),
     ]);
     // No later step shows a message that had no effect, so it stays with its sender.
-    return moments.map((moment, i) =>
-      [...(told[i] ?? []), ...this.claim(this.sentBy(moment).filter((message) => this.isLost(message)))]
-        .slice(0, MAX_MESSAGES)
-        .sort((a, b) => a - b),
-    );
+    const claimed = moments.map((moment, i) => [...(told[i] ?? []), ...this.claim(this.sentBy(moment).filter(this.isLost))]);
+    return this.deferUntilSent(moments, claimed).map((messages) => messages.slice(0, MAX_MESSAGES).sort((a, b) => a - b));
+  }
+
+  /** A handler's messages may wait for a slow disk. They then move to the first caption by which they had left. */
+  private deferUntilSent(moments: readonly Moment[], claimed: readonly (readonly number[])[]): readonly (readonly number[])[] {
+    const assigned = moments.map((): number[] => []);
+    for (const [i, messages] of claimed.entries())
+      for (const message of messages) {
+        const sentUs = this.context.trace.atUs(message);
+        const hasLeft = ({ atUs }: Moment): boolean => sentUs - atUs < SIMULTANEOUS_US;
+        const step = moments.findIndex((moment, j) => hasLeft(moment) && (j === i || (j > i && hasCaption(moment))));
+        assigned[Math.max(i, step)]?.push(message);
+      }
+    return assigned;
   }
 
   isLost = (message: number): boolean => this.index.deliveryOf(message) < 0;

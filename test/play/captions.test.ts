@@ -11,7 +11,7 @@ describe('an overdue message', () => {
 
   it('is marked, or left out if it asks for a vote', async () => {
     const captions = await captionsOf(script);
-    expect(captions).toMatch(/^On a delayed message, a heard from c/);
+    expect(captions).toMatch(/^On receiving a delayed message, a heard from c/);
     expect(captions).not.toContain('vote');
   });
 
@@ -29,6 +29,11 @@ it('two writes in one replay are named', async () => {
 it('a wait from an earlier command is recalled when it ends', async () => {
   const captions = await captionsOf('cops; delay a -> c 1s; ana@a: set x 1; wait 5ms; ben@b: read x; ben@b: set y 1; wait 2s');
   expect(captions).toMatch(/^Earlier, c received the write to y but held it back.*\n.*made x = 1 and y = 1 visible/);
+});
+
+it('a message that waits for a slow disk is lost only when it is sent', async () => {
+  const captions = await captionsOf('riak; slow disk a 500ms; partition c; set x 1');
+  expect(captions).toMatch(/^a sent the write.*The message from a to c was lost/m);
 });
 
 it('a lost lookup is not told as the request', async () => {
