@@ -54,20 +54,19 @@ export class StepMessages {
     ]);
     // No later step shows a message that had no effect, so it stays with its sender.
     const claimed = moments.map((moment, i) => [...(told[i] ?? []), ...this.claim(this.sentBy(moment).filter(this.isLost))]);
-    return this.deferUntilSent(moments, claimed).map((messages) => messages.slice(0, MAX_MESSAGES).sort((a, b) => a - b));
-  }
-
-  /** A handler's messages may wait for a slow disk. They then move to the first caption by which they had left. */
-  private deferUntilSent(moments: readonly Moment[], claimed: readonly (readonly number[])[]): readonly (readonly number[])[] {
     const assigned = moments.map((): number[] => []);
     for (const [i, messages] of claimed.entries())
-      for (const message of messages) {
-        const sentUs = this.context.trace.atUs(message);
-        const hasLeft = ({ atUs }: Moment): boolean => sentUs - atUs < SIMULTANEOUS_US;
-        const step = moments.findIndex((moment, j) => hasLeft(moment) && (j === i || (j > i && hasCaption(moment))));
-        assigned[Math.max(i, step)]?.push(message);
-      }
-    return assigned;
+      for (const message of messages) assigned[this.findStep(moments, i, message)]?.push(message);
+    return assigned.map((messages) => messages.slice(0, MAX_MESSAGES).sort((a, b) => a - b));
+  }
+
+  /** A message that is still waiting for a slow disk at step `claimedAt` moves to the first caption after it was sent, if any. */
+  private findStep(moments: readonly Moment[], claimedAt: number, message: number): number {
+    const sentUs = this.context.trace.atUs(message);
+    const wasSentBy = ({ atUs }: Moment): boolean => sentUs - atUs < SIMULTANEOUS_US;
+    if (wasSentBy(moments[claimedAt] as Moment)) return claimedAt;
+    const later = moments.findIndex((moment, i) => i > claimedAt && wasSentBy(moment) && hasCaption(moment));
+    return later < 0 ? claimedAt : later;
   }
 
   isLost = (message: number): boolean => this.index.deliveryOf(message) < 0;

@@ -40,7 +40,7 @@ const place = (nodes: string, command: number, width: number = 0): Line => [
   '  ',
 ];
 
-/** The `limit` items with the lowest rank, and of equal ones the latest, in their order. */
+/** Selects the `limit` lowest-ranked items, and keeps their order. Later items win ties. */
 function selectRows<T>(items: readonly T[], limit: number, rankOf: (item: T) => number): readonly T[] {
   const chosen = new Set(
     items

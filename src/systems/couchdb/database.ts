@@ -101,8 +101,9 @@ function findLeaf(tree: RevisionTree, rev: RevId): Revision | undefined {
 }
 
 /**
- * A real request has one `_rev`, so a lagging replica must refuse it instead of choosing an older one.
- * The coordinator's `tree` settles which it is, unless it lacks a revision that the client has seen.
+ * Chooses an update's `_rev` from the coordinator's `tree`. A real request names one revision, so a
+ * lagging replica must refuse the update instead of basing it on an older one. If the coordinator
+ * lacks a revision that the client has seen, the choice is left to each replica.
  */
 export function withBaseRevision(tree: RevisionTree, edit: DocumentEdit): DocumentEdit {
   if (edit.kind !== 'put' || edit.rev !== undefined) return edit;

@@ -22,7 +22,7 @@ export type DocumentEdit = { readonly by: OpId } & (
       readonly key: string;
       /** The document's new value, or null to delete it. */
       readonly value: string | null;
-      /** The `_rev` of the request, if the user gave one. */
+      /** The `_rev` of the request, if the user gave one or `withBaseRevision` chose one. */
       readonly rev: RevId | undefined;
       /**
        * The revisions that the client has seen, newest first. The update is based on the first one
