@@ -14,7 +14,7 @@ import { LinkHandle, LinkLatency, latencyBox } from './link-handle.tsx';
 import { MessageLayer } from './message-layer.tsx';
 import { NodeCard } from './node-card.tsx';
 import { NodeMenu } from './node-menu.tsx';
-import { labelWidth } from './text-fit.ts';
+import { measureText } from './text-fit.ts';
 import { useGraphControls } from './use-graph-controls.ts';
 import { useSize } from './use-size.ts';
 
@@ -29,7 +29,8 @@ interface ClusterGraphProps {
 /** With more nodes, a link that works is drawn only when it is pointed at. */
 const MAX_NODES_WITH_IDLE_LINKS = 4;
 const MAX_LABEL_WIDTH = 300;
-const messageWidth = (label: string): number => Math.min(MAX_LABEL_WIDTH, labelWidth(label) + 14);
+const LABEL_MARGINS = 15;
+const messageWidth = (label: string): number => Math.min(MAX_LABEL_WIDTH, measureText(label, 10.5, 500, 'mono') + LABEL_MARGINS);
 
 /** Nodes, links and messages, laid out for the room that the diagram has. */
 export function ClusterGraph({ picture, target, requests, onCommand }: ClusterGraphProps): ReactElement {

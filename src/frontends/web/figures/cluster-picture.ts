@@ -6,7 +6,7 @@ import { buildLogGrid, type LogGrid, logEndOf } from '../../../view/cluster/log-
 import { buildStageModel, type StageModel, type StageNode } from '../../../view/cluster/stage-model.ts';
 import { findRelevantKeys } from '../../../view/play/relevant-keys.ts';
 import type { ClusterOverview, Play, PlayMessage } from '../../../view/view-model.ts';
-import { labelWidth, measureText } from './text-fit.ts';
+import { measureText } from './text-fit.ts';
 
 /** What the cluster diagram draws at one moment. */
 export interface ClusterPicture {
@@ -33,7 +33,7 @@ const MIN_COUNTDOWN_US = 50_000;
 const NO_MESSAGES: readonly PlayMessage[] = [];
 
 const clientWidthFor = (notes: readonly (readonly [name: string, note: string])[]): number =>
-  Math.max(0, ...notes.map(([name, note]) => measureText(name, 12, 700) + labelWidth(note) + CLIENT_MARGINS));
+  Math.max(0, ...notes.map(([name, note]) => measureText(name, 12, 700) + measureText(note, 11, 400, 'mono') + CLIENT_MARGINS));
 
 export const stillPicture = (model: StageModel, overview: ClusterOverview): ClusterPicture => ({
   model,

@@ -4,7 +4,7 @@ import { type ChartLane, type ChartRow, describeChart, type LaneChart } from '..
 import type { MessageArrow } from '../../../view/diagram/sequence-diagram.ts';
 import { type Drawing, FigureFrame } from './figure-frame.tsx';
 import { HEADER_HEIGHT, type LaneLayout, layOutLanes, type PlacedRow } from './lane-layout.ts';
-import { clipLabel, LINE_HEIGHT, labelWidth } from './text-fit.ts';
+import { clipLabel, LINE_HEIGHT, nameWidth } from './text-fit.ts';
 
 /** A space-time or sequence diagram: one lane per process, with time running down. */
 export function LaneFigure({ chart }: { readonly chart: LaneChart }): ReactElement {
@@ -42,7 +42,7 @@ function toneOf(row: ChartRow): string | undefined {
 
 function drawLaneName({ name, kind }: ChartLane, index: number, { laneX, laneWidth }: LaneLayout): ReactElement {
   const label = kind === 'leader' ? `${clipLabel(name, laneWidth - 24)} ★` : clipLabel(name, laneWidth - 10);
-  const width = Math.min(laneWidth - 3, labelWidth(label) + 26);
+  const width = Math.min(laneWidth - 3, nameWidth(label) + 26);
   return (
     <g key={index} className="lane" data-kind={kind} transform={`translate(${laneX(index)} 0)`}>
       <title>{name}</title>

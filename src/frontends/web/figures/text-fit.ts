@@ -1,25 +1,49 @@
 import { toPlainText } from '../../../view/block.ts';
 import { clipToWidth, lineWidth, wrapLine } from '../../../view/line-layout.ts';
 
-// SVG text neither wraps nor truncates, so labels are fitted by their estimated width in pixels.
+// Fonts differ between systems, so the figures measure their text. All widths are in pixels.
 
-export const CHAR_WIDTH = 6.7;
 export const LINE_HEIGHT = 15;
+const LABEL_SIZE = 12;
+const NAME_WEIGHT = 600;
+const MIN_COLUMNS = 2;
 
-const toColumns = (width: number): number => Math.max(2, Math.round(width / CHAR_WIDTH));
+const widths = new Map<string, number>();
 
-export const labelWidth = (text: string): number => lineWidth([text]) * CHAR_WIDTH;
-
-export const clipLabel = (text: string, width: number): string => clipToWidth(text, toColumns(width));
-
-export const wrapLabel = (text: string, width: number): readonly string[] => wrapLine([text], toColumns(width)).map(toPlainText);
-
-let canvas: OffscreenCanvasRenderingContext2D | null | undefined;
-
-/** The width of HTML text in the interface font, which differs between systems. */
-export function measureText(text: string, pixels: number, weight = 400): number {
-  canvas ??= new OffscreenCanvas(1, 1).getContext('2d');
-  if (canvas === null) return labelWidth(text);
-  canvas.font = `${weight} ${pixels}px system-ui, sans-serif`;
-  return canvas.measureText(text).width;
+/** Measures an element, because a canvas ignores the reader's minimum font size and letter spacing. */
+export function measureText(text: string, pixels: number, weight = 400, family: 'ui' | 'mono' = 'ui'): number {
+  const font = `${weight} ${pixels}px var(--font-${family})`;
+  const id = `${font} ${text}`;
+  const known = widths.get(id);
+  if (known !== undefined) return known;
+  const sample = document.createElement('span');
+  Object.assign(sample.style, { position: 'fixed', whiteSpace: 'pre', font });
+  sample.textContent = text;
+  document.body.append(sample);
+  const width = Math.ceil(sample.getBoundingClientRect().width);
+  sample.remove();
+  widths.set(id, width);
+  return width;
 }
+
+export const labelWidth = (text: string): number => measureText(text, LABEL_SIZE);
+
+/** SVG text neither wraps nor truncates. This lays it out in ever fewer columns until it fits. */
+function fitLines(text: string, width: number, layOut: (columns: number) => readonly string[], weight?: number): readonly string[] {
+  const widthOf = (line: string): number => measureText(line, LABEL_SIZE, weight);
+  const estimate = Math.floor((lineWidth([text]) * width) / Math.max(1, widthOf(text)));
+  for (let columns = estimate; columns > MIN_COLUMNS; columns--) {
+    const lines = layOut(columns);
+    if (lines.every((line) => widthOf(line) <= width)) return lines;
+  }
+  return layOut(MIN_COLUMNS);
+}
+
+export const nameWidth = (text: string): number => measureText(text, LABEL_SIZE, NAME_WEIGHT);
+
+/** The result fits even in the bold type of a name. */
+export const clipLabel = (text: string, width: number): string =>
+  fitLines(text, width, (columns) => [clipToWidth(text, columns)], NAME_WEIGHT).join('');
+
+export const wrapLabel = (text: string, width: number): readonly string[] =>
+  fitLines(text, width, (columns) => wrapLine([text], columns).map(toPlainText));

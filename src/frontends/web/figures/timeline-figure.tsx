@@ -15,7 +15,7 @@ import {
   visibleOperations,
 } from '../../../view/diagram/timeline.ts';
 import { type Drawing, FigureFrame } from './figure-frame.tsx';
-import { CHAR_WIDTH, clipLabel, LINE_HEIGHT, labelWidth, wrapLabel } from './text-fit.ts';
+import { clipLabel, LINE_HEIGHT, labelWidth, nameWidth, wrapLabel } from './text-fit.ts';
 
 const AXIS_HEIGHT = 20;
 const ROW_HEIGHT = 34;
@@ -53,8 +53,8 @@ const describeOperation = ({ client, label, status, result, stale, mark, callUs,
   [`${client}: ${label}`, status, result, stale && 'stale', mark, describePeriod(callUs, returnUs)].filter(Boolean).join(', ');
 
 function drawHistory(data: TimelineData, operations: readonly OperationInterval[], width: number): Drawing {
-  const left = Math.min(MAX_NAME_WIDTH, Math.max(...operations.map(({ n, client }) => labelWidth(`${n} ${client}`)))) + 14;
-  const axis = axisOf(operations, data, left, width - OPEN_END_WIDTH, CHAR_WIDTH);
+  const left = Math.min(MAX_NAME_WIDTH, Math.max(...operations.map(({ n, client }) => nameWidth(`${n} ${client}`)))) + 14;
+  const axis = axisOf(operations, data, left, width - OPEN_END_WIDTH, labelWidth('0'));
   const plot = { axis, left, width };
   let bottom = AXIS_HEIGHT;
   const rows = operations.map((operation, i) => {
