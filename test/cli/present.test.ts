@@ -134,6 +134,8 @@ describe('a presentation', () => {
     const term = await presentFirstWrite();
     await notes.waitUntil((screen) => /step 2\/4\s+Ask for hands\.\s+Next: read x@b\n.*apple[\s\S]*\d:\d\d elapsed {3}/.test(screen));
     expect(term.raw).not.toContain('Ask for hands');
+    notes.send('\u001b[6~');
+    await notes.waitForText("Use the presentation's window");
     term.kill();
     await notes.waitForText('presentation closed');
     notes.send('q');

@@ -12,6 +12,8 @@ export interface NotesView extends RenderOptions {
   readonly nowMs: number;
   /** The number of rows scrolled past. */
   readonly scroll: number;
+  /** True after a key that does nothing here, such as a clicker's. */
+  readonly hasIgnoredKey: boolean;
 }
 
 /** Lays out the `--notes` screen. Also returns `scroll`, clamped to the length of the text. */
@@ -20,7 +22,11 @@ export function renderNotes(view: NotesView): { readonly rows: readonly string[]
   const height = Math.max(1, view.height - 1);
   const scroll = Math.max(0, Math.min(view.scroll, body.length - height));
   const keys = styled(`${body.length > height ? '↑ ↓ scroll   ' : ''}q quits`, 'dim');
-  const footer = render([{ kind: 'picture', lines: [[...clock(view), keys]] }], view);
+  const pointsToPresentation = view.hasIgnoredKey && view.isRunning;
+  const status = pointsToPresentation
+    ? [styled("Use the presentation's window to move on.", 'strong'), '   q quits']
+    : [...clock(view), keys];
+  const footer = render([{ kind: 'picture', lines: [status] }], view);
   return { rows: [...Array.from({ length: height }, (_, row) => body[scroll + row] ?? ''), ...footer], scroll };
 }
 

@@ -22,6 +22,7 @@ export async function showNotes(name: string, path: string, file: PresentationSt
   const { openScreen } = await import('../tui/index.ts');
   const screen = openScreen(process);
   let scroll = 0;
+  let hasIgnoredKey = false;
   let shownNotes = '';
   let chapter: Chapter | undefined;
   const answers = new Map<string, string>();
@@ -37,10 +38,13 @@ export async function showNotes(name: string, path: string, file: PresentationSt
     const answer = open && answers.get(open.notes.heading);
     const saved = open === undefined ? stored : { ...open, notes: { ...open.notes, answer: answer ?? '…' } };
     const { pid = 0, notes = {} } = saved === undefined || isProblem(saved) ? {} : saved;
-    if (JSON.stringify(notes) !== shownNotes) scroll = 0;
+    if (JSON.stringify(notes) !== shownNotes) {
+      scroll = 0;
+      hasIgnoredKey = false;
+    }
     shownNotes = JSON.stringify(notes);
     const size = { ...renderOptionsFor(process.stdout, ascii), height: screen.painter.rows };
-    const frame = renderNotes({ ...size, name, saved, isRunning: isRunning(pid), nowMs: Date.now(), scroll });
+    const frame = renderNotes({ ...size, name, saved, isRunning: isRunning(pid), nowMs: Date.now(), scroll, hasIgnoredKey });
     scroll = frame.scroll;
     screen.painter.write(frame.rows.join('\n'));
     if (open !== undefined && answer === undefined && chapter !== undefined)
@@ -59,6 +63,7 @@ export async function showNotes(name: string, path: string, file: PresentationSt
       if (key.ctrl === true && key.name === 'z') suspend();
       if (key.name === 'down') scroll++;
       if (key.name === 'up') scroll--;
+      hasIgnoredKey = key.ctrl !== true && !['up', 'down', 'q'].includes(key.name ?? '');
       refresh();
     });
   });
