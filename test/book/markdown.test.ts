@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { marked } from 'marked';
 import { describe, expect, it } from 'vitest';
+import { builtInLevels } from '../../src/book/levels.ts';
 import { parseFragment } from '../../src/book/markdown/fragment.ts';
 import { plainText } from '../../src/book/markdown/model.ts';
 import { parseLesson } from '../../src/book/parse/lesson.ts';
@@ -9,6 +10,7 @@ import type { Chapter } from '../../src/book/types.ts';
 import { assertDefined } from '../../src/core/unreachable.ts';
 import { printProse } from '../../src/frontends/export/handout/syntax.ts';
 import { renderNodes } from '../../src/frontends/export/static/prose.ts';
+import { findScene } from '../../src/frontends/present/find-scene.ts';
 import { findLocation } from '../../src/reader/controller/locations.ts';
 import { resolveBookLink } from '../../src/reader/links/headings.ts';
 import { buildCheatSheet, listSources, proseOf } from '../../src/reader/reference/back-matter.ts';
@@ -181,6 +183,20 @@ describe('links to headings', () => {
     ['../elsewhere.md', undefined],
   ])('%s', (href, expected) => {
     expect(resolveBookLink(book, book[0] as Chapter, href)).toBe(expected);
+  });
+
+  it("leaves the author's own number out of a title, and still finds the scene by it", () => {
+    const chapter = parse('## 0. One\n## 1.2 Two\n## 3) Three\n## 3 nodes\n## 99.9 percent', '1-a.md');
+    expect(chapter.sections.map(({ title }) => title)).toEqual(['One', 'Two', 'Three', '3 nodes', '99.9 percent']);
+    expect(findScene(chapter, '3) Three')).toEqual({ scene: 2, step: 0 });
+  });
+
+  it('finds levels/N in a book that has only levels', () => {
+    for (const slug of ['levels', 'mine']) {
+      const levels = [{ ...builtInLevels(), slug }];
+      for (const prefix of ['levels', slug]) expect(findLocation(levels, `${prefix}/5`)).toEqual({ chapter: 0, scene: 4 });
+      expect(findLocation(levels, 'levels/99')).toMatchObject({ what: 'there is no level "99"' });
+    }
   });
 
   it('opens the block that holds the heading', () => {

@@ -109,6 +109,13 @@ function assignSlugs(headings: readonly SceneHeading[], lenient: boolean): Reado
   return slugs;
 }
 
+/** Sections are shown with a number, so an author's `1.` or `2)` would be a second one. `3 nodes` and `99.9 percent` are titles. */
+function splitOwnNumber(heading: string, number: string): Pick<Section, 'title' | 'numberedTitle'> {
+  const [, digits, punctuation, title] = /^(\d{1,3}(?:\.\d{1,3}){0,3})([.)])? +(\S.*)$/.exec(heading) ?? [];
+  const isNumbered = title !== undefined && (punctuation !== undefined || digits === number);
+  return isNumbered ? { title, numberedTitle: heading } : { title: heading };
+}
+
 class SectionBuilder {
   private readonly problems: Problem[] = [];
   private readonly document: MarkdownDocument;
@@ -263,7 +270,7 @@ class SectionBuilder {
     this.usedSlugs.add(slug);
     // If there is no opening text, links to the chapter's title lead to its first section.
     const inherited = this.sections.length === 0 ? { anchors: previous.anchors, images: previous.images } : {};
-    this.section = { slug, title, level: 2, number, at, ...emptyContent(), ...inherited };
+    this.section = { slug, ...splitOwnNumber(title, number), level: 2, number, at, ...emptyContent(), ...inherited };
     this.blocks = new BlockCollector(this.section.blocks);
   }
 

@@ -139,10 +139,10 @@ const isRunInText = ({ block, place }: PlacedBlock): boolean => block.kind === '
 /** Headings are `###` where `##` would make `verify` start a new session. */
 function headingPrinter({ sections }: Chapter, { numbered, hasFrontMatter }: HandoutOptions): (section: Section) => string {
   const isOneSession = sections.some((section) => section.continues && firstVerbOf(section) === 'use');
-  return ({ level, continues, number, outlineNumber, title }) => {
+  return ({ level, continues, number, outlineNumber, title, numberedTitle = title }) => {
     const marks = isOneSession || (continues && !hasFrontMatter) ? '###' : '##';
     // A number in the heading would change the anchor that the talk's own links use.
     const scene = outlineNumber === undefined ? '' : `\n\n*Scene ${number}*`;
-    return level === 1 ? '' : `${marks} ${numbered ? `${number} ` : ''}${escapeText(title)}${scene}`;
+    return level === 1 ? '' : `${marks} ${numbered ? `${number} ${escapeText(title)}` : escapeText(numberedTitle)}${scene}`;
   };
 }

@@ -12,8 +12,10 @@ export function findScene(chapter: Chapter, query: string): PresentationPosition
   const wanted = query.trim().toLowerCase();
   const scene = /^\d+$/.test(wanted)
     ? Number(wanted) - 1
-    : sections.findIndex(({ slug, title, number, outlineNumber = number }) =>
-        [slug, title.toLowerCase(), outlineNumber].some((name) => name === wanted || name === parseTitle(wanted)),
+    : sections.findIndex(({ slug, title, numberedTitle, number, outlineNumber = number }) =>
+        [slug, title.toLowerCase(), numberedTitle?.toLowerCase(), outlineNumber].some(
+          (name) => name === wanted || name === parseTitle(wanted),
+        ),
       );
   if (sections[scene] !== undefined) return { scene, step: 0 };
   const slugs = sections.map(({ slug }) => slug);

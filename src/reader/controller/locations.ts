@@ -131,6 +131,8 @@ export function findLocation(chapters: readonly Chapter[], query: string): BookL
   if (heading !== undefined) return heading;
   const [prefix, level = '1'] = wanted.split('/', 2);
   if (prefix === LEVELS_SLUG && hasLevels(chapters)) return findLevel(level, EMPTY_PROGRESS);
+  const ownLevels = chapters.findIndex(({ slug, layout }) => layout === 'levels' && (prefix === LEVELS_SLUG || prefix === slug));
+  if (ownLevels >= 0) return findLevel(level, EMPTY_PROGRESS, chapters, ownLevels);
   const suggestion = didYouMean(
     wanted,
     all.flatMap(({ names }) => names),
