@@ -49,3 +49,9 @@ export function doubleCapacity(old: Int32Array): Int32Array<ArrayBuffer> {
   doubled.set(old);
   return doubled;
 }
+
+/** The number of items with which all the lists begin. */
+export function countSharedPrefix<T>([first = [], ...others]: readonly (readonly T[])[]): number {
+  const difference = first.findIndex((item, i) => others.some((other) => other[i] !== item));
+  return difference < 0 ? first.length : difference;
+}

@@ -1,15 +1,17 @@
-import { parse } from 'node:path';
+import { resolve, sep } from 'node:path';
 import { stringify } from 'csv-stringify/sync';
 import { LEVELS_SLUG } from '../book/levels.ts';
 import { isProblem, Problem } from '../core/problem.ts';
 import { clipInput, joinWithAnd, sanitizeForTerminal, toJsonLine } from '../core/text.ts';
 import { describeClass, tabulateClass } from '../reader/progress/class-report.ts';
-import { ClassRegister, type ClassResults } from '../reader/progress/class-results.ts';
-import { belongsToBook, cleanName, describeOtherBook, type NamedBook, parseExport, TOO_LARGE } from '../reader/progress/transfer.ts';
+import { type ClassResults, ClassScorer, type ScoredFile } from '../reader/progress/class-results.ts';
+import { chooseHandout } from '../reader/progress/handout.ts';
+import { belongsToBook, describeOtherBook, type NamedBook, parseExport, TOO_LARGE } from '../reader/progress/transfer.ts';
 import { render } from '../view/render.ts';
-import { formatErrorMessage, formatWarning } from './diagnostics.ts';
+import { type NamedFile, namePeople } from './class-names.ts';
+import { formatErrorMessage, formatSkipped, formatWarning } from './diagnostics.ts';
 import { EXIT_CODE } from './exit-codes.ts';
-import { type ClassFile, listClassFiles } from './io/class-files.ts';
+import { type ClassFile, inFile, isExtra, listClassFiles, rejectArchive } from './io/class-files.ts';
 import { listWorkshops } from './io/lesson-file.ts';
 import { prepareWithProgress } from './io/lesson-progress.ts';
 import { renderOptionsFor } from './io/output.ts';
@@ -24,35 +26,58 @@ export interface ClassOptions {
 }
 
 /** A file that is not in the report. */
-interface Rejection {
-  readonly file: string;
+interface Rejection extends ClassFile {
   readonly problem: Problem;
+}
+
+interface ReadFile extends NamedFile, ScoredFile {
+  readonly scorer: ClassScorer;
 }
 
 /** `cap-tutor progress FILE...`. It stores nothing. Returns the exit code. */
 export async function reportOnClass(args: readonly string[], options: ClassOptions): Promise<number> {
   const books = options.book === undefined ? loadBuiltInBooks() : [loadOwnBook(options.book)];
-  const registers = books.flatMap((book) => (book === undefined ? [] : [new ClassRegister(book)]));
-  if (registers.length < books.length) return EXIT_CODE.usage;
+  const scorers = books.flatMap((book) => (book === undefined ? [] : [new ClassScorer(book)]));
+  if (scorers.length < books.length) return EXIT_CODE.usage;
+  const read: ReadFile[] = [];
   const rejections: Rejection[] = [];
   for (const file of await listClassFiles(args, '.json')) {
-    const problem = file.problem ?? registerFile(file, registers, options);
-    if (problem !== undefined) rejections.push({ file: file.path, problem });
+    const result = file.problem ?? scoreFile(file, scorers, options);
+    if (isProblem(result)) rejections.push({ ...file, problem: result });
+    else read.push(result);
   }
-  // The class read the book that most of the files belong to.
-  const largest = registers.reduce((best, register) => (register.people.length > best.people.length ? register : best));
-  for (const { book, people } of registers.filter((register) => register !== largest)) {
-    const problem = new Problem(describeOtherBook(book.title, largest.book.title), 'report on it separately');
-    rejections.push(...people.map(({ file }) => ({ file, problem: inFile(file, problem) })));
+  const { scorer, handout } = chooseBook(read, scorers);
+  for (const file of read.filter((other) => other.scorer !== scorer)) {
+    const problem = new Problem(describeOtherBook(file.part?.title ?? file.bookTitle, handout.title), 'report on it separately');
+    rejections.push({ ...file, problem: inFile(file.path, problem) });
   }
-  const results = largest.summarize();
-  process.stdout.write(formatReport(results, rejections, options));
+  const reported = read.filter((file) => file.scorer === scorer);
+  const results = scorer.summarize(namePeople(reported), handout);
+  const hasResultsInSubfolders = ({ path }: Rejection): boolean =>
+    reported.some((file) => resolve(file.path).startsWith(resolve(path) + sep));
+  const errors = rejections.filter((file) => !isExtra(file) && !hasResultsInSubfolders(file));
+  const skipped = rejections.filter(isExtra);
+  process.stdout.write(formatReport(results, errors, skipped, options));
   for (const { name, files } of results.duplicateNames) {
     const what = `${joinWithAnd(files.map((file) => clipInput(file, 200)))} have the same name, "${name}"`;
-    process.stderr.write(formatWarning(new Problem(what, 'each has its own row; if they are from one person, remove the older file')));
+    process.stderr.write(
+      formatWarning(new Problem(what, 'each has its own row; if one is a second download by the same person, remove the older file')),
+    );
   }
-  for (const { problem } of rejections) process.stderr.write(formatErrorMessage(problem));
-  return rejections.length === 0 ? EXIT_CODE.ok : EXIT_CODE.usage;
+  for (const { problem } of skipped) process.stderr.write(formatSkipped(problem));
+  for (const { problem } of errors) process.stderr.write(formatErrorMessage(problem));
+  return errors.length === 0 ? EXIT_CODE.ok : EXIT_CODE.usage;
+}
+
+/** The class read the book that most of the files belong to. Those in subfolders count only if there are no others. */
+function chooseBook(
+  files: readonly ReadFile[],
+  scorers: readonly ClassScorer[],
+): { readonly scorer: ClassScorer; readonly handout: NamedBook } {
+  const deciding = files.every(isExtra) ? files : files.filter((file) => !isExtra(file));
+  const filesOf = (scorer: ClassScorer): readonly ReadFile[] => deciding.filter((file) => file.scorer === scorer);
+  const scorer = scorers.reduce((best, other) => (filesOf(other).length > filesOf(best).length ? other : best));
+  return { scorer, handout: chooseHandout(filesOf(scorer), scorer.book) };
 }
 
 /** The levels count as part of the book, which is where the terminal stores their results. */
@@ -68,30 +93,36 @@ function loadOwnBook(path: string): NamedBook | undefined {
   return book && { ...book, chapters: prepareWithProgress({ chapters: book.chapters, problems: [] }, path).chapters };
 }
 
-const inFile = (path: string, { what, remedy }: Problem): Problem => new Problem(`${clipInput(path, 200)}: ${what}`, remedy);
+function explainUnreadable(path: string, { what, remedy }: Problem): Problem {
+  return rejectArchive(path) ?? (remedy === FILE_TOO_LARGE.remedy ? inFile(path, TOO_LARGE) : new Problem(what, NAME_AN_EXPORT));
+}
 
-/** Adds a file to the register of its book. */
-function registerFile({ path }: ClassFile, registers: readonly ClassRegister[], options: ClassOptions): Problem | undefined {
+function scoreFile(source: ClassFile, scorers: readonly ClassScorer[], options: ClassOptions): ReadFile | Problem {
+  const { path } = source;
   const text = readText(path);
-  if (isProblem(text)) return text.remedy === FILE_TOO_LARGE.remedy ? inFile(path, TOO_LARGE) : new Problem(text.what, NAME_AN_EXPORT);
+  if (isProblem(text)) return explainUnreadable(path, text);
   const file = parseExport(text);
-  if (isProblem(file)) return inFile(path, file);
-  const register = registers.find(({ book }) => belongsToBook(file, book));
-  if (register === undefined) {
+  if (isProblem(file)) return rejectArchive(path) ?? inFile(path, file);
+  const scorer = scorers.find(({ book }) => belongsToBook(file, book));
+  if (scorer === undefined) {
     const what =
       options.book === undefined
         ? `it belongs to the book "${clipInput(file.bookTitle)}", which is not built in`
-        : describeOtherBook(file.bookTitle, registers[0]?.book.title ?? '');
+        : describeOtherBook(file.bookTitle, scorers[0]?.book.title ?? '');
     return inFile(path, new Problem(what, "name that book's file or folder with --book"));
   }
-  register.add(file.name ?? cleanName(parse(path).name) ?? '', path, file.progress);
-  return undefined;
+  return { ...source, ...scorer.score(file), scorer, name: file.name, bookTitle: file.bookTitle };
 }
 
-function formatReport(results: ClassResults, rejections: readonly Rejection[], { format, ascii }: ClassOptions): string {
+function formatReport(
+  results: ClassResults,
+  errors: readonly Rejection[],
+  skipped: readonly Rejection[],
+  { format, ascii }: ClassOptions,
+): string {
   if (format === 'json') {
-    const errors = rejections.map(({ file, problem }) => ({ file, error: problem.what, remedy: problem.remedy }));
-    return `${toJsonLine({ format: 1, ...results, errors })}\n`;
+    const toJson = ({ path, problem }: Rejection): object => ({ file: path, error: problem.what, remedy: problem.remedy });
+    return `${toJsonLine({ format: 1, ...results, errors: errors.map(toJson), skipped: skipped.map(toJson) })}\n`;
   }
   if (results.people.length === 0) return '';
   if (format === 'text') return `${render(describeClass(results), renderOptionsFor(process.stdout, ascii)).join('\n')}\n`;

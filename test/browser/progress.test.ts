@@ -120,6 +120,11 @@ test('attendees download named results from the last screen, and the host reads 
     const [file] = await Promise.all([page.waitForEvent('download'), field.press('Enter')]);
     fileNames.push(file.suggestedFilename());
     await file.saveAs(join(workspace.path, 'class', file.suggestedFilename()));
+    await page.reload();
+    await waitUntilReady(page);
+    await openProgress(page);
+    expect(await dialogOf(page).getByLabel('Your name').inputValue()).toBe(name);
+    expect(JSON.parse(await download(page)).name).toBe(name || undefined);
   }
   expect(fileNames).toEqual(['Shop-Zoë-1-progress.json', 'Shop-Ben-progress.json', 'Shop-progress.json']);
   const { people, tasks } = JSON.parse(run('class', '--book', 'shop.md', '--json').stdout);

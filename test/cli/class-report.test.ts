@@ -1,7 +1,10 @@
-import { existsSync, mkdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { abridge } from '../../src/book/short-course.ts';
+import { loadBookFolder } from '../../src/frontends/io/book-folder.ts';
 import { CliWorkspace } from '../harness/cli-workspace.ts';
+import { lacksPosix } from '../harness/platform.ts';
 import { TemporaryHome } from '../harness/terminal.ts';
 
 const LESSON = `---
@@ -50,6 +53,7 @@ const chose = (choice, state = choice === 0 ? 'solved' : 'missed') => record(sta
 function submit(file, exercises, { name, slug = 'shop', title = 'Shop' } = {}) {
   const progress = { version: 1, chapters: { [slug]: { exercises } } };
   const book = { title, chapters: { [slug]: title } };
+  mkdirSync(dirname(join(workspace.path, 'class', file)), { recursive: true });
   workspace.writeFile(`class/${file}.json`, JSON.stringify({ format: 'cap-tutor progress', version: 1, name, book, progress }));
 }
 
@@ -133,6 +137,118 @@ describe('cap-tutor progress FILE...', () => {
     expect(run('class').stdout).toMatch(/^Ana Silva$/m);
     for (const args of [['--name', 'Ana'], ['--export', 'b.json', '--name', ' '], ['--csv'], ['class', '--import', 'class/a.json']])
       expect(run(...args)).toMatchObject({ code: 2, stdout: '' });
+  });
+});
+
+describe('the handout in a class report', () => {
+  const LEVELS = { slug: 'levels', title: 'Break the cluster' };
+  const ONE_LEVEL = { replicas: record('solved') };
+  const ONE_QUESTION = { 'one-seat': { exercises: { 'c-answers': record('solved') } } };
+
+  function submitFromTerminal(file, chapters, at) {
+    mkdirSync(home.stateFolder, { recursive: true });
+    writeFileSync(join(home.stateFolder, 'progress.json'), JSON.stringify({ version: 1, chapters, at }));
+    expect(run('--export', `class/${file}.json`).code).toBe(0);
+  }
+
+  it("has the page's scene numbers, beside the released section numbers", () => {
+    const lesson = LESSON.replace('```guess', 'Welcome.\n\n## 7. Seats\n\n```guess');
+    workspace.writeFile('shop.md', lesson);
+    submit('ana', { seat: chose(1) });
+    expect(report().stdout).toContain('  2 Seats: Who has the seat?');
+    expect(JSON.parse(report('--json').stdout).tasks[0]).toMatchObject({ section: '1.1', scene: '2', sceneTitle: 'Seats' });
+    expect(report('--csv').stdout).toMatch(/labs passed,1\.1 Who has the seat\?,scenes with mistakes\r\n.*,wrong: =ben,2 Seats\r\n$/);
+    workspace.writeFile('04-shop.md', lesson);
+    expect(run('class', '--book', './04-shop.md').stdout).toContain('  4.1 Seats: Who');
+  });
+
+  it('is the levels, from a terminal or a page, and keeps the results from elsewhere', () => {
+    submitFromTerminal('ana', { levels: { exercises: ONE_LEVEL } });
+    expect(run('class').stdout).toMatch(/^Break the cluster: 1 person.*Level 1 Replicas\n.*the other 14\./s);
+    submit('ben', ONE_LEVEL, LEVELS);
+    submitFromTerminal('cy', ONE_QUESTION);
+    submit('di', {}, { slug: 'cap-60', title: 'CAP in an hour' });
+    const { stdout, stderr, code } = run('class');
+    expect(stdout).toMatch(/^Break the cluster: 3 people.*\ncy +1 of 1.*a task from elsewhere.*the other 14\./s);
+    expect([code, stderr]).toEqual([2, expect.stringContaining('those of "Break the cluster"')]);
+  });
+
+  it('is one chapter if its page was handed out', () => {
+    submit('ana', {}, { slug: 'one-seat', title: 'Week 1' });
+    submitFromTerminal('ben', ONE_QUESTION);
+    const { book, handout, tasks } = JSON.parse(run('class', '--json').stdout);
+    expect([book, handout]).toEqual(['cap-tutor', 'Week 1']);
+    for (const { id, inHandout } of tasks) expect(inHandout).toBe(id.startsWith('one-seat/'));
+  });
+
+  it('is the short course for a class that follows it', () => {
+    submitFromTerminal('ana', ONE_QUESTION, {
+      chapter: 'one-seat',
+      section: 'start',
+      shortCourse: { active: true, place: 'one-seat/start' },
+    });
+    const { handout, tasks } = JSON.parse(run('class', '--json').stdout);
+    expect(handout).toBe('cap-tutor, short course');
+    const sections = loadBookFolder(undefined).chapters.flatMap((chapter) => abridge(chapter).sections.map(({ number }) => number));
+    for (const { section, inHandout } of tasks) expect(inHandout, section).toBe(sections.includes(section));
+  });
+
+  it('is not decided by subfolders', () => {
+    submit('ana', {}, { slug: 'cap-60', title: 'CAP in an hour' });
+    for (const file of ['old/ben', 'old/cy']) submit(file, ONE_LEVEL, LEVELS);
+    const { stdout, stderr, code } = run('class');
+    expect([code, stdout.split('\n')[0]]).toEqual([0, 'CAP in an hour: 1 person']);
+    expect(stderr.match(/warning: skipped .*"Break the cluster"/g)).toHaveLength(2);
+  });
+});
+
+describe('a folder from a learning platform', () => {
+  it.each([
+    [['hw/Ana/files/Shop-progress', 'hw/Ben/files/Shop-progress'], ['Ana', 'Ben'], []],
+    [['Ana/results', 'Ben/results'], ['Ana', 'Ben'], []],
+    [['Ana/Shop-progress(1)', 'Ana/Shop-progress'], ['Ana', 'Ana'], ['Ana']],
+    [['ana (1)', 'ana'], ['ana (1)', 'ana'], ['ana']],
+    [['zoe', 'late/ben', 'late/zoe'], ['zoe', 'late/ben', 'late/zoe'], ['zoe']],
+  ])('names the people in %j', (files, names, duplicates) => {
+    for (const file of files) submit(file, {});
+    const { stdout, code } = report('--json');
+    const { people, duplicateNames } = JSON.parse(stdout);
+    expect([code, people.map(({ name }) => name), duplicateNames.map(({ name }) => name)]).toEqual([0, names, duplicates]);
+  });
+
+  it('names each skipped file in a warning', () => {
+    for (const file of ['ana', '.hidden', '1/2/3/4/ben', '1/2/3/4/5/cy', '__MACOSX/._ana']) submit(file, {});
+    for (const file of ['1/cut.json', 'di.json.txt', 'ed.zip', '.DS_Store']) workspace.writeFile(`class/${file}`, '{');
+    mkdirSync(join(workspace.path, 'class/flo'));
+    const { stdout, stderr, code } = report('--json');
+    const { people, errors, skipped } = JSON.parse(stdout);
+    expect([code, people.length, errors]).toEqual([0, 2, []]);
+    const causes = [
+      /cut\.json: it is truncated/,
+      /is hidden/,
+      /5: .* 4 folders deep/,
+      /txt: its name/,
+      /zip: .*archive/,
+      /flo: .*no \.json/,
+    ];
+    expect(skipped).toMatchObject(causes.map((cause) => ({ error: expect.stringMatching(cause), remedy: expect.any(String) })));
+    expect(stderr.match(/warning: skipped/g)).toHaveLength(causes.length);
+    expect(run('class/ed.zip')).toMatchObject({ code: 2, stderr: expect.stringContaining('unpack it') });
+    expect(report('class/1/cut.json').code).toBe(2);
+  });
+
+  it('fails if nothing in it can be reported', () => {
+    submit('old/ana', {}, { slug: 'bank' });
+    expect(report()).toMatchObject({ code: 2, stdout: '' });
+  });
+
+  it.skipIf(lacksPosix)('counts nobody twice through a link', () => {
+    submit('ana/ana', {});
+    for (const [name, target] of Object.entries({ loop: '..', up: '../..', self: 'self', 'copy.json': 'ana.json' }))
+      symlinkSync(target, join(workspace.path, 'class/ana', name));
+    const { stdout, code } = report('--json');
+    const { people, skipped } = JSON.parse(stdout);
+    expect([code, people.length, skipped.length]).toEqual([0, 1, 2]);
   });
 });
 

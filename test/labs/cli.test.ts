@@ -272,6 +272,18 @@ describe('cap-tutor lab NAME FILE...', () => {
     expect([code, existsSync(home.stateFolder)]).toEqual([2, false]);
   });
 
+  it('names what it skips in a folder, without running it or changing the exit code', () => {
+    submit('ana', findLab('durable').starter);
+    mkdirSync(join(place.path, 'class/late'));
+    submit('late/ben', 'function (');
+    for (const name of ['cy.js.txt', 'di.zip', ...Object.keys(findLab('durable').editorFiles)]) place.writeFile(`class/${name}`, '\0');
+    const { stdout, stderr, code } = run('lab durable class --json');
+    expect([code, JSON.parse(stdout).file]).toEqual([1, join('class', 'ana.js')]);
+    expect(stderr.match(/warning: skipped/g)).toHaveLength(3);
+    expect(stderr).toContain(join('class', '*', '*.js'));
+    expect(run('lab durable class/di.zip')).toMatchObject({ code: 2, stderr: expect.stringContaining('unpack it') });
+  });
+
   it('treats a folder with one file as a class', () => {
     submit('ana', findLab('durable').starter);
     const { stdout, code } = run('lab durable class');

@@ -1,15 +1,35 @@
-import { readdirSync, statSync } from 'node:fs';
+import { type Dirent, existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { extname, join, resolve } from 'node:path';
+import { compareCodeUnits } from '../../core/order.ts';
 import { Problem } from '../../core/problem.ts';
 import { clipInput } from '../../core/text.ts';
 import { expandPatterns, rejectUnmatchedPattern } from './file-patterns.ts';
 import { describeSystemError } from './output.ts';
 
-/** `problem` is set if an argument names no file. */
+const MAX_SUBFOLDER_DEPTH = 4;
+const ARCHIVE = /\.(zip|7z|rar|tar|tgz|gz)$/i;
+const SYSTEM_FILE = /^(\._.*|__MACOSX|Thumbs\.db|desktop\.ini)$/i;
+const NAME_IT = 'to include it, name it in the command';
+
 export interface ClassFile {
   readonly path: string;
+  /** Set if the path is not to be read. */
   readonly problem?: Problem | undefined;
+  /**
+   * For a file in a subfolder or of another type, the folder that the command named. Such an extra
+   * file gives at most a warning.
+   */
+  readonly extraIn?: string;
 }
+
+export const isExtra = ({ extraIn }: ClassFile): boolean => extraIn !== undefined;
+
+export const inFile = (path: string, { what, remedy }: Problem): Problem => new Problem(`${clipInput(path, 200)}: ${what}`, remedy);
+
+const refuse = (path: string, cause: string, remedy: string): ClassFile => ({ path, problem: inFile(path, new Problem(cause, remedy)) });
+
+export const rejectArchive = (path: string): Problem | undefined =>
+  ARCHIVE.test(path) && existsSync(path) ? inFile(path, new Problem('it is an archive', 'unpack it, and name the folder')) : undefined;
 
 export function isFolder(path: string): boolean {
   try {
@@ -20,23 +40,73 @@ export function isFolder(path: string): boolean {
   }
 }
 
-/** Expands patterns, and replaces each folder with its files that have the extension. No file is listed twice. */
+/**
+ * Expands patterns, and replaces each folder with its files that have the extension, or with a problem
+ * if it has none. The folders' extra files come last. No file is listed twice.
+ */
 export async function listClassFiles(args: readonly string[], extension: string): Promise<readonly ClassFile[]> {
-  const files = (await expandPatterns(args)).flatMap((path) =>
-    isFolder(path) ? listFolder(path, extension) : [{ path, problem: rejectUnmatchedPattern(path) }],
-  );
-  return [...new Map(files.map((file) => [resolve(file.path), file])).values()];
+  const paths = await expandPatterns(args);
+  const found = paths.flatMap((path) => (isFolder(path) ? listFolder(path, extension) : [{ path, problem: rejectUnmatchedPattern(path) }]));
+  const files = [...new Map(found.filter((file) => !isExtra(file)).map((file) => [resolve(file.path), file])).values()];
+  const listed = new Set([...paths, ...files.map(({ path }) => path)].map(realPathOf));
+  const extras = found.filter(isExtra);
+  // A skipped link must not hide the file that it leads to.
+  for (const file of [...extras.filter(({ problem }) => !problem), ...extras.filter(({ problem }) => problem)]) {
+    const realPath = realPathOf(file.path);
+    if (!listed.has(realPath)) files.push(file);
+    listed.add(realPath);
+  }
+  return files;
+}
+
+function realPathOf(path: string): string {
+  try {
+    return realpathSync.native(path);
+  } catch {
+    return resolve(path);
+  }
+}
+
+const hasExtension = (name: string, extension: string): boolean => extname(name).toLowerCase() === extension;
+
+/** Leaves out what nobody handed in, such as `.git` and `__MACOSX`. */
+function readEntries(folder: string, extension: string): readonly Dirent[] {
+  return readdirSync(folder, { withFileTypes: true })
+    .filter(({ name }) => !SYSTEM_FILE.test(name) && (!name.startsWith('.') || hasExtension(name, extension)))
+    .sort((a, b) => compareCodeUnits(a.name, b.name));
 }
 
 function listFolder(folder: string, extension: string): readonly ClassFile[] {
-  const refuse = (cause: string, remedy: string): readonly ClassFile[] => [
-    { path: folder, problem: new Problem(`${clipInput(folder, 200)}: ${cause}`, remedy) },
-  ];
   try {
-    const names = readdirSync(folder).filter((name) => !name.startsWith('.') && extname(name).toLowerCase() === extension);
-    if (names.length > 0) return names.sort().map((name) => ({ path: join(folder, name) }));
-    return refuse(`this folder has no ${extension} files`, `for files in its subfolders, use the pattern */*${extension}`);
+    const files = readEntries(folder, extension).flatMap((entry): readonly ClassFile[] => {
+      const path = join(folder, entry.name);
+      if (!entry.name.startsWith('.') && hasExtension(path, extension)) return [{ path }];
+      return listExtras(path, entry, extension, 1).map((file) => ({ ...file, extraIn: folder }));
+    });
+    if (!files.every(isExtra)) return files;
+    return [refuse(folder, `this folder has no ${extension} files`, 'name the files, or the folder that holds them'), ...files];
   } catch (error) {
-    return refuse(describeSystemError(error), 'check the permissions of the folder');
+    return [refuse(folder, describeSystemError(error), 'check the permissions of the folder')];
+  }
+}
+
+function listExtras(path: string, entry: Dirent, extension: string, depth: number): readonly ClassFile[] {
+  try {
+    const target = entry.isSymbolicLink() ? statSync(path) : entry;
+    if (entry.name.startsWith('.')) return [refuse(path, 'it is hidden', NAME_IT)];
+    if (target.isFile()) {
+      if (hasExtension(path, extension)) return [{ path }];
+      return [{ path, problem: rejectArchive(path) ?? inFile(path, new Problem(`its name does not end in ${extension}`, NAME_IT)) }];
+    }
+    // Reading a pipe could block, and a link could form a loop or lead to another class.
+    if (!target.isDirectory()) return [refuse(path, 'it is not a regular file', NAME_IT)];
+    if (entry.isSymbolicLink()) return [refuse(path, 'it is a link to a folder', NAME_IT)];
+    if (entry.name === 'node_modules') return [refuse(path, 'it is a folder of packages', NAME_IT)];
+    if (depth > MAX_SUBFOLDER_DEPTH) return [refuse(path, `it is more than ${MAX_SUBFOLDER_DEPTH} folders deep`, NAME_IT)];
+    const children = readEntries(path, extension);
+    if (children.length === 0) return [refuse(path, `this folder has no ${extension} files`, 'ask for the file, or remove the folder')];
+    return children.flatMap((child) => listExtras(join(path, child.name), child, extension, depth + 1));
+  } catch (error) {
+    return [refuse(path, describeSystemError(error), entry.isSymbolicLink() ? 'check where the link leads' : 'check its permissions')];
   }
 }

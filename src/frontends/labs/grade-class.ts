@@ -1,5 +1,6 @@
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
+import { basename, join, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Lab } from '../../book/labs.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
@@ -7,9 +8,9 @@ import { clipInput, toJsonLine } from '../../core/text.ts';
 import { type Grade, stoppedGrade } from '../../labs/grading/grade.ts';
 import { type Block, type Line, styled, textBlock } from '../../view/block.ts';
 import { render } from '../../view/render.ts';
-import { formatErrorMessage } from '../diagnostics.ts';
+import { formatErrorMessage, formatSkipped } from '../diagnostics.ts';
 import { EXIT_CODE } from '../exit-codes.ts';
-import type { ClassFile } from '../io/class-files.ts';
+import { type ClassFile, inFile, isExtra } from '../io/class-files.ts';
 import { renderOptionsFor } from '../io/output.ts';
 import { ProgressMeter } from '../io/progress-meter.ts';
 import { GAP, withCode } from './describe-lab.ts';
@@ -32,8 +33,9 @@ interface GradedFile {
 const REDRAW_INTERVAL_MS = 200;
 
 /** `cap-tutor lab NAME FILE...`. It stores nothing. Returns the highest of the files' exit codes. */
-export async function gradeClass(files: readonly ClassFile[], options: ClassGradeOptions): Promise<number> {
+export async function gradeClass(listed: readonly ClassFile[], options: ClassGradeOptions): Promise<number> {
   const { lab, seed, json, ascii } = options;
+  const files = listed.filter((file) => !isExtra(file));
   const meter = new ClassProgressMeter(process.stderr);
   const graded: GradedFile[] = [];
   for (const { path, problem } of files) {
@@ -47,9 +49,20 @@ export async function gradeClass(files: readonly ClassFile[], options: ClassGrad
     if (json) process.stdout.write(`${toJsonLine({ format: 1, lab: lab.name, file: path, seed, ...fields })}\n`);
   }
   if (!json) process.stdout.write(`${render(describeGrades(graded, options), renderOptionsFor(process.stdout, ascii)).join('\n')}\n`);
+  for (const file of listed) warnIfSkipped(file, lab);
   for (const { grade } of graded) if (isProblem(grade)) process.stderr.write(formatErrorMessage(grade));
   if (graded.some(({ grade }) => isProblem(grade))) return EXIT_CODE.usage;
   return graded.every(hasPassed) ? EXIT_CODE.ok : EXIT_CODE.checkFailed;
+}
+
+/** Code in a subfolder runs only if the command names it. */
+function warnIfSkipped({ path, problem, extraIn }: ClassFile, { editorFiles }: Lab): void {
+  if (extraIn === undefined || Object.hasOwn(editorFiles, basename(path))) return;
+  const depth = relative(extraIn, path).split(sep).length - 1;
+  const pattern = clipInput(join(extraIn, `${'*/'.repeat(depth)}*.js`), 200);
+  process.stderr.write(
+    formatSkipped(problem ?? inFile(path, new Problem('it is in a subfolder', `to grade it, use the pattern "${pattern}"`))),
+  );
 }
 
 const hasPassed = ({ grade }: GradedFile): boolean => !isProblem(grade) && grade.passed;

@@ -5,6 +5,7 @@ import { createEngine } from '../../labs/runtime/engine.ts';
 import type { Defect, Engine } from '../../labs/runtime/types.ts';
 import { createLearnerSystem } from '../../labs/system/index.ts';
 import { registerLearnerSystem } from '../../systems/index.ts';
+import { rejectArchive } from '../io/class-files.ts';
 import { readText } from '../io/text-file.ts';
 import { createSandbox } from './sandbox.ts';
 
@@ -19,7 +20,7 @@ export interface Code {
 /** `path` must come from the command line. No command, lesson or saved state may lead here. */
 export function readCode(path: string): Code | Problem {
   const source = readText(path);
-  if (isProblem(source)) return source;
+  if (isProblem(source)) return rejectArchive(path) ?? source;
   const file = clipInput(basename(path), 100);
   return source.length > MAX_SOURCE_LENGTH
     ? new Problem(`${file} is larger than 1 MB`, 'name the file with your solution')

@@ -7,7 +7,7 @@ import { contentSectionsOf } from '../reference/back-matter.ts';
  */
 export function numberWorkshopScenes(chapters: readonly Chapter[]): readonly Chapter[] {
   const [chapter, ...others] = chapters;
-  if (chapter === undefined || others.length > 0 || /^\d+-/.test(chapter.file)) return chapters;
+  if (chapter === undefined || others.length > 0 || /(^|[\\/])\d+-[^\\/]*$/.test(chapter.file)) return chapters;
   const scenes = contentSectionsOf(chapter);
   const sections = chapter.sections.map((section) =>
     scenes.includes(section) ? { ...section, number: String(scenes.indexOf(section) + 1), outlineNumber: section.number } : section,

@@ -1,3 +1,4 @@
+import { countSharedPrefix } from '../../core/arrays.ts';
 import { clipInput, sanitizeForTerminal } from '../../core/text.ts';
 import { type Block, type Line, styled, type TableColumn, textBlock } from '../../view/block.ts';
 import {
@@ -19,18 +20,20 @@ const GAP = textBlock([]);
 
 /** The report of `progress FILE...`: a row per person, then the hardest tasks. */
 export function describeClass(results: ClassResults): readonly Block[] {
-  const { book, people, tasks } = results;
-  const heading = `${clipInput(book, MAX_TEXT_LENGTH)}: ${people.length} ${people.length === 1 ? 'person' : 'people'}`;
+  const { handout, people, tasks } = results;
+  const heading = `${clipInput(handout, MAX_TEXT_LENGTH)}: ${people.length} ${people.length === 1 ? 'person' : 'people'}`;
   return [textBlock([styled(heading, 'heading')]), GAP, ...describePeople(results), GAP, ...describeHardest(tasks)];
 }
 
 function describePeople({ people, tasks, duplicateNames }: ClassResults): readonly Block[] {
+  const outside = tasks.filter(({ inHandout, notAttempted }) => !inHandout && notAttempted < people.length);
+  const counted = tasks.filter((task) => task.inHandout || task.kind === 'level' || outside.includes(task));
   const solvedOf = (kind: ClassTask['kind'], { attempted, solved, helped }: SolvedCounts): string =>
-    attempted === 0 ? '' : `${solved} of ${tasks.filter((task) => task.kind === kind).length}${helped === 0 ? '' : ` (${helped})`}`;
-  const duplicates = new Set(duplicateNames.flatMap(({ files }) => files));
+    attempted === 0 ? '' : `${solved} of ${counted.filter((task) => task.kind === kind).length}${helped === 0 ? '' : ` (${helped})`}`;
+  const duplicates = new Map(duplicateNames.flatMap(({ files }) => shortenPaths(files)));
   const cells: Readonly<Record<string, (person: PersonResults) => string>> = {
     name: ({ name }) => name,
-    file: ({ file }) => (duplicates.has(file) ? endOfPath(file) : ''),
+    file: ({ file }) => duplicates.get(file) ?? '',
     questions: ({ questions: { right, answered } }) => (answered === 0 ? '' : `${right} of ${answered}`),
     exercises: ({ exercises }) => solvedOf('exercise', exercises),
     levels: ({ levels }) => solvedOf('level', levels),
@@ -49,11 +52,19 @@ function describePeople({ people, tasks, duplicateNames }: ClassResults): readon
   const legend = [
     people.some(({ questions }) => questions.answered > 0) && 'Questions: right at the first try, of those answered.',
     people.some(({ exercises, levels }) => exercises.helped + levels.helped > 0) && 'In brackets: solved after seeing the solution.',
+    outside.length > 0 && `The results include ${outside.length === 1 ? 'a task' : `${outside.length} tasks`} from elsewhere in the book.`,
   ].flatMap((sentence): readonly Line[] => (sentence === false ? [] : [[styled(sentence, 'dim')]]));
   return [{ kind: 'table', columns, rows }, ...(legend.length === 0 ? [] : [GAP, textBlock(...legend)])];
 }
 
-/** Two downloads by one person differ at the end of their names. */
+/** Pairs each path with a short form. Two downloads differ at the end, and two people's folders at the start. */
+function shortenPaths(paths: readonly string[]): readonly (readonly [string, string])[] {
+  if (new Set(paths.map(endOfPath)).size === paths.length) return paths.map((path) => [path, endOfPath(path)]);
+  const segmentsOf = (path: string): readonly string[] => path.split(/(?<=[\\/])/);
+  const shared = countSharedPrefix(paths.map(segmentsOf));
+  return paths.map((path) => [path, clipInput(segmentsOf(path).slice(shared).join(''), MAX_PATH_LENGTH)]);
+}
+
 function endOfPath(path: string): string {
   const characters = [...path];
   return sanitizeForTerminal(characters.length > MAX_PATH_LENGTH ? `…${characters.slice(1 - MAX_PATH_LENGTH).join('')}` : path);
@@ -63,7 +74,7 @@ function describeHardest(tasks: readonly TaskResults[]): readonly Block[] {
   const attempted = sortHardestFirst(tasks);
   if (attempted.length === 0) return [textBlock(['Nobody has attempted a question or an exercise.'])];
   const unlisted = attempted.length - MAX_LISTED_TASKS;
-  const untouched = tasks.filter(({ attempted, notScored }) => attempted + notScored === 0).length;
+  const untouched = tasks.filter(({ inHandout, attempted, notScored }) => inHandout && attempted + notScored === 0).length;
   const rest = [
     unlisted > 0 && `--json and --csv have ${unlisted} more, none of them harder.`,
     untouched > 0 && `Nobody attempted the other ${untouched === 1 ? 'one' : untouched}.`,
@@ -86,9 +97,10 @@ function describeTask(task: TaskResults): Block {
     notAttempted > 0 && `${notAttempted} did not try`,
   ].filter((count) => count !== false);
   const commonest = wrongAnswers.filter(({ count }) => count === wrongAnswers[0]?.count).slice(0, 3);
+  const label = task.title === task.sceneTitle ? sceneOf(task) : `${sceneOf(task)}: ${clipInput(task.title, MAX_TEXT_LENGTH)}`;
   const indent = ' '.repeat(INDENT);
   const lines: readonly Line[] = [
-    [styled('█'.repeat(filled), 'ok'), styled('░'.repeat(BAR_WIDTH - filled), 'dim'), '  ', styled(labelOf(task), 'strong')],
+    [styled('█'.repeat(filled), 'ok'), styled('░'.repeat(BAR_WIDTH - filled), 'dim'), '  ', styled(label, 'strong')],
     [indent, counts.join(', ')],
     ...commonest.map(({ answer, count }, i) => [
       indent,
@@ -99,7 +111,9 @@ function describeTask(task: TaskResults): Block {
   return { kind: 'text', lines, hangingIndent: INDENT };
 }
 
-const labelOf = ({ section, title }: ClassTask): string => clipInput(`${section} ${title}`.trim(), MAX_TEXT_LENGTH);
+const sceneOf = ({ scene, sceneTitle }: TaskResults): string => clipInput(`${scene} ${sceneTitle}`.trim(), MAX_TEXT_LENGTH);
+
+const columnNameOf = ({ section, title }: ClassTask): string => clipInput(`${section} ${title}`.trim(), MAX_TEXT_LENGTH);
 
 function describeAnswer({ kind }: ClassTask, { result, answer }: TaskAnswer): string {
   if (kind === 'written') return answer ?? 'written';
@@ -120,12 +134,18 @@ export function tabulateClass({ people, tasks }: ClassResults): readonly (readon
     'labs passed': ({ labs }) => labs.length,
   };
   const attempted = tasks.filter(({ notAttempted }) => notAttempted < people.length);
+  // The names of the tasks' columns are stable, so a page that numbers its scenes differently gets a further column.
+  const hasOwnNumbers = attempted.some(({ scene, section }) => scene !== section);
+  const listMistakes = ({ answers }: PersonResults): string =>
+    [...new Set(attempted.filter(({ id }) => answers[id]?.result === 'wrong').map(sceneOf))].join('; ');
   const rowOf = (person: PersonResults): readonly (string | number)[] => [
     ...Object.values(totals).map((cellOf) => cellOf(person)),
     ...attempted.map((task) => {
       const answer = person.answers[task.id];
       return answer === undefined ? '' : describeAnswer(task, answer);
     }),
+    ...(hasOwnNumbers ? [listMistakes(person)] : []),
   ];
-  return [[...Object.keys(totals), ...attempted.map(labelOf)], ...people.map(rowOf)];
+  const header = [...Object.keys(totals), ...attempted.map(columnNameOf), ...(hasOwnNumbers ? ['scenes with mistakes'] : [])];
+  return [header, ...people.map(rowOf)];
 }

@@ -2,16 +2,18 @@ import type { Scoring } from '../../book/exercises/kind.ts';
 import { kindOf } from '../../book/exercises/registry.ts';
 import { displayNumberOf } from '../../book/levels.ts';
 import { withoutMarkup } from '../../book/markdown/fragment.ts';
-import { EMPTY_PROGRESS, type ExerciseProgress, exerciseProgress, type ReaderProgress } from '../../book/progress.ts';
+import { EMPTY_PROGRESS, type ExerciseProgress, exerciseProgress } from '../../book/progress.ts';
 import type { AnswerChoice, Prediction } from '../../book/types.ts';
 import { groupBy } from '../../core/arrays.ts';
+import { numberWorkshopScenes } from '../links/scene-numbers.ts';
 import { isBuiltInChapter } from '../reference/glossary.ts';
 import { exerciseOf, listTasks } from '../review/items.ts';
 import type { ReviewItem } from '../state/page-parts.ts';
 import { recordedChoice } from './anchors.ts';
+import { findPart, type HandoutEvidence } from './handout.ts';
 import { listLabResults } from './labs.ts';
 import { migrateProgress } from './migrate.ts';
-import type { NamedBook } from './transfer.ts';
+import { cleanName, type ExportFile, type NamedBook } from './transfer.ts';
 
 // The results of several people in one book. `progress FILE... --json` prints `ClassResults`, so
 // its field names are public.
@@ -60,7 +62,14 @@ export interface SolvedCounts {
   readonly helped: number;
 }
 
-export interface TaskResults extends ClassTask {
+interface PlacedTask extends ClassTask {
+  /** The number on the page and in `present`. Unlike `section`, it counts a single lesson's scenes from 1. */
+  readonly scene: string;
+  readonly sceneTitle: string;
+  readonly inHandout: boolean;
+}
+
+export interface TaskResults extends PlacedTask {
   /** The people whose result is `right`, `wrong` or `helped`. */
   readonly attempted: number;
   readonly right: number;
@@ -74,12 +83,26 @@ export interface TaskResults extends ClassTask {
 
 export interface ClassResults {
   readonly book: string;
+  /** The title of the part of the book that the class worked on. */
+  readonly handout: string;
   readonly people: readonly PersonResults[];
   /** In reading order. */
   readonly tasks: readonly TaskResults[];
   /** The ids of the attempted tasks, by the share who got them right, lowest first. */
   readonly hardest: readonly string[];
   readonly duplicateNames: readonly { readonly name: string; readonly files: readonly string[] }[];
+}
+
+/** What the report keeps of one file. */
+export interface ScoredFile extends HandoutEvidence {
+  readonly results: Omit<PersonResults, 'name' | 'file'>;
+}
+
+export interface Submission extends ScoredFile {
+  readonly path: string;
+  readonly name: string;
+  /** The same for files that seem to be from one person. */
+  readonly identity: string;
 }
 
 interface BookTask {
@@ -108,7 +131,7 @@ function toBookTask(item: ReviewItem): BookTask {
     id: `${chapter.slug}/${name}`,
     kind: kind === 'exercise' && chapter.layout === 'levels' ? 'level' : kind,
     section: displayNumberOf(chapter, section),
-    title: exercise?.title || withoutMarkup(exercise?.question ?? prediction?.ask ?? '') || section.title,
+    title: exercise?.title || withoutMarkup(exercise?.question ?? prediction?.ask ?? '') || (section.numberedTitle ?? section.title),
   };
   const choices = (prediction?.choices ?? []).map((choice) => ({ ...choice, label: withoutMarkup(choice.text) }));
   return { task, item, choices };
@@ -137,7 +160,7 @@ function countResults(answers: readonly (TaskAnswer | undefined)[]): Readonly<Re
   return counts;
 }
 
-function summarizeTask(task: ClassTask, people: readonly PersonResults[]): TaskResults {
+function summarizeTask(task: PlacedTask, people: readonly PersonResults[]): TaskResults {
   const answers = people.map((person) => person.answers[task.id]);
   const { right, wrong, helped, 'not scored': notScored, 'not attempted': notAttempted } = countResults(answers);
   const counts = new Map<string, number>();
@@ -151,16 +174,16 @@ function summarizeTask(task: ClassTask, people: readonly PersonResults[]): TaskR
 export const sortHardestFirst = (tasks: readonly TaskResults[]): readonly TaskResults[] =>
   tasks.filter(({ attempted }) => attempted > 0).sort((a, b) => a.right / a.attempted - b.right / b.attempted || b.attempted - a.attempted);
 
-function findDuplicateNames(people: readonly PersonResults[]): ClassResults['duplicateNames'] {
+function findDuplicateNames(submissions: readonly Submission[]): ClassResults['duplicateNames'] {
+  const people = submissions.map(({ identity, path }) => ({ name: cleanName(identity) ?? '', file: path }));
   return [...groupBy(people, ({ name }) => name.toLowerCase()).values()]
     .filter((namesakes) => namesakes.length > 1)
     .map((namesakes) => ({ name: namesakes[0]?.name ?? '', files: namesakes.map(({ file }) => file) }));
 }
 
-/** Collects a class one person at a time, and keeps only what the report needs of each. */
-export class ClassRegister {
+/** Scores the files of one book, and sums them up. */
+export class ClassScorer {
   readonly book: NamedBook;
-  readonly people: PersonResults[] = [];
   private parsedTasks: readonly BookTask[] | undefined;
 
   constructor(book: NamedBook) {
@@ -173,9 +196,9 @@ export class ClassRegister {
     return this.parsedTasks;
   }
 
-  add(name: string, file: string, stored: ReaderProgress): void {
+  score(file: ExportFile): ScoredFile {
     const { chapters } = this.book;
-    const progress = migrateProgress(stored, chapters);
+    const progress = migrateProgress(file.progress, chapters);
     const answers: Record<string, TaskAnswer> = {};
     for (const entry of this.tasks) {
       const record = exerciseProgress(progress, entry.item.chapter.slug, entry.item.name);
@@ -191,22 +214,32 @@ export class ClassRegister {
     };
     const { right, wrong } = countKind('question');
     const labs = chapters.some(isBuiltInChapter) ? listLabResults(progress) : [];
-    this.people.push({
-      name,
-      file,
+    const results = {
       questions: { answered: right + wrong, right },
       exercises: countSolved('exercise'),
       levels: countSolved('level'),
       written: countKind('written')['not scored'],
       labs: labs.filter(({ passed }) => passed).map(({ lab }) => lab),
       answers,
-    });
+    };
+    const attempted = this.tasks.filter(({ task }) => task.id in answers).map(({ item }) => item.section);
+    return { results, attempted, part: findPart(file, attempted, this.book) };
   }
 
-  summarize(): ClassResults {
-    const { book, people } = this;
-    const tasks = this.tasks.map(({ task }) => summarizeTask(task, people));
+  summarize(submissions: readonly Submission[], handout: NamedBook): ClassResults {
+    const people = submissions.map(({ name, path, results }) => ({ name, file: path, ...results }));
+    const tasks = this.placeTasks(handout).map((task) => summarizeTask(task, people));
     const hardest = sortHardestFirst(tasks).map(({ id }) => id);
-    return { book: book.title, people, tasks, hardest, duplicateNames: findDuplicateNames(people) };
+    return { book: this.book.title, handout: handout.title, people, tasks, hardest, duplicateNames: findDuplicateNames(submissions) };
+  }
+
+  private placeTasks({ chapters }: NamedBook): readonly PlacedTask[] {
+    const numbered = numberWorkshopScenes(chapters);
+    return this.tasks.map(({ task, item }) => {
+      const chapter = numbered.find(({ slug }) => slug === item.chapter.slug);
+      const section = chapter?.sections.find(({ slug }) => slug === item.section.slug);
+      const scene = chapter && section ? displayNumberOf(chapter, section) : task.section;
+      return { ...task, scene, sceneTitle: item.section.title, inHandout: section !== undefined };
+    });
   }
 }

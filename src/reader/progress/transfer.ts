@@ -11,6 +11,7 @@ import {
   recordExerciseProgress,
   serializeProgress,
 } from '../../book/progress.ts';
+import { isOnCourse } from '../../book/short-course.ts';
 import { isRecord } from '../../book/stored-json.ts';
 import type { Chapter } from '../../book/types.ts';
 import { EMPTY_WRITTEN_PROGRESS, withWrittenAnswer } from '../../book/written-progress.ts';
@@ -49,6 +50,8 @@ export interface ExportFile {
   readonly bookTitle: string;
   /** Keyed by slug. */
   readonly chapterTitles: Readonly<Record<string, unknown>>;
+  /** True if the person was following the short course. */
+  readonly shortCourse: boolean;
   readonly progress: ReaderProgress;
 }
 
@@ -80,13 +83,18 @@ function recordBookmarkedAnswer(progress: ReaderProgress, chapters: readonly Cha
 export const cleanName = (name: string): string | undefined =>
   clipInput(name.normalize().replace(/\s+/g, ' ').trim(), MAX_NAME_LENGTH) || undefined;
 
+/** The name of the file that the page downloads, without its extension. */
+export const downloadStem = (title: string, name: string = ''): string => `${title} ${name} progress`.replace(/[^\p{L}\p{M}\p{N}]+/gu, '-');
+
 /** The file for prepared progress. It has no bookmark, and no practice results that are unreadable. */
-export function formatExport({ at: _, ...progress }: ReaderProgress, { title, chapters }: NamedBook, name?: string): string {
+export function formatExport(prepared: ReaderProgress, { title, chapters }: NamedBook, name?: string): string {
+  const { at: _, ...progress } = prepared;
+  const shortCourse = isOnCourse({ chapters, progress: prepared }) || undefined;
   const { practice: _unreadable, ...unknown } = progress.unknown ?? {};
   const practice = progress.practice && { ...progress.practice, unreadable: new Map(), writer: undefined };
   const book = { title, chapters: Object.fromEntries(chapters.map(({ slug, sourceTitle }) => [slug, sourceTitle])) };
   const results: unknown = JSON.parse(serializeProgress({ ...progress, unknown, ...(practice && { practice }) }));
-  return `${toJsonLine({ format: FORMAT, version: VERSION, name, book, progress: results })}\n`;
+  return `${toJsonLine({ format: FORMAT, version: VERSION, name, book, shortCourse, progress: results })}\n`;
 }
 
 export function parseExport(text: string): ExportFile | Problem {
@@ -107,7 +115,8 @@ export function parseExport(text: string): ExportFile | Problem {
   const { at: _, ...rest } = results;
   const progress = parseWithoutLoss(rest);
   if (progress === undefined) return DAMAGED;
-  return { name: typeof name === 'string' ? cleanName(name) : undefined, bookTitle, chapterTitles, progress };
+  const shortCourse = json['shortCourse'] === true;
+  return { name: typeof name === 'string' ? cleanName(name) : undefined, bookTitle, chapterTitles, shortCourse, progress };
 }
 
 /** Returns undefined if anything is damaged, even a value that `parseProgress` would only skip. */

@@ -42,6 +42,8 @@ export function loadProgress(storageId: string): StoredProgress {
   }
 }
 
+const nameKey = (storageId: string): string => `cap-tutor:name:${storageId}`;
+
 /** One tab's access to a book's entry, which other tabs may update too. */
 export class ProgressStorage {
   private readonly storageId: string;
@@ -64,6 +66,23 @@ export class ProgressStorage {
       return losesPracticeResults(merged) ? PRACTICE : warning;
     } catch (error) {
       return error instanceof DOMException && error.name === 'QuotaExceededError' ? FULL : UNAVAILABLE;
+    }
+  }
+
+  /** The name that the reader last entered for a download. */
+  loadName(): string {
+    try {
+      return localStorage.getItem(nameKey(this.storageId)) ?? '';
+    } catch {
+      return '';
+    }
+  }
+
+  saveName(name: string): void {
+    try {
+      localStorage.setItem(nameKey(this.storageId), name);
+    } catch {
+      // `save` warns of unusable storage.
     }
   }
 

@@ -8,6 +8,7 @@ import {
   cannotImport,
   cleanName,
   describeImport,
+  downloadStem,
   formatExport,
   importProgress,
   NOT_JSON,
@@ -29,8 +30,10 @@ const isSameProgress = (a: ReaderProgress, b: ReaderProgress): boolean =>
 interface SavedProgress {
   /** Set for as long as saving fails. */
   readonly warning: string | undefined;
-  /** `name` may be blank. */
-  readonly download: (name: string) => void;
+  /** The reader's name for downloads. It may be blank. */
+  readonly typedName: string;
+  readonly rename: (name: string) => void;
+  readonly download: () => void;
   /** Resolves to a message for the reader. */
   readonly importFile: (file: File) => Promise<string | Problem>;
 }
@@ -41,6 +44,7 @@ export const SavedProgressContext = createContext<SavedProgress | undefined>(und
 export function useSavedProgress(store: WebStore, book: PageData): SavedProgress {
   const [warning, setWarning] = useState<string>();
   const [storage] = useState(() => new ProgressStorage(book.storageId, store.state.progress));
+  const [typedName, setTypedName] = useState(() => storage.loadName());
   useEffect(() => {
     let attempted = store.state.progress;
     let retry: ReturnType<typeof setTimeout> | undefined;
@@ -65,12 +69,15 @@ export function useSavedProgress(store: WebStore, book: PageData): SavedProgress
     };
   }, [store, storage]);
   return useMemo(() => {
-    const download = (typedName: string): void => {
+    const rename = (name: string): void => {
+      setTypedName(name);
+      storage.saveName(name);
+    };
+    const download = (): void => {
       const name = cleanName(typedName);
       const progress = prepareTransfer(storage.refresh(store.state.progress), book, createWriterId());
       store.dispatch({ type: 'replace-progress', progress });
-      const stem = `${book.title} ${name ?? ''} progress`.replace(/[^\p{L}\p{M}\p{N}]+/gu, '-');
-      createDownloadAccess().write(`${stem}.json`, formatExport(progress, book, name), false);
+      createDownloadAccess().write(`${downloadStem(book.title, name)}.json`, formatExport(progress, book, name), false);
     };
     const importFile = async (file: File): Promise<string | Problem> => {
       const text = file.size > 2 * MAX_PROGRESS_SIZE ? TOO_LARGE : await readText(file).catch(() => NOT_JSON);
@@ -80,8 +87,8 @@ export function useSavedProgress(store: WebStore, book: PageData): SavedProgress
       store.dispatch({ type: 'replace-progress', progress: isProblem(merged) ? local : merged });
       return isProblem(merged) ? cannotImport(file.name, merged) : describeImport(file.name, merged !== local);
     };
-    return { warning, download, importFile };
-  }, [store, storage, book, warning]);
+    return { warning, typedName, rename, download, importFile };
+  }, [store, storage, book, warning, typedName]);
 }
 
 async function readText(file: File): Promise<string> {
