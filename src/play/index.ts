@@ -35,7 +35,7 @@ export const clausesOfStep = (step: PlayStep): readonly Clause[] => clausesBySte
 export function buildPlay(replay: Replay): Play | undefined {
   const { entry, context, recorder, state, texts, milestones } = replay;
   const index = new TraceIndex(context.trace);
-  const messages = new StepMessages(context, index, recorder);
+  const messages = new StepMessages(context, index, recorder, state);
   const fits = (sentences: readonly Sentence[]): boolean => fitsCaption(sentences, context);
   const result = state.results.get(entry.n);
   const withRetries = recorder.moments.map((moment, i, all) => ({

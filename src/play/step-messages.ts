@@ -1,7 +1,9 @@
-import { type MachineId, NO_OP } from '../core/ids.ts';
+import { isClient, type MachineId, NO_OP } from '../core/ids.ts';
+import type { SessionState } from '../session/state.ts';
 import { TRACE_HEARTBEAT, TRACE_LOST, TRACE_TIMER } from '../sim/trace.ts';
-import type { PlayMessage } from '../view/view-model.ts';
+import type { KeyedValue, PlayMessage } from '../view/view-model.ts';
 import { individualNodesIn, nodesIn, type TraceContext, type TraceIndex } from '../why/index.ts';
+import { findCarriedValues } from './carried-values.ts';
 import { type Moment, SIMULTANEOUS_US } from './moment.ts';
 import type { Recorder } from './recorder.ts';
 
@@ -32,13 +34,15 @@ function tellsOfSending({ sentences }: Moment, to: MachineId): boolean {
 export class StepMessages {
   private readonly context: TraceContext;
   private readonly index: TraceIndex;
+  private readonly state: SessionState;
   private readonly lowerLayerRows: ReadonlySet<number>;
   private readonly firstRow: number;
   private readonly shown = new Set<number>();
 
-  constructor(context: TraceContext, index: TraceIndex, { lowerLayerRows, firstRow }: Recorder) {
+  constructor(context: TraceContext, index: TraceIndex, { lowerLayerRows, firstRow }: Recorder, state: SessionState) {
     this.context = context;
     this.index = index;
+    this.state = state;
     this.lowerLayerRows = lowerLayerRows;
     this.firstRow = firstRow;
   }
@@ -77,10 +81,17 @@ export class StepMessages {
   describe(message: number): PlayMessage {
     const { trace, names } = this.context;
     const [from, to] = [names(trace.machine(message)), names(trace.peer(message))];
-    const shown = { from, to, label: this.labelOf(message) };
+    const shown = { from, to, label: this.labelOf(message), values: this.valuesOf(message) };
     if (!this.isLost(message)) return shown;
     const { why } = trace.loss(-this.index.deliveryOf(message));
     return { ...shown, lostAt: why === 'cut' || why === 'loss' ? 'link' : 'receiver' };
+  }
+
+  private valuesOf(message: number): readonly KeyedValue[] {
+    const { trace } = this.context;
+    const call = this.state.calls.get(trace.op(message));
+    const asksToIncrement = call?.kind === 'add' && isClient(trace.machine(message));
+    return asksToIncrement ? [] : findCarriedValues(trace.data(message), call?.key, this.state.system.program);
   }
 
   private labelOf(message: number): string {

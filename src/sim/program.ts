@@ -69,6 +69,11 @@ export interface Program {
    */
   describe(message: unknown): string;
   /**
+   * Pictures tint a message by its `key` and `value` fields, at any depth. If a part of a message
+   * holds data in another form, this returns it with such fields, as `inspect` would list it.
+   */
+  decodeValues?(part: object): object | undefined;
+  /**
    * Labels that replace `describe` in compact diagrams, by message kind. Null marks a handshake,
    * which is left out.
    */

@@ -118,11 +118,18 @@ export interface PlayStep {
   readonly replayed?: ClusterOverview;
 }
 
+export interface KeyedValue {
+  readonly key: string;
+  readonly value: Value;
+}
+
 /** `from` and `to` are different nodes or clients. */
 export interface PlayMessage {
   readonly from: string;
   readonly to: string;
   readonly label: string;
+  /** The values, or elements of collections, that the message carries. Not printed. */
+  readonly values?: readonly KeyedValue[];
   /** Set if the message never arrived: the link dropped it, or its receiver was down. */
   readonly lostAt?: 'link' | 'receiver';
 }

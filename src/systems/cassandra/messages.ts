@@ -4,6 +4,7 @@ import type { MerkleTree } from '../../protocols/merkle-tree.ts';
 import type { Ballot, Proposal } from '../../protocols/paxos.ts';
 import type { Outcome, Value } from '../../sim/process.ts';
 import type { ConsistencyLevel } from './consistency-levels.ts';
+import { rowValue } from './row-values.ts';
 
 /** Requests from a client to a coordinator. */
 export type ClientMessage =
@@ -207,6 +208,12 @@ export function describeMessage(message: CassandraMessage): string {
     case 'unknown repair':
       return 'unknown repair';
   }
+}
+
+/** A digest stands for a hash, so it has no value. */
+export function decodeValues(part: object): object | undefined {
+  if ('digest' in part && part.digest === true) return {};
+  return 'cells' in part ? { value: rowValue(part as LwwRow) } : undefined;
 }
 
 function formatValue(value: Value): string {

@@ -11,7 +11,7 @@ import { controllerManager } from './controllers/manager.ts';
 import { controllerManagerTimers } from './controllers/manager-state.ts';
 import { probeCopy } from './copies.ts';
 import { eventualStoreRules } from './eventual-store/rules.ts';
-import { inspect, leaderProbe } from './inspect.ts';
+import { decodeWorkload, inspect, leaderProbe } from './inspect.ts';
 import { kubectl } from './kubectl/client.ts';
 import { kubectlRules, kubectlTimers } from './kubectl/state.ts';
 import { suggestAlternatives } from './kubectl/suggest-commands.ts';
@@ -98,6 +98,7 @@ export const kubernetes: System = {
     periodUs: 10_000_000,
     skipsIdleSide: true,
     describe: describeKubeMessage,
+    decodeValues: decodeWorkload,
   },
   configure,
   inspect,

@@ -128,9 +128,18 @@ function describeCache({ ready, rv, watchLostUs, cacheDroppedUs }: ApiServerStat
 export function workloadsOf(etcd: StoreState | undefined): readonly StoredObject<Workload>[] {
   const found: StoredObject<Workload>[] = [];
   etcd?.store.keys.map.forEach((kv, key) => {
-    if (/^(deployments|statefulsets)\/[^/]+$/.test(key)) found.push(decodeObject(key, kv) as StoredObject<Workload>);
+    if (WORKLOAD_KEY.test(key)) found.push(decodeObject(key, kv) as StoredObject<Workload>);
   });
   return found.sort((x, y) => compareCodeUnits(x.key, y.key));
+}
+
+const WORKLOAD_KEY = /^(deployments|statefulsets)\/[^/]+$/;
+
+/** The API server sends a workload as an object, and its store as JSON. */
+export function decodeWorkload({ key, object, value }: { key?: string; object?: Workload; value?: unknown }): object | undefined {
+  if (key === undefined || !WORKLOAD_KEY.test(key)) return undefined;
+  const workload = typeof value === 'string' ? (JSON.parse(value) as Workload) : object;
+  return workload && { key: objectNameOf(key), value: formatWorkloadSpec(workload) };
 }
 
 /** Reports a pod count for each of `workloadNames`, even if it is zero on this worker. */

@@ -1,9 +1,11 @@
 import { clientRules, clientTimers } from '../../protocols/client-library.ts';
+import { DottedCrdt } from '../../protocols/crdt.ts';
 import { crdtMergeExplanations } from '../../protocols/crdt-merge-explanations.ts';
 import { meshRules } from '../../protocols/mesh-replication.ts';
 import { SYSTEM_CATALOG } from '../catalog.ts';
 import type { System } from '../system.ts';
 import { activeActiveClient } from './client.ts';
+import { readValue } from './data-types.ts';
 import { describeMessage, inspect } from './inspect.ts';
 import { operations } from './operations.ts';
 import { probeCopy } from './probe.ts';
@@ -51,6 +53,7 @@ export const redisActiveActive: System = {
     client: { name: 'client', process: activeActiveClient, timers: clientTimers },
     periodUs: 1_000_000,
     describe: describeMessage,
+    decodeValues: (part) => (part instanceof DottedCrdt ? { value: readValue(part) } : undefined),
   },
   configure: () => ({}),
   inspect,

@@ -1,5 +1,5 @@
 import { clientRules, clientTimers } from '../../protocols/client-library.ts';
-import { type DottedCrdt, itemsOfKind } from '../../protocols/crdt.ts';
+import { DottedCrdt, itemsOfKind } from '../../protocols/crdt.ts';
 import { crdtMergeExplanations } from '../../protocols/crdt-merge-explanations.ts';
 import { quorumClientRules } from '../../protocols/quorum/client.ts';
 import { describeQuorumMessage } from '../../protocols/quorum/message-labels.ts';
@@ -70,6 +70,7 @@ export const riak: System = {
     client: { name: 'client', process: riakClient, timers: clientTimers },
     periodUs: 15_000_000,
     describe: describeMessage,
+    decodeValues: (part) => (part instanceof DottedCrdt ? [{ value: crdtValueOf(part) }, ...siblingsOf(part)] : undefined),
   },
   configure,
   inspect: (machine, config, _all, _nowUs, filter) =>

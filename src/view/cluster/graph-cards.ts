@@ -62,6 +62,7 @@ type MeasureText = (text: string, pixels: number, weight?: number) => number;
 const CARD_MARGINS = 22;
 const STAR_WIDTH = 20;
 const TAG_WIDTH = 50;
+const TINT_PADDING = 6;
 
 /** The width at which no card cuts off its text in any of these models. */
 export function cardWidthFor(models: readonly StageModel[], measure: MeasureText): number {
@@ -69,9 +70,10 @@ export function cardWidthFor(models: readonly StageModel[], measure: MeasureText
     if (line.kind === 'pods') return measure(`${line.key} ${line.pods.length}`, 12) + 30;
     if (line.kind === 'election') return measure(line.text, 10.5) + TAG_WIDTH;
     if (line.kind !== 'value') return line.kind === 'protocol' ? measure(line.text, 10.5) : measure(line.text, 12, 600);
-    const { key, text, kind, stale } = line.value;
+    const { key, text, kind, stale, versions } = line.value;
     const tag = stale || kind === 'pending' || kind === 'hint' || kind === 'lost' ? TAG_WIDTH : 0;
-    return measure(`${key} ${kind === 'desired' ? kind : '='} `, 12) + measure(kind === 'pods' ? countPods(text) : text, 12, 600) + tag;
+    const marks = tag + TINT_PADDING * versions.length;
+    return measure(`${key} ${kind === 'desired' ? kind : '='} `, 12) + measure(kind === 'pods' ? countPods(text) : text, 12, 600) + marks;
   };
   const widths = models.flatMap((model) =>
     model.nodes.map((node) =>

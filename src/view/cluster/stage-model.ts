@@ -1,5 +1,6 @@
 import { maxOf } from '../../core/arrays.ts';
 import { formatDuration } from '../../core/units.ts';
+import type { Value } from '../../sim/process.ts';
 import { displayValue } from '../operation-result.ts';
 import { type ClusterOverview, type CutLink, type Election, isDown, type NodeOverview, type Pod } from '../view-model.ts';
 import { buildLogGrid, hasLog, type LogGrid, type LogSelection } from './log-grid.ts';
@@ -29,6 +30,8 @@ export interface StageContent extends Pick<LogSelection, 'logEnd'> {
 export interface StageValue {
   readonly key: string;
   readonly text: string;
+  /** The value behind the text, or each of its siblings. Empty if it is masked. */
+  readonly versions: readonly Value[];
   /**
    * A `pending` value is not yet readable. A `hint` is held on behalf of another replica. A
    * `masked` value has the text `?`, whether or not the node stores the key. A node shows its
@@ -165,7 +168,7 @@ function buildNode(node: NodeOverview, overview: ClusterOverview, content: Stage
   const isVisible = ({ key }: { readonly key: string }): boolean => !isMasked || (hiddenKey !== undefined && key !== hiddenKey);
   const holdsData = node.auxiliary !== true || node.values.length > 0;
   const mask: readonly StageValue[] =
-    isMasked && holdsData && hiddenKey !== undefined ? [{ key: hiddenKey, text: '?', kind: 'masked', stale: false }] : [];
+    isMasked && holdsData && hiddenKey !== undefined ? [{ key: hiddenKey, text: '?', versions: [], kind: 'masked', stale: false }] : [];
   const {
     protocolLines = [],
     internals,
@@ -198,7 +201,7 @@ function buildNode(node: NodeOverview, overview: ClusterOverview, content: Stage
 }
 
 /** Longer values are truncated. No terminal is wider than the limit of a complete model. */
-const MAX_VALUE_WIDTH = 40;
+export const MAX_VALUE_WIDTH = 40;
 const MAX_COMPLETE_VALUE_WIDTH = 1000;
 
 function valuesOf(
@@ -213,6 +216,7 @@ function valuesOf(
     entries.map((entry) => ({
       key: entry.key,
       text: complete ? formatCompleteValue(entry) : formatStoredValue(entry, MAX_VALUE_WIDTH) || 'empty',
+      versions: versionsOf(entry),
       kind,
       stale: entries === values && stale.has(`${name} ${entry.key}`),
     }));
@@ -225,9 +229,12 @@ function valuesOf(
   ];
 }
 
+const versionsOf = ({ value, siblings }: NodeOverview['values'][number]): readonly Value[] =>
+  siblings === true && Array.isArray(value) ? value : [value];
+
 /** Keeps the brackets of a collection, which tell it from a text with commas. */
-const formatCompleteValue = ({ value, siblings }: NodeOverview['values'][number]): string =>
-  (siblings === true && Array.isArray(value) ? value : [value])
+const formatCompleteValue = (entry: NodeOverview['values'][number]): string =>
+  versionsOf(entry)
     .map((version) => displayValue(version, MAX_COMPLETE_VALUE_WIDTH))
     .join(' | ');
 

@@ -6,13 +6,14 @@ import { type GraphLink, layOutLinks, MAX_SPARSE_LINKS } from '../../../view/clu
 import { planFlights } from '../../../view/cluster/graph-messages.ts';
 import { describeLink, describeNode, linkCommand, nodeActions, type Requests, slowLinkLabel } from '../../../view/cluster/stage-actions.ts';
 import { type LinkEnd, linkBetween, type StageModel } from '../../../view/cluster/stage-model.ts';
+import { TintRegistry } from '../../../view/cluster/value-tints.ts';
 import { ClusterLegend } from './cluster-legend.tsx';
 import type { ClusterPicture } from './cluster-picture.ts';
 import { ClusterRegions } from './cluster-regions.tsx';
 import { boxStyle, pathData } from './graph-drawing.ts';
 import { LinkHandle, LinkLatency, latencyBox } from './link-handle.tsx';
 import { MessageLayer } from './message-layer.tsx';
-import { NodeCard } from './node-card.tsx';
+import { NodeCard, valuesOnCard } from './node-card.tsx';
 import { NodeMenu } from './node-menu.tsx';
 import { measureText } from './text-fit.ts';
 import { useGraphControls } from './use-graph-controls.ts';
@@ -32,6 +33,9 @@ const MAX_LABEL_WIDTH = 300;
 const LABEL_MARGINS = 15;
 const messageWidth = (label: string): number => Math.min(MAX_LABEL_WIDTH, measureText(label, 10.5, 500, 'mono') + LABEL_MARGINS);
 
+/** All pictures of the page share it, so that a value looks the same in each. */
+const tints = new TintRegistry();
+
 /** Nodes, links and messages, laid out for the room that the diagram has. */
 export function ClusterGraph({ picture, target, requests, onCommand }: ClusterGraphProps): ReactElement {
   const { model, before, clients, messages, progress } = picture;
@@ -49,6 +53,10 @@ export function ClusterGraph({ picture, target, requests, onCommand }: ClusterGr
     () => (layout === undefined ? [] : planFlights(layout, links, messages, messageWidth, linkLabels)),
     [layout, links, linkLabels, messages],
   );
+  const tintOf = tints.assign([
+    ...model.nodes.flatMap((node) => valuesOnCard(model, node)),
+    ...messages.flatMap(({ values = [] }) => values),
+  ]);
 
   const [menu, setMenu] = useState<{ readonly name: string; readonly anchor: Element }>();
   const nodeControls = model.nodes.map((node) => {
@@ -101,7 +109,7 @@ export function ClusterGraph({ picture, target, requests, onCommand }: ClusterGr
             <ClusterRegions layout={layout} model={model} />
             {nodeControls.map((control, i) => (
               <div key={control.id} className="cluster-node" data-active={control === active} style={boxStyle(boxOf(layout, control.id))}>
-                <NodeCard model={model} node={control.node} before={before?.nodes[i]} />
+                <NodeCard model={model} node={control.node} before={before?.nodes[i]} tintOf={tintOf} />
                 <div className="node-button" title={control.description} {...buttonProps(control)} {...menuProps(control.id)} />
               </div>
             ))}
@@ -124,7 +132,7 @@ export function ClusterGraph({ picture, target, requests, onCommand }: ClusterGr
                 <b>{name}</b> <span>{note}</span>
               </div>
             ))}
-            <MessageLayer flights={flights} progress={progress} />
+            <MessageLayer flights={flights} progress={progress} tintOf={tintOf} />
           </div>
         )}
       </div>

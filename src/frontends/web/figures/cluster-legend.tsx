@@ -46,6 +46,12 @@ const SHAPES: readonly (readonly [shape: ReactNode, meaning: string])[] = [
     </span>,
     'changed in this step',
   ],
+  [
+    <span key="tint" className="tint-sample">
+      pear
+    </span>,
+    'each value of a key has its own tint, on nodes and on messages',
+  ],
   [<PodIcon key="running" status="running" />, 'a running pod'],
   [<PodIcon key="starting" status="starting" />, 'a pod that is starting or terminating'],
 ];

@@ -4,6 +4,7 @@ import type { GraphContent } from '../../../view/cluster/graph-layout.ts';
 import { arrivalOf } from '../../../view/cluster/graph-messages.ts';
 import { buildLogGrid, type LogGrid, logEndOf } from '../../../view/cluster/log-grid.ts';
 import { buildStageModel, type StageModel, type StageNode } from '../../../view/cluster/stage-model.ts';
+import { matchCarriedValues } from '../../../view/cluster/value-tints.ts';
 import { findRelevantKeys } from '../../../view/play/relevant-keys.ts';
 import type { ClusterOverview, Play, PlayMessage } from '../../../view/view-model.ts';
 import { measureText } from './text-fit.ts';
@@ -51,8 +52,9 @@ export const stillPicture = (model: StageModel, overview: ClusterOverview): Clus
 
 /** The player's step. A node keeps its earlier state until its last message has arrived. */
 export function playedPicture(player: PlayerState, progress: number, explainedTerms?: ReadonlySet<string>): ClusterPicture {
-  const { modelOf, cardHeights, textWidths, participants, logSteps, logEnd } = prepare(player.play, explainedTerms);
-  const { cluster, messages, atUs } = playerStep(player);
+  const { modelOf, cardHeights, textWidths, participants, logSteps, logEnd, stepMessages } = prepare(player.play, explainedTerms);
+  const { cluster, atUs } = playerStep(player);
+  const messages = stepMessages[player.step] ?? NO_MESSAGES;
   const earlier = clusterBeforeStep(player);
   const sent = player.play.steps.slice(0, player.step + 1).flatMap((step) => step.messages);
   const [before, after] = [modelOf(earlier), modelOf(cluster)];
@@ -110,6 +112,8 @@ interface PreparedPlay {
   readonly participants: ReadonlySet<string>;
   readonly logSteps: readonly LogGrid[];
   readonly logEnd: number;
+  /** Each step's messages, with their values as the nodes store them. */
+  readonly stepMessages: readonly (readonly PlayMessage[])[];
   readonly termCount: number | undefined;
 }
 
@@ -142,6 +146,9 @@ function prepare(play: Play, explainedTerms: ReadonlySet<string> | undefined): P
     },
     logSteps: [...models.values()].flatMap(({ logs }) => logs ?? []),
     logEnd: content.logEnd,
+    stepMessages: play.steps.map(({ messages }) =>
+      messages.map((message) => ({ ...message, values: matchCarriedValues(message, [...models.values()]) })),
+    ),
     termCount: explainedTerms?.size,
     participants: new Set(exchanges.flat()),
   };

@@ -1,25 +1,33 @@
 // biome-ignore-all lint/suspicious/noArrayIndexKey: the listed elements have no state
+
 import type { ReactElement } from 'react';
 import { directionAt, pointAt, shortenPath } from '../../../view/cluster/graph-geometry.ts';
 import type { Flight } from '../../../view/cluster/graph-messages.ts';
-import { boxStyle, pathData, placeAt } from './graph-drawing.ts';
+import type { TintOf } from '../../../view/cluster/value-tints.ts';
+import { boxStyle, pathData, placeAt, tintProps } from './graph-drawing.ts';
 
 interface MessageLayerProps {
   readonly flights: readonly Flight[];
   /** How far the step has got, from 0 to 1. */
   readonly progress: number;
+  readonly tintOf: TintOf;
 }
 
 /** Arrows that grow from sender to receiver, with their labels. A lost message ends in a cross. */
-export function MessageLayer({ flights, progress }: MessageLayerProps): ReactElement {
+export function MessageLayer({ flights, progress, tintOf }: MessageLayerProps): ReactElement {
   const started = flights
     .filter(({ start }) => progress > start)
-    .map((flight) => ({ ...flight, t: Math.min(1, (progress - flight.start) / (flight.end - flight.start)) }));
+    .map((flight) => {
+      const t = Math.min(1, (progress - flight.start) / (flight.end - flight.start));
+      const { lostAt, values = [] } = flight.message;
+      const isLost = lostAt !== undefined && t === 1;
+      return { ...flight, t, isLost, tint: tintProps(isLost ? [] : values, tintOf) };
+    });
   return (
     <div className="message-layer" aria-hidden="true">
       <svg role="presentation">
-        {started.map(({ message, path, t }, i) => {
-          const isLost = message.lostAt !== undefined && t === 1;
+        {started.map(({ message, path, t, isLost, tint }, i) => {
+          const trail = pathData(shortenPath(path, t));
           return (
             <g
               key={i}
@@ -27,8 +35,10 @@ export function MessageLayer({ flights, progress }: MessageLayerProps): ReactEle
               data-from={message.from}
               data-to={message.to}
               data-state={t < 1 ? 'moving' : isLost ? 'lost' : 'delivered'}
+              {...tint}
             >
-              <path className="message-trail" d={pathData(shortenPath(path, t))} />
+              <path className="message-tint" d={trail} />
+              <path className="message-trail" d={trail} />
               {isLost ? (
                 <g className="message-end" transform={placeAt(pointAt(path, 1))}>
                   <circle r={8} />
@@ -42,10 +52,12 @@ export function MessageLayer({ flights, progress }: MessageLayerProps): ReactEle
         })}
       </svg>
       {started.map(
-        ({ message, label, t }, i) =>
+        ({ message, label, isLost, tint }, i) =>
           label && (
             <div key={i} className="message-label" style={boxStyle(label)}>
-              <span data-lost={message.lostAt !== undefined && t === 1}>{message.label}</span>
+              <span data-lost={isLost} {...tint}>
+                {message.label}
+              </span>
             </div>
           ),
       )}

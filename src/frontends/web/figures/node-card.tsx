@@ -1,16 +1,20 @@
 // biome-ignore-all lint/suspicious/noArrayIndexKey: the listed elements have no state
 
-import type { CSSProperties, ReactElement, ReactNode } from 'react';
+import { type CSSProperties, Fragment, type ReactElement, type ReactNode } from 'react';
 import { type CardContent, type CardLine, cardContent } from '../../../view/cluster/graph-cards.ts';
-import type { StageModel, StageNode, StageValue } from '../../../view/cluster/stage-model.ts';
+import { formatStoredValue } from '../../../view/cluster/node-state.ts';
+import { MAX_VALUE_WIDTH, type StageModel, type StageNode, type StageValue } from '../../../view/cluster/stage-model.ts';
 import { countPods, formatTimer } from '../../../view/cluster/stage-node.ts';
-import { type Election, isDown, type Pod } from '../../../view/view-model.ts';
+import { type TintOf, tintedValuesOf } from '../../../view/cluster/value-tints.ts';
+import { type Election, isDown, type KeyedValue, type Pod } from '../../../view/view-model.ts';
+import { tintProps } from './graph-drawing.ts';
 
 interface NodeCardProps {
   readonly model: StageModel;
   readonly node: StageNode;
   /** The node before the player's step. What differs from it is highlighted. */
   readonly before: StageNode | undefined;
+  readonly tintOf: TintOf;
 }
 
 const STARS = { none: '', leader: '★', minority: '☆' } as const;
@@ -25,8 +29,11 @@ const roleOf = ({ condition, role, values }: StageNode): string =>
 const contentOf = (model: StageModel, node: StageNode): CardContent =>
   cardContent(model, isDown(node) && node.values.length > 0 ? { ...node, condition: 'up', protocolLines: [] } : node);
 
+export const valuesOnCard = (model: StageModel, node: StageNode): readonly KeyedValue[] =>
+  contentOf(model, node).lines.flatMap((line) => (line.kind === 'value' ? tintedValuesOf(line.value) : []));
+
 /** A node as it is drawn. For screen readers, the button that covers it has the same content. */
-export function NodeCard({ model, node, before }: NodeCardProps): ReactElement {
+export function NodeCard({ model, node, before, tintOf }: NodeCardProps): ReactElement {
   const { lines, omitted } = contentOf(model, node);
   const old = contentOf(model, before ?? node).lines.map((line) => JSON.stringify(line));
   const changes = lines.map((line) => !old.includes(JSON.stringify(line)));
@@ -50,7 +57,7 @@ export function NodeCard({ model, node, before }: NodeCardProps): ReactElement {
       </div>
       {lines.map((line, i) => (
         <div key={i} className="node-line" data-kind={line.kind} data-changed={changes[i]}>
-          {line.kind === 'election' ? drawElection(node.election) : drawLine(line)}
+          {line.kind === 'election' ? drawElection(node.election) : drawLine(line, tintOf)}
         </div>
       ))}
       {footer !== '' && <span className="node-footer">{footer}</span>}
@@ -74,8 +81,8 @@ function drawElection(election: Election): ReactElement {
   );
 }
 
-function drawLine(line: CardLine): ReactNode {
-  if (line.kind === 'value') return drawValue(line.value);
+function drawLine(line: CardLine, tintOf: TintOf): ReactNode {
+  if (line.kind === 'value') return drawValue(line.value, tintOf);
   if (line.kind !== 'pods') return <span>{line.text}</span>;
   return (
     <>
@@ -96,7 +103,20 @@ const drawKey = (key: string): ReactElement => (
   </span>
 );
 
-function drawValue({ key, text, kind, stale }: StageValue): ReactNode {
+/** Each sibling has its own tint. */
+function drawTinted(stored: StageValue, tintOf: TintOf): ReactNode {
+  const versions = tintedValuesOf(stored);
+  if (versions.length === 0) return stored.text;
+  return versions.map((version, i) => (
+    <Fragment key={i}>
+      {i > 0 && ' | '}
+      <span {...tintProps([version], tintOf)}>{formatStoredValue(version, MAX_VALUE_WIDTH) || 'empty'}</span>
+    </Fragment>
+  ));
+}
+
+function drawValue(value: StageValue, tintOf: TintOf): ReactNode {
+  const { key, text, kind, stale } = value;
   const tag = stale ? 'stale' : kind === 'pending' || kind === 'hint' || kind === 'lost' ? kind : undefined;
   return (
     <>
@@ -105,7 +125,7 @@ function drawValue({ key, text, kind, stale }: StageValue): ReactNode {
         {kind === 'desired' ? ' desired ' : kind === 'pods' ? ': ' : ' = '}
       </span>
       <span className="node-value" data-tag={tag}>
-        {kind === 'pods' ? countPods(text) : text}
+        {kind === 'pods' ? countPods(text) : drawTinted(value, tintOf)}
       </span>
       {tag !== undefined && <ValueTag tag={tag} />}
     </>
