@@ -128,3 +128,42 @@ it.each(['no-preference', 'reduce'] as const)('plays an operation briefly unless
   expect(await page.locator('.log-number').allTextContents()).toEqual(['4', '5', '6']);
   expect(await page.locator('textarea:focus').count()).toBe(1);
 });
+
+/** Solves the first level with the page's animation stopped before its first frame. */
+async function solveWithoutFrames(): Promise<Page> {
+  const page = await openPage(await exportChapter(HOSTED), { reducedMotion: 'no-preference' });
+  await page.locator('.cluster-node').first().waitFor();
+  await page.evaluate(`{
+    const request = requestAnimationFrame;
+    window.requestAnimationFrame = (draw) => request((now) => draw(window.isMoving ? now : 0));
+  }`);
+  await page.keyboard.type('set x pear\n');
+  await page.locator('.cluster-stage[data-playing=true]').waitFor();
+  return page;
+}
+
+it('ticks a box and says "solved" only when the picture gets there', async () => {
+  const page = await solveWithoutFrames();
+  expect(await page.locator('.checklist-open').count()).toBe(1);
+  expect(await page.locator('.book').innerText()).not.toMatch(/Solved|1 of 2|replaces the value|Continue/);
+  expect(await prompt(page).getAttribute('placeholder')).not.toContain('continue');
+  await page.evaluate('window.isMoving = true');
+  await page.getByText('✓ Solved.').waitFor();
+  expect(await page.locator('.checklist-open').count()).toBe(0);
+  expect(await page.locator('.node-value').first().innerText()).toBe('pear');
+});
+
+it.each(['read x', 'show'])('shows the result as soon as the next command is entered: %s', async (command) => {
+  const page = await solveWithoutFrames();
+  await page.keyboard.type(`${command}\n`);
+  await page.getByText('✓ Solved.').waitFor();
+});
+
+it('saves the result and lets Enter continue while the picture plays', async () => {
+  const page = await solveWithoutFrames();
+  const other = await page.context().newPage();
+  await other.goto(page.url());
+  await other.getByText('1 of 2 solved').waitFor();
+  await page.keyboard.press('Enter');
+  await title(page, 'Level 2 Plum').waitFor();
+});

@@ -1,5 +1,6 @@
 import { type ReactElement, useMemo, useSyncExternalStore } from 'react';
 import { BookContext } from './book-context.ts';
+import { BriefPlayProvider } from './figures/brief-play.tsx';
 import { BookLayout } from './layout/book-layout.tsx';
 import { EmbeddedPlayer } from './layout/embedded-player.tsx';
 import type { PageData } from './page-data.ts';
@@ -25,7 +26,9 @@ function SavedBook({ data, store }: Pick<OpenBook, 'store'> & { readonly data: P
   const saved = useSavedProgress(store, data);
   return (
     <SavedProgressContext.Provider value={saved}>
-      <BookLayout title={data.title} hasLanding={data.builtIn} storageWarning={saved.warning} />
+      <BriefPlayProvider>
+        <BookLayout title={data.title} hasLanding={data.builtIn} storageWarning={saved.warning} />
+      </BriefPlayProvider>
     </SavedProgressContext.Provider>
   );
 }

@@ -1,5 +1,5 @@
 // biome-ignore-all lint/suspicious/noArrayIndexKey: the listed elements have no state
-import { type ReactElement, useRef } from 'react';
+import { type ReactElement, useContext, useRef } from 'react';
 import type { BookState } from '../../../reader/controller/book-state.ts';
 import { buildBookClusterModel } from '../../../reader/format/cluster-model.ts';
 import { renderPodCounts } from '../../../reader/format/write-status.ts';
@@ -24,12 +24,12 @@ import { Icon } from '../layout/icon.tsx';
 import { PlayTitle } from '../output/play-output.tsx';
 import { StyledLine } from '../output/styled-line.tsx';
 import { useReducedMotion } from '../state/use-animation.ts';
+import { BriefPlayContext } from './brief-play.tsx';
 import { ClusterGraph } from './cluster-graph.tsx';
 import { type ClusterPicture, playedPicture, stillPicture } from './cluster-picture.ts';
 import { LogGridFigure } from './log-grid-figure.tsx';
 import { PlayerControls } from './player-controls.tsx';
 import { RecentHistory } from './recent-history.tsx';
-import { useBriefPlay } from './use-brief-play.ts';
 import '../styles/cluster.css';
 
 interface ClusterFigureProps extends Pick<ClusterViewProps, 'isPlain'> {
@@ -63,7 +63,7 @@ interface ClusterViewProps {
   readonly snapshot: ClusterSnapshot | undefined;
   /** True to leave out the clock, logs, terms, elections and other internals. */
   readonly isPlain?: boolean;
-  /** True to leave out the clock, to play each operation briefly, and to offer a write as a pattern. */
+  /** True to leave out the clock, and to offer a write as a pattern. */
   readonly isLevel?: boolean;
   readonly onCommand: (line: string) => void;
 }
@@ -74,7 +74,7 @@ export function ClusterView({ state, snapshot, isPlain = false, isLevel = false,
   const reducedMotion = useReducedMotion();
   const plain = isPlain ? { explainedTerms: new Set<string>() } : undefined;
   const target = snapshot && buildBookClusterModel(snapshot.overview, { ...diagramOptions(state, snapshot), ...plain });
-  const brief = useBriefPlay(isLevel);
+  const brief = useContext(BriefPlayContext);
   const played = player ?? (brief === 'pending' ? undefined : brief);
   const drawn = useRef<ClusterPicture>(undefined);
   if (played !== undefined)

@@ -4,6 +4,7 @@ import { hasLevelLayout } from '../../../reader/controller/book-state.ts';
 import { hasSkills } from '../../../reader/practice/skills.ts';
 import { formatChapterProgress } from '../../../reader/wording/header.ts';
 import { useBook } from '../book-context.ts';
+import { usePicturedState } from '../figures/brief-play.tsx';
 import { showsLevel } from '../state/page-state.ts';
 import { currentHash } from '../state/scene-links.ts';
 import { IconButton } from './icon-button.tsx';
@@ -16,7 +17,8 @@ interface Props {
 }
 
 export function BookHeader({ title, hasLanding, hasSidebar }: Props): ReactElement {
-  const { state, dispatch } = useBook();
+  const { dispatch } = useBook();
+  const state = usePicturedState();
   const isReading = state.view === 'text';
   const countsChapter = state.activity.kind === 'chapter' && !hasLevelLayout(state) && state.reading.route === undefined;
   const open = (overlay: Overlay) => (): void => dispatch({ type: 'open-overlay', overlay });

@@ -2,7 +2,7 @@
 import { type ReactElement, useEffect, useRef } from 'react';
 import { nextEnterAction } from '../../../reader/state/navigation.ts';
 import { revealedParts } from '../../../reader/state/reader-state.ts';
-import { useBook } from '../book-context.ts';
+import { usePicturedState } from '../figures/brief-play.tsx';
 import { ClusterFigure } from '../figures/cluster-figure.tsx';
 import { latestResult } from '../parts/latest-result.ts';
 import { NextStep } from '../parts/next-step.tsx';
@@ -16,7 +16,7 @@ import '../styles/level.css';
 
 /** A level fills the window: the goal, a large picture, and a prompt that has the focus. */
 export function LevelPage(): ReactElement {
-  const { state } = useBook();
+  const state = usePicturedState();
   const { reading, panel, player } = state;
   const scene = reading.scenes[reading.scene];
   const parts = revealedParts(reading);

@@ -5,7 +5,7 @@ import { hasLevelLayout } from '../../../reader/controller/book-state.ts';
 import type { ExercisePart } from '../../../reader/state/page-parts.ts';
 import { takesCommands } from '../../../reader/state/page-parts.ts';
 import { currentInteractivePart, exerciseViewOf, revealedParts } from '../../../reader/state/reader-state.ts';
-import { useBook } from '../book-context.ts';
+import { usePicturedState } from '../figures/brief-play.tsx';
 import { LiteralWords } from '../literals.tsx';
 import { Markdown } from '../markdown.tsx';
 import { showsLevel } from '../state/page-state.ts';
@@ -22,7 +22,7 @@ function wordsToType({ exercise, interaction: { cluster } }: ExercisePart): read
 
 /** Draws the view of any exercise. */
 export function ExerciseCard({ part, isOpen }: { readonly part: ExercisePart; readonly isOpen: boolean }): ReactNode {
-  const { state } = useBook();
+  const state = usePicturedState();
   const { reading } = state;
   const { title, question, parts, problem, actions } = exerciseViewOf(reading, part, 'pointer');
   const isLevel = showsLevel(state);

@@ -2,7 +2,7 @@ import type { ReactNode } from 'react';
 import type { PagePart } from '../../../reader/state/page-parts.ts';
 import { currentInteractivePart, isPartFinished } from '../../../reader/state/reader-state.ts';
 import { LABELS } from '../../../reader/wording/labels.ts';
-import { useBook } from '../book-context.ts';
+import { usePicturedState } from '../figures/brief-play.tsx';
 import { Prose } from '../markdown.tsx';
 import { Blocks } from '../output/blocks.tsx';
 import { Background } from './background.tsx';
@@ -13,7 +13,7 @@ import { ExerciseCard } from './exercise-card.tsx';
 import { Feedback } from './feedback.tsx';
 
 export function PartView({ part }: { readonly part: PagePart }): ReactNode {
-  const { reading } = useBook().state;
+  const { reading } = usePicturedState();
   const current = reading.selectedRun === undefined ? currentInteractivePart(reading) : undefined;
   const isOpen = current === part && !isPartFinished(reading, current);
   switch (part.kind) {

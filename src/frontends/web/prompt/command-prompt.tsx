@@ -5,6 +5,7 @@ import { headerSnapshot } from '../../../reader/wording/header.ts';
 import { nextStepButton } from '../../../reader/wording/next-step.ts';
 import { exerciseSuggestions, levelCommands } from '../../../reader/wording/suggestions.ts';
 import { useBook } from '../book-context.ts';
+import { usePicturedState } from '../figures/brief-play.tsx';
 import { showsLevel } from '../state/page-state.ts';
 import { CommandButtons } from './command-buttons.tsx';
 import { useCommandEditor } from './use-command-editor.ts';
@@ -28,6 +29,7 @@ export function CommandPrompt({ ref }: { readonly ref?: Ref<PromptHandle> | unde
   useImperativeHandle(ref, () => ({ pick, focus: () => editor.field.current?.focus({ preventScroll: true }) }));
   // Enter never leaves a level that is still open.
   const canContinue = isLevel && editor.text === '' && nextStepButton(state)?.passes === false;
+  const looksFinished = nextStepButton(usePicturedState())?.passes === false;
   const handleKey = (event: KeyboardEvent): void => {
     if (canContinue && event.key === 'Enter' && !event.repeat) {
       event.preventDefault();
@@ -48,7 +50,7 @@ export function CommandPrompt({ ref }: { readonly ref?: Ref<PromptHandle> | unde
           ref={editor.field}
           aria-label="Command"
           aria-describedby={helpId}
-          placeholder={canContinue ? 'Press Enter to continue' : 'Type a command, or help'}
+          placeholder={canContinue && looksFinished ? 'Press Enter to continue' : 'Type a command, or help'}
           rows={Math.min(MAX_ROWS, editor.text.split('\n').length)}
           wrap="off"
           autoCapitalize="none"

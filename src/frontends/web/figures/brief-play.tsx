@@ -1,8 +1,9 @@
-import { useCallback, useEffect, useState } from 'react';
+import { createContext, type ReactElement, type ReactNode, useCallback, useContext, useEffect, useRef, useState } from 'react';
 import type { CommandLogEntry } from '../../../reader/controller/book-state.ts';
 import { openPlayer, type PlayerState, TRAVEL_MS, tickPlayer } from '../../../reader/playback/player.ts';
 import type { Play } from '../../../view/view-model.ts';
 import { useBook } from '../book-context.ts';
+import { type PageState, showsLevel } from '../state/page-state.ts';
 import { useReducedMotion, useTicks } from '../state/use-animation.ts';
 
 /** `pending` while the messages are being found, when the picture must not show the result yet. */
@@ -15,11 +16,9 @@ function asOneStep(play: Play): Play {
 }
 
 /** Plays the latest command once if it is an operation. The book's state is not involved, so typing goes on. */
-export function useBriefPlay(isEnabled: boolean): BriefPlay {
+function useBriefPlay(latest: CommandLogEntry | undefined): BriefPlay {
   const { state, jobs } = useBook();
   const { panel, running } = state;
-  const reducedMotion = useReducedMotion();
-  const latest = isEnabled && !reducedMotion ? panel.log.findLast(({ command }) => command !== undefined) : undefined;
   const n = latest && panel.snapshot?.operations.findLast(({ id }) => latest.numbers?.includes(id))?.id;
   const [shown, setShown] = useState<{ readonly entry?: CommandLogEntry | undefined; readonly player?: PlayerState | undefined }>({
     entry: latest,
@@ -43,4 +42,33 @@ export function useBriefPlay(isEnabled: boolean): BriefPlay {
   useTicks(shown.player !== undefined, tick);
   if (isPending) return 'pending';
   return shown.entry === latest ? shown.player : undefined;
+}
+
+export const BriefPlayContext = createContext<BriefPlay>(undefined);
+/** While an operation is played briefly, the state from before it. */
+const EarlierStateContext = createContext<PageState | undefined>(undefined);
+
+/** Plays the operations of a level. */
+export function BriefPlayProvider({ children }: { readonly children: ReactNode }): ReactElement {
+  const { state } = useBook();
+  const isEnabled = !useReducedMotion() && showsLevel(state);
+  const latest = isEnabled ? state.panel.log.findLast(({ command }) => command !== undefined) : undefined;
+  const brief = useBriefPlay(latest);
+  const rendered = useRef({ latest, state, earlier: state });
+  const earlier = rendered.current.latest === latest ? rendered.current.earlier : rendered.current.state;
+  rendered.current = { latest, state, earlier };
+  const isSameLevel = earlier.reading.scenes[earlier.reading.scene] === state.reading.scenes[state.reading.scene];
+  const isBehind = brief !== undefined && state.player === undefined && isSameLevel;
+  return (
+    <BriefPlayContext value={brief}>
+      <EarlierStateContext value={isBehind ? earlier : undefined}>{children}</EarlierStateContext>
+    </BriefPlayContext>
+  );
+}
+
+/** The state without the results that the picture has yet to reach. It is for display: input acts on the real state. */
+export function usePicturedState(): PageState {
+  const { state } = useBook();
+  const earlier = useContext(EarlierStateContext);
+  return earlier === undefined ? state : { ...state, reading: earlier.reading, progress: earlier.progress };
 }
