@@ -1,0 +1,67 @@
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { buildStageModel } from '../../src/view/cluster/stage-model.ts';
+import { matchCarriedValues, TINT_COUNT, TintRegistry, tintedValuesOf } from '../../src/view/cluster/value-tints.ts';
+import { executeVerbatim, openSeededSession } from '../harness/session-scripts.ts';
+import { systems } from '../harness/systems.ts';
+
+/** The messages of every `play` in a script, each with the values whose tints it has. */
+function playedMessages(system: string, script: string) {
+  const plays = executeVerbatim(openSeededSession(system, 1), script).flatMap(({ rows }) => rows.flatMap(({ play }) => play ?? []));
+  return plays.flatMap(({ before, steps }) => {
+    const models = [before, ...steps.map(({ cluster }) => cluster)].map((cluster) => buildStageModel(cluster));
+    return steps
+      .flatMap(({ messages }) => messages)
+      .map((message) => ({ ...message, values: matchCarriedValues(message, models).map(({ value }) => value) }));
+  });
+}
+
+const replicatedValues = (system: string, script: string) =>
+  playedMessages(system, script).flatMap(({ from, to, values }) => ([from, to].includes('you') ? [] : values));
+
+describe('the values on messages', () => {
+  const stores = systems.filter(({ name, operations }) => name !== 'kubernetes' && operations.some(({ verb }) => verb === 'set'));
+  it.each(stores.map(({ name }) => name))('%s: a write spreads, and a read returns it', (system) => {
+    expect(replicatedValues(system, 'set x apple; settle; set x pear; play; settle; play')).toContain('pear');
+    expect(playedMessages(system, 'set x pear; settle; read x; play').findLast(({ to }) => to === 'you')?.values).toContain('pear');
+  });
+
+  it.each(['cassandra', 'dynamo', 'kafka', 'redis-active-active', 'riak'])('%s: an element stands for the new collection', (system) => {
+    expect(replicatedValues(system, 'append l fig; settle; append l kiwi; play; settle; play')).toContainEqual(['fig', 'kiwi']);
+  });
+
+  it.each(['dynamodb', 'mongodb', 'postgresql', 'redis-active-active'])('%s: an increment is not the earlier total', (system) => {
+    const messages = playedMessages(system, 'add n 7; settle; add n 7; play');
+    expect(messages).not.toEqual([]);
+    expect(messages.flatMap(({ values }) => values.map(String))).not.toContain('7');
+  });
+
+  it('a workload spreads through the control plane', () => {
+    expect(replicatedValues('kubernetes', 'apply shop replicas=2; play')).toContain('2');
+  });
+
+  it('a digest has no value', () => {
+    const messages = playedMessages('cassandra', 'set x pear; settle; read x level=all; play');
+    expect(messages.find(({ label }) => label === 'digest')?.values).toEqual([]);
+  });
+});
+
+it('a lost value has no tint', () => {
+  expect(tintedValuesOf({ key: 'x', text: '1', versions: ['1'], kind: 'lost', stale: false })).toEqual([]);
+});
+
+it('values in view together never share a tint, and keep theirs while they stay in view', () => {
+  fc.assert(
+    fc.property(fc.array(fc.uniqueArray(fc.nat(20), { maxLength: TINT_COUNT })), (views) => {
+      const registry = new TintRegistry();
+      let earlier = new Map();
+      for (const view of views) {
+        const tintOf = registry.assign(view.map((value) => ({ key: 'x', value })));
+        const tints = new Map(view.map((value) => [value, tintOf({ key: 'x', value })]));
+        expect(new Set([undefined, ...tints.values()]).size).toBe(view.length + 1);
+        for (const [value, tint] of tints) expect(tint).toBe(earlier.get(value) ?? tint);
+        earlier = tints;
+      }
+    }),
+  );
+});
