@@ -20,7 +20,8 @@ const replicatedValues = (system: string, script: string) =>
   playedMessages(system, script).flatMap(({ from, to, values }) => ([from, to].includes('you') ? [] : values));
 
 describe('the values on messages', () => {
-  const stores = systems.filter(({ name, operations }) => name !== 'kubernetes' && operations.some(({ verb }) => verb === 'set'));
+  // Kubernetes has no `set`, rdbms has one node, and CouchDB replicates on request.
+  const stores = systems.filter(({ name }) => !['kubernetes', 'rdbms', 'couchdb'].includes(name));
   it.each(stores.map(({ name }) => name))('%s: a write spreads, and a read returns it', (system) => {
     expect(replicatedValues(system, 'set x apple; settle; set x pear; play; settle; play')).toContain('pear');
     expect(playedMessages(system, 'set x pear; settle; read x; play').findLast(({ to }) => to === 'you')?.values).toContain('pear');
@@ -34,6 +35,10 @@ describe('the values on messages', () => {
     const messages = playedMessages(system, 'add n 7; settle; add n 7; play');
     expect(messages).not.toEqual([]);
     expect(messages.flatMap(({ values }) => values.map(String))).not.toContain('7');
+  });
+
+  it('CouchDB replicates the latest revision', () => {
+    expect(replicatedValues('couchdb', 'set x apple; replicate a b; set x pear; replicate a b; play')).toEqual(['pear']);
   });
 
   it('a workload spreads through the control plane', () => {

@@ -29,6 +29,9 @@ export function isCart(value: StoredValue): value is StringSet {
   return value instanceof StringSet;
 }
 
+/** See `Program.decodeValues`. */
+export const decodeCart = (part: object): object | undefined => (part instanceof StringSet ? { value: toClientValue(part) } : undefined);
+
 /** Semantic reconciliation of shopping carts (Dynamo, section 4.4): the union of their items. */
 function unionOf(carts: readonly StoredValue[]): StringSet {
   return carts.filter(isCart).reduce((all, cart) => all.union(cart), StringSet.EMPTY);

@@ -58,6 +58,8 @@ export const couchdb: System = {
     client: { name: 'client', process: couchdbClient, timers: clientTimers },
     periodUs: 15_000_000,
     describe: describeMessage,
+    // Only the leaves of a revision tree are current values.
+    decodeValues: (part) => ('leaves' in part ? { leaves: part.leaves } : undefined),
   },
   configure,
   inspect,

@@ -3,7 +3,7 @@ import { quorumClientRules } from '../../protocols/quorum/client.ts';
 import { describeQuorumMessage } from '../../protocols/quorum/message-labels.ts';
 import { primaryReplicasOf } from '../../protocols/quorum/preference-list.ts';
 import { quorumRules } from '../../protocols/quorum/rules.ts';
-import { formatValueOrCart, toReadResult } from '../../protocols/quorum/shopping-cart.ts';
+import { decodeCart, formatValueOrCart, toReadResult } from '../../protocols/quorum/shopping-cart.ts';
 import { type QuorumMessage, quorumTimers } from '../../protocols/quorum/types.ts';
 import { formatDottedVector, formatVersionVector, intersectVectors, writerContextOf } from '../../protocols/version-vector.ts';
 import { SYSTEM_CATALOG } from '../catalog.ts';
@@ -49,6 +49,7 @@ export const dynamo: System = {
     client: { name: 'client', process: dynamoClient, timers: clientTimers },
     periodUs: 1_000_000,
     describe: describeMessage,
+    decodeValues: decodeCart,
   },
   configure,
   inspect: (machine, _config, _all, _nowUs, filter) => inspectQuorumNode(machine, 'dynamo', filter, toValueView),

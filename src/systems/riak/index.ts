@@ -5,7 +5,7 @@ import { quorumClientRules } from '../../protocols/quorum/client.ts';
 import { describeQuorumMessage } from '../../protocols/quorum/message-labels.ts';
 import { primaryReplicasOf } from '../../protocols/quorum/preference-list.ts';
 import { quorumRules } from '../../protocols/quorum/rules.ts';
-import { formatValueOrCart, type StoredValue, toClientValue, toReadResult } from '../../protocols/quorum/shopping-cart.ts';
+import { decodeCart, formatValueOrCart, type StoredValue, toClientValue, toReadResult } from '../../protocols/quorum/shopping-cart.ts';
 import { type QuorumMessage, quorumTimers } from '../../protocols/quorum/types.ts';
 import { formatActor, formatVersionVector } from '../../protocols/version-vector.ts';
 import { SYSTEM_CATALOG } from '../catalog.ts';
@@ -70,7 +70,7 @@ export const riak: System = {
     client: { name: 'client', process: riakClient, timers: clientTimers },
     periodUs: 15_000_000,
     describe: describeMessage,
-    decodeValues: (part) => (part instanceof DottedCrdt ? [{ value: crdtValueOf(part) }, ...siblingsOf(part)] : undefined),
+    decodeValues: (part) => (part instanceof DottedCrdt ? [{ value: crdtValueOf(part) }, ...siblingsOf(part)] : decodeCart(part)),
   },
   configure,
   inspect: (machine, config, _all, _nowUs, filter) =>
