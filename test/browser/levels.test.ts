@@ -1,19 +1,12 @@
-import { readFileSync } from 'node:fs';
 import type { Locator, Page } from 'playwright-core';
 import { expect, it } from 'vitest';
-import { parseLesson } from '../../src/book/parse/lesson.ts';
 import { seriousFindings } from './accessibility.ts';
 import { exportChapter, exportPage, LAPTOP, openPage, PHONE, pickFromNodeMenu, waitUntilReady } from './harness.ts';
+import { SOLUTIONS } from './level-solutions.ts';
 
 const WIDE = { width: 1366, height: 768 };
 /** axe-core is slow, and the levels share their markup. */
 const AUDIT_EVERY = 3;
-
-const source = readFileSync(new URL('../../chapters/workshops/levels.md', import.meta.url), 'utf8');
-const SOLUTIONS = (parseLesson(source, 'levels.md').chapter?.sections ?? [])
-  .flatMap(({ blocks }) => blocks)
-  .flatMap((block) => (block.kind === 'exercise' && block.exercise.kind === 'do' ? [block.exercise.solution] : []))
-  .map((lines) => lines.flatMap(({ statements }) => statements.map(({ text }) => text)));
 
 const level = (title: string, value: string): string => `## ${title}
 

@@ -56,9 +56,10 @@ it.each([LAPTOP, PHONE])('gives a diagram room at $width px, keeps its headings 
   await run(page, 'crash a; wait 3s; diagram');
   const log = page.getByRole('log');
   await button(page, 'Show the cluster').waitFor();
-  const { y, height } = await log.boundingBox();
+  const scrollingArea = viewport === PHONE ? page.locator('.cluster-panel-body') : log;
+  const { y, height } = await scrollingArea.boundingBox();
   expect(height).toBeGreaterThan(300);
-  await log.evaluate((element) => element.scrollBy(0, 300));
+  await scrollingArea.evaluate((element) => element.scrollBy(0, 300));
   await expect.poll(async () => Math.abs((await log.locator('.figure-heading').boundingBox()).y - y)).toBeLessThan(1);
   expect(await log.locator('.figure-heading').textContent()).not.toContain('★');
 

@@ -1,6 +1,7 @@
 import { type ReactElement, type RefObject, useEffect, useId, useLayoutEffect, useRef, useState } from 'react';
 import { useBook } from '../book-context.ts';
 import { ClusterFigure } from '../figures/cluster-figure.tsx';
+import { COMPACT_WINDOW } from '../parts/viewport.ts';
 import { SandboxPanel } from '../prompt/sandbox-panel.tsx';
 import { useMediaQuery } from '../state/use-media-query.ts';
 import { ErrorBoundary } from './error-boundary.tsx';
@@ -29,6 +30,7 @@ export function ClusterPanel(): ReactElement {
   const activity = panel.log.at(-1) ?? reading.selectedRun;
   useEffect(() => setExpanded(activity !== undefined || body.current?.contains(document.activeElement) === true), [activity]);
   const hasColumns = useMediaQuery(isPlayground ? `(width >= 60rem), ${SMALL_LANDSCAPE}` : SMALL_LANDSCAPE);
+  const isCompact = useMediaQuery(COMPACT_WINDOW) && !hasColumns && state.player === undefined;
   const [isFolded, unfold] = useFoldedDiagram(body, expanded, hasColumns);
   return (
     <aside className="cluster-panel" aria-label={isPlayground ? 'Playground' : 'Cluster and prompt'}>
@@ -48,6 +50,7 @@ export function ClusterPanel(): ReactElement {
         translate="no"
         className={isPlayground ? 'cluster-panel-body playground' : 'cluster-panel-body'}
         data-columns={hasColumns}
+        data-compact={isCompact}
       >
         {isPlayground && (
           <h1 className="visually-hidden" tabIndex={-1}>
@@ -69,7 +72,7 @@ export function ClusterPanel(): ReactElement {
           </ErrorBoundary>
         </div>
         <ErrorBoundary resetKey={link ?? panel}>
-          <SandboxPanel />
+          <SandboxPanel isCompact={isCompact} />
         </ErrorBoundary>
       </div>
     </aside>
@@ -90,6 +93,9 @@ function useFoldedDiagram(body: RefObject<HTMLElement | null>, expanded: boolean
   useLayoutEffect(() => {
     const height = body.current?.querySelector<HTMLElement>('.log-entry:last-child')?.offsetHeight ?? 0;
     body.current?.style.setProperty('--output-height', `${Math.min(height, isSmall ? TALL_OUTPUT : MAX_RESERVED)}px`);
+    // The drawer grows to hold the whole answer. Its height is set on the root, as the text needs it too.
+    const logHeight = body.current?.querySelector('[data-compact=true] .command-log')?.clientHeight ?? 0;
+    document.documentElement.style.setProperty('--answer-height', `${logHeight}px`);
     setFolded(isSmall && height > TALL_OUTPUT);
   }, [body, latest, isSmall, expanded]);
   const unfold = (): void => {

@@ -1,4 +1,5 @@
 // biome-ignore-all lint/suspicious/noArrayIndexKey: the parts are never reordered
+
 import { type ReactElement, useEffect, useRef } from 'react';
 import { nextEnterAction } from '../../../reader/state/navigation.ts';
 import { revealedParts } from '../../../reader/state/reader-state.ts';
@@ -7,9 +8,10 @@ import { ClusterFigure } from '../figures/cluster-figure.tsx';
 import { latestResult } from '../parts/latest-result.ts';
 import { NextStep } from '../parts/next-step.tsx';
 import { PartView } from '../parts/part-view.tsx';
-import { isKeyboardTaken } from '../parts/viewport.ts';
+import { COMPACT_WINDOW, followResizes, isKeyboardTaken } from '../parts/viewport.ts';
 import type { PromptHandle } from '../prompt/command-prompt.tsx';
 import { SandboxPanel } from '../prompt/sandbox-panel.tsx';
+import { useMediaQuery } from '../state/use-media-query.ts';
 import { ErrorBoundary } from './error-boundary.tsx';
 import { SceneHeading } from './scene-heading.tsx';
 import '../styles/level.css';
@@ -22,8 +24,21 @@ export function LevelPage(): ReactElement {
   const parts = revealedParts(reading);
   const isOpen = nextEnterAction(reading).action === 'exercise';
   const hasPlayer = player !== undefined;
+  const isCompact = useMediaQuery(COMPACT_WINDOW) && !hasPlayer;
+  const level = useRef<HTMLDivElement>(null);
   const goal = useRef<HTMLElement>(null);
   const prompt = useRef<PromptHandle>(null);
+
+  // biome-ignore lint/correctness/useExhaustiveDependencies: each level starts at its top
+  useEffect(() => {
+    const column = level.current;
+    if (column === null) return undefined;
+    // The diagram loads later, and on a phone it must not push the goal's buttons out of view.
+    return followResizes([...column.children], () => {
+      column.scrollTo({ top: 0 });
+      goal.current?.scrollIntoView({ block: 'nearest' });
+    });
+  }, [scene]);
 
   // biome-ignore lint/correctness/useExhaustiveDependencies: each of these may remove the focused button
   useEffect(() => {
@@ -41,7 +56,7 @@ export function LevelPage(): ReactElement {
   }, []);
 
   return (
-    <div className="level" data-open={isOpen}>
+    <div ref={level} className="level" data-open={isOpen} data-compact={isCompact}>
       <SceneHeading />
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it */}
       <section ref={goal} className="level-goal" aria-label="Goal" tabIndex={0}>
@@ -57,7 +72,7 @@ export function LevelPage(): ReactElement {
           <ClusterFigure onPick={(command) => prompt.current?.pick(command)} />
         </ErrorBoundary>
       </div>
-      <SandboxPanel prompt={prompt} />
+      <SandboxPanel prompt={prompt} isCompact={isCompact} />
       <div className="visually-hidden" aria-live="polite" aria-atomic="true">
         {latestResult(reading)?.text ?? `${scene?.number} ${scene?.title}`}
       </div>

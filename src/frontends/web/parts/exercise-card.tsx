@@ -40,7 +40,7 @@ export function ExerciseCard({ part, isOpen }: { readonly part: ExercisePart; re
       {isOpen && (actions.length > 0 || isLevel) && (
         <div className="part-actions">
           {takesCommands(part) && !isLevel && (
-            <button type="button" className="button primary" onClick={focusPrompt}>
+            <button type="button" className="button primary to-prompt" onClick={focusPrompt}>
               Go to the prompt
             </button>
           )}

@@ -71,7 +71,7 @@ export function ExercisePartView({ part, isOpen, isCurrent, isLast }: ExercisePa
       );
     case 'commands':
       if (part.isSolved) return <Feedback correct>✓ Solved.</Feedback>;
-      return isOpen && !showsLevel(state) ? <p className="part-note">Type your commands at the prompt.</p> : null;
+      return isOpen && !showsLevel(state) ? <p className="part-note to-prompt">Type your commands at the prompt.</p> : null;
     case 'attempts':
       return <Blocks blocks={[attemptsTable(part)]} />;
     case 'time-axes':

@@ -3,7 +3,7 @@ import { currentSearchHit } from '../../../reader/controller/navigation.ts';
 import { revealedParts } from '../../../reader/state/reader-state.ts';
 import { useBook } from '../book-context.ts';
 import type { PartResult } from './latest-result.ts';
-import { isKeyboardTaken, readingArea, scrollPageBy } from './viewport.ts';
+import { followResizes, isKeyboardTaken, readingArea, scrollPageBy } from './viewport.ts';
 
 /** The share of the reading area that stays above new feedback, for the question and its result. */
 const CONTEXT_SHARE = 0.45;
@@ -37,13 +37,7 @@ export function useFollowReading(page: RefObject<HTMLElement | null>, result: Pa
     const element = partElement(root, index);
     if (root === null || element === undefined || part === undefined || staysPut) return;
     // Results load and play after their part appears, so follow until the reader takes over.
-    const observer = new ResizeObserver(() => scrollToShow(root, element, resultText !== undefined));
-    const stop = new AbortController();
-    observer.observe(root);
-    stop.signal.addEventListener('abort', () => observer.disconnect());
-    for (const type of ['wheel', 'pointerdown', 'keydown', 'resize'])
-      window.addEventListener(type, () => stop.abort(), { capture: true, passive: true, signal: stop.signal });
-    return () => stop.abort();
+    return followResizes([root], () => scrollToShow(root, element, resultText !== undefined));
   }, [page, part, index, staysPut, resultText]);
 
   // Answering removes or disables the focused control, so focus moves to the last part.

@@ -7,9 +7,13 @@ export function useUncoveredExercise(page: RefObject<HTMLElement | null>): void 
     let previous = readingArea();
     const observer = new ResizeObserver(() => {
       const area = readingArea();
-      const card = page.current?.querySelector('.part:has(+ .next-step) > .exercise-card')?.getBoundingClientRect();
-      if (area.bottom < previous.bottom && card !== undefined && card.top < previous.bottom)
-        scrollPageBy(Math.max(0, Math.min(card.top - area.top, card.bottom - area.bottom)));
+      const card = page.current?.querySelector('.part:has(+ .next-step) > .exercise-card');
+      if (card && area.bottom < previous.bottom && card.getBoundingClientRect().top < previous.bottom) {
+        // If the card does not fit, its checklist and buttons matter more than its question.
+        const { top } = (card.querySelector('.checklist') ?? card).getBoundingClientRect();
+        const { bottom } = card.getBoundingClientRect();
+        scrollPageBy(Math.max(0, Math.min(top - area.top, bottom - area.bottom)));
+      }
       previous = area;
     });
     observer.observe(document.body);

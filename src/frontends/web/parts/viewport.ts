@@ -1,3 +1,6 @@
+/** A window that gets the layout of `compact.css`, except during a replay. */
+export const COMPACT_WINDOW = '(width < 48rem), (height < 30rem)';
+
 /** The part of the window that the header and the bottom panel leave uncovered. */
 export function readingArea(): { readonly top: number; readonly bottom: number } {
   const { scrollPaddingTop, scrollPaddingBottom } = getComputedStyle(document.documentElement);
@@ -6,6 +9,17 @@ export function readingArea(): { readonly top: number; readonly bottom: number }
 
 export function scrollPageBy(top: number): void {
   window.scrollBy({ top, behavior: matchMedia('(prefers-reduced-motion: reduce)').matches ? 'instant' : 'smooth' });
+}
+
+/** Calls `follow` whenever an element changes its size, until the reader takes over or the result is called. */
+export function followResizes(elements: readonly Element[], follow: () => void): () => void {
+  const observer = new ResizeObserver(follow);
+  for (const element of elements) observer.observe(element);
+  const stop = new AbortController();
+  stop.signal.addEventListener('abort', () => observer.disconnect());
+  for (const type of ['wheel', 'pointerdown', 'keydown', 'resize'])
+    window.addEventListener(type, () => stop.abort(), { capture: true, passive: true, signal: stop.signal });
+  return () => stop.abort();
 }
 
 export const isPageCovered = (): boolean => document.querySelector('dialog[open], [role=menu], .playground') !== null;

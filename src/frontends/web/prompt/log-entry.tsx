@@ -10,13 +10,14 @@ interface LogEntryProps {
   readonly entry: CommandLogEntry;
   /** True while a replay has yet to reach the entry's result. */
   readonly isHeld: boolean;
+  readonly isHidden: boolean;
 }
 
-export const LogEntry = memo(function LogEntry({ entry, isHeld }: LogEntryProps): ReactElement {
+export const LogEntry = memo(function LogEntry({ entry, isHeld, isHidden }: LogEntryProps): ReactElement {
   const { command, numbers = [], blocks, remark } = entry;
   const range = numbers.length > 1 ? `${numbers[0]}–${numbers.at(-1)}` : numbers[0];
   return (
-    <div className={isAdvice(entry) ? 'log-entry log-advice' : 'log-entry'}>
+    <div className={isAdvice(entry) ? 'log-entry log-advice' : 'log-entry'} hidden={isHidden}>
       {command !== undefined && (
         <div className="log-command">
           <span className="log-number" title={range === undefined ? undefined : `Command ${range}`}>

@@ -13,9 +13,16 @@ import { CopyLink } from './copy-link.tsx';
 import { RunningCommand } from './running-command.tsx';
 import { SystemMenu } from './system-menu.tsx';
 import '../styles/prompt.css';
+import '../styles/compact.css';
+
+interface SandboxPanelProps {
+  readonly prompt?: Ref<PromptHandle>;
+  /** True if the panel is part of its parent's scrolling column. */
+  readonly isCompact: boolean;
+}
 
 /** The reader's commands, their output and the prompt. */
-export function SandboxPanel({ prompt }: { readonly prompt?: Ref<PromptHandle> }): ReactElement {
+export function SandboxPanel({ prompt, isCompact }: SandboxPanelProps): ReactElement {
   const { state, dispatch } = useBook();
   const { link, panel, running } = state;
   const section = useRef<HTMLElement>(null);
@@ -56,10 +63,12 @@ export function SandboxPanel({ prompt }: { readonly prompt?: Ref<PromptHandle> }
           </button>
         </div>
       )}
-      <CommandLog log={(link ?? panel).log} heldFrom={firstUnplayedCommand(state)} />
-      {running !== undefined && <RunningCommand {...running} onCancel={() => dispatchAndFocusPrompt({ type: 'cancel-command' })} />}
-      {warning !== undefined && <p className="score-warning">{warning}</p>}
-      <CommandPrompt ref={prompt} />
+      <CommandLog log={(link ?? panel).log} heldFrom={firstUnplayedCommand(state)} isCompact={isCompact} />
+      <div className="prompt-area">
+        {running !== undefined && <RunningCommand {...running} onCancel={() => dispatchAndFocusPrompt({ type: 'cancel-command' })} />}
+        {warning !== undefined && <p className="score-warning">{warning}</p>}
+        <CommandPrompt ref={prompt} />
+      </div>
     </section>
   );
 }
