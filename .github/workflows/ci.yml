@@ -23,7 +23,9 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        os: [ubuntu-latest, macos-latest, windows-latest]
+        # Ubuntu has no firefox-esr package. This image comes with Chromium, Firefox and geckodriver,
+        # and its package of WebKit's driver has the name that .ci/install-browsers uses.
+        os: [ubuntu-24.04, macos-latest, windows-latest]
         node: ['20', 'lts/*']
     runs-on: ${{ matrix.os }}
     timeout-minutes: 60

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
 import { type Browser, chromium } from 'playwright-core';
+import { findOnPath } from './executables.ts';
 
 const NAMES = ['chromium', 'chromium-browser', 'google-chrome', 'google-chrome-stable', 'chrome.exe'];
 
@@ -11,8 +11,7 @@ export function findChromium(env: NodeJS.ProcessEnv = process.env): string {
     if (existsSync(configured)) return configured;
     throw new Error(`CHROMIUM_PATH is ${configured}, which does not exist. Correct it, or unset it to search PATH.`);
   }
-  const directories = (env['PATH'] ?? '').split(delimiter).filter(Boolean);
-  const found = NAMES.flatMap((name) => directories.map((directory) => join(directory, name))).find(existsSync);
+  const found = findOnPath(NAMES, env);
   if (found !== undefined) return found;
   throw new Error(
     'Chromium is not on PATH. Install it (on Debian: apt-get install chromium), or set CHROMIUM_PATH to a Chromium or Chrome executable.',
