@@ -89,11 +89,17 @@ describe('examples', () => {
     }
   });
 
-  it('the pieces of the first lesson pass `author check` together', async () => {
+  it('the first lesson and the files of `author new` pass `author check` without advice', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'cap-docs-'));
     onTestFinished(() => rm(folder, { recursive: true }));
-    writeFileSync(join(folder, 'talk.md'), examples('chapters/README.md', 'md').join('\n'));
-    expect(runNode([CLI_PATH, 'author', 'check', join(folder, 'talk.md')])).toContain('no problems');
+    const firstLesson = join(folder, 'talk.md');
+    writeFileSync(firstLesson, examples('chapters/README.md', 'md').join('\n'));
+    const starters = [join(folder, 'new.md'), join(folder, 'new.cap')];
+    for (const starter of starters) runNode([CLI_PATH, 'author', 'new', starter]);
+
+    const files = [firstLesson, ...starters];
+    const report = runNode([CLI_PATH, 'author', 'check', ...files]);
+    expect(report).toBe(files.map((file) => `${file}: no problems\n`).join(''));
   });
 
   it('only the stale read among the JSON histories is invalid', () => {
