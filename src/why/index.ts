@@ -7,16 +7,12 @@ export { explainOperation } from './explain-operation.ts';
 export { FactRecorder } from './facts/fact-recorder.ts';
 export type { NodeCondition } from './facts/node-conditions.ts';
 export { readingOf, sourcesOf } from './facts/reading.ts';
-export { lifeOf, type Reading, type RunFacts, type ShownValue, type Snapshot } from './facts/run-facts.ts';
-export type { WriteLife } from './facts/write-life.ts';
+export { lifeOf, type Reading, type ShownValue, type Snapshot } from './facts/run-facts.ts';
 export { concludeOperationReplay } from './operation-summary.ts';
-export type { Claim } from './text/claim.ts';
 export {
   type Clause,
-  type ClauseFacts,
   clause,
   commandsCitedBy,
-  condenseClauses,
   individualNodesIn,
   isSameClause,
   mergeClauses,
@@ -24,7 +20,6 @@ export {
   withNestedClauses,
 } from './text/clause.ts';
 export { describeSimulationStep } from './text/event-descriptions.ts';
-export { formatNameList } from './text/format.ts';
 export { formatClauseAsText, formatParagraph, type Naming, referToCommand } from './text/format-clause.ts';
 export { placeholdersOf } from './text/template.ts';
 export { TraceIndex } from './trace/trace-index.ts';

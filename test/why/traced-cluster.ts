@@ -172,7 +172,7 @@ export class TracedCluster {
       row,
       atUs: row === this.trace.length ? this.world.nowUs : this.trace.atUs(row),
       valuesOn: () => new Map(),
-      stalledStreams: [],
+      oddities: [],
     };
   }
 

@@ -19,10 +19,11 @@ const DAY_MS = 86_400_000;
 function prepareQuestion({ exercise }): void {
   const part = exercisePart(exercise);
   if (part.kind === 'run') runToCompletion(recordRun(openSession(), part));
-  else if (part.interaction.cluster !== undefined)
-    runToCompletion(
-      part.interaction.cluster.open(exercise, openSession, { state: 'open', attempts: 0, hints: 0, sawSolution: false }).start(),
-    );
+  else if (part.interaction.cluster !== undefined) {
+    const untried = { state: 'open', attempts: 0, hints: 0, sawSolution: false } as const;
+    const keepsSetup = true;
+    runToCompletion(part.interaction.cluster.open(exercise, openSession, untried, keepsSetup).start());
+  }
 }
 
 /**

@@ -165,7 +165,7 @@ describe('why names the causes of bad results', () => {
     let checked = 0;
     for (const template of templates) {
       const runner = new TemplateRunner(template, openSession, 1);
-      for (const combination of new SeededRandom(30, 'variants').shuffle(template.vary.combinations).slice(0, 2)) {
+      for (const combination of new SeededRandom(30, 'question').shuffle(template.vary.combinations).slice(0, 2)) {
         const usable = runToCompletion(runner.run(combination));
         if (!isUsable(usable)) continue;
         const { setup, command } = usable.variant;

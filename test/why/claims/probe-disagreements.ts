@@ -1,9 +1,9 @@
 import { runToCompletion } from '../../../src/core/run-to-completion.ts';
 import type { Session } from '../../../src/session/session.ts';
 import { createSessionState, replayCommand } from '../../../src/session/timeline.ts';
+import type { CopyState } from '../../../src/sim/copy-state.ts';
 import type { Machine } from '../../../src/sim/entities.ts';
 import { Trace } from '../../../src/sim/trace.ts';
-import type { CopyState } from '../../../src/systems/system.ts';
 import { compareCopy, isContradiction, type Verdict } from './check-claim.ts';
 import { findWrite, type ObservedCopy, observeCopy, writesTo } from './observed-copies.ts';
 import { replayOf } from './replay.ts';
