@@ -18,7 +18,7 @@ import { book, HeadlessReader } from './tui/headless-reader.ts';
 /** What each release's files contain, and how they were made. */
 const SAMPLES = [
   {
-    release: '4934a00c',
+    release: '0.3.0',
     bookPractice: [
       { right: 1, wrong: 1 },
       { right: 0, wrong: 1 },
@@ -29,7 +29,7 @@ const SAMPLES = [
     practiceFiles: ['practice.jsonl'],
   },
   {
-    release: '424b6a70',
+    release: '0.4.0',
     bookPractice: [
       { right: 0, wrong: 1 },
       { right: 1, wrong: 0 },
@@ -40,7 +40,7 @@ const SAMPLES = [
     practiceFiles: ['practice.jsonl', 'practice-design.jsonl'],
   },
   {
-    release: '6ff9e2de',
+    release: '0.5.0',
     bookPractice: [
       { right: 0, wrong: 1 },
       { right: 0, wrong: 1 },
@@ -51,7 +51,7 @@ const SAMPLES = [
     practiceFiles: ['practice.jsonl', 'practice-design.jsonl'],
   },
   {
-    release: '4facd75d',
+    release: '0.6.0',
     bookPractice: [{ right: 0, wrong: 1 }],
     lesson: { file: 'progress-193ad286.json', done: 2, written: { given: 0 }, resumesAt: 'Losing one node can lose acknowledged writes.' },
     lessonPracticeArgs: ['write-level', '--count', '2'],
@@ -249,7 +249,7 @@ describe.each(distinctPractice)('the practice JSON of $release', ({ release, pra
   });
 });
 
-describe.each(['424b6a70', '6ff9e2de', '4facd75d'])('the exports and reports of %s', (release) => {
+describe.each(['0.4.0', '0.5.0', '0.6.0'])('the exports and reports of %s', (release) => {
   beforeEach(() => copyRelease(release));
 
   function expectSuccess(...args: string[]): void {
@@ -320,8 +320,8 @@ describe.each(['424b6a70', '6ff9e2de', '4facd75d'])('the exports and reports of 
   });
 });
 
-describe('the level results of 6ff9e2de', () => {
-  beforeEach(() => copyRelease('6ff9e2de'));
+describe('the level results of 0.5.0', () => {
+  beforeEach(() => copyRelease('0.5.0'));
 
   const levelResults = (...path: string[]) => readJson(...path, 'progress.json').chapters.levels.exercises;
   const solvedOrSkipped = () =>
@@ -368,10 +368,10 @@ describe('the level results of 6ff9e2de', () => {
   });
 });
 
-describe('the guess in the lesson of 6ff9e2de', () => {
+describe('the guess in the lesson of 0.5.0', () => {
   it('gives its hint on request', async () => {
     const hint = 'Count the nodes that b can reach.';
-    const text = readFileSync(join(PROJECT_ROOT, 'test/compat/6ff9e2de/lesson.md'), 'utf8');
+    const text = readFileSync(join(PROJECT_ROOT, 'test/compat/0.5.0/lesson.md'), 'utf8');
     const reader = new HeadlessReader([parseLesson(text, 'lesson.md').chapter]);
     await reader.waitUntilIdle();
     await reader.advanceToQuestion();
@@ -382,8 +382,8 @@ describe('the guess in the lesson of 6ff9e2de', () => {
   });
 });
 
-describe('the class folder of 4facd75d', () => {
-  beforeEach(() => copyRelease('4facd75d'));
+describe('the class folder of 0.6.0', () => {
+  beforeEach(() => copyRelease('0.6.0'));
 
   it('gives the same results and fields in the JSON report', () => {
     const [[report], [released]] = [runJson('progress', 'class'), releasedRows('class.jsonl')];
@@ -407,8 +407,8 @@ describe('the class folder of 4facd75d', () => {
   });
 });
 
-describe("a host's levels of 4facd75d", () => {
-  beforeEach(() => copyRelease('4facd75d'));
+describe("a host's levels of 0.6.0", () => {
+  beforeEach(() => copyRelease('0.6.0'));
 
   it('pass author check', () => {
     expect(workspace.run(['author', 'check', 'host-levels.md'])).toMatchObject({ code: 0, stderr: '' });

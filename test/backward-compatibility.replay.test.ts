@@ -23,14 +23,14 @@ interface Correction {
 const SECONDARIES_LAG = "HBase's secondary replicas receive a write up to 1 s after";
 
 const CORRECTIONS: Readonly<Record<string, readonly Correction[]>> = {
-  f010230: [
+  '0.1.0-one-chapter': [
     {
       reason: 'Connections retransmit after a short partition',
       fails: { 'cassandra-reads-2.cap': [8, 9], 'etcd-raft-4.cap': [15], 'hunt-quorum-no-repair-1.cap': [9] },
     },
     { reason: 'A restarted member serves no request until it has reached a quorum', fails: { '01-cap.md': [801] } },
   ],
-  '57905ab': [
+  '0.1.0': [
     { reason: 'A write forwarded during a short partition can commit after `heal`', fails: { 'language-why-1.cap': [17] } },
     { reason: 'After `crash`, recovery starts at once', fails: { 'hbase-hb-2-1.cap': [9], 'hbase-hb-2-3.cap': [5], '09-key.md': [290] } },
     { reason: 'An isolated server keeps its session for 90 s', fails: { 'hbase-hb-3-2.cap': [9] } },
@@ -51,7 +51,7 @@ const CORRECTIONS: Readonly<Record<string, readonly Correction[]>> = {
     { reason: 'CouchDB accepts a `w` above its number of replicas', fails: {}, accepts: { 'couchdb-requests-1.cap': [71] } },
     { reason: SECONDARIES_LAG, fails: { '09-key.md': [305] } },
   ],
-  '901a00a6': [
+  '0.2.0': [
     { reason: '`member add` needs healthy members that are a majority', fails: { 'etcd-membership-changes-1.cap': [8, 9, 13] } },
     { reason: 'A failed retry reports its own error', fails: { 'mongodb-elections-1.cap': [11] } },
     { reason: 'A write with an unknown `w`', fails: {}, accepts: { 'mongodb-requests-1.cap': [29] } },
@@ -60,8 +60,8 @@ const CORRECTIONS: Readonly<Record<string, readonly Correction[]>> = {
       fails: { 'hbase-single-server-per-row-3.cap': [5], 'hbase-timeline-reads-1.cap': [8], '09-locks-and-leases.md': [364] },
     },
   ],
-  '4934a00c': [{ reason: SECONDARIES_LAG, fails: { '09-locks-and-leases.md': [450] } }],
-  '424b6a70': [
+  '0.3.0': [{ reason: SECONDARIES_LAG, fails: { '09-locks-and-leases.md': [450] } }],
+  '0.4.0': [
     {
       reason: 'A ZooKeeper client keeps its session while any server accepts connections',
       fails: { 'zookeeper-session-expiry-6.cap': [4], 'zookeeper-session-expiry-7.cap': [2] },
@@ -73,7 +73,7 @@ const CORRECTIONS: Readonly<Record<string, readonly Correction[]>> = {
     { reason: 'A new etcd member that the quorum needs', fails: { 'etcd-reconfiguration-checks-10.cap': [2] } },
     { reason: SECONDARIES_LAG, fails: { '09-locks-and-leases.md': [448] } },
   ],
-  '6ff9e2de': [{ reason: SECONDARIES_LAG, fails: { '09-locks-and-leases.md': [453] } }],
+  '0.5.0': [{ reason: SECONDARIES_LAG, fails: { '09-locks-and-leases.md': [453] } }],
 };
 
 interface ReleasedScript {
@@ -97,7 +97,7 @@ const currentScripts = new Set(
   ),
 );
 
-describe.each(Object.keys(RELEASES))('release %s', (release) => {
+describe.each(RELEASES)('release %s', (release) => {
   const corrections = CORRECTIONS[release] ?? [];
   const workspace = new CliWorkspace();
   afterAll(() => workspace.remove());
@@ -160,12 +160,12 @@ describe.each(Object.keys(RELEASES))('release %s', (release) => {
   });
 });
 
-describe('third-party copies of the lessons of release 6ff9e2de', () => {
+describe('third-party copies of the lessons of release 0.5.0', () => {
   const workspace = new CliWorkspace();
   afterAll(() => workspace.remove());
 
   it('pass author check --strict', () => {
-    const texts = JSON.parse(gunzipSync(readFileSync(join(PROJECT_ROOT, 'test/compat/6ff9e2de/chapters.json.gz'))).toString());
+    const texts = JSON.parse(gunzipSync(readFileSync(join(PROJECT_ROOT, 'test/compat/0.5.0/chapters.json.gz'))).toString());
     // The whole book takes six times as long as these two chapters, whose exercises have `most:`.
     const chapters = ['01-cap-theorem.md', '10-durability.md'];
     const scripts = Object.keys(texts).filter((name) => name.endsWith('.cap'));

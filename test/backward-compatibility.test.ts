@@ -52,7 +52,7 @@ function expectSameRows(stdout: string, fixture: string): void {
   expect(rows.map((row, i) => Object.keys(row).filter((key) => key in released[i]))).toEqual(released.map(Object.keys));
 }
 
-describe.each(Object.keys(RELEASES))('files from release %s', (release) => {
+describe.each(RELEASES)('files from release %s', (release) => {
   const workspace = new CliWorkspace();
   cpSync(join(PROJECT_ROOT, 'test/compat', release), workspace.path, { recursive: true });
   afterAll(() => workspace.remove());
@@ -95,7 +95,7 @@ describe.each(Object.keys(RELEASES))('files from release %s', (release) => {
 /** Grading is slow, so code that several releases share is graded only once. */
 const grades = new Map<string, ReturnType<CliWorkspace['run']>>();
 
-describe.each(['424b6a70', '6ff9e2de', '4facd75d'])('lab code written for release %s', (release) => {
+describe.each(['0.4.0', '0.5.0', '0.6.0'])('lab code written for release %s', (release) => {
   const workspace = new CliWorkspace();
   const home = new TemporaryHome();
   cpSync(join(PROJECT_ROOT, 'test/compat', release, 'lab'), workspace.path, { recursive: true });
@@ -125,7 +125,7 @@ describe.each(['424b6a70', '6ff9e2de', '4facd75d'])('lab code written for releas
   });
 });
 
-describe('the blank starter of release 6ff9e2de', () => {
+describe('the blank starter of release 0.5.0', () => {
   it('still loads, and fails its lab because it stores nothing', () => {
     const workspace = new CliWorkspace();
     const home = new TemporaryHome();
@@ -133,17 +133,17 @@ describe('the blank starter of release 6ff9e2de', () => {
       workspace.remove();
       home.remove();
     });
-    const file = workspace.writeFile('counter.js', readFixture('6ff9e2de/lab/counter.js'));
+    const file = workspace.writeFile('counter.js', readFixture('0.5.0/lab/counter.js'));
     const { stdout, stderr, code } = workspace.run(['lab', 'counter', file, '--json'], '', home.env);
     expect({ stderr, code }).toEqual({ stderr: '', code: 1 });
     expect(JSON.parse(stdout)).toMatchObject({ lab: 'counter', file, passed: false, failure: { check: 'convergence' } });
   });
 });
 
-describe('the lab files of release 4facd75d', () => {
+describe('the lab files of release 0.6.0', () => {
   const workspace = new CliWorkspace();
   const home = new TemporaryHome();
-  cpSync(join(PROJECT_ROOT, 'test/compat/4facd75d/lab'), workspace.path, { recursive: true });
+  cpSync(join(PROJECT_ROOT, 'test/compat/0.6.0/lab'), workspace.path, { recursive: true });
   afterAll(() => {
     workspace.remove();
     home.remove();
@@ -156,7 +156,7 @@ describe('the lab files of release 4facd75d', () => {
   }
 
   it('get one line each, with the same grade and fields, when graded together', () => {
-    const released = parseJsonLines(readFixture('4facd75d/lab/many-failed.jsonl'));
+    const released = parseJsonLines(readFixture('0.6.0/lab/many-failed.jsonl'));
     const reports = gradeFailing('durable', 'durable.js', 'counter.js');
     const gradeOf = ({ format, lab, file, seed, passed, failure }) => ({ format, lab, file, seed, passed, check: failure.check });
     expect(reports.map(gradeOf)).toEqual(released.map(gradeOf));
@@ -194,15 +194,15 @@ describe('programs written for a release', () => {
     expectSameRows(stdout, `${release}/play.jsonl`);
   });
 
-  it('verifies the talk of 901a00a6, and resumes it with its notes and elapsed time', async () => {
+  it('verifies the talk of 0.2.0, and resumes it with its notes and elapsed time', async () => {
     const home = new TemporaryHome();
     onTestFinished(() => home.remove());
-    const talk = workspace.writeFile('talk.md', readFixture('901a00a6/talk.md'));
+    const talk = workspace.writeFile('talk.md', readFixture('0.2.0/talk.md'));
     expect(workspace.run(['verify', talk])).toMatchObject({ code: 0, stderr: '' });
 
     // The state file is named after the lesson's real path.
     const file = realpathSync(join(workspace.path, talk));
-    const released = JSON.parse(readFixture('901a00a6/state/presentations/d6157b164f9e5cb2d0002c9819910c91.json'));
+    const released = JSON.parse(readFixture('0.2.0/state/presentations/d6157b164f9e5cb2d0002c9819910c91.json'));
     const folder = join(home.stateFolder, 'presentations');
     const statePath = join(folder, `${createHash('md5').update(file).digest('hex')}.json`);
     mkdirSync(folder, { recursive: true });

@@ -17,7 +17,7 @@ interface RecordedForm {
 }
 
 const pathOf = (release: string): string => `test/compat/${release}/tool-forms.jsonl`;
-const releases = Object.keys(RELEASES).filter((release) => existsSync(join(PROJECT_ROOT, pathOf(release))));
+const releases = RELEASES.filter((release) => existsSync(join(PROJECT_ROOT, pathOf(release))));
 const readForms = (release: string): RecordedForm[] =>
   readProjectFile(pathOf(release))
     .trim()
@@ -30,7 +30,7 @@ const corrections = readProjectFile('test/compat/corrected-tool-forms.txt')
   .split('\n\n')
   .map((paragraph) => {
     const [heading, ...scripts] = paragraph.split('\n');
-    const [, release, reason] = /^(\w+): (.+)/.exec(heading) ?? [];
+    const [, release, reason] = /^([\w.-]+): (.+)/.exec(heading) ?? [];
     return { release, reason, scripts };
   });
 

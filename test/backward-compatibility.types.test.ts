@@ -11,7 +11,7 @@ import { readProjectFile } from './harness/transcripts.ts';
 
 /** For each release, the edits to its declarations that a row of corrections.md explains. */
 const CORRECTIONS: Readonly<Record<string, readonly { reason: string; from: string; to: string }[]>> = {
-  '901a00a6': [{ reason: "`ClusterNode['condition']` includes `'wiped'`", from: "'removed' |", to: "'removed' | 'wiped' |" }],
+  '0.2.0': [{ reason: "`ClusterNode['condition']` includes `'wiped'`", from: "'removed' |", to: "'removed' | 'wiped' |" }],
 };
 
 /** Programs create values of these types. They only receive values of the others. */
@@ -84,7 +84,7 @@ describe.each(releases)('a program written against the types of %s', (release) =
 });
 
 describe('the comparison of types', () => {
-  const released = readProjectFile(pathOf('4934a00c'));
+  const released = readProjectFile(pathOf('0.3.0'));
   const compileEdit = (from: string, to: string): string => {
     expect(released).toContain(from);
     return compile(released, released.replace(from, to));

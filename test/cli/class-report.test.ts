@@ -114,7 +114,7 @@ describe('cap-tutor progress FILE...', () => {
   });
 
   it("reads every release's exports of the built-in book, with a page of levels among them", () => {
-    for (const [i, file] of ['424b6a70', '424b6a70/page', '6ff9e2de', '6ff9e2de/page'].entries())
+    for (const [i, file] of ['0.4.0', '0.4.0/page', '0.5.0', '0.5.0/page'].entries())
       workspace.writeFile(`class/${i}.json`, readFileSync(`test/compat/${file}/exported-progress.json`));
     submit('4', { replicas: record('solved') }, { slug: 'levels', title: 'Break the cluster' });
     submit('5', {}, { slug: 'cap-60', title: 'CAP in an hour' });

@@ -1,4 +1,4 @@
-// Records a built release: `node test/compat/record.mjs CHECKOUT COMMIT`. See README.md.
+// Records a built release: `node test/compat/record.mjs CHECKOUT VERSION`. See README.md.
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -7,7 +7,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import { runToolScript } from './tool-forms.mjs';
 
-const [checkout, commit] = process.argv.slice(2);
+const [checkout, version] = process.argv.slice(2);
 const compat = fileURLToPath(new URL('.', import.meta.url));
 const library = await import(pathToFileURL(resolve(checkout, 'dist/library.js')).href);
 const read = (path) => readFileSync(join(checkout, path), 'utf8');
@@ -15,7 +15,7 @@ const list = (folder, pattern, recursive = false) =>
   readdirSync(join(checkout, folder), { recursive })
     .filter((name) => pattern.test(name))
     .sort();
-const write = (name, content) => writeFileSync(join(compat, commit, name), content);
+const write = (name, content) => writeFileSync(join(compat, version, name), content);
 const parseJsonLines = (text) => text.trim().split('\n').map(JSON.parse);
 const readStored = (name, releases = readdirSync(compat)) =>
   releases.map((release) => join(compat, release, name)).flatMap((path) => (existsSync(path) ? [readFileSync(path, 'utf8')] : []));
@@ -31,7 +31,7 @@ async function dropSyntaxErrors(lines) {
 }
 
 async function recordTranscripts() {
-  const earlier = readStored('transcript-scripts.json', readdirSync(compat).filter((release) => release !== commit));
+  const earlier = readStored('transcript-scripts.json', readdirSync(compat).filter((release) => release !== version));
   const known = new Set(earlier.flatMap((text) => Object.values(JSON.parse(text)).map((entry) => entry.script ?? entry)));
   const folder = mkdtempSync(join(tmpdir(), 'cap-tutor-record-'));
   const scripts = new Map();
@@ -67,7 +67,7 @@ async function recordToolForms() {
   write('tool-forms.jsonl', rows.join(''));
 }
 
-mkdirSync(join(compat, commit), { recursive: true });
+mkdirSync(join(compat, version), { recursive: true });
 write('library.d.ts', read('dist/library.d.ts'));
 const chapters = [...list('chapters', /^\d.*\.md$/), ...list('chapters/workshops', /./).map((name) => `workshops/${name}`)];
 write('chapters.json.gz', gzipSync(JSON.stringify(Object.fromEntries(chapters.map((path) => [basename(path), read(`chapters/${path}`)])))));

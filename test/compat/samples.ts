@@ -6,7 +6,7 @@ import { RELEASES } from './corrections.ts';
 /** The releases that have these files, without those whose files are all identical to an earlier release's. */
 export function releasesWithDistinct(...files: string[]): string[] {
   const firstRelease = new Map<string, string>();
-  for (const release of Object.keys(RELEASES)) {
+  for (const release of RELEASES) {
     const paths = files.map((file) => join(PROJECT_ROOT, 'test/compat', release, file));
     if (!paths.every((path) => existsSync(path))) continue;
     const content = JSON.stringify(paths.map((path) => readFileSync(path, 'utf8')));

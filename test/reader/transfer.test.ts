@@ -455,7 +455,7 @@ describe('a finished chapter', () => {
     expect(summarizeChapter(consensus, storedByRelease('majority', earlier.slice(1)))).toMatchObject({ finished: false, new: 0 });
   });
 
-  it.each(['57905ab', '901a00a6'])('of release %s is finished, in every chapter', (release) => {
+  it.each(['0.1.0', '0.2.0'])('of release %s is finished, in every chapter', (release) => {
     const texts = JSON.parse(gunzipSync(readFileSync(new URL(`../compat/${release}/chapters.json.gz`, import.meta.url))).toString());
     const old = listChapters(Object.keys(texts)).map(({ file }) => parseChapter(texts[file], file).chapter);
     expect(old.map(({ slug }) => slug)).toEqual(chapters.map(({ slug }) => slug));
@@ -469,7 +469,7 @@ describe('a finished chapter', () => {
 
   // Its flag is missing if an earlier release finished the chapter, and it was not opened again.
   it.each([true, undefined])('of release 0.4.0 with the flag %s survives new and unscored questions', (finished) => {
-    const texts = JSON.parse(gunzipSync(readFileSync(new URL('../compat/424b6a70/chapters.json.gz', import.meta.url))).toString());
+    const texts = JSON.parse(gunzipSync(readFileSync(new URL('../compat/0.4.0/chapters.json.gz', import.meta.url))).toString());
     const question =
       '\n## Added\n\n~~~guess\nask: Well?\nchoices: [{ value: a }, { value: b }]\n~~~\n\n~~~cap name=just-added\nread x\n~~~\n';
     for (const [i, { file }] of listChapters(Object.keys(texts)).entries()) {

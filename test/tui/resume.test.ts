@@ -26,32 +26,32 @@ async function open(text: string) {
 }
 
 describe('progress from earlier releases', () => {
-  it('resumes inside the unfinished exercise of 57905ab', async () => {
-    const { reader, saved } = await open(stored('57905ab'));
+  it('resumes inside the unfinished exercise of 0.1.0', async () => {
+    const { reader, saved } = await open(stored('0.1.0'));
     expect(reader.screen).toMatch(/4 of \d+ done.*◆ Sell the seat twice.*> partition c.*> ana@a: set seat ana/s);
-    expect(saved()).toMatchObject({ chapters: JSON.parse(stored('57905ab')).chapters });
+    expect(saved()).toMatchObject({ chapters: JSON.parse(stored('0.1.0')).chapters });
     await reader.type('ben@c: read seat');
     await reader.type('ben@c: set seat ben');
     expect(saved().chapters['one-seat'].exercises['two-receipts'].state).toBe('solved');
   });
 
-  it('resumes inside the unfinished exercise of 901a00a6, with its answers, hint and typed line', async () => {
-    const { reader, saved } = await open(stored('901a00a6'));
+  it('resumes inside the unfinished exercise of 0.2.0, with its answers, hint and typed line', async () => {
+    const { reader, saved } = await open(stored('0.2.0'));
     expect(reader.screen).toMatch(/◆ Prevent the lost update.*> ana: cas left 10 9/s);
-    expect(saved()).toMatchObject({ chapters: JSON.parse(stored('901a00a6')).chapters });
+    expect(saved()).toMatchObject({ chapters: JSON.parse(stored('0.2.0')).chapters });
     await reader.type('ben: cas left 10 9');
     expect(saved().chapters['fine-print'].exercises['eight-left']).toMatchObject({ state: 'solved', hints: 1 });
   });
 
-  it('shows the choice that was made in 901a00a6', async () => {
+  it('shows the choice that was made in 0.2.0', async () => {
     const at = { chapter: 'fine-print', section: 'equal-copies', anchor: { block: 'lagging-follower', after: 0 }, open: 9 };
-    const { reader } = await open(JSON.stringify({ ...JSON.parse(stored('901a00a6')), at }));
+    const { reader } = await open(JSON.stringify({ ...JSON.parse(stored('0.2.0')), at }));
     expect(reader.screen).toContain('✓ Correct: ana, after a delay');
   });
 
-  it('keeps every field of f010230, credits its exercise and opens the matching section', async () => {
-    const { reader, saved } = await open(stored('f010230'));
-    expect(saved().chapters.cap).toEqual(JSON.parse(stored('f010230')).chapters.cap);
+  it('keeps every field of 0.1.0-one-chapter, credits its exercise and opens the matching section', async () => {
+    const { reader, saved } = await open(stored('0.1.0-one-chapter'));
+    expect(saved().chapters.cap).toEqual(JSON.parse(stored('0.1.0-one-chapter')).chapters.cap);
     expect(exerciseProgress(reader.state.progress, 'fine-print', 'lagging-follower').state).toBe('solved');
     expect(saved().at.section).toBe('could-c-be-cleverer');
   });
@@ -80,7 +80,7 @@ describe('progress from earlier releases', () => {
 });
 
 describe('the chapters of 0.6.0', () => {
-  const files = JSON.parse(gunzipSync(readFileSync(new URL('../compat/4facd75d/chapters.json.gz', import.meta.url))).toString());
+  const files = JSON.parse(gunzipSync(readFileSync(new URL('../compat/0.6.0/chapters.json.gz', import.meta.url))).toString());
   const names = Object.keys(files).filter((name) => /(^|\/)\d\d-/.test(name));
   const REPLACED_TASKS = ['order-diagnosis', 'parking-diagnosis'];
 

@@ -11,7 +11,7 @@ import { type Cost, compareCosts, measureProgram } from './script-length.ts';
 function completeExport(): object {
   const book = loadBookFolder('chapters');
   if (isProblem(book)) throw new Error(book.what);
-  const file = JSON.parse(readFileSync('test/compat/6ff9e2de/exported-progress.json', 'utf8'));
+  const file = JSON.parse(readFileSync('test/compat/0.5.0/exported-progress.json', 'utf8'));
   const missed = { state: 'missed', attempts: 1, hints: 0, sawSolution: false, choice: 1 };
   for (const { slug, sections } of book.chapters)
     file.progress.chapters[slug] = { exercises: Object.fromEntries(sections.flatMap(progressKeysOf).map((name) => [name, missed])) };
