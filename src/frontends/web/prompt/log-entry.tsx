@@ -10,7 +10,7 @@ interface LogEntryProps {
   readonly entry: CommandLogEntry;
   /** True while a replay has yet to reach the entry's result. */
   readonly isHeld: boolean;
-  readonly isHidden: boolean;
+  readonly isHidden?: boolean;
 }
 
 export const LogEntry = memo(function LogEntry({ entry, isHeld, isHidden }: LogEntryProps): ReactElement {
