@@ -8,33 +8,41 @@ import { formatErrorMessage } from '../diagnostics.ts';
 import { EXIT_CODE } from '../exit-codes.ts';
 import { canRedraw } from '../io/output.ts';
 import { setTerminalOwner, suspend } from '../io/suspend.ts';
-import { describeTask, GAP, NO_LIMITS, type ReportLimits } from './describe-lab.ts';
+import { describeTask, GAP, NO_LIMITS } from './describe-lab.ts';
+import { fitGrade, startNewScreen } from './watch-screen.ts';
 import type { GradedCode, Workbench } from './workbench.ts';
 
 /** Polling also sees an editor that saves by replacing the file. */
 const POLL_INTERVAL_MS = 150;
-const screenRows = (): number => process.stdout.rows || 24;
-/** Scrolls the screen's text away, so that it stays in the scrollback. */
-const newScreen = (): string => (canRedraw(process.stdout) ? `${'\n'.repeat(screenRows())}\u001b[H` : '\n');
-/** From the usual report to the least of it. Evidence goes before commands do. */
-const REPORT_SIZES: readonly ReportLimits[] = [
-  ...[6, 3, 2].map((rows) => ({ commands: Infinity, rows })),
-  ...[Infinity, 12, 9].map((commands) => ({ commands, rows: 1 })),
-  ...[12, 9, 6, 3].map((commands) => ({ commands, rows: 0 })),
-].map(({ commands, rows }) => ({ commands, messages: rows, changes: rows, logs: rows, remedy: 'Press `f` for the full report.' }));
 const [CTRL_C, CTRL_D, CTRL_Z] = ['\u0003', '\u0004', '\u001a'];
+
+/**
+ * What the watcher is doing. A save leads to `grading` from any activity but `prompt`, where it is
+ * put off until the prompt closes. Only the latest grading may print: starting one aborts the last.
+ */
+type Activity =
+  /** There is no grade, because the starter is new or the file could not be loaded. */
+  | { readonly kind: 'waiting' }
+  | { readonly kind: 'grading'; readonly controller: AbortController }
+  | ({ readonly kind: 'graded' } & GradedCode)
+  /** The failure is open at the prompt, which has the keyboard. */
+  | { readonly kind: 'prompt'; wasSaved: boolean };
+
+/** A failure can be run again only if it has commands. */
+function replayableFailureOf(grade: Grade | undefined): LabFailure | undefined {
+  return grade?.passed === false && grade.failure.script.length > 0 ? grade.failure : undefined;
+}
 
 /** `lab --watch`: grades on every save, and answers keys in between. */
 export class LabWatcher {
   private readonly workbench: Workbench;
   private readonly hasKeys = process.stdin.isTTY === true;
-  private grading: AbortController | undefined;
-  private graded: GradedCode | undefined;
-  /** It outlasts a save with a syntax error. */
+  private activity: Activity = { kind: 'waiting' };
+  /** The next grading tries it first. It outlasts a save with a syntax error. */
   private lastFailure: LabFailure | undefined;
-  private lastKey = '';
-  private isAtPrompt = false;
-  private changedAtPrompt = false;
+  /** True directly after `s`, when a second `s` shows the solution. */
+  private isConfirmingSolution = false;
+  /** These settle the result of `run`. */
   private exit: (code: number) => void = () => {};
   private fail: (error: unknown) => void = () => {};
 
@@ -49,17 +57,23 @@ export class LabWatcher {
       this.exit = resolve;
       this.fail = reject;
     });
+
     watchFile(path, { interval: POLL_INTERVAL_MS }, () => this.onSave());
     this.listen(true);
     if (isNew) this.printKeys();
     else this.onSave();
+
     try {
       return await ended;
     } finally {
-      this.grading?.abort();
+      this.abortGrading();
       this.listen(false);
       unwatchFile(path);
     }
+  }
+
+  private get shownGrade(): Grade | undefined {
+    return this.activity.kind === 'graded' ? this.activity.grade : undefined;
   }
 
   private listen(isOn: boolean): void {
@@ -73,97 +87,113 @@ export class LabWatcher {
   private readonly onKeys = (chunk: Uint8Array): void => {
     const keys = String(chunk);
     if (keys.includes(CTRL_C)) this.exit(EXIT_CODE.interrupted);
-    else if (keys === 'q' || keys === CTRL_D) this.exit(this.graded?.grade.passed ? EXIT_CODE.ok : EXIT_CODE.checkFailed);
+    else if (keys === 'q' || keys === CTRL_D) this.exit(this.shownGrade?.passed ? EXIT_CODE.ok : EXIT_CODE.checkFailed);
     else if (keys === CTRL_Z) suspend();
     else if (keys === '\r') this.onSave();
-    else if (this.grading === undefined) this.answer(keys);
-    this.lastKey = keys;
+    else if (this.activity.kind !== 'grading') this.answer(keys);
+
+    this.isConfirmingSolution = keys === 's';
   };
 
   private answer(key: string): void {
-    const { workbench, graded } = this;
-    const printers: Readonly<Record<string, () => void>> = {
-      h: () => workbench.print(workbench.takeHint()),
-      s: () => (this.lastKey === 's' ? workbench.printSolution() : workbench.print(textBlock(['Press s again to see the solution.']))),
-      ...(graded?.grade.passed === false && { f: () => workbench.print(...workbench.describeGrade(graded.grade, NO_LIMITS)) }),
-      t: () => workbench.print(...describeTask(workbench.options.lab)),
-    };
-    if (key === 'o') this.open().catch(this.fail);
-    else if (key === 'h' && this.graded !== undefined && canRedraw(process.stdout)) this.showGrade(this.graded.grade, workbench.takeHint());
-    else if (Object.hasOwn(printers, key)) {
-      workbench.print(GAP);
-      printers[key]?.();
-      this.printKeys();
+    const { workbench, shownGrade } = this;
+    switch (key) {
+      case 'o':
+        this.openPrompt().catch(this.fail);
+        break;
+      case 'h':
+        if (shownGrade !== undefined && canRedraw(process.stdout)) this.showGrade(shownGrade, workbench.takeHint());
+        else this.printAnswer(workbench.takeHint());
+        break;
+      case 's':
+        if (this.isConfirmingSolution) this.printSolution();
+        else this.printAnswer(textBlock(['Press s again to see the solution.']));
+        break;
+      case 'f':
+        if (shownGrade?.passed === false) this.printAnswer(...workbench.describeGrade(shownGrade, NO_LIMITS));
+        break;
+      case 't':
+        this.printAnswer(...describeTask(workbench.options.lab));
+        break;
     }
   }
 
   private onSave(): void {
-    this.changedAtPrompt = this.isAtPrompt;
-    if (!this.isAtPrompt) this.grade().catch(this.fail);
+    if (this.activity.kind === 'prompt') this.activity.wasSaved = true;
+    else this.grade().catch(this.fail);
   }
 
+  private abortGrading(): void {
+    if (this.activity.kind === 'grading') this.activity.controller.abort();
+  }
+
+  /** The last result stays on the screen until there is a new one, or its failure is gone. */
   private async grade(): Promise<void> {
-    const { workbench } = this;
-    this.grading?.abort();
-    const grading = new AbortController();
-    this.grading = grading;
-    this.graded = undefined;
+    this.abortGrading();
+    const controller = new AbortController();
+    this.activity = { kind: 'grading', controller };
+
+    const { signal } = controller;
     const onLastFailureGone = (): void => {
-      if (grading.signal.aborted) return;
-      this.lastFailure = undefined;
-      process.stdout.write(newScreen());
-      workbench.print(textBlock([styled('✓ The last failure is gone: its script passes now.', 'ok')], ['Searching for other failures.']));
+      if (!signal.aborted) this.dropLastFailure();
     };
-    // Otherwise the last result stays on the screen until there is a new one.
-    const result = await workbench.grade({ signal: grading.signal, onLastFailureGone }, this.lastFailure);
-    if (result === undefined || grading.signal.aborted) return;
-    this.grading = undefined;
+    const result = await this.workbench.grade({ signal, onLastFailureGone }, this.lastFailure);
+    if (result === undefined || signal.aborted) return;
+
     // An `s` from before this result must not count as the first of two.
-    this.lastKey = '';
+    this.isConfirmingSolution = false;
     if (isProblem(result)) {
-      process.stdout.write(newScreen());
+      this.activity = { kind: 'waiting' };
+      startNewScreen();
       process.stderr.write(formatErrorMessage(result));
       this.printKeys();
     } else {
-      this.graded = result;
-      if (!result.grade.passed && result.grade.failure.script.length > 0) this.lastFailure = result.grade.failure;
+      this.activity = { kind: 'graded', ...result };
+      this.lastFailure = replayableFailureOf(result.grade) ?? this.lastFailure;
       this.showGrade(result.grade);
     }
   }
 
-  /** Shows as much of a grade as fits on a new screen, whose last row is left for the progress of the next. */
-  private showGrade(grade: Grade, hint?: Block): void {
-    const { workbench } = this;
-    const keys = this.describeKeys();
-    const repeat = !grade.passed && grade.isRepeat ? [textBlock([styled('The last script still fails.', 'dim')])] : [];
-    const screens = REPORT_SIZES.flatMap((limits) => {
-      const report = [...repeat, ...workbench.describeGrade(grade, limits), ...(hint === undefined ? [] : [GAP, hint])];
-      return [
-        [...report, GAP, ...keys],
-        [...report.filter((block) => block !== GAP), ...keys.slice(-1)],
-      ];
-    });
-    const fits = (blocks: readonly Block[]): boolean => !canRedraw(process.stdout) || workbench.render(blocks).length < screenRows();
-    process.stdout.write(newScreen());
-    workbench.print(...(screens.find(fits) ?? screens.at(-1) ?? []));
+  private dropLastFailure(): void {
+    this.lastFailure = undefined;
+    startNewScreen();
+    const news = styled('✓ The last failure is gone: its script passes now.', 'ok');
+    this.workbench.print(textBlock([news], ['Searching for other failures.']));
   }
 
-  private get canOpen(): boolean {
-    return this.graded?.grade.passed === false && this.graded.grade.failure.script.length > 0;
-  }
+  private async openPrompt(): Promise<void> {
+    const { activity: graded, workbench } = this;
+    const failure = replayableFailureOf(this.shownGrade);
+    if (graded.kind !== 'graded' || failure === undefined) return;
 
-  private async open(): Promise<void> {
-    const { graded, workbench } = this;
-    if (graded?.grade.passed !== false || !this.canOpen) return;
+    const prompt: Activity = { kind: 'prompt', wasSaved: false };
+    this.activity = prompt;
     this.listen(false);
-    this.isAtPrompt = true;
     workbench.print(GAP);
-    const code = await workbench.openFailure(graded.code, graded.grade.failure);
-    this.isAtPrompt = false;
+    const exitCode = await workbench.openFailure(graded.code, failure);
+
+    this.activity = graded;
     this.listen(true);
-    if (code === EXIT_CODE.hangUp || code === EXIT_CODE.terminated) this.exit(code);
-    else if (this.changedAtPrompt) this.onSave();
+    if (exitCode === EXIT_CODE.hangUp || exitCode === EXIT_CODE.terminated) this.exit(exitCode);
+    else if (prompt.wasSaved) this.onSave();
     else this.showGrade(graded.grade);
+  }
+
+  private showGrade(grade: Grade, hint?: Block): void {
+    const screen = fitGrade(this.workbench, grade, this.describeKeys(), hint);
+    startNewScreen();
+    this.workbench.print(...screen);
+  }
+
+  private printAnswer(...blocks: readonly Block[]): void {
+    this.workbench.print(GAP, ...blocks);
+    this.printKeys();
+  }
+
+  private printSolution(): void {
+    this.workbench.print(GAP);
+    this.workbench.printSolution();
+    this.printKeys();
   }
 
   private printKeys(): void {
@@ -172,8 +202,9 @@ export class LabWatcher {
 
   private describeKeys(): readonly Block[] {
     const { workbench } = this;
+    const canOpen = replayableFailureOf(this.shownGrade) !== undefined;
     const keys = [
-      ...(this.canOpen ? [['o', 'open at the prompt']] : [['Enter', 'grade']]),
+      canOpen ? ['o', 'open at the prompt'] : ['Enter', 'grade'],
       ['h', 'hint'],
       ['t', 'task'],
       ['s', 'solution'],
