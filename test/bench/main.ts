@@ -27,7 +27,7 @@ import { responsivenessBenchmark } from './suites/responsiveness.ts';
 import { scriptLengthBenchmark } from './suites/script-length.ts';
 import { startupBenchmark } from './suites/startup.ts';
 import { undoBenchmark } from './suites/undo.ts';
-import { webPageBenchmark } from './suites/web-page.ts';
+import { comparePages, webPageBenchmark } from './suites/web-page.ts';
 
 const benchmarks: readonly Benchmark[] = [
   causalCheckersBenchmark,
@@ -57,6 +57,7 @@ const COMPARISONS = new Map([
   ['exercises', compareExercises],
   ['labs', compareLabs],
   ['play', measureEviction],
+  ['web', comparePages],
   ['why', compareExplanations],
 ]);
 
@@ -70,6 +71,7 @@ const USAGE = `Usage: npm run bench                        headline ratios
        npm run bench -- --against DIR why   the same, for \`why\` and \`play\` with 500 keys
        npm run bench -- --against DIR exercises  the same, for a command in an exercise
        npm run bench -- --against DIR labs  the processor time of grading
+       npm run bench -- --against DIR web   the time until an exported page is ready
 
 Suites:
 ${benchmarks.map(({ name, title }) => `  ${name.padEnd(12)}${title}`).join('\n')}`;

@@ -17,8 +17,8 @@ const WORKLOADS = {
   'a write to 100 nodes': 'use etcd nodes=100; set x 1',
 };
 
-function exportPage(file: string, ...args: string[]): string {
-  execFileSync(process.execPath, [CLI, 'export', ...args, '-o', file]);
+function exportPage(root: string, file: string, ...args: string[]): string {
+  execFileSync(process.execPath, [join(root, CLI), 'export', ...args, '-o', file]);
   return file;
 }
 
@@ -41,18 +41,18 @@ async function openPage(browser: Browser, file: string): Promise<{ readonly page
   return { page, readyMs: Number(await (await page.waitForFunction('globalThis.readyMs')).jsonValue()) };
 }
 
-async function measureReadiness(browser: Browser, book: string, chapter: string): Promise<Metric> {
+async function compareReadiness(browser: Browser, label: string, files: readonly string[], atMost: number): Promise<Metric> {
   const time = async (file: string): Promise<number> => {
     const { page, readyMs } = await openPage(browser, file);
     await page.close();
     return readyMs;
   };
-  const [whole, one]: [number[], number[]] = [[], []];
+  const [measured, baseline]: [number[], number[]] = [[], []];
   for (let round = 0; round <= ROUNDS; round++) {
-    whole.push(await time(book));
-    one.push(await time(chapter));
+    measured.push(await time(files[0]));
+    baseline.push(await time(files[1]));
   }
-  return compareTimes('ready: the whole book / one chapter', whole.slice(1), one.slice(1), 1.5);
+  return compareTimes(label, measured.slice(1), baseline.slice(1), atMost);
 }
 
 /** Milliseconds from Enter until the log shows `result` and is laid out. */
@@ -106,8 +106,9 @@ async function measureWebPage(): Promise<readonly Metric[]> {
   const browser = await launchChromium();
   const home = new TemporaryHome();
   try {
-    const book = exportPage(join(home.path, 'book.html'));
-    const metrics = [...measureSizes(book), await measureReadiness(browser, book, exportPage(join(home.path, 'chapter.html'), '1'))];
+    const book = exportPage('.', join(home.path, 'book.html'));
+    const chapter = exportPage('.', join(home.path, 'chapter.html'), '1');
+    const metrics = [...measureSizes(book), await compareReadiness(browser, 'ready: the whole book / one chapter', [book, chapter], 1.5)];
     const term = new TestTerminal(process.execPath, [CLI], { cols: 120, rows: 40, cwd: process.cwd(), env: home.env });
     await term.waitForText('? keys');
     const { page } = await openPage(browser, book);
@@ -116,6 +117,24 @@ async function measureWebPage(): Promise<readonly Metric[]> {
   } finally {
     await browser.close();
     TestTerminal.killAll();
+    home.remove();
+  }
+}
+
+/** Compares the time until the pages of two checkouts are ready. */
+export async function comparePages(newRoot: string, oldRoot: string): Promise<readonly Metric[]> {
+  const { TemporaryHome } = await import('../../harness/terminal.ts');
+  const { launchChromium } = await import('../../harness/chromium.ts');
+  const browser = await launchChromium();
+  const home = new TemporaryHome();
+  const compare = (name: string, ...args: string[]): Promise<Metric> => {
+    const files = [newRoot, oldRoot].map((root, i) => exportPage(root, join(home.path, `${name}-${i}.html`), ...args));
+    return compareReadiness(browser, `ready: the ${name}`, files, 1.1);
+  };
+  try {
+    return [await compare('book'), await compare('levels', 'levels')];
+  } finally {
+    await browser.close();
     home.remove();
   }
 }
