@@ -46,7 +46,9 @@ function runNode(args: readonly string[], input = ''): string {
 const referencePages = pagesIn('chapters/reference');
 const testGuides = pagesIn('test').filter((page) => page.endsWith('README.md') && !page.includes('compat'));
 
-describe.each(['README.md', ...['.github', 'chapters', 'src'].flatMap(pagesIn), ...testGuides])('%s', (page) => {
+const allPages = ['README.md', ...['.github', 'chapters', 'src'].flatMap(pagesIn), ...testGuides, 'test/compat/corrections.md'];
+
+describe.each(allPages)('%s', (page) => {
   it('links to files and headings that exist', () => {
     const links = captures(proseOf(page).replace(/`[^`]*`/g, ''), /\]\((?!\w+:)([^)\s]+)\)/g);
     const broken = links.filter((link) => {
@@ -100,6 +102,16 @@ describe('examples', () => {
     const files = [firstLesson, ...starters];
     const report = runNode([CLI_PATH, 'author', 'check', ...files]);
     expect(report).toBe(files.map((file) => `${file}: no problems\n`).join(''));
+  });
+
+  it('the examples of lost and overwritten writes end as their table says', () => {
+    const rows = [...read(reference('play')).matchAll(/^\| `(.+)` \| (lost|overwritten) \|/gm)];
+    expect(rows).toHaveLength(3);
+    const scripts = rows.map(([, commands, fate]) => {
+      const test = fate === 'lost' ? 'lost' : 'not lost';
+      return `use cassandra; ${commands}; expect converged; expect x@a = 2; expect some write 1 and ${test}`;
+    });
+    runNode([CLI_PATH, 'run', '-'], scripts.join('\n'));
   });
 
   it('only the stale read among the JSON histories is invalid', () => {
