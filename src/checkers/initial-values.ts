@@ -5,7 +5,6 @@ import { NO_VALUE, unquoteText, ValueDictionary } from '../history/value-diction
 import type { TypedHistory } from './model.ts';
 
 const REGISTER_TYPES = ['register', 'cas-register', 'kv', 'rw-register'];
-const REMEDY = '--initial 0 for all keys, or --initial x=0,y=0';
 
 /**
  * Applies `--initial` (`0` or `x=0,y=0`). The checkers assume that every key starts as nil, and no
@@ -68,10 +67,11 @@ function parseInitialValues({ keys, dictionary }: HistoryColumns, text: string):
   };
   if (!text.includes('=')) return keys.map(() => codeOf(text.trim()));
   const initialCodes = keys.map(() => NO_VALUE);
+  const remedy = `--initial 0 for all keys, or --initial ${clipInput(keys[0] ?? 'x')}=0`;
   for (const part of text.split(',')) {
     const [name = '', token, ...rest] = part.split('=').map((side) => side.trim());
     if (token === undefined || token === '' || rest.length > 0)
-      return new Problem(`--initial: "${clipInput(part)}" is not in the form key=value`, REMEDY);
+      return new Problem(`--initial: "${clipInput(part)}" is not in the form key=value`, remedy);
     const at = keys.findIndex((key) => key === name || key === `:${name}` || unquoteText(key) === name);
     if (at < 0)
       return new Problem(

@@ -33,7 +33,7 @@ describe('history validation', () => {
     [
       'a mix of operations with and without keys',
       '{"p":0,"k":1,"f":"w","v":1,"c":1,"r":3}\n{"p":0,"f":"w","v":2,"c":4,"r":5}',
-      '2:1: this operation names no key, but earlier ones do ([key value])',
+      '2:1: this operation names no key, but earlier ones do',
     ],
   ])('rejects %s', (_, text, expected) => {
     expect(describeHistory(text)).toBe(expected);

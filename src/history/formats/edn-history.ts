@@ -112,7 +112,7 @@ export class EdnHistoryParser {
   }
 
   private unexpected(): number {
-    return this.cursor.fail('this is not an event', 'expected a map, for example {:process 0, :type :invoke, :f :read, :value nil}');
+    return this.cursor.fail('this is not an event', 'expected a map with :process, :type, :f and :value');
   }
 
   /** A top-level bracket opens either the vector of all events or a single event tuple. */

@@ -90,7 +90,7 @@ export class JepsenLogParser {
     const { cursor, events, edn } = this;
     const match = (this.prefixed ? LINE : ROW).exec(source);
     if (match === null || (!this.prefixed && /^(;|#|\/\/)/.test(match[1]))) {
-      const remedy = `expected a line such as: ${this.prefixed ? 'INFO  jepsen.util - ' : ''}4  :invoke  :write  1`;
+      const remedy = `expected a line of the form: ${this.prefixed ? 'INFO  jepsen.util - ' : ''}PROCESS  :TYPE  :FUNCTION  VALUE`;
       return this.maySkip(source.trim()) ? 0 : cursor.fail('this line is not a Jepsen event', remedy, from, to);
     }
     const [all, name = '', type = '', f = ''] = match;
@@ -117,7 +117,7 @@ export class JepsenLogParser {
     )
       return cursor.fail(
         'unexpected text after the value',
-        'write one event per line, and a key with its value as [key value]',
+        `write one event per line, with a single value, for example ${events.examples.value(effect)}`,
         cursor.at,
         to,
       );

@@ -16,7 +16,7 @@ const STATUS: ReadonlyMap<string, number> = new Map(Object.entries({ ok: OK, fai
 /** For each supported JSON history format, the field whose presence identifies it. */
 const DISCRIMINATORS = { events: 'type', rows: 'kind', operations: 'call' } as const;
 const FORMAT_REMEDY =
-  'expected rows of `cap-tutor run --json`, events {"process":0,"type":"invoke","f":"read","key":"x","value":null}, or operations with "call" and "return"';
+  'expected rows of `cap-tutor run --json`, events with "process", "type", "f" and "value", or operations with "call" and "return"';
 
 /**
  * Parses a history given as JSON Lines or as one JSON array. All objects must use the same one of
@@ -297,7 +297,7 @@ export class JsonHistoryParser {
     const at = builder.operations;
     builder.atUs = Math.round(record.atMs * 1000);
     const error = builder.addInterval(row, status, call, ret, id);
-    if (error !== undefined) return this.fail(error);
+    if (error !== undefined) return this.fail(error, this.events.examples.keyRemedy(row.effect));
     builder.setRemainders(at, record.callRemainder, record.returnRemainder);
     if (row.effect === DEQUEUE && this.events.parsed.f === DRAIN_OPERATION) builder.drains.add(at);
     if (status !== UNKNOWN) builder.setReturnTime(at, builder.atUs + Math.round(record.tookMs * 1000));

@@ -9,10 +9,11 @@ import {
 } from '../classify-operations.ts';
 import { ADD, CAS, CAS_MISMATCH, DEQUEUE, FAIL, OK, OTHER, READ, RELEASE, REMOVE, TXN, UNKNOWN } from '../columns.ts';
 import type { HistoryBuilder, HistoryRow } from '../storage/builder.ts';
-import { type ByteCursor, PARSE_ERROR } from '../syntax/cursor.ts';
+import { type ByteCursor, decodeUtf8, PARSE_ERROR } from '../syntax/cursor.ts';
 import { NumberParser } from '../syntax/number-parser.ts';
 import { NO_VALUE } from '../value-dictionary.ts';
 import { EventValueParser, NONE, stripColonOrQuotes, type ValueReader } from './event-value-parser.ts';
+import { Examples } from './examples.ts';
 import { FastPathParser, VALUE_ABSENT, VALUE_NESTED_PAIR, VALUE_PAIR, VALUE_SCALAR } from './fast-path.ts';
 import { MisnamedFieldDetector } from './misnamed-field-detector.ts';
 import { compareCompletion } from './validate-completion-event.ts';
@@ -20,7 +21,6 @@ import { compareCompletion } from './validate-completion-event.ts';
 const TYPES = ['invoke', 'ok', 'fail', 'info'];
 const INVOKE = 0;
 const STATUS: Readonly<Record<number, number>> = { 1: OK, 2: FAIL, 3: UNKNOWN };
-const MISSING_F_REMEDY = 'expected the operation name, such as read, write or cas';
 const COMMON_OPERATIONS = ['read', 'write', 'cas', 'append', 'get', 'put', 'r', 'w', 'txn', 'add', 'enqueue', 'dequeue'];
 
 /**
@@ -42,6 +42,7 @@ export class EventParser {
   private f = '';
   private key = NONE;
   private line = 1;
+  readonly examples: Examples;
   readonly values: EventValueParser;
   readonly fields: MisnamedFieldDetector;
   /**
@@ -76,13 +77,14 @@ export class EventParser {
     this.cursor = cursor;
     this.builder = builder;
     this.parser = parser;
-    this.values = new EventValueParser(cursor, builder, parser);
+    this.examples = new Examples(builder, keywordPrefix === ':');
+    this.values = new EventValueParser(cursor, builder, parser, this.examples);
     this.time = new NumberParser(cursor, parser);
     this.fields = new MisnamedFieldDetector(cursor, keywordPrefix === ':');
     this.keywordPrefix = keywordPrefix;
     this.fastPath = new FastPathParser(builder, keywordPrefix === ':');
     this.allowCompletionsOnly = allowCompletionsOnly;
-    const bytes = (word: string): Uint8Array => Uint8Array.from(keywordPrefix === ':' ? `:${word}` : `"${word}"`, (c) => c.charCodeAt(0));
+    const bytes = (word: string): Uint8Array => Uint8Array.from(this.examples.keyword(word), (c) => c.charCodeAt(0));
     this.types = TYPES.map(bytes);
     this.commonOperations = COMMON_OPERATIONS.map(bytes);
     this.nemesis = builder.dictionary.ofPrinted(`${keywordPrefix}nemesis`);
@@ -110,7 +112,7 @@ export class EventParser {
     if (this.type !== NONE) return 0;
     return this.cursor.fail(
       `"${word.replace(/^'/, '').slice(0, 40)}" is not an event type`,
-      `expected ${TYPES.map((type) => this.keywordPrefix + type).join(', ')}`,
+      `expected ${this.types.map(decodeUtf8).join(', ')}`,
       at,
       this.cursor.at,
     );
@@ -319,7 +321,7 @@ export class EventParser {
     if (this.process === this.nemesis || this.isNemesis()) return this.addNemesisEvent();
     builder.atUs = this.atUs;
     if (this.type === NONE)
-      return fail(`an event has no ${this.keywordPrefix}type`, `expected ${this.keywordPrefix}type with invoke, ok, fail or info`);
+      return fail(`an event has no ${this.keywordPrefix}type`, `add it, with one of ${this.types.map(decodeUtf8).join(', ')}`);
     this.fields.observe('process', this.process !== NONE);
     if (this.process !== NONE) this.sawProcess = true;
     else if (this.type === INVOKE || this.sawInvocation)
@@ -329,20 +331,13 @@ export class EventParser {
     const open = this.process === NONE ? NONE : builder.openRowOf(this.process);
     if (builder.drains.has(open) && this.isStepOfDrain()) return this.addStepOfDrain(open, fail);
     if (this.type === INVOKE) {
-      const row = this.buildRow(from);
-      if (typeof row === 'string') return fail(row, MISSING_F_REMEDY);
+      const row = this.buildRow(from, fail);
       if (typeof row === 'number') return row;
       this.sawInvocation = true;
       if (this.f === DRAIN_OPERATION) builder.drains.add(builder.operations);
       const error = builder.invoke(row);
-      return error === undefined
-        ? 0
-        : fail(
-            error,
-            error.startsWith('process')
-              ? 'a process can run only one operation at a time'
-              : 'either all operations must name a key, or none',
-          );
+      if (error === undefined) return 0;
+      return fail(error, open >= 0 ? 'a process can run only one operation at a time' : this.examples.keyRemedy(row.effect));
     }
     if (open < 0) return this.addLoneCompletion(from, fail);
     const effect = builder.effectOf(open);
@@ -395,7 +390,10 @@ export class EventParser {
   requireValue(effect: number, word: string, from: number): number {
     const { cursor, fields } = this;
     if (this.values.present || !requiresValueArgument(effect, word)) return 0;
-    return cursor.fail(`this ${word} has no ${fields.formatName('value')}${fields.ignored}`, fields.remedy('value'), from, cursor.at);
+    const includesKey = this.builder.keysInValues && !this.hasKey;
+    const acceptsNil = !includesKey && effect !== CAS;
+    const remedy = fields.remedy('value', acceptsNil ? undefined : `, for example ${this.examples.value(effect, includesKey)}`);
+    return cursor.fail(`this ${word} has no ${fields.formatName('value')}${fields.ignored}`, remedy, from, cursor.at);
   }
 
   /**
@@ -449,7 +447,7 @@ export class EventParser {
     if (status === OK && (takesValueFromCompletion(effect) || effect === RELEASE) && (values.present || effect === READ)) {
       const read = values.readResult(builder.keysInValues && !this.hasKey);
       if (read < 0) return read;
-      if (read > 0) return fail(`this ${this.f || 'read'} completes without its key`, `expected [${builder.keyName(open)} value]`);
+      if (read > 0) return fail(`this ${this.f || 'read'} completes without its key`, `expected ${this.examples.vector('key', 'value')}`);
       builder.setResult(open, values.value);
     }
     if (status === OK) this.auditResult(effect);
@@ -523,22 +521,21 @@ export class EventParser {
         `process ${this.processName()} completes an operation that it never invoked`,
         'a completion must match the last invocation by its process',
       );
-    const row = this.buildRow(from);
-    if (typeof row === 'string') return fail(row, MISSING_F_REMEDY);
+    const row = this.buildRow(from, fail);
     if (typeof row === 'number') return row;
     if (builder.operations === 0) builder.notes.push('the history has no invocations, so each operation is treated as instantaneous');
     if (this.succeeded) this.auditResult(row.effect);
     if (this.f === DRAIN_OPERATION) builder.drains.add(builder.operations);
     const error = builder.addInstantaneous(row, STATUS[this.type]);
-    return error === undefined ? 0 : fail(error, 'either all operations must name a key, or none');
+    return error === undefined ? 0 : fail(error, this.examples.keyRemedy(row.effect));
   }
 
-  /** Returns the row for the current event, a message about a missing field, or `PARSE_ERROR`. */
-  private buildRow(from: number): HistoryRow | string | number {
+  /** Returns the row for the current event, or `PARSE_ERROR`. */
+  private buildRow(from: number, fail: (what: string, remedy: string) => number): HistoryRow | number {
     const { values, builder, line, parser } = this;
     // Elle histories may omit `:f`, since it is always `:txn`.
     if (this.f === '' && values.isTransaction()) this.f = 'txn';
-    if (this.f === '') return `an event has no ${this.fields.formatName('f')}`;
+    if (this.f === '') return fail(`an event has no ${this.fields.formatName('f')}`, 'add it, with the name of the operation');
     const effect = operationEffectOf(this.f);
     builder.recordName(this.f, effect, line);
     this.learnOperation(this.f, effect);

@@ -4,6 +4,7 @@ import type { HistoryBuilder } from '../storage/builder.ts';
 import { SmallIntMap } from '../storage/small-int-map.ts';
 import { type ByteCursor, decodeUtf8, NEED_INPUT } from '../syntax/cursor.ts';
 import { NO_VALUE, type ValueDictionary } from '../value-dictionary.ts';
+import type { Examples } from './examples.ts';
 
 /** Marks an absent field, key or offset. */
 export const NONE = -1;
@@ -19,9 +20,6 @@ export interface ValueReader {
   skipSeparator(): number;
   endsToken(byte: number): boolean;
 }
-
-const CAS_PAIR_ERROR = ['a cas has no [old new]', 'expected the old and new values, for example [1 2]'] as const;
-const TRANSACTION_REMEDY = 'expected a vector of [:r key nil], [:append key element] and [:w key value]';
 
 /**
  * Parses the value of an event. Its meaning depends on the operation name, which may come later in
@@ -40,6 +38,7 @@ export class EventValueParser {
   private readonly cursor: ByteCursor;
   private readonly builder: HistoryBuilder;
   private readonly parser: ValueReader;
+  private readonly examples: Examples;
   private eventStart = 0;
   private at = NONE;
   private to = 0;
@@ -54,10 +53,11 @@ export class EventValueParser {
   /** The code of the name `delete`, once a micro-operation has had it. */
   private deleteCode = NONE;
 
-  constructor(cursor: ByteCursor, builder: HistoryBuilder, parser: ValueReader) {
+  constructor(cursor: ByteCursor, builder: HistoryBuilder, parser: ValueReader, examples: Examples) {
     this.cursor = cursor;
     this.builder = builder;
     this.parser = parser;
+    this.examples = examples;
   }
 
   get present(): boolean {
@@ -86,6 +86,13 @@ export class EventValueParser {
   private fail(what: string, remedy: string): number {
     const { cursor } = this;
     return this.at === NONE ? cursor.fail(what, remedy, this.eventStart, cursor.at) : cursor.fail(what, remedy, this.at, this.to);
+  }
+
+  private failCas(hasKeyField: boolean): number {
+    // In the first operation, three items suggest a key.
+    const includesKey = !hasKeyField && (this.builder.keyed ?? this.items.length === 3);
+    const parts = `${includesKey ? 'the key, then ' : ''}the old and new values`;
+    return this.fail('a cas has no [old new]', `expected ${parts}, for example ${this.examples.value(CAS, includesKey)}`);
   }
 
   /** True if the value is an empty sequence or starts with a nested one, as a transaction does. */
@@ -130,7 +137,7 @@ export class EventValueParser {
     this.expected = NO_VALUE;
     this.micro = this.builder.micro.count;
     if (effect === OTHER || this.at === NONE) {
-      if (effect === CAS) return this.fail(...CAS_PAIR_ERROR);
+      if (effect === CAS) return this.failCas(keyed);
       if (effect === ADD) this.applyCounterSign(word);
       return 0;
     }
@@ -138,7 +145,7 @@ export class EventValueParser {
     if (read < 0 || effect === TXN) return read;
     const { items, builder } = this;
     const pair = read === 1 && items.length === 2;
-    if (effect === CAS) return pair ? this.extractCas(keyed) : this.fail(...CAS_PAIR_ERROR);
+    if (effect === CAS) return pair ? this.extractCas(keyed) : this.failCas(keyed);
     // Without invocations, `[1 2]` lists two drained elements, whereas `[1 [2]]` has a key.
     const isDrainResult = word === DRAIN_OPERATION && items[1] !== NO_VALUE && !builder.dictionary.isCollection(items[1]);
     if (pair && !keyed && (effect === READ || builder.keyed === true || (builder.keyed === undefined && !isDrainResult))) {
@@ -239,13 +246,18 @@ export class EventValueParser {
     return 1;
   }
 
+  private transactionRemedy(): string {
+    return `expected a list of micro-operations (r, and either w or append), for example ${this.examples.value(TXN)}`;
+  }
+
   private readMicroOps(): number {
     const { cursor, parser } = this;
     const closer = this.readOpenBracket();
-    if (closer === 0) return parser.readCode() === NO_VALUE ? 0 : this.fail('this is not a transaction', TRANSACTION_REMEDY);
+    if (closer === 0) return parser.readCode() === NO_VALUE ? 0 : this.fail('this is not a transaction', this.transactionRemedy());
     while (parser.peek() !== closer) {
       const from = cursor.at;
-      if (!this.readMicroOp()) return cursor.fail('this is not a micro-operation', TRANSACTION_REMEDY, from, Math.max(from + 1, cursor.at));
+      if (!this.readMicroOp())
+        return cursor.fail('this is not a micro-operation', this.transactionRemedy(), from, Math.max(from + 1, cursor.at));
       const separator = parser.skipSeparator();
       if (separator < 0) return separator;
     }

@@ -95,10 +95,10 @@ export class MisnamedFieldDetector {
     return names.length === 0 ? '' : ` (ignored: ${names.join(', ')})`;
   }
 
-  remedy(field: FieldName): string {
+  remedy(field: FieldName, suffix: string = this.alternative(field)): string {
     const name = this.formatName(field);
     const similar = this.extras.find((extra) => this.resembles(extra.name, field));
-    return `${similar === undefined ? `add ${name}` : `rename ${this.quote(similar.name)} to ${name}`}${this.alternative(field)}`;
+    return `${similar === undefined ? `add ${name}` : `rename ${this.quote(similar.name)} to ${name}`}${suffix}`;
   }
 
   private alternative(field: FieldName): string {

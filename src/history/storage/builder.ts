@@ -324,9 +324,8 @@ export class HistoryBuilder {
     const named = key >= 0;
     this.namesKeys ??= named;
     if (this.namesKeys === named) return undefined;
-    return named
-      ? 'this operation names a key ([key value]), but earlier ones do not'
-      : 'this operation names no key, but earlier ones do ([key value])';
+    const form = this.keysInValues ? ' ([key value])' : '';
+    return named ? `this operation names a key${form}, but earlier ones do not` : `this operation names no key, but earlier ones do${form}`;
   }
 
   /** Appends a row and returns its index. */
