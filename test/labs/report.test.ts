@@ -7,6 +7,7 @@ import { StatementCache } from '../../src/hunt/trial.ts';
 import { describeFailure } from '../../src/labs/grading/failure.ts';
 import { gradeSolution } from '../../src/labs/grading/grade.ts';
 import { LabRun } from '../../src/labs/grading/lab-run.ts';
+import { formatMessage } from '../../src/labs/system/messages.ts';
 import { registerLearnerSystem } from '../../src/systems/index.ts';
 import { render } from '../../src/view/render.ts';
 import { executeLine, formatReply } from '../harness/session-scripts.ts';
@@ -36,7 +37,7 @@ const GUESSES = /retried|put it on disk|own data|without waiting|unflushed data|
 /** The report of a script, in one line. Neither it, nor `why` or `play`, may guess. */
 function report(name, source, script) {
   const failure = describeFailure(runScript(name, source, script));
-  const lines = render(describeGrade(findLab(name), { passed: false, run: 0, failure }), { width: 100, color: false, ascii: false });
+  const lines = render(describeGrade(findLab(name), { passed: false, run: 0, failure }), { width: 80, colour: false, ascii: false });
   const text = lines.join(' ').replace(/ +/g, ' ');
   const replay = print(`${failure.script.map(({ command }) => command).join('; ')}; why; why more; play`);
   expect(`${text} ${failure.explanation} ${replay}`).not.toMatch(GUESSES);
@@ -71,21 +72,23 @@ describe('the changes on disk', () => {
     const source = `const read = (key) => disk.get(key);
       const onMessage = ({ key, n }) => disk.set(key, (disk.get(key) ?? 0) + n);
       function add(key, n) { onMessage({ key, n }); for (const ms of [1, 500]) setTimeout(() => send(others, { key, n }), ms); }`;
-    expect(report('counter', source, 'add x 8 @b; wait 10s; read x@a')).toContain('a c #3 x = 8 from b: x 8 a c #3 x = 16 from b: x 8');
+    expect(report('counter', source, 'add x 8 @b; wait 10s; read x@a')).toContain('a c #3 x = 8 from b: x n=8 a c #3 x = 16 from b: x n=8');
   });
 
   it('show a message that a node ignored', () => {
     const source = withFunction('gossip', 'function isNewer(entry, other) { return !other || entry.time > other.time; }');
     const text = report('gossip', source, 'set x apple @a; set x banana @b; wait 10s; read x@a; read x@b');
     expect(text).toMatch(
-      /a #2 x = \{value:"apple",time:1\} #2: set x apple .* a (c )?#4 no change by the message from b: gossip x banana 1/,
+      /a #2 x = \{value:"apple",time:1\} #2: set x apple .* a (c )?#4 no change by the message from b: gossip entries=\[\[x \{value=banana time=1\}/,
     );
   });
 
   it('show a write that its own node replaced with an older one', () => {
     const source = withFunction('gossip', 'let time = 0; function set(key, value) { disk.set(key, { value, time: ++time }); }');
     const text = report('gossip', source, 'set x pear; set x plum; wait 1s; read x@b; set x apple @b; wait 10s; read x@a');
-    expect(text).toMatch(/b #6 x = \{value:"apple",time:1\} #6: set x apple b #7 x = \{value:"plum",time:2\} from [ac]: gossip x plum 2/);
+    expect(text).toMatch(
+      /b #6 x = \{value:"apple",time:1\} #6: set x apple b #7 x = \{value:"plum",time:2\} from [ac]: gossip entries=\[\[x \{value=plum time=2\}/,
+    );
   });
 
   it('are the last few, and only the changed part of a long record', () => {
@@ -117,7 +120,7 @@ describe('the messages received', () => {
   it("include the node's own, count equal ones, and end at the reply", () => {
     const text = report('quorum', COUNTS_DUPLICATES, 'partition c; set x apple; read x@c; wait 1s');
     expect(text).toContain('a #3 from a: put x apple a0 a #3 from a, b: reply a0 apple c #4');
-    expect(text).toContain('c #4 from c (2 times): get x c0 c #4 from c (2 times): reply c0 none Changes');
+    expect(text).toContain('c #4 from c (2 times): get x c0 c #4 from c (2 times): reply c0 value=none Changes');
   });
 
   it('show a local read, and retries do not hide the election', () => {
@@ -125,6 +128,64 @@ describe('the messages received', () => {
     const text = report('raft', source, 'wait 1s; partition a; set y one @a; set x apple @b; read x@a');
     expect(text).toContain('a #6 none');
     expect(text).toMatch(/a #2 vote = .* #4 vote = \{term:2/);
+  });
+});
+
+describe('a message', () => {
+  it.each([
+    [{ type: 'vote', term: 2, lastIndex: 0 }, 'vote term=2 lastIndex=0'],
+    [{ ok: true, result: null }, 'ok=true result=none'],
+    [{ x: { a: 1 }, y: { a: 2 } }, 'x={a=1} y={a=2}'],
+    [{ ballot: [3, 'a'], entries: [{ term: 1, id: 'q' }], seen: [] }, 'ballot=[3 a] entries=[{term=1 id=q}] seen=[]'],
+    [{ n: '1', ok: 'true', text: 'a b', key: '' }, 'n="1" ok="true" text="a b" key=""'],
+    [['put', 1, { n: 2 }], '[put 1 {n=2}]'],
+    [{ '\u001b': 1 }, '·=1'],
+    [false, 'false'],
+    [{}, 'empty'],
+  ])('%j is shown as %s', (message, text) => expect(formatMessage(JSON.stringify(message))).toBe(text));
+
+  it('is cut with a notice if it is huge', () => {
+    const source = "function read() {} function onMessage() {} const set = () => ask(me, { pad: 'z'.repeat(50000) });";
+    expect(report('quorum', source, 'set x apple; read x')).toContain('z… (cut from 50,000 characters)');
+  });
+});
+
+describe('the final disks', () => {
+  const reportOf = (code) => report('quorum', `function read() {} function set() {} ${code}`, 'set x apple; read x');
+
+  it('show where two logs differ, after the append that was wrongly accepted', () => {
+    const source = findLab('raft').solution.replace('log[prevIndex].term !== request.prevTerm', 'false');
+    const text = report(
+      'raft',
+      source,
+      'wait 500ms; partition a; set y apple; set x banana @b; partition b; read x@c; partition c; read x@a',
+    );
+    expect(text).toMatch(/a #7 log\[2\] = \S+ \.length = 3 from c: append term=3 prevIndex=1 prevTerm=2/);
+    expect(text).toMatch(/at the end: .* a log\[1\] = \{term:1\S+ b c log\[1\] = \{term:2\S+ a b c log\[2\]/);
+  });
+
+  it('are shown as empty if the nodes keep their state in memory', () => {
+    const text = report('paxos', findLab('paxos').starter, 'cas x none apple; crash a b; restart; read x@b');
+    expect(text).toContain('at the end: a b c empty');
+  });
+
+  it('lack what a power loss erased', () => {
+    expect(report('durable', findLab('durable').starter, 'set x apple; powerloss a; restart; read x')).toContain('at the end: a empty');
+  });
+
+  it('keep the differences and the other records when a log is cut', () => {
+    const text = reportOf("disk.set('term', 1); disk.set('log', Array.from({ length: 90 }, (_, i) => (i === 40 ? me : i)));");
+    expect(text).toContain('(12 of 91 parts): a b c term = 1 a log[40] = "a" b log[40] = "b" c log[40] = "c"');
+  });
+
+  it.each([
+    ['for (let i = 0; i < 2000; i++) disk.set(i, i);', '(12 of 2,000 parts)'],
+    ["disk.set('x', 'z'.repeat(99994));", '(cut from 100,000 characters)'],
+    ["disk.set('x', Array(20000).fill(1));", '(cut from 40,005 characters)'],
+  ])('are cut with a notice after %s', (code, notice) => {
+    const [, disks] = reportOf(code).split('On disk at the end');
+    expect(disks).toContain(notice);
+    expect(disks.length).toBeLessThan(500);
   });
 });
 
@@ -203,7 +264,9 @@ describe('console.log', () => {
     function set(key, value) { for (let i = 0; i < value.length; i++) console.log(i, '\\u001b[2J'); disk.set('\\u001b', '\\u009b'); }`;
 
   it('is in the report, as text', () => {
-    expect(report('durable', source, 'set x v; read x')).toContain('a #2 · = "·" #2: set x v console.log: a #1 up a #2 0 ·[2J');
+    expect(report('durable', source, 'set x v; read x')).toContain(
+      'a #2 · = "·" #2: set x v On disk at the end: a · = "·" console.log: a #1 up a #2 0 ·[2J',
+    );
     expect(report('durable', source, 'set x cranberry; read x')).toContain('console.log (the last 6 of 10): a #2 3');
   });
 

@@ -1,7 +1,7 @@
 import type { Lab } from '../../book/labs.ts';
 import { groupBy } from '../../core/arrays.ts';
 import { formatThousands } from '../../hunt/report.ts';
-import type { DiskChange, Evidence } from '../../labs/grading/evidence.ts';
+import type { DiskChange, DiskPart, Evidence } from '../../labs/grading/evidence.ts';
 import type { ReceivedMessage } from '../../labs/grading/received-messages.ts';
 import { type Line, styled } from '../../view/block.ts';
 
@@ -17,8 +17,8 @@ interface Part {
   readonly isCut: boolean;
 }
 
-/** Longer records push their causes out of the column. */
-const MAX_RECORD_COLUMN = 46;
+/** On a screen with room for one change per node, rows do not wrap and the final disks are left out. */
+export const isCramped = ({ changes }: EvidenceLimits): boolean => changes <= 1;
 
 export function describeEvidence(
   lab: Lab,
@@ -28,6 +28,7 @@ export function describeEvidence(
   const parts = [
     describeReceived(lab, evidence, limits.messages),
     describeDisks(lab, evidence, limits.changes),
+    describeFinalDisks(lab, evidence, isCramped(limits) ? 0 : limits.changes * 2),
     describeLogs(evidence, limits.logs),
   ];
   return { parts: parts.map(({ lines }) => lines), isCut: parts.some(({ isCut }) => isCut) };
@@ -69,17 +70,15 @@ function describeReceived({ nodes, available }: Lab, { received }: Evidence, lim
 
 /**
  * Keeps every erased change. The other places go to each record in turn, so that a busy log does not
- * hide the votes. Of the changes by one repeated message, the first and the last are preferred.
+ * hide the votes. Of the changes by one repeated message, the last is preferred.
  */
 function selectChanges(changes: readonly DiskChange[], limit: number): readonly DiskChange[] {
   const kept = changes.filter(({ erasedBy }) => erasedBy === undefined);
   const relevanceOf = ({ mentions }: DiskChange): number => ['value', 'key', undefined].indexOf(mentions);
   const ranks = new Map<DiskChange, number>();
   for (const group of groupBy(kept, ({ record }) => record).values()) {
-    const isRetry = (change: DiskChange): boolean => {
-      const alike = group.filter(({ cause }) => cause === change.cause);
-      return change.cause !== 'timer' && alike.slice(1, -1).includes(change);
-    };
+    const isRetry = (change: DiskChange): boolean =>
+      change.cause !== 'timer' && change !== group.findLast(({ cause }) => cause === change.cause);
     const best = group.toReversed().sort((a, b) => Number(isRetry(a)) - Number(isRetry(b)) || relevanceOf(a) - relevanceOf(b));
     for (const [turn, change] of best.entries()) ranks.set(change, turn + relevanceOf(change) / 2);
   }
@@ -117,20 +116,19 @@ interface DiskRow {
 /** Equal changes share a row, provided that each node's rows stay in order. */
 function listChangeRows(changes: readonly DiskChange[]): readonly DiskRow[] {
   const recordOf = ({ stored = '', erasedBy }: DiskChange): string => (erasedBy === undefined ? stored : `✗ ${stored}`);
-  const width = Math.max(...changes.map((change) => Math.min(recordOf(change).length, MAX_RECORD_COLUMN)));
   const rows: (DiskRow & { readonly content: string })[] = [];
   for (const change of changes) {
     const { node, command, stored, cause, erasedBy } = change;
     const content = JSON.stringify([command, stored, cause, erasedBy]);
     const equal = rows.slice(rows.findLastIndex((row) => row.nodes.includes(node)) + 1).find((row) => row.content === content);
-    const record = stored === undefined ? 'no change by the message ' : `${recordOf(change).padEnd(width)}  `;
+    const record = stored === undefined ? 'no change by the message' : recordOf(change);
     if (equal !== undefined) equal.nodes.push(node);
     else
       rows.push({
         nodes: [node],
         command,
         content,
-        line: [erasedBy === undefined ? record : styled(record, 'lost'), styled(cause, 'dim')],
+        line: [erasedBy === undefined ? record : styled(record, 'lost'), '  ', styled(cause, 'dim')],
       });
   }
   return rows;
@@ -142,6 +140,22 @@ function listPowerLosses(changes: readonly DiskChange[]): readonly DiskRow[] {
     const line = [styled(`the power loss erased ${what} not flushed`, 'lost')];
     return command === undefined ? [] : [{ nodes: lost.map(({ node }) => node), command, line }];
   });
+}
+
+/** Each record gets a place in turn, beginning with the parts in which the nodes differ. */
+function describeFinalDisks({ nodes }: Lab, { disks, diskPartCount, changes }: Evidence, limit: number): Part {
+  if (limit === 0 || changes.length === 0) return { lines: [], isCut: diskPartCount > 0 };
+  const isAgreed = ({ versions }: DiskPart): boolean => versions[0]?.nodes.length === nodes.length;
+  const best = [...disks.filter((part) => !isAgreed(part)), ...disks.filter(isAgreed).reverse()];
+  const byRecord = groupBy(best, ({ record }) => record);
+  const shown = selectRows(disks, limit, (part) => (byRecord.get(part.record)?.indexOf(part) ?? 0) + Number(isAgreed(part)));
+  const isCut = shown.length < diskPartCount;
+  const rows = shown.flatMap(({ versions }) => versions);
+  const empty = nodes.filter((node) => !rows.some((row) => row.nodes.includes(node)));
+  if (empty.length > 0 && !isCut) rows.push({ nodes: empty, stored: 'empty' });
+  const title = `On disk at the end${isCut ? ` (${shown.length} of ${formatThousands(diskPartCount)} parts)` : ''}:`;
+  const lines = rows.map((row) => ['  ', styled(row.nodes.join(' ').padEnd(nodes.join(' ').length), 'node'), '  ', row.stored]);
+  return { lines: [[styled(title, 'strong')], ...lines], isCut };
 }
 
 function describeLogs({ logs, logCount }: Evidence, limit: number): Part {

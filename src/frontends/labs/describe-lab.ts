@@ -4,8 +4,8 @@ import { formatThousands } from '../../hunt/report.ts';
 import type { LabFailure } from '../../labs/grading/failure.ts';
 import type { Grade } from '../../labs/grading/grade.ts';
 import { type Block, type Line, styled, textBlock } from '../../view/block.ts';
-
-import { describeEvidence, type EvidenceLimits } from './describe-evidence.ts';
+import { lineWidth, wrapLine } from '../../view/line-layout.ts';
+import { describeEvidence, type EvidenceLimits, isCramped } from './describe-evidence.ts';
 
 export const GAP = textBlock([]);
 
@@ -63,6 +63,15 @@ const HEADLINES: Readonly<Record<string, string>> = {
   expectation: 'a wrong result',
 };
 
+const WRAP_INDENT = 14;
+
+/** If a row that is too long ends in a gap and a dimmed remark, such as a cause, a line break replaces the gap. */
+function wrapRow(row: Line, width: number): readonly Line[] {
+  const last = row.at(-1);
+  if (lineWidth(row) <= width || typeof last !== 'object' || last.style !== 'dim') return wrapLine(row, width, WRAP_INDENT);
+  return [...wrapLine(row.slice(0, -2), width, WRAP_INDENT), ...wrapLine([' '.repeat(WRAP_INDENT), last], width, 2)];
+}
+
 function describeFailure(
   lab: Lab,
   { check, reason, script, op, explanation, evidence }: LabFailure,
@@ -82,9 +91,10 @@ function describeFailure(
   // The trace shows what an unanswered operation waited for, but not why the code chose a value.
   const wait = check === 'available' && explanation !== undefined ? [withCode(explanation)] : [];
   const { parts, isCut } = evidence === undefined ? { parts: [], isCut: false } : describeEvidence(lab, evidence, limits);
-  // The full report wraps its long rows, and the others shorten them.
   const toBlock = (rows: readonly Line[]): Block =>
-    limits === NO_LIMITS ? { kind: 'text', lines: rows, hangingIndent: 12 } : { kind: 'picture', lines: rows };
+    isCramped(limits)
+      ? { kind: 'picture', lines: rows }
+      : { kind: 'drawing', draw: (columns) => rows.flatMap((row) => wrapRow(row, columns)) };
   return [
     textBlock([styled(`✗ ${lab.name}: ${HEADLINES[check] ?? `not ${check}`}`, 'fail')], verdict, ...wait),
     ...[lines, ...parts].flatMap((rows) => (rows.length === 0 ? [] : [GAP, toBlock(rows)])),

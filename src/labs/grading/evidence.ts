@@ -11,7 +11,7 @@ import { TRACE_BOOT, TRACE_CALL_CLOSED, TRACE_REASON, TRACE_TIMER, Trace } from 
 import { LEARNER_SYSTEM } from '../../systems/index.ts';
 import type { DiskRecord } from '../runtime/types.ts';
 import { defectOf, recordsOf } from '../system/inspect.ts';
-import { describe, labelOf, type Message } from '../system/messages.ts';
+import { clipData, describe, formatMessage, type Message } from '../system/messages.ts';
 import { rules } from '../system/rules.ts';
 import { listReceived, messageAt, type ReceivedMessages } from './received-messages.ts';
 
@@ -22,6 +22,9 @@ const MAX_CHANGES_PER_NODE = 100;
 const MAX_LOGS = 500;
 /** A longer record is reduced to the part that changed. */
 const RECORD_LENGTH = 44;
+/** A longer row of the final disks is split into its fields or elements. */
+const ROW_LENGTH = 70;
+const MAX_DISK_PARTS = 500;
 const MAX_TEXT_LENGTH = 120;
 
 /** The field names are those of `lab --json`. */
@@ -41,6 +44,12 @@ export interface DiskChange {
   readonly mentions?: 'value' | 'key';
 }
 
+/** A record on the final disks, or one field or element of a long record. Nodes that agree share a version. */
+export interface DiskPart {
+  readonly record: string;
+  readonly versions: readonly { readonly nodes: readonly string[]; readonly stored: string }[];
+}
+
 export interface LogLine {
   readonly node: string;
   readonly command: number;
@@ -54,6 +63,8 @@ export interface Evidence {
   readonly logs: readonly LogLine[];
   readonly logCount: number;
   readonly received: readonly ReceivedMessages[];
+  readonly disks: readonly DiskPart[];
+  readonly diskPartCount: number;
 }
 
 interface DiskEvent {
@@ -79,7 +90,7 @@ export function collectEvidence({ setup, lines, state }: Trial, op: OpId | undef
   if (trial.state.world.machines.some((machine) => defectOf(machine)?.isRunaway)) return undefined;
   const origins = new Set(events.flatMap(({ origin, record }) => (record === undefined ? [] : [origin])));
   const describeRecord = ([name, json]: DiskRecord, before: string | undefined): Pick<DiskChange, 'stored' | 'record' | 'mentions'> => {
-    const stored = clipInput(describeChange(name, before && JSON.parse(before), JSON.parse(json)), MAX_TEXT_LENGTH);
+    const stored = clipData(describeChange(name, before && JSON.parse(before), JSON.parse(json)));
     const record = clipInput(name, MAX_TEXT_LENGTH);
     if (allValues.some((value) => stored.includes(value))) return { stored, record, mentions: 'value' };
     return stored.split(/\W/).includes(key ?? '') ? { stored, record, mentions: 'key' } : { stored, record };
@@ -102,7 +113,9 @@ export function collectEvidence({ setup, lines, state }: Trial, op: OpId | undef
   const operations = history.filter(({ id, status }) => named.includes(id) && (status !== 'unknown' || id === op));
   const received = operations.map((operation) => listReceived(trace, operation, state));
   const changeCount = events.filter(({ record }) => record).length;
-  return { changes, changeCount, logs: logs.slice(-MAX_LOGS), logCount: logs.length, received };
+  const parts = listFinalDisks(trial.state);
+  const disks = parts.slice(0, MAX_DISK_PARTS);
+  return { changes, changeCount, logs: logs.slice(-MAX_LOGS), logCount: logs.length, received, disks, diskPartCount: parts.length };
 }
 
 /** The written values, as JSON. */
@@ -172,7 +185,7 @@ function describeOrigin(trace: Trace, row: number, state: SessionState): string 
   const message = messageAt(trace, row);
   if (message?.kind !== 'peer') return `#${trace.op(row)}: ${describe(trace.data(row) as Message)}`;
   const { kind, body } = message.message;
-  return `${kind === 'answer' ? 'answer of' : 'from'} ${state.name(trace.peer(row))}: ${labelOf(body, MAX_TEXT_LENGTH)}`;
+  return `${kind === 'answer' ? 'answer of' : 'from'} ${state.name(trace.peer(row))}: ${formatMessage(body)}`;
 }
 
 const isObject = (value: unknown): value is Readonly<Record<string, unknown>> => typeof value === 'object' && value !== null;
@@ -180,6 +193,8 @@ const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
 /** JSON without the quotes around plain field names. */
 const formatData = (data: unknown): string =>
   (JSON.stringify(data) ?? 'undefined').replace(/"(\w+)":|"(?:[^"\\]|\\.)*"/g, (text, name) => (name === undefined ? text : `${name}:`));
+
+const stepTo = (data: unknown, name: string): string => (Array.isArray(data) && name !== 'length' ? `[${name}]` : `.${name}`);
 
 /** `x = {value:"apple",version:1}`, or for a long record, such as a log, `state.log[3] = …`. */
 function describeChange(path: string, before: unknown, after: unknown): string {
@@ -189,10 +204,33 @@ function describeChange(path: string, before: unknown, after: unknown): string {
   const isShorter = Array.isArray(after) && Array.isArray(old) && after.length < old.length;
   const names = new Set([...Object.keys(after), ...(isShorter ? ['length'] : Object.keys(old))]);
   const changed = [...names].filter((name) => JSON.stringify(old[name]) !== JSON.stringify(after[name]));
-  const stepTo = (name: string): string => (Array.isArray(after) && name !== 'length' ? `[${name}]` : `.${name}`);
   const [only] = changed;
-  if (only !== undefined && changed.length === 1) return describeChange(path + stepTo(only), old[only], after[only]);
-  const parts = changed.map((name) => describeChange(stepTo(name), old[name], after[name]));
+  if (only !== undefined && changed.length === 1) return describeChange(path + stepTo(after, only), old[only], after[only]);
+  const parts = changed.map((name) => describeChange(stepTo(after, name), old[name], after[name]));
   const partial = `${path}${parts.join(', ')}`;
   return parts.length > 0 && partial.length < whole.length ? partial : whole;
+}
+
+function listFinalDisks(state: SessionState): readonly DiskPart[] {
+  const copies = state.world.machines.flatMap((machine) =>
+    [...new Map(recordsOf(machine))].map(([path, json]) => ({ node: state.name(machine.self), path, data: JSON.parse(json) })),
+  );
+  return splitRecords(copies);
+}
+
+/** Splits a long record in the same way on every node, so that its parts can be compared. */
+function splitRecords(all: readonly { node: string; path: string; data: unknown }[], parent?: string): readonly DiskPart[] {
+  return [...groupBy(all, ({ path }) => path)].flatMap(([path, copies]) => {
+    const record = parent ?? clipInput(path, MAX_TEXT_LENGTH);
+    const byText = [...groupBy(copies, ({ data }) => `${path} = ${formatData(data)}`)];
+    // An element of a list, such as a log entry, reads better whole.
+    const isLong = byText.some(([text]) => text.length > (path.endsWith(']') ? MAX_TEXT_LENGTH : ROW_LENGTH));
+    const canSplit = path.length < ROW_LENGTH && copies.every(({ data }) => isObject(data) && Object.keys(data).length < MAX_DISK_PARTS);
+    if (!isLong || !canSplit)
+      return { record, versions: byText.map(([text, equal]) => ({ nodes: equal.map(({ node }) => node), stored: clipData(text) })) };
+    const parts = copies.flatMap(({ node, data }) =>
+      Object.entries(data as object).map(([name, part]) => ({ node, path: path + stepTo(data, name), data: part })),
+    );
+    return splitRecords(parts, record);
+  });
 }

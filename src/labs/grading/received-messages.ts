@@ -3,11 +3,10 @@ import type { Operation } from '../../history/operation.ts';
 import type { SessionState } from '../../session/state.ts';
 import type { ExplanationRule } from '../../sim/explanation-rules.ts';
 import { TRACE_FINISHED, TRACE_MESSAGE, TRACE_REASON, type Trace } from '../../sim/trace.ts';
-import { labelOf, type Message } from '../system/messages.ts';
+import { formatMessage, type Message } from '../system/messages.ts';
 import { rules } from '../system/rules.ts';
 
 const MAX_MESSAGES = 100;
-const MAX_TEXT_LENGTH = 120;
 const REPLY_RULES: readonly ExplanationRule[] = [rules.returned, rules.acknowledged, rules.compared, rules.refused];
 
 /** Equal messages, from one node or several. The field names are those of `lab --json`. */
@@ -47,7 +46,7 @@ export function listReceived(trace: Trace, { id, node }: Operation, state: Sessi
     if (!hasBegun || received?.kind !== 'peer') continue;
     const { kind, body } = received.message;
     const known = byContent.get(`${kind} ${body}`) ?? {
-      text: labelOf(body, MAX_TEXT_LENGTH),
+      text: formatMessage(body),
       ...(kind === 'answer' && { isAnswer: true }),
       ...(trace.op(row) === NO_OP && { isBackground: true }),
       from: {},

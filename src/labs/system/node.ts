@@ -6,7 +6,7 @@ import type { ExplanationRule } from '../../sim/explanation-rules.ts';
 import type { Effects, Env, Outcome, Process } from '../../sim/process.ts';
 import { timerKinds } from '../../sim/program.ts';
 import type { Defect, DiskRecord, Engine, Input, Output, Reply, StepResult, Wait } from '../runtime/types.ts';
-import { labelOf, type Message, type NodeMessage, type Request } from './messages.ts';
+import { formatMessage, type Message, type NodeMessage, type Request } from './messages.ts';
 import { NodeMemory } from './node-memory.ts';
 import { rules } from './rules.ts';
 
@@ -134,7 +134,8 @@ export class LearnerNode implements Process<NodeMemory, DiskRecord, Message, Con
         break;
       case 'write':
         env.disk.write(output.record);
-        if (input?.kind === 'message') effects.because?.(rules.received, { node, from: input.from, message: labelOf(input.message.body) });
+        if (input?.kind === 'message')
+          effects.because?.(rules.received, { node, from: input.from, message: formatMessage(input.message.body) });
         break;
       case 'timer': {
         const kind = output.repeats || isBackground ? timers.interval : timers.timeout;
@@ -189,7 +190,7 @@ export class LearnerNode implements Process<NodeMemory, DiskRecord, Message, Con
 }
 
 function recordWait(node: MachineId, effects: Effects<Message>, { body, need, of, have }: Wait): void {
-  const message = labelOf(body);
+  const message = formatMessage(body);
   effects.awaits?.(effects.op, { need, of, have, what: 'answers to {message:code}', facts: { message } });
   if (need > 0 && have.length === 0) effects.because?.(rules.asked, { node, message, of, need });
   if (need > 0 && have.length === need) effects.because?.(rules.collected, { node, message, have: have.toSorted(compareNumbers) });
