@@ -25,7 +25,7 @@ export const rules = defineRules({
     summary:
       '{server:node} answered from a secondary replica, which may be stale, as consistency=timeline allows when the primary does not answer in time',
     staleSummary:
-      '{server:node} answered from a secondary replica, as consistency=timeline allows when the primary does not answer in time. The primary sends a write to its secondaries up to 1 s after acknowledging it',
+      '{server:node} answered from a secondary replica, as consistency=timeline allows when the primary does not answer in time. The primary sends a write to its secondaries after acknowledging it, and HBase sets no limit on their lag',
     caption: '{server:node} answered from its secondary replica of the region, which can lag behind the primary',
   },
   walAppendStarted: {

@@ -18,7 +18,8 @@ import {
 
 /**
  * replication.source.sleepforretries: how long the source that feeds the secondaries sleeps when it
- * finds nothing new in the log. The model always takes the whole interval.
+ * finds nothing new in the log. The model always takes one whole interval, whereas HBase 2.6 sleeps
+ * longer each time that it finds the log idle (ReplicationSourceWALReader).
  */
 const LOG_POLL_US = 1_000_000;
 
