@@ -28,7 +28,7 @@ export interface ProcessSpec {
    * How long a partition lasts before two peers drop their connection and its backlog. Defaults to
    * TCP's limit of about 15 minutes.
    */
-  readonly silenceUs?: number;
+  readonly silenceUs?: number | ((config: unknown) => number);
   /** Whether the process runs on this machine. If omitted, it runs on every machine. */
   runsOn?(machine: MachineId, config: unknown): boolean;
   /**

@@ -115,7 +115,8 @@ function addToBacklog(world: Kernel, event: SimEvent): void {
 function hasTimedOut(world: Kernel, { call, from, to }: SimEvent): boolean {
   if (call !== undefined) return false;
   const { blocked, blockedUs, size } = world.network;
-  const limitUs = to.kind.spec.silenceUs ?? GIVE_UP_US;
+  const { silenceUs = GIVE_UP_US } = to.kind.spec;
+  const limitUs = typeof silenceUs === 'function' ? silenceUs(to.kind.config) : silenceUs;
   const forward = from.machine.networkIndex * size + to.machine.networkIndex;
   const reverse = to.machine.networkIndex * size + from.machine.networkIndex;
   return [forward, reverse].some((link) => blocked[link] !== 0 && world.nowUs - (blockedUs[link] as number) >= limitUs);

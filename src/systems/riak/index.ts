@@ -66,7 +66,7 @@ export const riak: System = {
     ...Object.values(clientRules),
   ],
   program: {
-    processes: [{ name: 'riak', process: server, timers: quorumTimers }],
+    processes: [{ name: 'riak', process: server, timers: quorumTimers, silenceUs: (config) => (config as RiakConfig).silenceUs }],
     client: { name: 'client', process: riakClient, timers: clientTimers },
     periodUs: 15_000_000,
     describe: describeMessage,
