@@ -8,6 +8,7 @@ export const EFFECT_REPLY = 3;
 export const EFFECT_CLOSE = 4;
 export const EFFECT_SET_TIMER = 5;
 export const EFFECT_CANCEL_TIMER = 6;
+export const EFFECT_RESET = 7;
 
 /**
  * An effect that waits for a disk flush. The effects of one flush form a linked list. Objects are

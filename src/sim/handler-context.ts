@@ -7,6 +7,7 @@ import {
   EFFECT_CLOSE,
   EFFECT_HEARTBEAT,
   EFFECT_REPLY,
+  EFFECT_RESET,
   EFFECT_SEND,
   EFFECT_SEND_ON_CALL,
   EFFECT_SET_TIMER,
@@ -16,7 +17,7 @@ import type { ProcessInstance, ProcessKind } from './entities.ts';
 import { EVENT_EXIT, EVENT_FLUSHED, EVENT_TIMER } from './event-kinds.ts';
 import type { ExplanationRule, RuleFacts, WaitCondition } from './explanation-rules.ts';
 import type { Kernel } from './kernel.ts';
-import { closeCall, openNetworkCall, sendCallMessage } from './network/calls.ts';
+import { closeCall, openNetworkCall, REASON_RESET, sendCallMessage } from './network/calls.ts';
 import { sendToPeer } from './network/delivery.ts';
 import type { CallTimeouts, Effects, Env, Milestone, Outcome, Value } from './process.ts';
 import { isBackgroundTimer } from './program.ts';
@@ -236,6 +237,11 @@ export class HandlerContext implements Env<unknown, unknown>, Effects<unknown> {
     else closeCall(this.world, call, this.row);
   }
 
+  reset(call: OpId): void {
+    if (this.flushing) this.defer(EFFECT_RESET, call, NO_MACHINE, undefined);
+    else closeCall(this.world, call, this.row, REASON_RESET);
+  }
+
   timer(timer: number, tag: number, minUs: number, maxUs: number): void {
     if (this.flushing) {
       this.defer(EFFECT_SET_TIMER, this.op, NO_MACHINE, undefined, timer, tag, minUs, maxUs);
@@ -324,6 +330,9 @@ export class HandlerContext implements Env<unknown, unknown>, Effects<unknown> {
           break;
         case EFFECT_CLOSE:
           closeCall(this.world, effect.op, row);
+          break;
+        case EFFECT_RESET:
+          closeCall(this.world, effect.op, row, REASON_RESET);
           break;
         case EFFECT_SET_TIMER:
           this.timer(effect.timer, effect.tag, effect.minUs, effect.maxUs);

@@ -112,5 +112,9 @@ export function arePeriodsAlike({ network, machines }: World): boolean {
 
 /** True if periodic work still changes the state of one of the machine's processes. */
 export function isBusy(world: World, { paused, processes }: Machine): boolean {
-  return !paused && processes.some((process) => process.up && process.process.busy?.(world.contextFor(process), process.memory) === true);
+  if (paused) return false;
+  return processes.some(
+    (process) =>
+      process.up && process.process.busy?.(world.contextFor(process), process.memory, (peer) => isReachable(world, process.self, peer)),
+  );
 }

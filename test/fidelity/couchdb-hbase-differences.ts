@@ -5,7 +5,6 @@ const CUMULATIVE_COUNT = "CouchDB adds the counts of earlier runs of the same re
 const OTHER_CLIENT = "The simulator follows curl. The recording has the exception of Python's HTTP client.";
 const FOLLOWS_THE_RACE = 'It follows that read, which gave the real client a revision to update.';
 const FREE = '1-274898228f8eb1b4ca17a0940f8a988b';
-const CHERRY = '2-64afec59d5c9ff94e48ca622df2d97dc';
 const BEN2 = '2-85d6b7b9769b3b22c624d0ae929ee7bd';
 
 export const COUCHDB_HBASE_DIFFERENCES: readonly KnownDifference[] = [
@@ -53,7 +52,12 @@ export const COUCHDB_HBASE_DIFFERENCES: readonly KnownDifference[] = [
   },
   {
     system: 'couchdb',
-    steps: { 'a short partition of a cluster': [9], 'a paused node': [6, 7] },
+    steps: {
+      'a short partition of a cluster': [9],
+      'a paused node': [6, 7],
+      'an abandoned resolve': [5],
+      'a write that arrives after a short partition': [6],
+    },
     simulated: { error: 'curl: (28) Operation timed out' },
     reason: OTHER_CLIENT,
   },
@@ -82,18 +86,6 @@ export const COUCHDB_HBASE_DIFFERENCES: readonly KnownDifference[] = [
     steps: { 'the isolated node, run 3': [9], 'the isolated node, run 4': [9] },
     simulated: { outcome: 'ok', value: 'free', output: FREE, error: undefined },
     reason: 'Just after the heal, real read repair crashed with badmatch in two of five runs. The other three match.',
-  },
-  {
-    system: 'couchdb',
-    steps: { 'one client on both sides': [6] },
-    simulated: { outcome: 'ok', output: CHERRY, error: undefined },
-    reason: 'The real client named its newest revision, which c lacked. The simulated one falls back on a revision that c has.',
-  },
-  {
-    system: 'couchdb',
-    steps: { 'one client on both sides': [9] },
-    simulated: { value: 'cherry', output: `3-a7f8629d129627ad6f2168d951f6315b ${CHERRY}` },
-    reason: 'After the heal, a and b base that write on the newer revision. No real request can have two parents.',
   },
   {
     system: 'hbase',

@@ -11,7 +11,7 @@ import { lossOnRoute } from './route.ts';
 /** Close reasons, indexed by the numeric code that events and traces store. */
 export const CLOSE_REASONS: readonly CloseReason[] = ['refused', 'reset', 'unreachable', 'closed', 'silent'];
 const REASON_REFUSED = 0;
-const REASON_RESET = 1;
+export const REASON_RESET = 1;
 const REASON_UNREACHABLE = 2;
 export const REASON_CLOSED = 3;
 const REASON_SILENT = 4;
@@ -73,9 +73,9 @@ function createCallEvent(world: Kernel, call: Call, side: Side, kind: number, ca
   return event;
 }
 
-export function closeCall(world: Kernel, endpointId: OpId, cause: number): void {
+export function closeCall(world: Kernel, endpointId: OpId, cause: number, reason: number = REASON_CLOSED): void {
   const call = world.calls.get(endpointId & ~1);
-  if (call !== undefined) closeSide(world, call, (endpointId & 1) as Side, REASON_CLOSED, cause);
+  if (call !== undefined) closeSide(world, call, (endpointId & 1) as Side, reason, cause);
 }
 
 /**

@@ -1,5 +1,5 @@
 import { SharedMap } from '../../core/copy.ts';
-import type { MachineId } from '../../core/ids.ts';
+import type { MachineId, OpId } from '../../core/ids.ts';
 import { createClientLibrary, type PendingRequest, type ReplyAction } from '../../protocols/client-library.ts';
 import type { CouchRequest } from './operations.ts';
 import type { RevId } from './revision-tree.ts';
@@ -11,6 +11,7 @@ import type { ClientMessage, CouchConfig, CouchResponse } from './types.ts';
  */
 interface ClientSession {
   seen: SharedMap<string, readonly RevId[]>;
+  latest: SharedMap<string, { readonly op: OpId; readonly rev: RevId | undefined }>;
 }
 const MAX_REMEMBERED_REVISIONS = 20;
 
@@ -31,7 +32,7 @@ const SILENCE_US = 300_000_000;
 export const couchdbClient = createClientLibrary<CouchRequest, CouchResponse, CouchConfig, ClientSession>({
   server: 'couchdb',
   callTimeouts: { dialUs: DIAL_US, silenceUs: SILENCE_US },
-  session: () => ({ seen: new SharedMap() }),
+  session: () => ({ seen: new SharedMap(), latest: new SharedMap() }),
   timeoutUs: ({ timeoutUs }) => timeoutUs,
   isRetryable: ({ kind }) => kind === 'get' || kind === 'conflicts',
   errorText: (reason) => CONNECTION_ERRORS[reason],
@@ -57,18 +58,22 @@ function buildMessage(
       return { kind: 'get', key: request.key, r: request.r };
     default: {
       const { kind, key, value, rev, w } = request;
-      if (kind === 'resolve') return { kind: 'write', edit: { kind, key, value: value ?? '', rev, by: op }, w };
+      if (kind === 'resolve') return { kind: 'write', edit: { kind, key, value: value ?? '', rev, leaves: [], by: op }, w };
       const [localRevs, remoteRevs]: [RevId[], RevId[]] = [[], []];
       for (const [node, { seen }] of sessions) (node === home ? localRevs : remoteRevs).push(...(seen.get(key) ?? []));
-      return { kind: 'write', edit: { kind, key, value, rev, seen: [...localRevs, ...remoteRevs], by: op }, w };
+      const responses = [...sessions.values()].flatMap(({ latest }) => latest.get(key) ?? []);
+      const lastSeen = responses.sort((a, b) => b.op - a.op)[0]?.rev;
+      return { kind: 'write', edit: { kind, key, value, rev, seen: [...localRevs, ...remoteRevs], lastSeen, by: op }, w };
     }
   }
 }
 
-function handleResponse(result: CouchResponse, { request, session }: PendingRequest<CouchRequest, ClientSession>): ReplyAction {
+function handleResponse(result: CouchResponse, { op, request, session }: PendingRequest<CouchRequest, ClientSession>): ReplyAction {
   if (request.kind !== 'replicate' && 'rev' in result) {
     const before = session.seen.get(request.key) ?? [];
     session.seen.set(request.key, [result.rev, ...before.filter((rev) => rev !== result.rev)].slice(0, MAX_REMEMBERED_REVISIONS));
+    const isDeleted = request.kind === 'put' && request.value === null;
+    session.latest.set(request.key, { op, rev: isDeleted ? undefined : result.rev });
   }
   switch (result.kind) {
     case 'written':
@@ -83,6 +88,7 @@ function handleResponse(result: CouchResponse, { request, session }: PendingRequ
     case 'error': {
       const { status, error, reason } = result;
       const text = `${status} {"error":"${error}","reason":"${reason}"}`;
+      if (status === 404 && request.kind !== 'replicate') session.latest.set(request.key, { op, rev: undefined });
       if (status === 404 && (request.kind === 'get' || request.kind === 'conflicts')) return { status: 'ok', value: null, note: text };
       return { status: status === 500 && !isRead(request) ? 'unknown' : 'fail', error: text };
     }

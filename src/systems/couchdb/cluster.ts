@@ -1,6 +1,6 @@
 import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
 import { majoritySize } from '../../core/majority.ts';
-import { applyEdit, explainRead, mergeReplicatedDocs, readWinningRevision } from './database.ts';
+import { applyEdit, explainRead, mergeReplicatedDocs, readWinningRevision, withBaseRevision } from './database.ts';
 import type { RevId } from './revision-tree.ts';
 import { EMPTY_TREE, mergeTrees, type RevisionTree, revisionStatus, winningRevision } from './revision-tree.ts';
 import { rules } from './rules.ts';
@@ -26,7 +26,7 @@ import {
 const REQUEST_TIMEOUT_US = 60_000_000;
 /** A quarter of Erlang's net_ticktime. A node that is silent for four ticks is considered down. */
 export const NET_TICK_INTERVAL_US = 15_000_000;
-const NET_TICKTIME_US = 60_000_000;
+export const NET_TICKTIME_US = 60_000_000;
 /** The delay before changes are pushed to the other replicas (CouchDB's `[mem3] sync_delay`). */
 const SYNC_DELAY_US = 5_000_000;
 
@@ -54,18 +54,26 @@ export function coordinateRequest(
   edit?: DocumentEdit,
 ): void {
   const { n } = env.config;
-  // DELETE first checks that the document exists, always at the default quorum (chttpd_db).
-  if (edit?.value === null)
-    startJob(env, state, effects, { op, key, edit: undefined, quorum: majoritySize(n), deletion: { edit, w: need } });
+  const read = { op, key, edit: undefined, nextWrite: undefined };
   // r is capped at n, but w is not: such a write always ends with 202 Accepted.
-  else startJob(env, state, effects, { op, key, edit, quorum: edit === undefined ? Math.min(need, n) : need, deletion: undefined });
+  if (edit === undefined) startJob(env, state, effects, { ...read, quorum: Math.min(need, n) });
+  else if (edit.kind === 'resolve' || edit.value === null) {
+    // DELETE first checks that the document exists, always at the default quorum (chttpd_db).
+    // `resolve` first reads the conflicts, from no more replicas than its write needs.
+    const quorum = edit.kind === 'resolve' ? Math.min(need, env.config.r, n) : majoritySize(n);
+    startJob(env, state, effects, { ...read, quorum, nextWrite: { edit, w: need } });
+  } else {
+    const isReplica = replicasOf(key, env.config, env.size).includes(env.self);
+    const update = isReplica ? withBaseRevision(state.docs.get(key) ?? EMPTY_TREE, edit) : { ...edit, rev: edit.rev ?? edit.lastSeen };
+    startJob(env, state, effects, { op, key, edit: update, quorum: need, nextWrite: undefined });
+  }
 }
 
 function startJob(
   env: CouchEnv,
   state: CouchState,
   effects: CouchEffects,
-  { op, key, edit, quorum, deletion }: Pick<CoordinatorJob, 'op' | 'key' | 'edit' | 'quorum' | 'deletion'>,
+  { op, key, edit, quorum, nextWrite }: Pick<CoordinatorJob, 'op' | 'key' | 'edit' | 'quorum' | 'nextWrite'>,
 ): void {
   const replicas = replicasOf(key, env.config, env.size);
   const live = replicas.filter((replica) => isPeerUp(env, state, replica));
@@ -74,7 +82,7 @@ function startJob(
     op,
     key,
     edit,
-    deletion,
+    nextWrite,
     quorum,
     replicas,
     calls: new Map(),
@@ -82,9 +90,11 @@ function startJob(
     trees: [],
   };
   state.jobs.set(op, job);
+  const request = edit === undefined ? { kind: 'open', key } : { kind: 'edit', edit };
   for (const replica of live) {
-    const call = effects.call('couchdb', replica, edit === undefined ? { kind: 'open', key } : { kind: 'edit', edit });
+    const call = effects.call('couchdb', replica, request, { silenceUs: NET_TICKTIME_US });
     job.calls.set(call, replica);
+    state.workers.set(call, replica);
   }
   effects.timer(couchTimers.requestTimeout, op, REQUEST_TIMEOUT_US, REQUEST_TIMEOUT_US);
   tryFinish(env, state, effects, job);
@@ -101,7 +111,7 @@ export function onWorkerResponse(
   const from = job.calls.get(call);
   if (from === undefined) return;
   job.calls.delete(call);
-  state.lastContactUs[from] = env.activeUs();
+  if (isPeerUp(env, state, from)) state.lastContactUs[from] = env.activeUs();
   if (response.kind === 'opened') job.trees.push([from, response.tree]);
   else job.results.push([from, response]);
   tryFinish(env, state, effects, job);
@@ -191,15 +201,15 @@ function tryFinishRead(env: CouchEnv, state: CouchState, effects: CouchEffects, 
   }
   const merged = job.trees.reduce((all, [, tree]) => mergeTrees(all, tree), EMPTY_TREE);
   const result = readWinningRevision(merged);
-  const { op, key, deletion } = job;
+  const { op, key, nextWrite } = job;
   if (job.trees.some(([, tree]) => tree.length < merged.length)) repairReplicas(env, state, effects, job, merged);
-  if (deletion !== undefined && result.kind === 'document') {
-    startJob(env, state, effects, { op, key, edit: deletion.edit, quorum: deletion.w, deletion: undefined });
+  if (nextWrite !== undefined && result.kind === 'document') {
+    startJob(env, state, effects, { op, key, edit: withBaseRevision(merged, nextWrite.edit), quorum: nextWrite.w, nextWrite: undefined });
     return;
   }
   effects.because?.(have.length < job.quorum ? rules.readQuorumMissed : rules.read, { node: env.self, have, need: job.quorum });
   effects.read?.(op, { replicas: have, stateOf: (id: RevId) => revisionStatus(merged, id) });
-  if (deletion === undefined) explainRead(env, effects, key, merged);
+  if (nextWrite === undefined) explainRead(env, effects, key, merged);
   else effects.because?.(rules.absent, { node: have[0] as MachineId, key });
   finishJob(state, effects, job, result);
 }
@@ -334,11 +344,16 @@ export function onTick(env: CouchEnv, state: CouchState, effects: CouchEffects):
       limit: NET_TICKTIME_US,
       for: env.activeUs() - (state.lastContactUs[peer] ?? 0),
     });
+    // Erlang drops the connection, and with it every request that has not arrived.
+    for (const [call, at] of state.workers) {
+      if (at !== peer) continue;
+      effects.reset(call);
+      state.workers.delete(call);
+    }
     for (const job of [...state.jobs.values()])
       for (const [call, at] of [...job.calls]) {
         if (at !== peer) continue;
         effects.serving(job.op);
-        effects.close(call);
         onWorkerDown(env, state, effects, job, call);
       }
     effects.serving(NO_OP);
@@ -346,12 +361,13 @@ export function onTick(env: CouchEnv, state: CouchState, effects: CouchEffects):
 }
 
 /**
- * Records contact with a peer. If it was marked down, schedules a full sync
+ * Records contact with a peer. If its connection had ended, schedules a full sync
  * (mem3_sync:initial_sync).
  */
 export function markPeerAlive(env: CouchEnv, state: CouchState, effects: CouchEffects, from: MachineId): void {
+  const wasConnected = isPeerUp(env, state, from) && !state.down.includes(from);
   state.lastContactUs[from] = env.activeUs();
-  if (!state.down.includes(from)) return;
+  if (wasConnected) return;
   state.down = state.down.filter((peer) => peer !== from);
   scheduleSync(env, state, effects, [...state.docs.map.keys()], from);
 }

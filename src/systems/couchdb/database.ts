@@ -9,7 +9,6 @@ import {
   createChildRevision,
   describeWinReason,
   EMPTY_TREE,
-  findRevision,
   isDeletion,
   mergeTrees,
   type RevId,
@@ -51,25 +50,25 @@ export function applyEdit(env: CouchEnv, state: CouchState, effects: CouchEffect
     effects.because?.(rules.recreatedWithRevision, { node: env.self, key: edit.key, rev: edit.rev });
     return CONFLICT;
   }
-  const base = edit.kind === 'resolve' ? (edit.rev === undefined ? winner : findLeaf(tree, edit.rev)) : findBaseRevision(tree, edit);
-  const expected = edit.rev ?? (edit.kind === 'put' ? edit.seen[0] : undefined);
+  const base = findLeaf(tree, edit.rev);
   if (base === undefined && (!isAbsent || edit.rev !== undefined)) {
     const has = winner?.id ?? 'none';
-    const rule = expected === undefined ? rules.revisionRequired : rules.conflict;
+    const rule = edit.rev === undefined ? rules.revisionRequired : rules.conflict;
     effects.because?.(rule, {
       node: env.self,
       key: edit.key,
       has,
       current: winner === undefined ? 'no revision' : `revision ${abbreviateRevId(winner.id)} from ${commandReference(winner.by)}`,
-      rev: expected ?? 'none',
-      named: abbreviateRevId(expected ?? 'none'),
+      rev: edit.rev ?? 'none',
+      named: abbreviateRevId(edit.rev ?? 'none'),
     });
     return CONFLICT;
   }
   // Recreating a deleted document extends its tombstone (couch_db_updater:merge_rev_tree).
   const revision = createChildRevision(base?.id ?? winner?.id ?? null, edit.value, edit.by);
   effects.wrote?.(edit.by, revision.id);
-  const tombstones = edit.kind === 'resolve' ? otherLiveLeaves(tree, base).map(({ id }) => createChildRevision(id, null, edit.by)) : [];
+  const losers = edit.kind === 'resolve' ? tree.leaves.filter((leaf) => leaf !== base && edit.leaves.includes(leaf.id)) : [];
+  const tombstones = losers.map(({ id }) => createChildRevision(id, null, edit.by));
   persistDocs(env, state, effects, [[edit.key, mergeTrees(tree, buildRevisionTree([revision, ...tombstones]))]]);
   if (edit.kind === 'resolve')
     effects.because?.(rules.resolved, {
@@ -92,34 +91,20 @@ function formatDeletedRevisions(tombstones: readonly Revision[]): string {
   return tombstones.length === 0 ? 'no other revision' : tombstones.map(({ parent }) => parent).join(', ');
 }
 
-function otherLiveLeaves(tree: RevisionTree, base: Revision | undefined): readonly Revision[] {
-  return tree.leaves.filter((leaf) => leaf !== base && !isDeletion(leaf));
-}
-
-function findLeaf(tree: RevisionTree, rev: RevId): Revision | undefined {
+function findLeaf(tree: RevisionTree, rev: RevId | undefined): Revision | undefined {
   return tree.leaves.find(({ id }) => id === rev);
 }
 
 /**
- * Chooses an update's `_rev` from the coordinator's `tree`. A real request names one revision, so a
- * lagging replica must refuse the update instead of basing it on an older one. If the coordinator
- * lacks a revision that the client has seen, the choice is left to each replica.
+ * Chooses the revisions that a request names, as a client that knew `tree` would. This happens once
+ * per request, so a replica with another tree refuses the edit instead of giving it another parent.
  */
 export function withBaseRevision(tree: RevisionTree, edit: DocumentEdit): DocumentEdit {
-  if (edit.kind !== 'put' || edit.rev !== undefined) return edit;
-  if (edit.seen.some((id) => findRevision(tree, id) === undefined)) return edit;
-  const exists = readWinningRevision(tree).kind === 'document';
-  const rev = exists ? (findBaseRevision(tree, edit)?.id ?? edit.seen[0]) : undefined;
-  return { ...edit, rev, seen: [] };
-}
-
-function findBaseRevision(tree: RevisionTree, { rev, seen }: Extract<DocumentEdit, { kind: 'put' }>): Revision | undefined {
-  if (rev !== undefined) return findLeaf(tree, rev);
-  for (const id of seen) {
-    const leaf = findLeaf(tree, id);
-    if (leaf !== undefined) return leaf;
-  }
-  return undefined;
+  const leaves = tree.leaves.filter((leaf) => !isDeletion(leaf)).map(({ id }) => id);
+  if (edit.kind === 'resolve') return { ...edit, rev: edit.rev ?? leaves[0], leaves };
+  if (edit.rev !== undefined || leaves.length === 0) return edit;
+  const seenLeaf = edit.seen.find((id) => findLeaf(tree, id) !== undefined);
+  return { ...edit, rev: seenLeaf ?? edit.seen[0] };
 }
 
 /** Every commit is flushed before it is acknowledged; CouchDB 3.0 removed delayed commits. */

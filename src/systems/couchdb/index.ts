@@ -2,7 +2,7 @@ import { clientRules, clientTimers } from '../../protocols/client-library.ts';
 import { SYSTEM_CATALOG } from '../catalog.ts';
 import type { System } from '../system.ts';
 import { couchdbClient } from './client.ts';
-import { replicasOf } from './cluster.ts';
+import { NET_TICKTIME_US, replicasOf } from './cluster.ts';
 import { describeMessage, inspect, keepsAsConflict, probeCopy } from './inspect.ts';
 import { alternatives, operations } from './operations.ts';
 import { configure, options } from './options.ts';
@@ -42,9 +42,10 @@ export const couchdb: System = {
     'Two concurrent updates through one coordinator reach every replica in the same order here, so one of them ' +
       'gets 409. In CouchDB their workers can overtake each other and occasionally leave a conflict; send the ' +
       'updates to different nodes to see that outcome.',
-    'A real request names one revision. Here each replica chooses its own for `resolve`, and for an update ' +
-      'whose coordinator lacks a revision that the client has seen. If the replicas differ, the write can then ' +
-      'conflict with itself. To avoid that, give `rev=`.',
+    'In a cluster, an update names a revision that the client has seen and its coordinator holds, as a real client could. ' +
+      'If the coordinator is not a replica, it names the one that the client saw last. `resolve` first reads the ' +
+      'conflicts from r or w replicas, whichever is fewer. A write that creates a document names no revision, so, as in ' +
+      'CouchDB, it can conflict with itself if only some replicas hold an earlier deletion.',
     'Not modelled: views, Mango queries, attachments, filters, continuous replication, compaction, revs_limit, users and permissions.',
   ],
   hasLeader: false,
@@ -54,7 +55,7 @@ export const couchdb: System = {
   guarantees: [{ model: 'causal', with: '', unless: 'replicate', requiresStickyClients: true }],
   rules: [...Object.values(rules), ...Object.values(clientRules)],
   program: {
-    processes: [{ name: 'couchdb', process: server, timers: couchTimers, silenceUs: 60_000_000 }],
+    processes: [{ name: 'couchdb', process: server, timers: couchTimers, silenceUs: NET_TICKTIME_US }],
     client: { name: 'client', process: couchdbClient, timers: clientTimers },
     periodUs: 15_000_000,
     describe: describeMessage,

@@ -31,7 +31,15 @@ import {
 export const server: Process<CouchState, DocumentEntry, CouchMessage, CouchConfig> = {
   boot(env, effects, start) {
     const docs = new SharedMap(env.disk.records);
-    const state: CouchState = { docs, replications: new Map(), jobs: new Map(), lastContactUs: [], down: [], unsyncedKeys: new Map() };
+    const state: CouchState = {
+      docs,
+      replications: new Map(),
+      jobs: new Map(),
+      workers: new Map(),
+      lastContactUs: [],
+      down: [],
+      unsyncedKeys: new Map(),
+    };
     if (env.config.cluster) {
       effects.timer(couchTimers.tick, 0, 1, NET_TICK_INTERVAL_US);
       if (start === undefined) announceRestart(env, state, effects);
@@ -55,10 +63,11 @@ export const server: Process<CouchState, DocumentEntry, CouchMessage, CouchConfi
         }
         return;
       case 'write':
-        if (cluster) {
+        if (cluster) coordinateRequest(env, state, effects, call, message.edit.key, message.w ?? w, message.edit);
+        else {
           const edit = withBaseRevision(state.docs.get(message.edit.key) ?? EMPTY_TREE, message.edit);
-          coordinateRequest(env, state, effects, call, edit.key, message.w ?? w, edit);
-        } else effects.reply(call, applyEdit(env, state, effects, message.edit));
+          effects.reply(call, applyEdit(env, state, effects, edit));
+        }
         return;
       case 'replicate':
         beginReplication(state, effects, call, message.to);
@@ -73,6 +82,7 @@ export const server: Process<CouchState, DocumentEntry, CouchMessage, CouchConfi
   },
 
   onResponse(env, state, effects, call, message) {
+    state.workers.delete(call);
     const replication = state.replications.get(effects.op);
     const job = state.jobs.get(effects.op);
     if (replication?.call === call) onReplicationResponse(env, state, effects, effects.op, replication, message as ReplicationMessage);
@@ -80,9 +90,12 @@ export const server: Process<CouchState, DocumentEntry, CouchMessage, CouchConfi
   },
 
   onClose(env, state, effects, call, reason) {
+    state.workers.delete(call);
     const replication = state.replications.get(effects.op);
     const job = state.jobs.get(effects.op);
     if (replication?.call === call) onReplicationDisconnect(env, state, effects, effects.op, replication, reason);
+    // The write of a `resolve` is a second request, which a client that has given up never sends.
+    else if (job?.op === call && job.nextWrite?.edit.kind === 'resolve') state.jobs.delete(call);
     else if (job !== undefined) onWorkerDown(env, state, effects, job, call);
   },
 
@@ -116,5 +129,10 @@ export const server: Process<CouchState, DocumentEntry, CouchMessage, CouchConfi
   pendingWork(_env, { unsyncedKeys }, reach) {
     for (const peer of unsyncedKeys.keys()) if (reach(peer)) return 'internal replication';
     return undefined;
+  },
+
+  /** Skipped time does not count as silence, so an unreachable peer must be marked down first. */
+  busy(env, { down }, reach) {
+    return env.config.cluster && env.peers.some((peer) => !reach(peer) && !down.includes(peer));
   },
 };

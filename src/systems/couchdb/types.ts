@@ -25,16 +25,24 @@ export type DocumentEdit = { readonly by: OpId } & (
       /** The `_rev` of the request, if the user gave one or `withBaseRevision` chose one. */
       readonly rev: RevId | undefined;
       /**
-       * The revisions that the client has seen, newest first. The update is based on the first one
-       * that is a leaf in this database.
+       * The revisions that the client has seen, newest first. `withBaseRevision` chooses the first
+       * one that is a leaf.
        */
       readonly seen: readonly RevId[];
+      /** The revision in the client's latest response, unless that showed the document to be absent. */
+      readonly lastSeen: RevId | undefined;
     }
   /**
    * Resolves conflicts: GET with conflicts=true, then _bulk_docs to update the winner and delete
-   * the other leaves.
+   * the other `leaves` that the GET returned.
    */
-  | { readonly kind: 'resolve'; readonly key: string; readonly value: string; readonly rev: RevId | undefined }
+  | {
+      readonly kind: 'resolve';
+      readonly key: string;
+      readonly value: string;
+      readonly rev: RevId | undefined;
+      readonly leaves: readonly RevId[];
+    }
 );
 
 export type ClientMessage =
@@ -86,8 +94,8 @@ export interface CoordinatorJob {
   readonly key: string;
   /** The change to write, or undefined if the request is a read. */
   readonly edit: DocumentEdit | undefined;
-  /** The deletion to perform if this read finds the document. */
-  readonly deletion: { readonly edit: DocumentEdit; readonly w: number } | undefined;
+  /** The deletion or resolution to perform if this read finds the document. */
+  readonly nextWrite: { readonly edit: DocumentEdit; readonly w: number } | undefined;
   readonly quorum: number;
   readonly replicas: readonly MachineId[];
   /** Outstanding calls to replicas. */
@@ -101,6 +109,8 @@ export interface CouchState {
   /** The replications in progress, keyed by the client request that started each. */
   readonly replications: Map<OpId, ActiveReplication>;
   readonly jobs: Map<OpId, CoordinatorJob>;
+  /** Unanswered calls to replicas, including those of finished jobs. */
+  readonly workers: Map<OpId, MachineId>;
   /** When each peer's last message arrived, excluding skipped idle time. */
   readonly lastContactUs: number[];
   down: readonly MachineId[];

@@ -21,5 +21,5 @@ export const storeProcess: Required<StoreProcess> = {
   onConfig: (env, state, effects) => storeOf(env).onConfig?.(env, state, effects),
   pendingWork: (env, state, isReachable) => storeOf(env).pendingWork?.(env, state, isReachable),
   scheduledWork: (env, state) => storeOf(env).scheduledWork?.(env, state),
-  busy: (env, state) => storeOf(env).busy?.(env, state) ?? false,
+  busy: (env, state, canReach) => storeOf(env).busy?.(env, state, canReach) ?? false,
 };
