@@ -20,7 +20,7 @@ interface Correction {
   readonly accepts?: Readonly<Record<string, readonly number[]>>;
 }
 
-const SECONDARIES_LAG = "HBase's secondary replicas receive a write up to 1 s after";
+const SECONDARIES_LAG = "HBase's secondary replicas receive a write after";
 
 const CORRECTIONS: Readonly<Record<string, readonly Correction[]>> = {
   '0.1.0-one-chapter': [
