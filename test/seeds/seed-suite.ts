@@ -24,7 +24,8 @@ async function failuresWithSeed(path: string, text: string, seed: number): Promi
 /**
  * Checks that every `expect` in the transcripts also holds with other seeds. Output is not
  * compared, and an explicit seed (`use etcd seed=1`) is kept. The transcripts are split between two
- * test files to run in parallel. Chapters get the same check in lessons.test.ts.
+ * test files to run in parallel. Their names must not contain "transcripts", or re-recording would
+ * select them. Chapters get the same check in lessons.test.ts.
  */
 export function defineSeedTests(half: 0 | 1): void {
   describe.each([...listTranscripts(), 'README.md'].filter((_, i) => i % 2 === half))('%s', (path) => {
