@@ -74,7 +74,7 @@ function omitContext(moments: readonly Moment[], { op, isQuick, isSlowRead, isCo
 }
 
 const conditionsAt = (moment: Moment | undefined): string =>
-  JSON.stringify([moment?.cluster.faults, moment?.cluster.sides, moment?.cluster.settings]);
+  JSON.stringify([moment?.cluster.otherFaults, moment?.cluster.sides, moment?.cluster.settings]);
 
 /** Beside an operation, other operations are shown only where they led to a change. */
 function rankOf(moment: Moment, { op, isQuick, isAdministrative, isCausedBy }: Focus): number {

@@ -86,7 +86,7 @@ export function overviewWithoutNodes(state: SessionState, texts: ReadonlyMap<num
     ...(cutBy === 0 ? {} : { partitionCause: { command: cutBy, text: texts.get(cutBy) ?? '' } }),
     roundTripUs: state.world.network.latency.loUs + state.world.network.latency.hiUs,
     slowLinks: slowLinksOf(state),
-    faults: faultsOf(state, texts, cutBy),
+    otherFaults: faultsOf(state, texts, cutBy),
     cutLinks: cutLinksOf(state, sides),
   };
 }
@@ -257,11 +257,11 @@ function latestPartitionCommand(state: SessionState): number {
   return state.world.network.rules.find(isBlockingRule)?.command ?? 0;
 }
 
-function faultsOf(state: SessionState, texts: ReadonlyMap<number, string>, shown: number): ClusterOverview['faults'] {
+function faultsOf(state: SessionState, texts: ReadonlyMap<number, string>, shown: number): ClusterOverview['otherFaults'] {
   const { network, machines } = state.world;
   const commands = new Set<number>();
   for (const rule of network.rules) if (rule.command !== shown) commands.add(rule.command);
-  const result = [...commands].reverse().map((command): ClusterOverview['faults'][number] => ({
+  const result = [...commands].reverse().map((command): ClusterOverview['otherFaults'][number] => ({
     command,
     text: texts.get(command) ?? '',
     blocksLinks: network.rules.some((rule) => rule.command === command && isBlockingRule(rule)),

@@ -95,7 +95,8 @@ function toOptionalMs(us: number | undefined): number | undefined {
 }
 
 export function clusterToJson(overview: ClusterOverview): Unserialized<ClusterState> {
-  const faults = overview.partitionCause === undefined ? overview.faults : [overview.partitionCause, ...overview.faults];
+  const { partitionCause, otherFaults } = overview;
+  const faults = partitionCause === undefined ? otherFaults : [partitionCause, ...otherFaults];
   return {
     system: overview.system,
     seed: overview.seed,

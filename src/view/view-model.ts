@@ -212,10 +212,10 @@ export interface ClusterOverview {
   readonly roundTripUs: number;
   readonly slowLinks: readonly { readonly between: readonly [string, string]; readonly roundTripUs: number }[];
   /**
-   * All other active network and node faults, such as `cut a -> b` or `slow c 500ms`, with their
-   * command numbers.
+   * The active network and node faults other than `partitionCause`, such as `cut a -> b` or
+   * `slow c 500ms`, with their command numbers.
    */
-  readonly faults: readonly {
+  readonly otherFaults: readonly {
     readonly command: number;
     readonly text: string;
     /** True for a partition or a cut, whose effect is in `sides` and `cutLinks`. */

@@ -49,7 +49,7 @@ const cluster: fc.Arbitrary<ClusterOverview> = fc
       clients: Array.from({ length: clients }, (_, i) => ({ name: i === 0 ? 'you' : `alice${i}`, home: 'n1' })),
       sides,
       ...(sides.length > 1 ? { partitionCause: { command: 2, text: `partition ${fault}` } } : {}),
-      faults: [{ command: 3, text: fault }],
+      otherFaults: [{ command: 3, text: fault }],
     };
   });
 
@@ -101,7 +101,7 @@ describe('the cluster map', () => {
     ],
     sides: [['a', 'b'], ['c']],
     partitionCause: { command: 2, text: 'partition a b' },
-    faults: [{ command: 4, text: 'slow c 500ms' }],
+    otherFaults: [{ command: 4, text: 'slow c 500ms' }],
   };
   const text = (lines: readonly Line[], width: number) =>
     `\n${render([{ kind: 'picture', lines }], { width, colour: false, ascii: false }).join('\n')}\n`;

@@ -37,12 +37,12 @@ function clusterHeader(overview: ClusterOverview): Line {
 /** Draws the nodes, followed by the other faults and the clients' locations. */
 export function drawClusterMap(overview: ClusterOverview, width: number): readonly Line[] {
   const model = buildStageModel(overview, { complete: true });
-  const { partitionCause: cause, faults } = overview;
+  const { partitionCause: cause, otherFaults } = overview;
   const partition = cause === undefined ? 'partition' : `${cause.text} (command ${cause.command})`;
   return [
     clusterHeader(overview),
     ...(processColumns(model, partition, width) ?? nodeRows(model, partition, width)),
-    ...faults.map(({ text, command }): Line => ['  ', styled(text, 'fault'), styled(`  command ${command}`, 'dim')]),
+    ...otherFaults.map(({ text, command }): Line => ['  ', styled(text, 'fault'), styled(`  command ${command}`, 'dim')]),
     ...clientLines(overview, width),
   ].map((line) => clipLine(line, width));
 }

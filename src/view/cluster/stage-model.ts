@@ -119,12 +119,15 @@ export function buildStageModel(overview: ClusterOverview, content: StageContent
     clients: listStageClients(overview, isQuestionOpen(content)),
     slowLinks,
     roundTripUs,
-    faults: overview.faults.filter((fault) => !isDrawn(fault, overview)).map(({ text }) => text),
+    faults: overview.otherFaults.filter((fault) => !isDrawn(fault, overview)).map(({ text }) => text),
     logs: showsLogs(overview, content) ? buildLogGrid(overview.nodes, content) : undefined,
   };
 }
 
-function isDrawn({ blocksLinks, isClock, slowsLink = [] }: ClusterOverview['faults'][number], { slowLinks }: ClusterOverview): boolean {
+function isDrawn(
+  { blocksLinks, isClock, slowsLink = [] }: ClusterOverview['otherFaults'][number],
+  { slowLinks }: ClusterOverview,
+): boolean {
   const isLabelled = slowLinks.some(
     ({ between, roundTripUs }) => roundTripUs >= SLOW_LINK_US && between.every((name) => slowsLink.includes(name)),
   );

@@ -88,7 +88,7 @@ interface Fingerprint {
  * compare equal.
  */
 function fingerprintSession(session: SessionApi, near: NearMiss): Fingerprint {
-  const { nodes, sides, settings, faults } = session.overview();
+  const { nodes, sides, settings, otherFaults } = session.overview();
   const nodeStates = nodes.map(({ name, condition, leads, values }) => [
     name,
     condition,
@@ -99,7 +99,7 @@ function fingerprintSession(session: SessionApi, near: NearMiss): Fingerprint {
   const withReads = nearMissIncludesRead(near, session.system);
   const operations = session.operations().filter(({ effect }) => withReads || effect !== 'read');
   const results = operations.map(({ node, effect, key, value, status }) => [node, effect, key, value, status]);
-  const clocks = faults.map(({ text }) => text).filter((text) => text.startsWith('clock of '));
+  const clocks = otherFaults.map(({ text }) => text).filter((text) => text.startsWith('clock of '));
   return { state: JSON.stringify([sides, settings, clocks, nodeStates, results]), clients: operations.map(({ client }) => client).join() };
 }
 
