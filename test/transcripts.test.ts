@@ -6,11 +6,13 @@ import { listDocumentPages, listTranscripts, replayTranscriptFile } from './harn
  * them.
  */
 
+const HOW_TO_UPDATE = 'if the new output is right, run `npm run test:update -- transcripts`';
+
 describe.each(listTranscripts())('%s', (path) => {
   it('matches its recorded output and meets its expectations', async () => {
     const { diff, failures, commands } = await replayTranscriptFile(path);
     expect(failures).toEqual([]);
-    expect(diff).toBe('');
+    expect(diff, HOW_TO_UPDATE).toBe('');
     expect(commands).toBeGreaterThan(0);
   });
 });
@@ -19,6 +21,6 @@ describe.each(listDocumentPages())('%s', (path) => {
   it('has up-to-date transcripts', async () => {
     const { diff, failures } = await replayTranscriptFile(path);
     expect(failures).toEqual([]);
-    expect(diff).toBe('');
+    expect(diff, HOW_TO_UPDATE).toBe('');
   });
 });

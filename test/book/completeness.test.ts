@@ -9,6 +9,8 @@ import { REQUIRED_CLAIMS, REQUIRED_EXERCISES } from './required-content.ts';
 
 const { chapters } = shippedBook;
 
+const KINDS = ['predict', 'judge', 'do', 'break', 'repair', 'design', 'order', 'explain', 'drill', 'diagnose'];
+
 const marks = chapters.flatMap(({ number, sections }) =>
   sections.flatMap((section) =>
     section.claims.map((claim) => ({
@@ -49,7 +51,8 @@ describe('the bundled book', () => {
     );
     expect(missing).toEqual([]);
     expect(REQUIRED_CLAIMS.filter((mark) => mark.chapters.length === 0)).toEqual([]);
-    expect(marks.filter(({ id }) => !REQUIRED_CLAIMS.some((mark) => mark.id === id))).toEqual([]);
+    const unlisted = marks.filter(({ id }) => !REQUIRED_CLAIMS.some((mark) => mark.id === id));
+    expect(unlisted, 'list these claims in test/book/required-content.ts').toEqual([]);
   });
 
   it('has every exercise, and all ten kinds', () => {
@@ -57,14 +60,16 @@ describe('the bundled book', () => {
       Object.entries(kinds).flatMap(([kind, slugs]) => slugs.split(' ').map((slug) => `${number} ${kind} ${slug}`)),
     );
     expect(required.filter((entry) => !exercises.includes(entry))).toEqual([]);
-    expect(new Set(exercises.map((entry) => entry.split(' ')[1])).size).toBe(10);
+    const kinds = new Set(exercises.map((entry) => entry.split(' ')[1]));
+    expect([...kinds]).toEqual(expect.arrayContaining(KINDS));
   });
 
   it('has sources and takeaways in every chapter', () => {
     const incomplete = chapters.filter(
       (chapter) => extractSources(chapter).length === 0 || extractTakeaways(chapter).length + extractMisconceptions(chapter).length === 0,
     );
-    expect(incomplete.map(({ file }) => file)).toEqual([]);
+    const names = incomplete.map(({ file }) => file);
+    expect(names, 'each needs a `## Sources` section and a `> **Remember.**` quote').toEqual([]);
   });
 
   it('parses the same lazily and eagerly', () => {

@@ -34,6 +34,7 @@ describe.each(systems.map(({ name }) => name))('the glossary entry of %s', (name
   const { inPartition = [], usualLabel } = standardGlossary().lookUp(name) ?? {};
 
   it('starts with the defaults, and gives the usual label and a section', () => {
+    expect(inPartition, `give ${name} an entry with inPartition in chapters/glossary`).not.toEqual([]);
     expect(inPartition.findLastIndex((behaviour) => behaviour.with === undefined)).toBe(0);
     expect(inPartition.some(({ section }) => section !== undefined)).toBe(true);
     expect(usualLabel).toMatch(/CP|AP|CA/);

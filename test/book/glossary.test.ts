@@ -122,7 +122,8 @@ describe('the glossary', () => {
   it('covers the core terms, which the book teaches, and every model of the checker', () => {
     const taught = new Set(sections.flatMap(({ terms }) => terms.flatMap((word) => glossary.lookUp(word)?.term ?? [])));
     expect(CORE_TERMS.filter((term) => !taught.has(glossary.lookUp(term)?.term ?? ''))).toEqual([]);
-    expect(models.map(({ name }) => name).filter((name) => glossary.lookUp(name) === undefined)).toEqual([]);
+    const undefinedModels = models.map(({ name }) => name).filter((name) => glossary.lookUp(name) === undefined);
+    expect(undefinedModels, 'define these models in chapters/glossary').toEqual([]);
   });
 
   it('has examples that run and meet their expectations', () => {

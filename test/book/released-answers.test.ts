@@ -13,7 +13,9 @@ const released = readProjectFile('test/book/released-answers.jsonl')
   .split('\n')
   .map((line) => JSON.parse(line));
 
-describe.each(book.map((chapter) => [chapter.slug, chapter] as const))('a stored answer in %s', (slug, chapter) => {
+const releasedChapters = book.filter(({ slug }) => released.some(({ chapter }) => chapter === slug));
+
+describe.each(releasedChapters.map((chapter) => [chapter.slug, chapter] as const))('a stored answer in %s', (slug, chapter) => {
   const predictions = memoize(listPredictions);
 
   it.each(released.filter((question) => question.chapter === slug))('keeps its choice and result in $name', (question) => {

@@ -42,7 +42,7 @@ it('states honest times, also in the README', () => {
   const scale = printed / sum(chapters.map(estimateReadingMinutes));
   const minutes = scale * sum(course.map(estimateReadingMinutes));
   expect(minutes).toBeLessThanOrEqual(150);
-  expect(READING_TIMES).toEqual({
+  expect(READING_TIMES, 'update src/frontends/reading-times.ts and the README').toEqual({
     levels: `${builtInLevels().minutes} min`,
     shortCourse: `${Math.round(minutes / 5) * 5} min`,
     book: `${Math.round(printed / 60)} h`,

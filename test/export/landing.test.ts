@@ -59,5 +59,7 @@ it.each(scenarios)('ends the scenario $title in several steps of play', ({ comma
 });
 
 it('counts the systems that it does not name', () => {
-  expect(description).toContain(`etcd, PostgreSQL, Cassandra, Kubernetes or one of ${systems.length - 4} other systems`);
+  expect(description, 'update the count in chapters/landing.yaml').toContain(
+    `etcd, PostgreSQL, Cassandra, Kubernetes or one of ${systems.length - 4} other systems`,
+  );
 });

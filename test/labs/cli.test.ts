@@ -5,6 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { listLabs } from '../../src/book/labs.ts';
 import { createApi } from '../../src/labs/runtime/api.ts';
 import { CliWorkspace } from '../harness/cli-workspace.ts';
+import { chapterFiles } from '../harness/shipped-book.ts';
 import { PROJECT_ROOT, startCapTutor, TemporaryHome, TestTerminal } from '../harness/terminal.ts';
 import { findLab } from './helpers.ts';
 
@@ -234,17 +235,9 @@ describe('--code', () => {
 });
 
 it('offers every lab in a chapter', () => {
-  const book = [
-    '03-quorums-and-pacelc',
-    '04-replication',
-    '05-consistency-models',
-    '06-conflict-resolution',
-    '08-consensus',
-    '10-durability',
-  ]
-    .map((name) => readFileSync(`chapters/${name}.md`, 'utf8'))
-    .join('');
-  for (const { name } of listLabs()) expect(book).toContain(`\`cap-tutor lab ${name}\``);
+  const book = chapterFiles.map(({ text }) => text).join('');
+  const offers = listLabs().map(({ name }) => `\`cap-tutor lab ${name}\``);
+  expect(offers.filter((offer) => !book.includes(offer))).toEqual([]);
 });
 
 describe('cap-tutor lab NAME FILE...', () => {

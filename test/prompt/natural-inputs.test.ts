@@ -57,7 +57,8 @@ for (const row of readFileSync(new URL('natural-inputs.txt', import.meta.url), '
 describe('a line that is not a command', () => {
   it.each(cases)('%s => %s', (line, response, setup) => {
     const responses = responsesTo(start(setup), line);
-    expect(responses, responses.join(' | ')).toContain(response);
+    const advice = `the response is now "${responses.join(' | ')}"; if that is intended, update test/prompt/natural-inputs.txt`;
+    expect(responses, advice).toContain(response);
   });
 
   it('finds a definition for every term that is asked about', () => {
@@ -158,7 +159,8 @@ describe('a suggestion', () => {
         (word) => likelyTypoOf(word, verbs) !== undefined && !Object.values(VERB_SYNONYMS).flat().includes(word),
       );
       expect(respelt.length).toBeGreaterThan(50);
-      expect(respelt.filter((word) => suggestionFor(session, word) !== undefined)).toEqual([]);
+      const takenForTypos = respelt.filter((word) => suggestionFor(session, word) !== undefined);
+      expect(takenForTypos, 'these words of the book look like misspelt commands; add them to src/session/ordinary-words.ts').toEqual([]);
     }
   });
 });

@@ -146,7 +146,7 @@ describe('the reader without a terminal', () => {
 describe('a place', () => {
   it('is found by every subheading that a release had', () => {
     for (const { slug } of chapters)
-      for (const [section, anchors] of Object.entries(releasedLayoutOf(slug).subheadings))
+      for (const [section, anchors] of Object.entries(releasedLayoutOf(slug)?.subheadings ?? {}))
         for (const anchor of anchors) {
           expect(findLocation(chapters, `${slug}/${section}/${anchor}`), anchor).toMatchObject(
             findLocation(chapters, `${slug}/${section}`),

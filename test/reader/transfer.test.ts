@@ -458,8 +458,10 @@ describe('a finished chapter', () => {
   it.each(['0.1.0', '0.2.0'])('of release %s is finished, in every chapter', (release) => {
     const texts = JSON.parse(gunzipSync(readFileSync(new URL(`../compat/${release}/chapters.json.gz`, import.meta.url))).toString());
     const old = listChapters(Object.keys(texts)).map(({ file }) => parseChapter(texts[file], file).chapter);
-    expect(old.map(({ slug }) => slug)).toEqual(chapters.map(({ slug }) => slug));
-    for (const [i, chapter] of chapters.entries()) {
+    const current = chapters.slice(0, old.length);
+    expect(old).toHaveLength(12);
+    expect(old.map(({ slug }) => slug)).toEqual(current.map(({ slug }) => slug));
+    for (const [i, chapter] of current.entries()) {
       const names = tasksOf(old[i]);
       const summary = summarizeChapter(chapter, storedByRelease(chapter.slug, names));
       expect(summary, chapter.slug).toMatchObject({ finished: true, new: tasksOf(chapter).length - names.length });

@@ -240,7 +240,7 @@ describe('the skills of the book', () => {
   it.each([
     ['qourum-raed', /did you mean quorum-read/],
     ['zzz', /a glossary term, as in `practice [a-z-]+`/],
-    ['13', /nothing to practise for "13"/],
+    ['99', /nothing to practise for "99"/],
   ])('are suggested for the unknown topic "%s"', (topic, expected) => {
     const problem = findSkills(book, topic);
     expect(isProblem(problem) && problem.toString()).toMatch(expected);

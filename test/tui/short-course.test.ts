@@ -6,6 +6,7 @@ import { parseLesson } from '../../src/book/parse/lesson.ts';
 import { EMPTY_PROGRESS, parseProgress } from '../../src/book/progress.ts';
 import { abridge, listCoursePlaces } from '../../src/book/short-course.ts';
 import { SeededRandom } from '../../src/core/random.ts';
+import { READING_TIMES } from '../../src/frontends/reading-times.ts';
 import { hasMoreBelow } from '../../src/frontends/tui/state/scroll.ts';
 import { findStartingPoint } from '../../src/reader/controller/start.ts';
 import { planRound } from '../../src/reader/practice/plan.ts';
@@ -148,7 +149,10 @@ describe('the short course', () => {
       expect((await term.waitForExit()).code).toBe(0);
     }
     const steps = places.slice(1).map((_, i) => ['next section', `short course ${i + 2} of`]);
-    await visit([], 'Type levels (45 min) or learn short (135 min), or read it all (7 h).');
+    await visit(
+      [],
+      `Type levels (${READING_TIMES.levels}) or learn short (${READING_TIMES.shortCourse}), or read it all (${READING_TIMES.book}).`,
+    );
     await visit(['learn', 'short'], 'short course 1 of', ...steps.slice(0, 20));
     for (const command of ['chapters', 'progress'])
       expect(workspace.run([command], '', home.env).stdout).toContain('Short course: section 21 of');

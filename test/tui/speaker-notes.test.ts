@@ -60,7 +60,7 @@ describe('the answer in the notes', () => {
         expect(notes.command).not.toBe('');
         return notes.isAnswerDeferred ? printAnswerAt(chapter, position) : notes.answer;
       }
-    throw new Error(`the book has no ${kind} exercise`);
+    throw new Error(`the book has no ${kind} exercise; use it in a chapter, and add its answer to ANSWERS`);
   }
 
   const ANSWERS: Readonly<Record<string, RegExp>> = {

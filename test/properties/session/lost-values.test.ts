@@ -12,8 +12,7 @@ import { systems } from '../../harness/systems.ts';
 import { elementsOf } from '../../why/claims/observed-copies.ts';
 import { type IncidentStep, runIncident, runRandomIncident, runScript } from '../../why/claims/random-sessions.ts';
 import { replayOf } from '../../why/claims/replay.ts';
-import { fillPlaceholders, type Incident } from '../../why/scenes/incidents.ts';
-import { PROFILES } from '../../why/scenes/workloads.ts';
+import { fillPlaceholders, type Incident, profileOf } from '../../why/scenes/incidents.ts';
 
 const SCENES_PER_SYSTEM = isThoroughMode ? 60 : 9;
 const NAMES = systems.map(({ name }) => name);
@@ -136,7 +135,7 @@ const WEAK_SETUPS: Readonly<Record<string, readonly string[]>> = {
 
 /** Both sides of a fault write, and the cluster recovers. That loses a write far more often than a random incident does. */
 function drawSplit(system: string, random: SeededRandom): Incident {
-  const { workloads, setups = [''], nodes = [...'abc'], interventions = [], warmUp = 'settle' } = PROFILES[system];
+  const { workloads, setups = [''], nodes = [...'abc'], interventions = [], warmUp = 'settle' } = profileOf(system);
   const { writes } = random.pick(workloads);
   const maybe = (chance: number, command: string): readonly string[] => (random.chance(chance) ? [command] : []);
   const templates = [

@@ -24,9 +24,9 @@ export interface Incident {
 
 export const SYSTEM_NAMES: readonly string[] = Object.keys(PROFILES);
 
-function profileOf(system: string): SystemProfile {
+export function profileOf(system: string): SystemProfile {
   const profile = PROFILES[system];
-  if (profile === undefined) throw new Error(`add ${system} to PROFILES in workloads.ts`);
+  if (profile === undefined) throw new Error(`add ${system} to PROFILES in test/why/scenes/workloads.ts`);
   return profile;
 }
 
