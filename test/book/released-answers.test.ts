@@ -15,6 +15,10 @@ const released = readProjectFile('test/book/released-answers.jsonl')
 
 const releasedChapters = book.filter(({ slug }) => released.some(({ chapter }) => chapter === slug));
 
+it('keeps every chapter that has stored answers', () => {
+  expect(new Set(releasedChapters.map(({ slug }) => slug))).toEqual(new Set(released.map(({ chapter }) => chapter)));
+});
+
 describe.each(releasedChapters.map((chapter) => [chapter.slug, chapter] as const))('a stored answer in %s', (slug, chapter) => {
   const predictions = memoize(listPredictions);
 
