@@ -218,6 +218,10 @@ describe('under random faults', () => {
   });
 
   it('a diagram pairs each delivery or loss with an earlier send, and describing steps never throws', () => {
+    const unansweredRequest = [
+      { kind: 'operation', at: 0, write: false, need: 2, open: true },
+      { kind: 'wait', ms: 1 },
+    ];
     fc.assert(
       fc.property(scenarios, fc.nat(100), ([program, seed, actions], share) => {
         const { cluster } = play(program, seed, actions);
@@ -247,6 +251,8 @@ describe('under random faults', () => {
           expect(text.split(': ')[0]).toBe(`${names(to)} ${action}`);
         }
       }),
+      // The range starts while the request is in flight.
+      { examples: [[['register', 1, unansweredRequest], 1]] },
     );
   });
 });

@@ -144,6 +144,7 @@ class DiagramBuilder {
       const ends = kind < TRACE_CALL_CLOSED || kind === TRACE_LOST;
       if (ends && sent > 0 && sent < this.first && isSending(trace.kind(sent))) before.push(sent);
     }
+    for (const sent of before) if (trace.machine(sent) >= machineCount) clients.add(trace.machine(sent));
     return { clients: [...clients].sort((x, y) => x - y), before };
   }
   private lane(proc: MachineId): number {
