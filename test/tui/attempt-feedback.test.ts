@@ -42,6 +42,10 @@ describe('an open box', () => {
     expect(textOf(await typeAt(name, lines))).toContain(expected);
   });
 
+  it('does not say that a rejected operation wrote its value', async () => {
+    expect(textOf(await typeAt('eight-left', ['ana: cas left 8 7']))).toContain("Ana's cas tried to write 7");
+  });
+
   it('says nothing before the reader acts, or about the operations of the setup', async () => {
     expect(textOf(await typeAt('fast-and-fresh', ['show']))).not.toMatch(/\(in the test|Test:/);
     expect(textOf(await typeAt('eight-left', ['wait 1s']))).toContain("· the other buyer's write of 9 is rejected ─");

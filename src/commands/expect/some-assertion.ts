@@ -254,7 +254,8 @@ function applyTest(context: CommandContext, record: ResultRecord, test: Test, fa
   if (test.kind === 'lost') return testLoss(fates);
   if (test.kind === 'waiting') return testWaiting(context, record, test.target);
   if (test.kind === 'fenced') return testFencing(context, record);
-  if (test.kind === 'value' && record.answered !== true && record.value !== undefined) return testWrittenValue(record.value, test.value);
+  if (test.kind === 'value' && record.answered !== true && record.value !== undefined)
+    return testWrittenValue(record.value, test.value, record.outcome === 'ok');
   return evaluateAssertion(context, { ...test, op: record.n });
 }
 
@@ -283,7 +284,7 @@ function testFencing({ session, state }: CommandContext, { n, client }: ResultRe
 }
 
 /** A write returns no value, so the one that it sent is tested. */
-function testWrittenValue(written: Value, expected: string | null): AssertionResult {
-  const finding = `wrote ${displayValue(written)}`;
+function testWrittenValue(written: Value, expected: string | null, isAcknowledged: boolean): AssertionResult {
+  const finding = `${isAcknowledged ? 'wrote' : 'tried to write'} ${displayValue(written)}`;
   return { holds: (written === null ? null : String(written)) === expected, actual: `it ${finding}`, finding };
 }
