@@ -81,6 +81,15 @@ it.each(SIZES)('shows the goal, hints and answers of every level at $width by $h
   await page.getByText('Congratulations').waitFor();
 });
 
+it("keeps a level's goal in view when the window changes size after the level opens", async () => {
+  const page = await openPage(`${await exportPage('levels')}#11`, { viewport: SIZES[0] });
+  await page.locator('.cluster-node').first().waitFor();
+  for (const size of [SIZES[1], { width: 360, height: 480 }]) {
+    await page.setViewportSize(size);
+    await expectInView(page.locator('.level-goal'));
+  }
+});
+
 it.each(SIZES)('keeps an exercise of the book in view above the prompt at $width by $height', async (viewport) => {
   const page = await openPage(`${await exportPage()}#eight-left`, { viewport });
   await expectWholeHint(page);

@@ -33,8 +33,8 @@ export function LevelPage(): ReactElement {
   useEffect(() => {
     const column = level.current;
     if (column === null) return undefined;
-    // The diagram loads later, and on a phone it must not push the goal's buttons out of view.
-    return followResizes([...column.children], () => {
+    // Neither the diagram, which loads later, nor a phone's keyboard may push the goal's buttons out of view.
+    return followResizes([column, ...column.children], () => {
       column.scrollTo({ top: 0 });
       goal.current?.scrollIntoView({ block: 'nearest' });
     });

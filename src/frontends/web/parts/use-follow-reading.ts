@@ -3,7 +3,7 @@ import { currentSearchHit } from '../../../reader/controller/navigation.ts';
 import { revealedParts } from '../../../reader/state/reader-state.ts';
 import { useBook } from '../book-context.ts';
 import type { PartResult } from './latest-result.ts';
-import { followResizes, isKeyboardTaken, readingArea, scrollPageBy } from './viewport.ts';
+import { followResizes, isKeyboardTaken, READER_INPUT, readingArea, scrollPageBy } from './viewport.ts';
 
 /** The share of the reading area that stays above new feedback, for the question and its result. */
 const CONTEXT_SHARE = 0.45;
@@ -37,7 +37,8 @@ export function useFollowReading(page: RefObject<HTMLElement | null>, result: Pa
     const element = partElement(root, index);
     if (root === null || element === undefined || part === undefined || staysPut) return;
     // Results load and play after their part appears, so follow until the reader takes over.
-    return followResizes([root], () => scrollToShow(root, element, resultText !== undefined));
+    // Text that only reflows in a resized window is no reason to scroll.
+    return followResizes([root], () => scrollToShow(root, element, resultText !== undefined), [...READER_INPUT, 'resize']);
   }, [page, part, index, staysPut, resultText]);
 
   // Answering removes or disables the focused control, so focus moves to the last part.

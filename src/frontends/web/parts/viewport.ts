@@ -11,14 +11,16 @@ export function scrollPageBy(top: number): void {
   window.scrollBy({ top, behavior: matchMedia('(prefers-reduced-motion: reduce)').matches ? 'instant' : 'smooth' });
 }
 
-/** Calls `follow` whenever an element changes its size, until the reader takes over or the result is called. */
-export function followResizes(elements: readonly Element[], follow: () => void): () => void {
+/** The events with which the reader takes over. `resize` is not one: a phone's keyboard causes it at any time. */
+export const READER_INPUT: readonly string[] = ['wheel', 'pointerdown', 'keydown'];
+
+/** Calls `follow` whenever an element changes its size, until one of `stopEvents` occurs or the result is called. */
+export function followResizes(elements: readonly Element[], follow: () => void, stopEvents: readonly string[] = READER_INPUT): () => void {
   const observer = new ResizeObserver(follow);
   for (const element of elements) observer.observe(element);
   const stop = new AbortController();
   stop.signal.addEventListener('abort', () => observer.disconnect());
-  for (const type of ['wheel', 'pointerdown', 'keydown', 'resize'])
-    window.addEventListener(type, () => stop.abort(), { capture: true, passive: true, signal: stop.signal });
+  for (const type of stopEvents) window.addEventListener(type, () => stop.abort(), { capture: true, passive: true, signal: stop.signal });
   return () => stop.abort();
 }
 
