@@ -129,7 +129,10 @@ describe('an error in the code', () => {
     ['setInterval(fail, 100)', '1: Error: boom'],
     ['send("z", 1)', '3: RangeError: there is no node "z"; the nodes are a, b, c'],
     ['ask(others, 1, 3)', '3: RangeError: ask cannot get 3 answers from 2 nodes'],
-    ['disk.set("k", { seen: new Set() })', '3: TypeError: a Set cannot be sent or stored; use a plain object or an array'],
+    [
+      'disk.set("k", { seen: new Set() })',
+      '3: TypeError: a Set in the field "seen" cannot be sent or stored; use a plain object or an array',
+    ],
     ['Array.prototype.shared = 1', '3: TypeError: Cannot add property shared, object is not extensible'],
     ['new Array(1e9).fill(0)', '3: RangeError: an array of more than 5 million elements needs too much memory'],
     ['throw new Error("\\u001b[2J")', '3: Error: ·[2J'],
@@ -139,6 +142,17 @@ describe('an error in the code', () => {
 
   it.skipIf(!('withResolvers' in Promise))('is reported for a promise of withResolvers', () => {
     expect(defectOf('Promise.withResolvers().reject(new Error("lost"))')).toBe('a stopped: store.js:3: Error: lost');
+  });
+
+  it('names the handler and the field of an answer that cannot be sent', () => {
+    const session = open(`
+      const vote = async () => true;
+      function onMessage() { return { ok: vote() }; }
+      function set() {}
+      async function read() { await ask(others, 'vote'); }`);
+    expect(executeLine(session, 'read x')[0].defects[0]).toContain(
+      'a Promise in the field "ok", returned by onMessage, cannot be sent or stored; await it first',
+    );
   });
 
   it('has no line if none is known', () => {

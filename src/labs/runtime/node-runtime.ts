@@ -67,7 +67,9 @@ export class NodeRuntime {
     if (onMessage === undefined) fail(new TypeError('a message arrived, but the file has no function onMessage(message, from)'));
     else {
       const answer = (value: unknown): void => {
-        if (message.kind === 'ask') emit({ kind: 'send', to: from, message: { kind: 'answer', id: message.id, body: toJson(value) } });
+        if (message.kind !== 'ask') return;
+        const body = toJson(value, 'onMessage');
+        emit({ kind: 'send', to: from, message: { kind: 'answer', id: message.id, body } });
       };
       realm.attempt(() => onMessage(realm.parseJson(message.body), this.nodes[from]), answer, fail);
     }
@@ -173,12 +175,15 @@ function toReplyValue(verb: Verb, value: unknown): Reply['value'] {
 
 const classOf = (value: unknown): string => Object.prototype.toString.call(value).slice('[object '.length, -1);
 
-function toJson(value: unknown): string {
+/** An error about a handler's result has no line number, so it names the handler, `returnedBy`. */
+function toJson(value: unknown, returnedBy?: keyof Handlers): string {
   // These classes would silently turn into an empty object.
-  const rejectLossy = (_: string, part: unknown): unknown => {
+  const rejectLossy = (field: string, part: unknown): unknown => {
     if (!['Map', 'Set', 'Promise'].includes(classOf(part))) return part;
     const remedy = classOf(part) === 'Promise' ? 'await it first' : 'use a plain object or an array';
-    throw new TypeError(`a ${classOf(part)} cannot be sent or stored; ${remedy}`);
+    const place = field === '' ? '' : ` in the field ${describeValue(field)}`;
+    const origin = returnedBy === undefined ? '' : `, returned by ${returnedBy},`;
+    throw new TypeError(`a ${classOf(part)}${place}${origin} cannot be sent or stored; ${remedy}`);
   };
   const json = JSON.stringify(value) ?? 'null';
   return json.includes('{}') ? JSON.stringify(value, rejectLossy) : json;
