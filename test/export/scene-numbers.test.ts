@@ -42,6 +42,15 @@ it('leaves a numbered chapter and a folder as they are', () => {
     expect(numberWorkshopScenes(chapters)).toBe(chapters);
 });
 
+it.each([
+  ['course/04-raft.md', false],
+  ['course\\04-raft.md', false],
+  ['2026-course/raft.md', true],
+])('goes by the name of the file, not of its folder: %s', (file, isRenumbered) => {
+  const chapters = [parse('## One\n\nText.\n', file)];
+  expect(numberWorkshopScenes(chapters) !== chapters).toBe(isRenumbered);
+});
+
 it('prints the number in the worksheet', async () => {
   expect(await verifiedHandout(numberWorkshopScenes([load('cap-60.md')]), 5)).toContain('## A PostgreSQL failover\n\n*Scene 6*\n');
 });
