@@ -104,7 +104,7 @@ export function sampleBeforeCommand(state: SessionState, isFault: boolean): void
   if (isFault || Number.isFinite(state.world.changedUs)) sampleCopies(state);
 }
 
-/** A new write hides what became of the earlier ones, so that is recorded first. */
+/** Records the fate of earlier writes before a new one replaces the stored values from which it is inferred. */
 export function sampleBeforeOperation(state: SessionState, { kind, key }: OperationCall): void {
   if (kind === 'read') return;
   sampleCopies(state, key);
