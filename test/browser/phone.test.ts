@@ -105,6 +105,24 @@ it.each(SIZES)("shows a workshop's hint and answers at $width by $height", async
   await expectAnswerAboveKeyboard(page, 'hint');
 });
 
+it('gives the room of an empty diagram to the exercise', async () => {
+  const page = await openPage(`${await exportPage()}#one-may-die`, { viewport: SIZES[1] });
+  await expectWholeHint(page);
+  await expectInView(page.locator('.exercise-card .checklist'));
+  await expectInView(page.locator('.exercise-card .part-actions'));
+});
+
+it("shows a question's hint that is opened at the foot of the window", async () => {
+  const page = await openPage(`${await exportPage('cap-60')}#cassandra`, { viewport: SIZES[1] });
+  const hint = page.locator('.prediction-hint');
+  await hint.waitFor();
+  // A key ends the page's own scrolling, as a touch would.
+  await page.keyboard.press('Shift');
+  await hint.evaluate((element) => element.scrollIntoView({ block: 'end' }));
+  await hint.locator('summary').click();
+  await expectInView(hint.locator('.markdown'));
+});
+
 it.each(SIZES)('unfolds earlier output, and gives a replay the room at $width by $height', async (viewport) => {
   const page = await openPage(`${await exportPage('levels')}#2`, { viewport });
   const shown = () => page.locator('.log-command:visible').count();
