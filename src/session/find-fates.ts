@@ -1,30 +1,68 @@
 import type { WriteFate } from '../sim/copy-state.ts';
 import { inspectNode } from './cluster-overview.ts';
-import type { EventBudget, SessionInternals } from './command.ts';
+import type { EventBudget, SessionInternals, TimelineEntry } from './command.ts';
+import { sampleCopies } from './lost-writes.ts';
 import { reflectsWrite, type Write, writesTo } from './missed-writes.ts';
-import type { SessionState } from './state.ts';
+import type { FollowedWrite, SessionState } from './state.ts';
 import { REPLAY_OVERHEAD_EVENTS, replayCommand } from './timeline.ts';
-import { classifyUnversioned, classifyWrite } from './write-fate.ts';
+import { classifyUnversioned, classifyWrite, hasLiveCopy } from './write-fate.ts';
 
-/** The fate of each write. The session is replayed only if it has forgotten the evidence. */
+/** Cost of an event and a sample, relative to an event alone. */
+const SAMPLED_EVENT_COST = 4;
+
+/** The fate of each write. The session is replayed only if it has forgotten the evidence, or may have missed it. */
 export function* findFates(session: SessionInternals, writes: readonly Write[], slice: EventBudget): Generator<void, readonly WriteFate[]> {
   const fates = writes.map((write) => recallFate(session.state, write));
-  const undecided = writes.filter((_, i) => fates[i] === 'undecided');
-  if (undecided.length === 0 || !session.state.hasForgottenWrites) return fates;
+  const doubtful = writes.filter((write, i) =>
+    fates[i] === 'undecided' ? session.state.hasForgottenWrites : isUnseen(session.state, write),
+  );
+  if (doubtful.length === 0) return fates;
   const path = session.path();
   let state = session.forkAt(path[0]?.prev).state.copy();
-  const lastOp = undecided.reduce((last, { id }) => Math.max(last, id), 0);
-  state.writeFocus = { keys: new Set(undecided.map(({ key }) => key)), lastOp };
+  const lastOp = doubtful.reduce((last, { id }) => Math.max(last, id), 0);
+  state.writeFocus = { keys: new Set(doubtful.map(({ key }) => key)), lastOp };
+  const unanswered = doubtful.filter(({ status }) => status === 'unknown');
   for (const entry of path) {
-    state = yield* replayCommand(session, state, entry, slice);
+    state = yield* unanswered.some((write) => write.id <= entry.n && !hasBeenSeen(state, write))
+      ? replayWithSamples(session, state, entry, slice)
+      : replayCommand(session, state, entry, slice);
     slice.budget -= REPLAY_OVERHEAD_EVENTS;
     if (slice.budget <= 0) yield;
   }
-  return fates.map((fate, i) => (fate === 'undecided' ? recallFate(state, writes[i] as Write) : fate));
+  return writes.map((write, i) => (doubtful.includes(write) ? recallFate(state, write) : (fates[i] as WriteFate)));
+}
+
+/** Samples the copies after each event, and so sees a write that is both stored and lost during the command. */
+function* replayWithSamples(
+  session: SessionInternals,
+  state: SessionState,
+  entry: TimelineEntry,
+  slice: EventBudget,
+): Generator<void, SessionState> {
+  const oneEvent: EventBudget = { budget: 1 };
+  const replay = replayCommand(session, state, entry, oneEvent);
+  for (let step = replay.next(); ; step = replay.next()) {
+    if (step.done === true) return step.value;
+    sampleCopies(state);
+    oneEvent.budget = 1;
+    slice.budget -= SAMPLED_EVENT_COST;
+    if (slice.budget <= 0) yield;
+  }
+}
+
+const findFollowed = ({ followedWrites }: SessionState, { id, statement = id }: Write): FollowedWrite | undefined =>
+  followedWrites.find(({ operation }) => operation.id === statement);
+
+const hasBeenSeen = (state: SessionState, write: Write): boolean => (findFollowed(state, write)?.holders.length ?? 0) > 0;
+
+/** True if a node accepted the write and its client had no answer, but no sample between commands has found a copy. */
+function isUnseen(state: SessionState, write: Write): boolean {
+  const followed = findFollowed(state, write);
+  return write.status === 'unknown' && followed?.holders.length === 0 && !hasLiveCopy(state, followed);
 }
 
 function recallFate(state: SessionState, write: Write): WriteFate {
-  const followed = state.followedWrites.find(({ operation }) => operation.id === (write.statement ?? write.id));
+  const followed = findFollowed(state, write);
   if (followed !== undefined) return classifyWrite(state, followed);
   if (state.hasForgottenWrites && write.callUs <= (state.followedWrites[0]?.sinceUs ?? 0)) return 'undecided';
   // In the history, keys on an auxiliary store have a suffix, as in `x@bank`.

@@ -13,6 +13,8 @@ const FAILOVER = 'promote b; heal; follow a b; follow c b; settle';
 const ROLLBACK = `use postgresql; partition a; begin; set x 1; commit; ${FAILOVER}`;
 const CONFLICT = 'use cassandra; partition c; set x 1; set x 2 @c; heal; settle';
 const CART = 'use riak allow_mult=false r=1 w=1; append cart tea; settle';
+/** The client times out, and the request waits for a to resume. */
+const LATE_WRITE = 'set x 1; settle; pause a 20s; ana: set x 2 @a';
 const manyWritesTo = (key: string) => Array.from({ length: 40 }, (_, i) => `set ${key} v${i} @b`).join('; ');
 
 describe('`expect some`', () => {
@@ -58,6 +60,11 @@ describe('`expect some`', () => {
     ['some write 1 and lost', `${CONFLICT}; set x 3`],
     ['some write 1 and lost', `${CONFLICT}; ${manyWritesTo('x')}`],
     ['not some write lost count=2', `${CONFLICT}; ${manyWritesTo('x')}`],
+    ['some write 2 and unknown and lost', `use cops; ${LATE_WRITE}; ben: set x 3 @b; wait 20s`],
+    ['some write 2 and unknown and lost', `use cassandra; ${LATE_WRITE}; ben: set x 3 @b; wait 20s`],
+    ['some write 2 and unknown and lost', `use cops; ${LATE_WRITE}; ben: set x 3 @b; wait 20s; ${manyWritesTo('x')}`],
+    ['not some write lost', `use cops; ${LATE_WRITE}; wait 20s; set x 3; settle`],
+    ['not some write lost', `use cops; ${LATE_WRITE}; crash a; restart a; ben: set x 3 @b; wait 20s`],
     ['not some append lost', `${CART}; append cart milk; append cart eggs; remove cart milk`],
     ['some append lost', `${CART}; partition c; append cart milk; append cart eggs @c; heal; settle; append cart milk`],
     ['not some write lost', 'use cassandra; append s a; append s a; remove s a; remove s a'],
