@@ -32,7 +32,10 @@ export function trackCrdtWrite(before: DottedCrdt, update: CrdtUpdate, dot: Dot)
   return { update, dot };
 }
 
-/** What a replica reflects of a write. With `lastWriteWins`, reads return only the latest register. */
+/**
+ * Whether a replica shows a write or has superseded it, or undefined if it has not received the write.
+ * With `lastWriteWins`, a read returns only the latest of a register's concurrent values.
+ */
 export function crdtWriteStatus(crdt: DottedCrdt, { update, dot }: CrdtWrite, lastWriteWins: boolean): WriteStatus | undefined {
   const { adds, removes, seen } = update;
   if (adds === undefined) {

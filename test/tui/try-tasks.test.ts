@@ -84,6 +84,13 @@ describe('a try block', () => {
     expect((await typeInto(FAILOVER, ...lines, 'hint')).screen).toContain(hint);
   });
 
+  it('offers its hint and solution after a line that it cannot understand, until it is done', async () => {
+    expect((await typeInto(FAILOVER, 'zzqq')).screen).toContain("gives the task's next command");
+    const { screen } = await typeInto(FAILOVER, 'crash a; promote b; read order@b', 'zzqq');
+    expect(screen).toMatch(/Enter or `?next`? continues/);
+    expect(screen).not.toMatch(/task's next command|book's way/);
+  });
+
   it('starts again after reset', async () => {
     const reader = await typeInto(FAILOVER, 'crash a; promote b; read order@b', 'reset');
     expect(isTicked(reader)).toBe(false);

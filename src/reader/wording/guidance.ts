@@ -5,7 +5,7 @@ import { type BookState, hasLevelLayout } from '../controller/book-state.ts';
 import { isClusterHidden, openQuestionOf } from '../controller/disclosure.ts';
 import { nextEnterAction } from '../state/navigation.ts';
 import { type ExercisePart, type InteractivePart, takesCommands } from '../state/page-parts.ts';
-import { exerciseViewOf, openTask, takesText } from '../state/reader-state.ts';
+import { exerciseViewOf, openTask, runStateOf, takesText } from '../state/reader-state.ts';
 import { requestsFor } from './suggestions.ts';
 
 /** What the reader can do here and now, one sentence or two per row. Commands are in backticks. */
@@ -15,7 +15,8 @@ export function describeActions(state: BookState): readonly string[] {
   const overview = hasLevelLayout(state) ? '`levels` shows the map' : '`contents` lists the sections';
   const ways = `${state.backStack.length > 0 ? '`back` returns' : overview} · \`quit\` saves and leaves`;
   if (question !== undefined) return [...describeAnswering(state, question), `\`skip\` moves on · ${ways}`];
-  if (openTask(state.reading) !== undefined)
+  const task = openTask(state.reading);
+  if (task !== undefined && runStateOf(state.reading, task).isMet !== true)
     return ["`hint` gives the task's next command · `reset` starts again · Enter shows the book's way", ways];
   const step =
     nextEnterAction(state.reading).action === 'play'
