@@ -24,7 +24,14 @@ it.each([
   ['4. Quoren', 'numbered.md', 'Quoren'],
   ['5.1 Spanner', '05_1_Spanner.md', 'Spanner'],
   ['5 Stores', '5_0_Stores.md', 'Stores'],
+  ['1 - Quoren', 'numbered.md', 'Quoren'],
+  ['01 – Quoren', '01-quoren.md', 'Quoren'],
+  ['1: Quoren', 'numbered.md', 'Quoren'],
+  ['Chapter 1: Quorums', 'numbered.md', 'Quorums'],
   ['3 nodes', 'numbered.md', '3 nodes'],
+  ['1 - 5 nodes', 'numbered.md', '1 - 5 nodes'],
+  ['404: not found', 'numbered.md', '404: not found'],
+  ['Chapter 1 in review', 'numbered.md', 'Chapter 1 in review'],
 ])('shows the title "%s" of %s with one number', (title, file, shown) => {
   workspace.writeFile(file, `# ${title}\n\nText.\n`);
   expect(workspace.run(['chapters', '--book', file]).stdout).toMatch(new RegExp(`^\\W*1 +${shown}`, 'm'));

@@ -6,6 +6,7 @@ import { parseTitle } from '../markdown/fragment.ts';
 import { wholeLineSpan } from '../markdown/source-runs.ts';
 import type { ChapterParseResult, Section } from '../types.ts';
 import { sanitizeText, YamlFieldReader } from './fields.ts';
+import { fileNumberOf } from './own-number.ts';
 import { buildSections, scanForTerms } from './sections.ts';
 import { parseWithUnusualSpaces } from './unusual-spaces.ts';
 import { parseYamlMap } from './yaml.ts';
@@ -80,11 +81,6 @@ function parse(text: string, file: string, defaults: ChapterDefaults | undefined
     },
     problems: all,
   };
-}
-
-function fileNumberOf(file: string): string {
-  const parts = /(?:^|[\\/])(\d+(?:[._-]\d+)*)[^\\/]*$/.exec(file)?.[1]?.split(/\D/) ?? [];
-  return parts.map(Number).join('.').replace(/\.0$/, '');
 }
 
 /** The source of a `#` heading that has nothing but one-line comments before it. */

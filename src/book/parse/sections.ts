@@ -11,6 +11,7 @@ import type { ClaimMarker, ImageUse, PageBlock, Prediction, Section } from '../t
 import { parsePrediction } from './choices.ts';
 import { parseFence } from './fence.ts';
 import { isSlug, slugify, unusedName } from './fields.ts';
+import { splitOwnNumber } from './own-number.ts';
 import { BlockCollector } from './pauses.ts';
 
 /** `claim: stale-read`, `claim: one, two` or `claim: name cited`. */
@@ -34,7 +35,7 @@ const OPAQUE_FIELDS: ReadonlySet<string> = new Set(['at', 'statements', 'scenari
 interface SectionOptions {
   readonly lines: readonly string[];
   readonly number: number;
-  /** The number that the file's name gives, such as `5.1` for `05_1_spanner.md`. */
+  /** See `fileNumberOf`. */
   readonly fileNumber: string;
   /** The title from the front matter. */
   readonly title: string | undefined;
@@ -110,13 +111,6 @@ function assignSlugs(headings: readonly SceneHeading[], lenient: boolean): Reado
     taken.add(slug);
   }
   return slugs;
-}
-
-/** Chapters and sections are shown with a number, so an author's `1.` or `2)` would be a second one. `3 nodes` and `99.9 percent` are titles. */
-function splitOwnNumber(heading: string, ...numbers: readonly string[]): Pick<Section, 'title' | 'numberedTitle'> {
-  const [, digits, punctuation, title] = /^(\d{1,3}(?:\.\d{1,3}){0,3})([.)])? +(\S.*)$/.exec(heading) ?? [];
-  const isNumbered = title !== undefined && (punctuation !== undefined || numbers.includes(digits ?? ''));
-  return isNumbered ? { title, numberedTitle: heading } : { title: heading };
 }
 
 class SectionBuilder {
