@@ -1,12 +1,13 @@
+import { textWidth } from '../text-width.ts';
 import { isDown, type Pod } from '../view-model.ts';
-import type { StageModel, StageNode, StageValue } from './stage-model.ts';
+import { formatStageValue, type StageModel, type StageNode, type StageValue } from './stage-model.ts';
 import { countPods, formatVotes } from './stage-node.ts';
 
 // What the cards of the graphical cluster diagram list under a node's name.
 
 export type CardLine =
   | { readonly kind: 'protocol' | 'status' | 'election'; readonly text: string }
-  | { readonly kind: 'value'; readonly value: StageValue }
+  | { readonly kind: 'value'; readonly value: StageValue; readonly isContinued?: boolean }
   | { readonly kind: 'pods'; readonly key: string; readonly pods: readonly Pod[] };
 
 export interface CardContent {
@@ -19,6 +20,9 @@ const TITLE_HEIGHT = 31;
 const LINE_HEIGHT = 16;
 /** In a larger cluster, a card has one line about the protocol and one key. */
 const MAX_ROOMY_NODES = 6;
+/** About as many characters as fit beside a short key on the widest card. */
+const MAX_JOINED_SIBLINGS_WIDTH = 18;
+const MAX_SIBLING_LINES = 3;
 
 /** The more nodes there are, the fewer keys fit. */
 const maxKeysOf = ({ nodes }: StageModel): number => (nodes.length <= 3 ? 3 : nodes.length <= MAX_ROOMY_NODES ? 2 : 1);
@@ -31,9 +35,7 @@ export function cardContent(model: StageModel, node: StageNode): CardContent {
   const shown = keys.slice(0, maxKeysOf(model)).sort();
   const linesOf = (key: string): readonly CardLine[] => {
     const pods = node.pods.filter((pod) => pod.key === key);
-    return pods.length > 0
-      ? [{ kind: 'pods', key, pods }]
-      : node.values.filter((value) => value.key === key).map((value) => ({ kind: 'value', value }));
+    return pods.length > 0 ? [{ kind: 'pods', key, pods }] : node.values.filter((value) => value.key === key).flatMap(valueLines);
   };
   const protocol = node.protocolLines.slice(0, model.nodes.length > MAX_ROOMY_NODES ? 1 : undefined);
   const { timer, votes } = node.election;
@@ -43,6 +45,18 @@ export function cardContent(model: StageModel, node: StageNode): CardContent {
     lines: [...protocol.map((text): CardLine => ({ kind: 'protocol', text })), ...shown.flatMap(linesOf), ...election],
     omitted: keys.length - shown.length,
   };
+}
+
+/** Siblings that are too long for one line get a line each. */
+function valueLines(value: StageValue): readonly CardLine[] {
+  const { key, text, versions } = value;
+  const canSplit = versions.length > 1 && versions.length <= MAX_SIBLING_LINES;
+  if (!canSplit || textWidth(text) <= MAX_JOINED_SIBLINGS_WIDTH) return [{ kind: 'value', value }];
+  return versions.map((version, i) => ({
+    kind: 'value',
+    value: { ...value, text: formatStageValue({ key, value: version }), versions: [version] },
+    isContinued: i > 0,
+  }));
 }
 
 /** The height that each node needs in all of these models, so that no card moves between steps. */

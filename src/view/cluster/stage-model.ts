@@ -204,8 +204,10 @@ function buildNode(node: NodeOverview, overview: ClusterOverview, content: Stage
 }
 
 /** Longer values are truncated. No terminal is wider than the limit of a complete model. */
-export const MAX_VALUE_WIDTH = 40;
+const MAX_VALUE_WIDTH = 40;
 const MAX_COMPLETE_VALUE_WIDTH = 1000;
+
+export const formatStageValue = (entry: NodeOverview['values'][number]): string => formatStoredValue(entry, MAX_VALUE_WIDTH) || 'empty';
 
 function valuesOf(
   { name, values, unread = [], hints = [], lostValues = [], part }: NodeOverview,
@@ -218,7 +220,7 @@ function valuesOf(
   const convert = (entries: NodeOverview['values'], kind: StageValue['kind']): readonly StageValue[] =>
     entries.map((entry) => ({
       key: entry.key,
-      text: complete ? formatCompleteValue(entry) : formatStoredValue(entry, MAX_VALUE_WIDTH) || 'empty',
+      text: complete ? formatCompleteValue(entry) : formatStageValue(entry),
       versions: versionsOf(entry),
       kind,
       stale: entries === values && stale.has(`${name} ${entry.key}`),

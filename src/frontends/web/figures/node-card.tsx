@@ -2,8 +2,7 @@
 
 import { type CSSProperties, Fragment, type ReactElement, type ReactNode } from 'react';
 import { type CardContent, type CardLine, cardContent } from '../../../view/cluster/graph-cards.ts';
-import { formatStoredValue } from '../../../view/cluster/node-state.ts';
-import { MAX_VALUE_WIDTH, type StageModel, type StageNode, type StageValue } from '../../../view/cluster/stage-model.ts';
+import { formatStageValue, type StageModel, type StageNode, type StageValue } from '../../../view/cluster/stage-model.ts';
 import { countPods, formatTimer } from '../../../view/cluster/stage-node.ts';
 import { type TintOf, tintedValuesOf } from '../../../view/cluster/value-tints.ts';
 import { type Election, isDown, type KeyedValue, type Pod } from '../../../view/view-model.ts';
@@ -85,7 +84,7 @@ function drawElection(election: Election): ReactElement {
 }
 
 function drawLine(line: CardLine, tintOf: TintOf): ReactNode {
-  if (line.kind === 'value') return drawValue(line.value, tintOf);
+  if (line.kind === 'value') return drawValue(line.value, line.isContinued === true, tintOf);
   if (line.kind !== 'pods') return <span>{line.text}</span>;
   return (
     <>
@@ -113,19 +112,20 @@ function drawTinted(stored: StageValue, tintOf: TintOf): ReactNode {
   return versions.map((version, i) => (
     <Fragment key={i}>
       {i > 0 && ' | '}
-      <span {...tintProps([version], tintOf)}>{formatStoredValue(version, MAX_VALUE_WIDTH) || 'empty'}</span>
+      <span {...tintProps([version], tintOf)}>{formatStageValue(version)}</span>
     </Fragment>
   ));
 }
 
-function drawValue(value: StageValue, tintOf: TintOf): ReactNode {
+function drawValue(value: StageValue, isContinued: boolean, tintOf: TintOf): ReactNode {
   const { key, text, kind, stale } = value;
   const tag = stale ? 'stale' : kind === 'pending' || kind === 'hint' || kind === 'lost' ? kind : undefined;
+  const separator = kind === 'desired' ? ' desired ' : kind === 'pods' ? ': ' : ' = ';
   return (
     <>
       {drawKey(key)}
-      <span className="node-separator" data-kind={kind}>
-        {kind === 'desired' ? ' desired ' : kind === 'pods' ? ': ' : ' = '}
+      <span className="node-separator" data-kind={kind} data-continued={isContinued}>
+        {isContinued ? ' | ' : separator}
       </span>
       <span className="node-value" data-tag={tag}>
         {kind === 'pods' ? countPods(text) : drawTinted(value, tintOf)}
