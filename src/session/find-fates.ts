@@ -22,28 +22,31 @@ export function* findFates(session: SessionInternals, writes: readonly Write[], 
   const lastOp = doubtful.reduce((last, { id }) => Math.max(last, id), 0);
   state.writeFocus = { keys: new Set(doubtful.map(({ key }) => key)), lastOp };
   const unanswered = doubtful.filter(({ status }) => status === 'unknown');
+  const unansweredKeys = new Set(unanswered.map(({ key }) => key));
   for (const entry of path) {
     state = yield* unanswered.some((write) => write.id <= entry.n && !hasBeenSeen(state, write))
-      ? replayWithSamples(session, state, entry, slice)
+      ? replayWithSamples(session, state, entry, unansweredKeys, slice)
       : replayCommand(session, state, entry, slice);
     slice.budget -= REPLAY_OVERHEAD_EVENTS;
     if (slice.budget <= 0) yield;
   }
-  return writes.map((write, i) => (doubtful.includes(write) ? recallFate(state, write) : (fates[i] as WriteFate)));
+  const replayed = new Set(doubtful);
+  return writes.map((write, i) => (replayed.has(write) ? recallFate(state, write) : (fates[i] as WriteFate)));
 }
 
-/** Samples the copies after each event, and so sees a write that is both stored and lost during the command. */
+/** Samples the copies of `keys` after each event, and so sees a write that is both stored and lost during the command. */
 function* replayWithSamples(
   session: SessionInternals,
   state: SessionState,
   entry: TimelineEntry,
+  keys: ReadonlySet<string>,
   slice: EventBudget,
 ): Generator<void, SessionState> {
   const oneEvent: EventBudget = { budget: 1 };
   const replay = replayCommand(session, state, entry, oneEvent);
   for (let step = replay.next(); ; step = replay.next()) {
     if (step.done === true) return step.value;
-    sampleCopies(state);
+    sampleCopies(state, (key) => keys.has(key));
     oneEvent.budget = 1;
     slice.budget -= SAMPLED_EVENT_COST;
     if (slice.budget <= 0) yield;

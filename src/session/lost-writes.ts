@@ -107,7 +107,7 @@ export function sampleBeforeCommand(state: SessionState, isFault: boolean): void
 /** Records the fate of earlier writes before a new one replaces the stored values from which it is inferred. */
 export function sampleBeforeOperation(state: SessionState, { kind, key }: OperationCall): void {
   if (kind === 'read') return;
-  sampleCopies(state, key);
+  sampleCopies(state, (written) => written === key);
   state.followedWrites = state.followedWrites.map((write) => {
     if (write.goneUs === undefined || isReplaced(state, write)) return write;
     const fate = classifyWrite(state, write);
@@ -115,10 +115,10 @@ export function sampleBeforeOperation(state: SessionState, { kind, key }: Operat
   });
 }
 
-/** Notes which nodes have the followed writes to `key`, or to any key. */
-export function sampleCopies(state: SessionState, key?: string): void {
+/** Notes which nodes have the followed writes to the wanted keys. */
+export function sampleCopies(state: SessionState, isWanted: (key: string) => boolean = () => true): void {
   state.followedWrites = state.followedWrites.map((write) => {
-    if ((key !== undefined && write.operation.key !== key) || isReplaced(state, write)) return write;
+    if (!isWanted(write.operation.key) || isReplaced(state, write)) return write;
     const isNewHolder = (node: MachineId): boolean => !write.holders.includes(node) && isLive(copyOn(state, write, node));
     const found = state.world.machines.map(({ self }) => self).filter(isNewHolder);
     if (found.length > 0) return { ...write, holders: [...write.holders, ...found], goneUs: undefined };
