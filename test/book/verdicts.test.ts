@@ -81,6 +81,7 @@ describe('a built-in exercise', () => {
     ['fast-and-fresh', 'carl: consistency one', 'her level'],
     ['synchronous', 'config synchronous_standby_names=z; set order paid', 'does not exist'],
     ['two-receipts', 'set seat ana; partition c; read seat @c; set seat ben @c', 'c must miss'],
+    ['two-receipts', 'partition c; set seat ben @c; set seat ana; read seat @c', 'no stale read of `free`'],
     ['gone-without-cut', 'set order ana; delete order', 'that you delete'],
     ['split-brain', 'cas seat free ana; set seat free; cas seat free ben', 'Your `set`'],
   ])('%s ends %s with advice', (slug, commands, advice) => {
