@@ -176,11 +176,11 @@ export const quorumRules = defineRules({
     effect: 'noted',
     caption: '{node:each} loaded {node?its|their} data from disk',
   },
-  readSent: captionOnly('the coordinator, {node:node}, asked {places:nodes} for {key}, and waited for {need} of them'),
+  readSent: captionOnly('the coordinator, {node:node}, asked {places:nodes} for {key}, and waited for a quorum of {need}'),
   contextRead: captionOnly(
     'to learn which versions the write replaces, the client first read {key}: {node:node} asked {places:nodes} for it',
   ),
-  writeSent: captionOnly('{node:node} sent the write to {places:nodes}, and waited for {need} of them'),
+  writeSent: captionOnly('{node:node} sent the write to {places:nodes}, and waited for a quorum of {need}'),
   versioned: captionOnly('{node:node} coordinated the write, and stored {change} with the version vector {vector}'),
   replicaStored: captionOnly('{node:each} stored the write as {change}'),
   hintStored: captionOnly('{node:each} stored {change} as a hint for {homes:nodes}'),
