@@ -54,6 +54,7 @@ const CORRECTIONS: Readonly<Record<string, readonly Correction[]>> = {
   '0.2.0': [
     { reason: '`member add` needs healthy members that are a majority', fails: { 'etcd-membership-changes-1.cap': [8, 9, 13] } },
     { reason: 'A failed retry reports its own error', fails: { 'mongodb-elections-1.cap': [11] } },
+    { reason: 'A MongoDB secondary answers a direct read', fails: { 'mongodb-secondary-reads-1.cap': [8] } },
     { reason: 'A write with an unknown `w`', fails: {}, accepts: { 'mongodb-requests-1.cap': [29] } },
     {
       reason: SECONDARIES_LAG,

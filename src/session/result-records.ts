@@ -75,6 +75,7 @@ export function finishedOperationRecord(
   }
   if (outcome.note !== undefined) record.note = substituteNodeNames(state, outcome.note);
   if (outcome.hidesNote === true) record.hidesNote = true;
+  if (outcome.remark !== undefined) record.remark = substituteNodeNames(state, outcome.remark);
   if (outcome.node !== undefined && outcome.node !== done.at && state.world.machines[done.at]?.up === false)
     record.failedOverFrom = state.name(done.at);
   return record;

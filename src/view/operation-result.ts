@@ -50,6 +50,7 @@ export function outcomeLine(row: ResultRecord): Line {
   if (row.outcome !== 'invalid') parts.push([{ text: formatDuration(row.tookUs), style: 'dim' }]);
   if (row.failedOverFrom !== undefined) parts.push([{ text: `(${row.failedOverFrom} is down)`, style: 'dim' }]);
   if (row.note !== undefined && row.hidesNote !== true) parts.push([{ text: displayNote(row.note), style: 'dim' }]);
+  if (row.remark !== undefined) parts.push([row.remark]);
   return joinLines(parts, '  ');
 }
 

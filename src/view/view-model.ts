@@ -50,6 +50,8 @@ export interface ResultRecord extends Omit<ResultRow, ConvertedField> {
   readonly served?: true;
   /** True if `note` appears only in JSON. */
   readonly hidesNote?: true;
+  /** See `Outcome.remark`. */
+  readonly remark?: string;
   /**
    * The operation's name in the history, if it differs from the verb: `append` to a set is `add`.
    */

@@ -5,7 +5,15 @@ import { timerKinds } from '../../sim/program.ts';
 import { CONNECTION_ERRORS } from './errors.ts';
 import type { MongoRequest } from './operations.ts';
 import { rules } from './rules.ts';
-import { type CommandResult, isOpTimeBefore, type MongoConfig, type OpTime, type Topology, type WireCommand } from './types.ts';
+import {
+  type CommandResult,
+  isOpTimeBefore,
+  type MongoCommand,
+  type MongoConfig,
+  type OpTime,
+  type Topology,
+  type WireCommand,
+} from './types.ts';
 
 /**
  * A driver that follows MongoDB's *Server Selection*, *Retryable Writes* and *Causal Consistency*
@@ -175,8 +183,16 @@ function stopServerSelection(effects: DriverEffects, { hellos }: PendingOperatio
   hellos.clear();
 }
 
+/** On a direct connection, *Server Selection* treats the read preference `primary` as `primaryPreferred`. */
+function commandToSend({ pinned, request }: PendingOperation): MongoCommand {
+  const { command, preference, directSecondaryOk } = request;
+  const isPrimaryPreferred = preference === 'primaryPreferred' || (preference === 'primary' && directSecondaryOk);
+  return pinned && command.kind === 'find' && isPrimaryPreferred ? { ...command, secondaryOk: true, isDirect: true } : command;
+}
+
 function sendCommand(session: DriverSession, effects: DriverEffects, operation: PendingOperation, server: MachineId): void {
-  const { command, causal, maxTimeUs } = operation.request;
+  const { causal, maxTimeUs } = operation.request;
+  const command = commandToSend(operation);
   stopServerSelection(effects, operation);
   const wireCommand: WireCommand = { ...command, id: effects.op, maxTimeUs, afterClusterTime: causal ? session.operationTime : undefined };
   operation.server = server;

@@ -8,6 +8,8 @@ import type { FindCommand, MongoCommand, MongoConfig } from './types.ts';
 export interface MongoRequest {
   readonly command: MongoCommand;
   readonly preference: (typeof READ_PREFERENCES)[number];
+  /** True if a secondary may answer on a direct connection, whatever the preference. */
+  readonly directSecondaryOk: boolean;
   readonly causal: boolean;
   readonly retries: boolean;
   readonly selectionUs: number;
@@ -29,6 +31,7 @@ function buildRequest(call: OperationCall, config: object): MongoRequest | Probl
   return {
     command,
     preference: (options['readPreference'] ?? 'primary') as MongoRequest['preference'],
+    directSecondaryOk: options['secondaryOk'] === 'true',
     causal: options['causalConsistency'] === 'true',
     retries: (options['retryWrites'] ?? options['retryReads']) === 'true',
     selectionUs,
@@ -93,5 +96,7 @@ export function alternatives(call: OperationCall, outcome: Outcome, nodes: reado
   if (call.kind !== 'read') return [...others, { options: { w: '1' }, caveat: 'may be rolled back' }];
   if (outcome.status === 'ok') return [{ options: { readConcern: 'linearizable', readPreference: undefined } }, ...others];
   const weaker = (call.options['readConcern'] ?? 'local') === 'local' ? {} : { readConcern: 'local' };
-  return [...others, { options: { readPreference: 'nearest', ...weaker }, caveat: 'may be stale' }];
+  const nearest: AlternativeCommand = { options: { readPreference: 'nearest', ...weaker }, caveat: 'may be stale' };
+  const needsPrimary = call.options['readConcern'] === 'linearizable' || call.options['secondaryOk'] === 'false';
+  return needsPrimary ? [...others, nearest] : [nearest, ...others.map((other) => ({ ...other, caveat: nearest.caveat }))];
 }

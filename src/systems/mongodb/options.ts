@@ -47,6 +47,13 @@ export const options: readonly OptionSpec[] = [
   },
   { name: 'readPreference', on: READS, values: READ_PREFERENCES, default: 'primary', help: 'which members may serve a read' },
   {
+    name: 'secondaryOk',
+    on: READS,
+    values: 'boolean',
+    default: 'true',
+    help: 'let a secondary answer a direct (@node) read despite readPreference=primary; false in the legacy mongo shell',
+  },
+  {
     name: 'causalConsistency',
     aliases: ['causal'],
     on: READS_AND_WRITES,

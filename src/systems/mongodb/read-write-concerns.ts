@@ -177,9 +177,14 @@ export function servePendingReads(env: MongoEnv, member: MemberState, effects: M
     const at = readPosition(member, find);
     effects.serving(call);
     effects.read?.(call, dataAsOf(member, find.key, at));
+    const bypassesPrimary = find.isDirect === true && member.role !== 'primary';
+    if (bypassesPrimary) effects.because?.(rules.directRead, { node: env.self });
     effects.because?.(local ? rules.localRead : rules.snapshot, { node: env.self, at });
     if (effects.because !== undefined && !local) explainCommitPoint(env, member, effects, find.key);
-    replyToClient(member, effects, call, { kind: 'result', outcome: { status: 'ok', value }, operationTime: opTime(member, at) });
+    const outcome: Outcome = bypassesPrimary
+      ? { status: 'ok', value, remark: 'direct connection to a secondary' }
+      : { status: 'ok', value };
+    replyToClient(member, effects, call, { kind: 'result', outcome, operationTime: opTime(member, at) });
   }
 }
 

@@ -72,6 +72,13 @@ export const rules = defineRules({
     replaces: ['dropped', 'streamingStarted', 'entriesApplied'],
   },
   // Explanations of reads and read concerns.
+  directRead: {
+    effect: 'answered',
+    template: '{node:node} is a secondary, and accepted the read because the connection was direct',
+    summary: 'the client connected directly to {node:node}, a secondary; without `@`, the driver looks for the primary',
+    caption: '{node:node}, a secondary, accepted the read because the connection was direct',
+    comesFirst: true,
+  },
   localRead: {
     effect: 'answered',
     template: '{node:node} served the read from its latest data (readConcern local)',

@@ -92,5 +92,5 @@ const legacyShell: Tool = {
 // On a direct connection, mongosh's driver lets a secondary serve reads. The legacy shell does not.
 export const tools: readonly Tool[] = [
   { ...legacyShell, programs: ['mongosh'], defaults: { readPreference: 'primaryPreferred' } },
-  legacyShell,
+  { ...legacyShell, defaults: { secondaryOk: 'false' } },
 ];

@@ -57,6 +57,8 @@ export interface FindCommand {
   readonly key: string;
   readonly level: 'local' | 'majority' | 'linearizable';
   readonly secondaryOk: boolean;
+  /** Set if the read prefers the primary, but its direct connection lets a secondary answer. */
+  readonly isDirect?: true;
 }
 
 export type MongoCommand = UpdateCommand | FindCommand | { readonly kind: 'stepDown'; readonly force: boolean };
