@@ -1,4 +1,5 @@
 import type { OpId } from '../../core/ids.ts';
+import { nodeReference } from '../../core/references.ts';
 import { traceForEachOp } from '../../protocols/log-shipping/index.ts';
 import { cancelLockWaits, releaseLocks } from '../../protocols/mvcc/locks.ts';
 import { latestRowVersion } from '../../protocols/mvcc/row-versions.ts';
@@ -56,7 +57,8 @@ export function commit(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, 
     // A write on a replica is an errant transaction: it is logged locally and never reaches the
     // source.
     effects.because?.(rules.writable, { node: env.self, source: state.source, key: events[0]?.key ?? '' });
-    state.committing.set(call, { txn: txn.id, at: 0, result });
+    const remark = `${nodeReference(env.self)} is a replica: write not sent to its source`;
+    state.committing.set(call, { txn: txn.id, at: 0, result: { ...result, remark } });
     saveErrantTransactions(env, state, effects, [...state.errants, { after: state.applied, op: effects.op, change }]);
     effects.send(env.self, { kind: 'safe', call });
     return;
