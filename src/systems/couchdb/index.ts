@@ -49,6 +49,10 @@ export const couchdb: System = {
     'Not modelled: views, Mango queries, attachments, filters, continuous replication, compaction, revs_limit, users and permissions.',
   ],
   hasLeader: false,
+  caveat: (config, nodes) =>
+    (config as CouchConfig).cluster || nodes.length === 1
+      ? undefined
+      : `nothing replicates until you run replicate ${nodes[0]} ${nodes[1]}`,
   rejoinDelayUs: 5000,
   options,
   operations,
