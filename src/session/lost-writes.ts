@@ -1,4 +1,5 @@
 import { FIRST_CALL_ID, type MachineId, NO_OP, type OpId } from '../core/ids.ts';
+import { joinWithAnd } from '../core/text.ts';
 import { contains } from '../history/missing-updates.ts';
 import type { Operation } from '../history/operation.ts';
 import { isLoss } from '../sim/copy-state.ts';
@@ -149,6 +150,18 @@ export function listWrites(state: SessionState): readonly WriteOverview[] {
     const holders = state.nodes.filter((_, node) => isLive(copyOn(state, write, node)));
     return [{ n: write.operation.id, isLost: isLoss(classifyWrite(state, write)), holders }];
   });
+}
+
+/** Explains why an acknowledged write that only some of its replicas have does not count as lost. */
+export function describeRemainingCopies(state: SessionState, op: OpId): string | undefined {
+  const write = state.followedWrites.find(({ operation }) => operation.id === op);
+  if (write === undefined) return undefined;
+  const holders = listWrites(state).find(({ n }) => n === op)?.holders ?? [];
+  if (holders.length === 0 || holders.length >= replicasOf(state, write.operation.key).length) return undefined;
+  return (
+    `The write #${op} is still stored on ${joinWithAnd(holders)}. The picture and \`expect some write lost\` call it lost ` +
+    'only once no node has it; `check no-lost-write` does if the last reads miss it.'
+  );
 }
 
 /** True if the system will keep this value beside those written concurrently, and no write has overwritten it. */

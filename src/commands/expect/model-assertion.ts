@@ -6,6 +6,7 @@ import type { Statement } from '../../lang/statement.ts';
 import type { CommandContext } from '../../session/command.ts';
 import type { ResultRecord } from '../../view/view-model.ts';
 import { findFirstViolation } from '../check/first-violation.ts';
+import { describeLossDisagreement } from '../check/loss-remarks.ts';
 import { parseSingleModel } from '../check/model-arguments.ts';
 import { checkSessionHistorySync, type SessionVerdict } from '../check/session-history.ts';
 import type { Assertion, AssertionResult } from './assertions.ts';
@@ -28,15 +29,16 @@ function evaluateModel(context: CommandContext, requested: RequestedModel, viola
   const verdict = checkSessionHistorySync(context.state, requested);
   const { name } = requested.model;
   if (verdict.valid === 'undecided') return { holds: false, actual: `undecided: ${verdict.reason ?? 'the step budget ran out'}` };
+  const hint = describeLossDisagreement(context.state, verdict);
   const record = verdict.valid === violated ? findTellingRead(context, verdict) : undefined;
   if (record !== undefined) {
     const result = describeResult(record, { kind: name === 'linearizable' ? 'stale' : 'value' });
     // An absent value looks like the loss that the assertion asks for.
     const finding = verdict.valid && followsDelete(record, verdict) ? 'returned no value after a delete' : result;
-    return { holds: false, actual: `${name} ${verdict.valid ? 'holds' : 'is violated'}`, record, finding };
+    return { holds: false, actual: `${name} ${verdict.valid ? 'holds' : 'is violated'}`, record, finding, hint };
   }
   if (by === undefined || verdict.valid)
-    return { holds: verdict.valid !== violated, actual: `${name} ${verdict.valid ? 'holds' : 'is violated'}` };
+    return { holds: verdict.valid !== violated, actual: `${name} ${verdict.valid ? 'holds' : 'is violated'}`, hint };
   const firstViolation = findFirstViolation(requested.model, verdict.operations);
   return { holds: firstViolation === by, actual: `${name} is violated by command ${firstViolation ?? '?'}` };
 }
