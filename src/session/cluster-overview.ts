@@ -188,7 +188,7 @@ export function nodeOverview(state: SessionState, name: string, machineId: Machi
   const unread = nodeState.entries.filter((held) => held.notYetVisible === true);
   // A fallback node may hold the same value for several replicas.
   const hints = [...new Map(nodeState.hints?.map((hint) => [JSON.stringify(hint), hint])).values()];
-  const { internals, election, logTopic } = nodeState;
+  const { internals, election, logTopic, commitQuorum } = nodeState;
   const log = logTopic === undefined ? undefined : nodeState.log?.(false);
   return {
     name,
@@ -196,6 +196,7 @@ export function nodeOverview(state: SessionState, name: string, machineId: Machi
     role: nodeState.role,
     leads: nodeState.leaderTerm !== undefined,
     term: nodeState.leaderTerm,
+    ...(commitQuorum && { commitQuorum: { need: commitQuorum.need, of: commitQuorum.of.map((id) => state.name(id)) } }),
     metrics: nodeState.stats,
     values: nodeState.entries.filter((held) => held.hidden !== true),
     ...(unread.length === 0 ? {} : { unread: unread.map(({ key, value }) => ({ key, value })) }),

@@ -20,6 +20,7 @@ import type {
   AlternativeCommand,
   ElectionState,
   KeyFilter,
+  LeaderProbe,
   LogTable,
   NodeState,
   OperationCall,
@@ -69,6 +70,12 @@ function quoteValue(value: string): string {
 /** Suggests the same operation on each of the other nodes. */
 export function alternativesOnOtherNodes(_call: OperationCall, outcome: Outcome, nodes: readonly string[]): readonly AlternativeCommand[] {
   return nodes.flatMap((node, id) => (id === outcome.node ? [] : [{ node }]));
+}
+
+/** The running nodes that are set to replicate from `leader`. */
+export function followersOf(leader: Machine, all: readonly Machine[], probe: LeaderProbe): readonly MachineId[] {
+  const others = all.filter(({ self, up }) => up && self !== leader.self);
+  return others.filter((other) => probe.upstream?.(other)?.source === leader.self).map(({ self }) => self);
 }
 
 /** Without `timeout=`, the client waits indefinitely. */

@@ -270,6 +270,8 @@ export interface NodeOverview {
   readonly leads: boolean;
   /** The term or epoch in which the node is leader. */
   readonly term?: number | undefined;
+  /** See `NodeState.commitQuorum`. */
+  readonly commitQuorum?: { readonly need: number; readonly of: readonly string[] };
   readonly metrics: readonly (readonly [name: string, value: string, label?: string])[];
   /** The node's stored values. `siblings` is true if a key has unresolved concurrent values. */
   readonly values: readonly {

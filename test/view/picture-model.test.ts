@@ -79,3 +79,35 @@ it('masks only the key in question, and whatever would reveal it', () => {
   expect(JSON.stringify(model)).not.toMatch(/pear|rev|term/);
   expect(model.majoritySide).toBeUndefined();
 });
+
+describe('the star of a leader', () => {
+  const starsOf = (script: string): string =>
+    modelOf(script)
+      .nodes.flatMap(({ leadership }) => (leadership === 'none' ? [] : [leadership === 'leader' ? '★' : '☆']))
+      .join('');
+
+  it.each([
+    ['use hbase; partition a; set x banana@b', '☆★'],
+    ['use etcd; partition a; wait 1500ms', '☆★'],
+    ['use etcd; partition a; wait 1500ms; heal', '☆★'],
+    ['use etcd; cut a b; cut a c; wait 1500ms', '☆★'],
+    ['use kubernetes; partition cp1; apply shop@cp2 replicas=3; heal', '☆★'],
+    ['use mongodb; partition a', '☆'],
+    ['use mongodb; pause a; wait 20s; partition a; resume a', '☆★'],
+    ['use kafka; partition a; wait 20s', '☆★'],
+    ['use kafka; partition a; wait 20s; heal', '☆★'],
+    ['use kafka acks=1; partition a; wait 20s', '☆★'],
+    ['use kafka; partition a b c | k1 k2 k3', '★'],
+    ['use postgresql; partition a; promote b', '★★'],
+    ['use postgresql synchronous_standby_names=c; promote b; follow c b', '☆★'],
+    ['use mysql; partition a; promote b', '★★'],
+    ['use redis; partition a; replicaof b none', '★★'],
+    ['use redis sentinel=true; partition a; wait 1m', '★★'],
+    ['use redis sentinel=true min-replicas-to-write=1; partition a; wait 1m', '☆★'],
+    ['use redis cluster=true nodes=6', '★★★'],
+    ['use redis cluster=true nodes=6; partition a; wait 1m', '☆★★★'],
+    ['use etcd; partition a; wait 5s; crash a; restart a force-new-cluster=true; wait 5s', '★★'],
+  ])('shows who can commit after %s', (script, stars) => {
+    expect(starsOf(script)).toBe(stars);
+  });
+});

@@ -1,13 +1,12 @@
 import { isProblem, Problem } from '../../core/problem.ts';
 import { ArgumentReader } from '../../lang/argument-reader.ts';
-import { inspectNode } from '../../session/cluster-overview.ts';
 import type { Command, CommandContext, CommandResult, TimelineEntry } from '../../session/command.ts';
 import { figureBlock } from '../../view/diagram/figure.ts';
 import { foldDiagram } from '../../view/diagram/fold-repeats.ts';
 import { drawSpaceTimeDiagram } from '../../view/diagram/space-time-diagram.ts';
 import { buildSpaceTimeDiagram } from '../../why/index.ts';
 import { rejectExtraArguments } from '../arguments.ts';
-import { compactDiagram } from './diagram-compact.ts';
+import { compactDiagram, isDrawnAsLeader } from './diagram-compact.ts';
 import { traceSession } from './trace-context.ts';
 
 /** Limit on the number of events traced for one diagram. */
@@ -47,7 +46,7 @@ export const diagramCommand: Command<DiagramArgs> = {
     const fromUs = shown[0]?.prev?.endUs ?? 0;
     if (countEvents(shown) > MAX_TRACED_EVENTS) return tooManyEventsError(context, shown);
     const { traceContext, state } = yield* traceSession(context, { traceInFull: shown, last: entry, maxEvents: MAX_TRACED_EVENTS });
-    const leads = (machineId: number): boolean => inspectNode(state, machineId).leaderTerm !== undefined;
+    const leads = (machineId: number): boolean => isDrawnAsLeader(state, machineId);
     const data = yield* buildSpaceTimeDiagram(traceContext, {
       fromUs,
       toUs: entry?.endUs ?? state.world.nowUs,

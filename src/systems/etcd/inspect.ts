@@ -55,6 +55,8 @@ function inspectMemory(memory: EtcdState, disk: Disk<unknown>, filter: KeyFilter
   return {
     ...state,
     ...(raft.role === 'leader' ? { leaderTerm: raft.term } : {}),
+    // After `force-new-cluster`, a sole member commits whatever the old cluster does.
+    ...(quorum === 1 ? { commitQuorum: { need: 0, of: [] } } : {}),
     ...(campaigning ? { note: `has ${granted} of ${quorum} ${voteKind} needed` } : {}),
   };
 }

@@ -10,8 +10,8 @@ import { describeRaftMessage as describeRaft } from '../../protocols/raft/messag
 import type { RaftMessage } from '../../protocols/raft/types.ts';
 import type { CopyState } from '../../sim/copy-state.ts';
 import type { Machine } from '../../sim/entities.ts';
-import { DOWN_NODE_STATE, formatNodeList } from '../helpers.ts';
-import type { KeyFilter, LeaderProbe, NodeState } from '../system.ts';
+import { DOWN_NODE_STATE, followersOf, formatNodeList } from '../helpers.ts';
+import type { CommitQuorum, KeyFilter, LeaderProbe, NodeState } from '../system.ts';
 import { checkpointedWatermark } from './broker.ts';
 import { consumedValue, consumeRecord } from './consumer.ts';
 import { type ControllerState, metadataAt } from './controller.ts';
@@ -25,7 +25,7 @@ const formatBrokers = (nodes: readonly MachineId[]): string => formatNodeList(no
  * Describes a broker or controller. A broker shows its whole log, including records above the high
  * watermark.
  */
-export function inspect(machine: Machine, config: object, _all: readonly Machine[], _nowUs: number, filter: KeyFilter): NodeState {
+export function inspect(machine: Machine, config: object, all: readonly Machine[], _nowUs: number, filter: KeyFilter): NodeState {
   if (machine.self >= (config as KafkaConfig).brokers) return inspectController(machine);
   const broker = brokerOf(machine);
   const { disk } = machine.process('broker');
@@ -37,7 +37,9 @@ export function inspect(machine: Machine, config: object, _all: readonly Machine
   const leaderMetadata = leaderState === undefined ? undefined : metadata;
   return {
     role,
-    ...(leaderMetadata === undefined ? {} : { leaderTerm: leaderMetadata.epoch }),
+    ...(leaderMetadata === undefined
+      ? {}
+      : { leaderTerm: leaderMetadata.epoch, commitQuorum: commitQuorumOf(machine, all, leaderMetadata, config as KafkaConfig) }),
     stats: [
       ['records', String(records.length)],
       ...(leaderMetadata === undefined ? [] : [['in sync', formatBrokers(leaderMetadata.isr)] as const]),
@@ -80,6 +82,12 @@ function metadataDetails({ leader, epoch, isr, elr }: ClusterMetadata): NodeStat
     ['in-sync replicas', formatBrokers(isr)],
     ...(elr.length === 0 ? [] : [['eligible leaders', formatBrokers(elr)] as const]),
   ];
+}
+
+/** A record is committed once every in-sync replica has it, and only if there are enough of them. */
+function commitQuorumOf(leader: Machine, all: readonly Machine[], { isr }: ClusterMetadata, config: KafkaConfig): CommitQuorum {
+  const inSync = all.filter(({ self }) => isr.includes(self));
+  return { need: Math.max(isr.length, config.minInSync) - 1, of: followersOf(leader, inSync, leaderProbe) };
 }
 
 function inspectController(machine: Machine): NodeState {

@@ -74,7 +74,8 @@ export function inspect(machine: Machine, systemConfig: object, all: readonly Ma
   const waiting = state.committing.size;
   return {
     role,
-    ...(up && isSource ? { leaderTerm: termNumberOf(state.term) } : {}),
+    // Even a semi-synchronous source commits alone, after its timeout.
+    ...(up && isSource ? { leaderTerm: termNumberOf(state.term), commitQuorum: { need: 0, of: [] } } : {}),
     stats: [['gtid', gtids === '' ? 'none' : gtids]],
     entries: storedValues(state, machine, filter),
     protocolLines: [

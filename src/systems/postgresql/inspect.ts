@@ -13,7 +13,7 @@ import { describeSqlMessage } from '../../protocols/mvcc/sql-server.ts';
 import type { CopyState } from '../../sim/copy-state.ts';
 import type { Disk } from '../../sim/disk.ts';
 import type { Machine } from '../../sim/entities.ts';
-import { describeShippedLog, formatReplicaLag } from '../helpers.ts';
+import { describeShippedLog, followersOf, formatReplicaLag } from '../helpers.ts';
 import type { KeyFilter, LeaderProbe, NodeState, StoredEntry } from '../system.ts';
 import { recoverState } from './server/server.ts';
 import { type CommitRecord, currentTimeline, formatLsn, type PgConfig, type PgEnv, type PgMessage, type PgState } from './server/types.ts';
@@ -82,9 +82,11 @@ export function inspect(machine: Machine, config: object, all: readonly Machine[
       ? primaryDetails(state, config as PgConfig)
       : standbyDetails(state, machine, config as PgConfig, all)
     : undefined;
+  const { required, members } = (config as PgConfig).standbys;
+  const synchronous = primary ? followersOf(machine, all, leaderProbe).filter((node) => members.includes(node)) : [];
   return {
     role,
-    ...(up && primary ? { leaderTerm: timeline } : {}),
+    ...(up && primary ? { leaderTerm: timeline, commitQuorum: { need: required, of: synchronous } } : {}),
     stats: [
       ['timeline', String(timeline)],
       ['lsn', lsn],

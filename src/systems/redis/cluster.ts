@@ -22,7 +22,7 @@ import {
  */
 
 const NODES_CONF = 'nodes.conf';
-const MAJORITY = majoritySize(SHARD_COUNT);
+export const MAJORITY = majoritySize(SHARD_COUNT);
 /**
  * CLUSTER_WRITABLE_DELAY and CLUSTER_MAX_REJOIN_DELAY: a returning master waits before serving, in
  * case it has been replaced.

@@ -7,7 +7,9 @@ import type { ReplicationLogEntry } from '../../protocols/log-shipping/index.ts'
 import { upstreamOf } from '../../protocols/log-shipping/types.ts';
 import type { CopyState } from '../../sim/copy-state.ts';
 import type { Machine } from '../../sim/entities.ts';
-import type { KeyFilter, LeaderProbe, NodeState } from '../system.ts';
+import { followersOf } from '../helpers.ts';
+import type { CommitQuorum, KeyFilter, LeaderProbe, NodeState } from '../system.ts';
+import { MAJORITY } from './cluster.ts';
 import { shardOfNode } from './hash-slots.ts';
 import { logShipping } from './replication.ts';
 import type { SentinelMessage, SentinelReply, SentinelState } from './sentinel-state.ts';
@@ -37,7 +39,9 @@ export function inspect(machine: Machine, config: object, all: readonly Machine[
   const sentinelState = sentinel ? (machine.process('sentinel').memory as SentinelState | undefined) : undefined;
   return {
     role,
-    ...(up && master ? { leaderTerm: replicationIdEpoch(redis.term) } : {}),
+    ...(up && master
+      ? { leaderTerm: replicationIdEpoch(redis.term), commitQuorum: commitQuorumOf(machine, all, redis, config as RedisConfig) }
+      : {}),
     stats: [['offset', String(redis.log.length)]],
     entries: keys.map(({ key, value, isCounter }) => ({ key, value: isCounter ? Number(value) : value, version: '' })),
     protocolLines: [
@@ -77,6 +81,12 @@ export function inspect(machine: Machine, config: object, all: readonly Machine[
         }),
       ),
   };
+}
+
+/** A master needs only `min-replicas-to-write` or, in a Redis Cluster, a majority of the masters. */
+function commitQuorumOf(master: Machine, all: readonly Machine[], { cluster }: RedisState, config: RedisConfig): CommitQuorum {
+  if (cluster === undefined) return { need: config.maxLagUs === 0 ? 0 : config.minReplicas, of: followersOf(master, all, leaderProbe) };
+  return { need: MAJORITY - 1, of: cluster.owners.map(({ node }) => node).filter((node) => node !== master.self) };
 }
 
 function formatLag({ source, log }: RedisState, all: readonly Machine[]): string {

@@ -12,12 +12,25 @@ export function hasMajority(side: readonly string[], nodes: readonly NodeOvervie
 }
 
 /** True if the system needs a majority, and the node's side of the partition has none. */
-export const isMinorityLeader = ({ name }: NodeOverview, { nodes, sides }: ClusterOverview): boolean =>
+const isMinorityLeader = ({ name }: NodeOverview, { nodes, sides }: ClusterOverview): boolean =>
   nodes.some(({ votes }) => votes === true) && !hasMajority(sides.find((side) => side.includes(name)) ?? [], nodes);
 
 /** True if the node considers itself leader, but a running node leads a later term. */
 export const isDeposedLeader = (node: NodeOverview, { nodes }: ClusterOverview): boolean =>
   node.leads && nodes.some((other) => other.condition === 'up' && (other.term ?? 0) > (node.term ?? 0));
+
+/** True if a leader is in a minority or has a rival, and lacks what it needs to commit a write. */
+export function isBlockedLeader(node: NodeOverview, overview: ClusterOverview): boolean {
+  const { name, commitQuorum } = node;
+  const { nodes, sides, cutLinks = [] } = overview;
+  const isInMinority = isMinorityLeader(node, overview);
+  if (commitQuorum === undefined) return isInMinority || isDeposedLeader(node, overview);
+  const hasRival = nodes.some((other) => other.leads && other.name !== name);
+  const side = sides.find((names) => names.includes(name)) ?? [];
+  const cutOff = cutLinks.flatMap(({ from, to }) => (from === name ? [to] : to === name ? [from] : []));
+  const reachable = commitQuorum.of.filter((peer) => side.includes(peer) && !cutOff.includes(peer));
+  return (isInMinority || hasRival) && reachable.length < commitQuorum.need;
+}
 
 /**
  * Separates a collection's items with commas (`dinner, drink`) and unresolved siblings with bars

@@ -61,7 +61,7 @@ export function describeNode(model: StageModel, node: StageNode): string {
   const keys = storedKeysOf(node);
   return [
     node.role || node.condition,
-    node.leadership === 'minority' && 'without a majority',
+    node.leadership === 'blocked' && 'cannot commit',
     sideLabel(model, node),
     node.side === model.majoritySide && 'majority',
     ...(node.condition === 'up' ? node.protocolLines : []),

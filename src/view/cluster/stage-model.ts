@@ -4,7 +4,7 @@ import type { Value } from '../../sim/process.ts';
 import { displayValue } from '../operation-result.ts';
 import { type ClusterOverview, type CutLink, type Election, isDown, type NodeOverview, type Pod } from '../view-model.ts';
 import { buildLogGrid, hasLog, type LogGrid, type LogSelection } from './log-grid.ts';
-import { findIdleNodes, formatStoredValue, hasMajority, isDeposedLeader, isMinorityLeader, SLOW_LINK_US } from './node-state.ts';
+import { findIdleNodes, formatStoredValue, hasMajority, isBlockedLeader, isDeposedLeader, SLOW_LINK_US } from './node-state.ts';
 import { listStageClients, type StageClient } from './stage-clients.ts';
 
 // What every picture of the cluster shows, as plain data without any layout.
@@ -52,8 +52,8 @@ export interface StageNode {
    * open question.
    */
   readonly role: string;
-  /** A `minority` leader is on a partition side without a majority. */
-  readonly leadership: 'none' | 'leader' | 'minority';
+  /** A `blocked` leader cannot commit writes. */
+  readonly leadership: 'none' | 'leader' | 'blocked';
   /** The node's side of the partition, as an index into `StageModel.sides`. */
   readonly side: number;
   /** True if all of the node's values are masked. `values` and `pods` are then empty. */
@@ -186,7 +186,7 @@ function buildNode(node: NodeOverview, overview: ClusterOverview, content: Stage
     group: node.auxiliary === true ? 'auxiliary' : node.part === 'running' ? 'worker' : 'member',
     condition,
     role: showsRole ? node.role : '',
-    leadership: showsRole && node.leads ? (isMinorityLeader(node, overview) ? 'minority' : 'leader') : 'none',
+    leadership: showsRole && node.leads ? (isBlockedLeader(node, overview) ? 'blocked' : 'leader') : 'none',
     side: overview.sides.findIndex((side) => side.includes(name)),
     hidden: isMasked && holdsData && hiddenKey === undefined,
     values: [...mask, ...valuesOf(node, stale, content).filter(isVisible)].filter(

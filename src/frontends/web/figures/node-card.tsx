@@ -18,7 +18,7 @@ interface NodeCardProps {
   readonly scale: number;
 }
 
-const STARS = { none: '', leader: '★', minority: '☆' } as const;
+const STARS = { none: '', leader: '★', blocked: '☆' } as const;
 /** The count beside a row of pods includes those that are not drawn. */
 const MAX_DRAWN_PODS = 12;
 const MAX_SHORT_KEY = 4;
