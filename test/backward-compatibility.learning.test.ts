@@ -7,6 +7,7 @@ import { parseLesson } from '../src/book/parse/lesson.ts';
 import { parseProgress, serializeProgress } from '../src/book/progress.ts';
 import { seedOf } from '../src/core/random.ts';
 import { loadProgress, ProgressStorage } from '../src/frontends/web/state/progress-storage.ts';
+import { contextOf } from '../src/reader/review/context.ts';
 import { releasesWithDistinct } from './compat/samples.ts';
 import { CliWorkspace } from './harness/cli-workspace.ts';
 import { expectFieldsKept } from './harness/json-fields.ts';
@@ -16,8 +17,14 @@ import { book, HeadlessReader } from './tui/headless-reader.ts';
 // Opens the progress, lesson, presentation, practice output and browser storage of each release since 0.3.0.
 
 /** The unfinished exercise in which a reader stopped, their last line in it, and the lines that solve it. */
-const LOST_UPDATE = { exercise: 'eight-left', resumesAt: '> ana: cas left 10 9', solution: ['ben: cas left 10 9'] };
-const REFUSAL = { exercise: 'refuse-rather', resumesAt: '> read seat@c', solution: ['wait 30s; ben@c: read seat level=quorum'] };
+const LOST_UPDATE = { chapter: 'fine-print', exercise: 'eight-left', resumesAt: '> ana: cas left 10 9', solution: ['ben: cas left 10 9'] };
+const REFUSAL = {
+  chapter: 'fine-print',
+  exercise: 'refuse-rather',
+  resumesAt: '> read seat@c',
+  solution: ['wait 30s; ben@c: read seat level=quorum'],
+};
+const SALE = { chapter: 'one-seat', exercise: 'keep-writing', resumesAt: '> read seat@c', solution: ['wait 3s; ben@c: set seat ben'] };
 
 /** What each release's files contain, and how they were made. */
 const SAMPLES = [
@@ -76,6 +83,13 @@ const SAMPLES = [
     page: REFUSAL,
     practiceFiles: ['practice.jsonl', 'practice-design.jsonl'],
   },
+  {
+    release: '0.8.0',
+    unfinished: SALE,
+    bookPractice: [{ right: 0, wrong: 1 }],
+    page: SALE,
+    practiceFiles: ['practice.jsonl'],
+  },
 ];
 
 const readJson = (...path: string[]) => JSON.parse(readFileSync(join(...path), 'utf8'));
@@ -105,7 +119,7 @@ function copyRelease(release: string): void {
 }
 
 const releasedRows = (name: string) => parseJsonLines(readFileSync(join(workspace.path, name), 'utf8'));
-const lessonPath = (): string => realpathSync(join(workspace.path, 'lesson.md'));
+const lessonPath = (file = 'lesson.md'): string => realpathSync(join(workspace.path, file));
 const open = (...args: string[]): TestTerminal => startCapTutor(args, home, { cwd: workspace.path, cols: 100, rows: 40 });
 
 function runJson(...args: string[]) {
@@ -130,21 +144,31 @@ function stubLocalStorage(): Map<string, string> {
   return stored;
 }
 
+/** Stores the release's presentation state under the lesson's current path. */
+function restorePresentation(lesson: string) {
+  const folder = join(workspace.path, 'state/presentations');
+  const released = readJson(folder, readdirSync(folder)[0]);
+  const file = lessonPath(lesson);
+  const statePath = join(home.stateFolder, 'presentations', `${createHash('md5').update(file).digest('hex')}.json`);
+  writeFileSync(statePath, JSON.stringify({ ...released, file }));
+  return { released, statePath };
+}
+
 async function quit(term: TestTerminal): Promise<void> {
   term.send(`quit${keys.enter}`);
   expect((await term.waitForExit()).code).toBe(0);
 }
 
-describe.each(SAMPLES)('the stored progress of $release', ({ release, unfinished, bookPractice, lesson, page }) => {
+/** The file's results must survive the session; the bookmark may move. */
+function expectResultsKept(name: string, releasedName: string = name): void {
+  const { at, ...results } = readJson(workspace.path, 'state', releasedName);
+  expect(readJson(home.stateFolder, name)).toMatchObject({ ...results, at: { chapter: at.chapter, section: at.section } });
+}
+
+const practised = ({ skills }) => skills.filter(({ right, wrong }) => right + wrong > 0).map(({ right, wrong }) => ({ right, wrong }));
+
+describe.each(SAMPLES)('the stored progress of $release', ({ release, unfinished, bookPractice, page }) => {
   beforeEach(() => copyRelease(release));
-
-  /** The file's results must survive the session; the bookmark may move. */
-  function expectResultsKept(name: string, releasedName: string = name): void {
-    const { at, ...results } = readJson(workspace.path, 'state', releasedName);
-    expect(readJson(home.stateFolder, name)).toMatchObject({ ...results, at: { chapter: at.chapter, section: at.section } });
-  }
-
-  const practised = ({ skills }) => skills.filter(({ right, wrong }) => right + wrong > 0).map(({ right, wrong }) => ({ right, wrong }));
 
   it('counts the predictions, the written answer and the practice records of the book', () => {
     const [progress] = runJson('progress');
@@ -158,12 +182,14 @@ describe.each(SAMPLES)('the stored progress of $release', ({ release, unfinished
     await term.waitForText(unfinished.resumesAt);
     for (const line of unfinished.solution) term.send(`${line}${keys.enter}`);
     await expect
-      .poll(() => readJson(home.stateFolder, 'progress.json').chapters['fine-print'].exercises[unfinished.exercise], { timeout: 60_000 })
+      .poll(() => readJson(home.stateFolder, 'progress.json').chapters[unfinished.chapter].exercises[unfinished.exercise], {
+        timeout: 60_000,
+      })
       .toMatchObject({ state: 'solved', hints: 1 });
     await quit(term);
     const { chapters, practice } = readJson(workspace.path, 'state/progress.json');
-    const { 'fine-print': _, ...otherChapters } = chapters;
-    expect(readJson(home.stateFolder, 'progress.json')).toMatchObject({ chapters: otherChapters, practice });
+    delete chapters[unfinished.chapter].exercises[unfinished.exercise];
+    expect(readJson(home.stateFolder, 'progress.json')).toMatchObject({ chapters, practice });
   });
 
   it("resumes a folder's book from progress-books.json", async () => {
@@ -173,20 +199,6 @@ describe.each(SAMPLES)('the stored progress of $release', ({ release, unfinished
     await term.waitForText('Correct: old');
     await quit(term);
     expectResultsKept('progress-books.json');
-  });
-
-  it('resumes a single lesson, with its answers and its own skill', async () => {
-    // The file is named after the lesson's real path. The first expectation pins the hash.
-    expect(seedOf('lesson.md').toString(16)).toBe('9e04e268');
-    const name = `progress-${seedOf(lessonPath()).toString(16)}.json`;
-    renameSync(join(home.stateFolder, lesson.file), join(home.stateFolder, name));
-    const [progress] = runJson('--book', 'lesson.md', 'progress');
-    expect(progress).toMatchObject({ chapters: [{ slug: 'night-shift', done: lesson.done }], written: lesson.written });
-    expect(practised(progress)).toEqual([{ right: 0, wrong: 1 }]);
-    const term = open('learn', 'lesson.md');
-    await term.waitForText(lesson.resumesAt);
-    await quit(term);
-    expectResultsKept(name, lesson.file);
   });
 
   it("is found in the page's local storage, resumes, and is saved without loss", async () => {
@@ -204,14 +216,15 @@ describe.each(SAMPLES)('the stored progress of $release', ({ release, unfinished
     for (const line of page.solution) await reader.type(line);
     expect(new ProgressStorage(storageId, progress).save(reader.state.progress)).toBeUndefined();
     const { chapters, practice } = JSON.parse(text);
-    const solved = { ...chapters['fine-print']?.exercises[unfinished.exercise], state: 'solved', attempts: expect.any(Number) };
-    chapters['fine-print'] = { exercises: { [unfinished.exercise]: solved } };
+    const exercises = chapters[unfinished.chapter]?.exercises ?? {};
+    const solved = { ...exercises[unfinished.exercise], state: 'solved', attempts: expect.any(Number) };
+    chapters[unfinished.chapter] = { exercises: { ...exercises, [unfinished.exercise]: solved } };
     expect([...stored.keys()]).toEqual(releasedKeys);
     expect(JSON.parse(stored.get(key))).toMatchObject({ chapters, ...(practice && { practice }) });
   });
 });
 
-describe.each(SAMPLES)('the lesson of $release', ({ release, lessonPracticeArgs }) => {
+describe.each(SAMPLES.filter(({ lesson }) => lesson !== undefined))('the lesson of $release', ({ release, lesson, lessonPracticeArgs }) => {
   beforeEach(() => copyRelease(release));
 
   it('passes author check and verify, as does the talk', () => {
@@ -222,11 +235,22 @@ describe.each(SAMPLES)('the lesson of $release', ({ release, lessonPracticeArgs 
       expect(workspace.run(args), args.join(' ')).toMatchObject({ code: 0, stderr: '' });
   });
 
+  it('resumes with its answers and its own skill', async () => {
+    // The file is named after the lesson's real path. The first expectation pins the hash.
+    expect(seedOf('lesson.md').toString(16)).toBe('9e04e268');
+    const name = `progress-${seedOf(lessonPath()).toString(16)}.json`;
+    renameSync(join(home.stateFolder, lesson.file), join(home.stateFolder, name));
+    const [progress] = runJson('--book', 'lesson.md', 'progress');
+    expect(progress).toMatchObject({ chapters: [{ slug: 'night-shift', done: lesson.done }], written: lesson.written });
+    expect(practised(progress)).toEqual([{ right: 0, wrong: 1 }]);
+    const term = open('learn', 'lesson.md');
+    await term.waitForText(lesson.resumesAt);
+    await quit(term);
+    expectResultsKept(name, lesson.file);
+  });
+
   it('resumes its presentation at the same step, with its notes and elapsed time', async () => {
-    const folder = join(workspace.path, 'state/presentations');
-    const released = readJson(folder, readdirSync(folder)[0]);
-    const statePath = join(home.stateFolder, 'presentations', `${createHash('md5').update(lessonPath()).digest('hex')}.json`);
-    writeFileSync(statePath, JSON.stringify({ ...released, file: lessonPath() }));
+    const { released, statePath } = restorePresentation('lesson.md');
     await open('present', 'lesson.md', '--notes').waitForText(released.notes.note);
     const term = open('present', 'lesson.md', '--resume');
     await term.waitForText(`▶ ${released.notes.command}`);
@@ -273,12 +297,24 @@ describe.each(distinctPractice)('the practice JSON of $release', ({ release, pra
   });
 });
 
-describe.each(['0.4.0', '0.5.0', '0.6.0', '0.7.0'])('the exports and reports of %s', (release) => {
-  beforeEach(() => copyRelease(release));
+function expectSuccess(...args: string[]): void {
+  expect(workspace.run(args, '', home.env), args.join(' ')).toMatchObject({ code: 0, stderr: '' });
+}
 
-  function expectSuccess(...args: string[]): void {
-    expect(workspace.run(args, '', home.env), args.join(' ')).toMatchObject({ code: 0, stderr: '' });
-  }
+/** Later releases may add, reorder and retitle the entries of a list. */
+function expectEntriesKept(entries, released, fields: readonly string[]): void {
+  const pick = (entry) => Object.fromEntries(fields.map((field) => [field, entry[field]]));
+  expect(entries.map(pick)).toEqual(expect.arrayContaining(released.map(pick)));
+}
+
+describe.each([
+  ['0.4.0', 'lesson'],
+  ['0.5.0', 'lesson'],
+  ['0.6.0', 'lesson'],
+  ['0.7.0', 'lesson'],
+  ['0.8.0', 'course'],
+])('the exports and reports of %s', (release, lesson) => {
+  beforeEach(() => copyRelease(release));
 
   function expectSameExport(released, bookArgs: readonly string[] = []): void {
     const nameArgs = released.name === undefined ? [] : ['--name', released.name];
@@ -289,16 +325,10 @@ describe.each(['0.4.0', '0.5.0', '0.6.0', '0.7.0'])('the exports and reports of 
     expectFieldsKept(exported.book, released.book);
   }
 
-  /** Later releases may add, reorder and retitle the entries of a list. */
-  function expectEntriesKept(entries, released, fields: readonly string[]): void {
-    const pick = (entry) => Object.fromEntries(fields.map((field) => [field, entry[field]]));
-    expect(entries.map(pick)).toEqual(expect.arrayContaining(released.map(pick)));
-  }
-
   it.each([
     ['exported-progress.json', []],
     ['page/exported-progress.json', []],
-    ['lesson-exported-progress.json', ['--book', 'lesson.md']],
+    [`${lesson}-exported-progress.json`, ['--book', `${lesson}.md`]],
   ])('imports %s without loss', (file, bookArgs) => {
     rmSync(home.stateFolder, { recursive: true });
     expectSuccess(...bookArgs, 'progress', '--import', file);
@@ -330,6 +360,10 @@ describe.each(['0.4.0', '0.5.0', '0.6.0', '0.7.0'])('the exports and reports of 
       expectEntriesKept(report.skills, released.skills, ['skill', 'level']);
     }
   });
+});
+
+describe.each(['0.4.0', '0.5.0', '0.6.0', '0.7.0'])('the lab progress of %s', (release) => {
+  beforeEach(() => copyRelease(release));
 
   it('still lists every lab with its stored result', () => {
     const [[list], [released]] = [runJson('lab'), releasedRows('lab/list.jsonl')];
@@ -422,6 +456,7 @@ function expectSameCsv(csv: string, releasedFile: string): void {
 describe.each([
   ['0.6.0', ''],
   ['0.7.0', expect.stringMatching(/^.*warning: .*notes\.txt.*\n( .*\n)*$/)],
+  ['0.8.0', ''],
 ])('the class folder of %s', (release, warnings) => {
   beforeEach(() => copyRelease(release));
 
@@ -447,15 +482,21 @@ describe.each([
   });
 });
 
-describe('the files of 0.7.0', () => {
-  beforeEach(() => copyRelease('0.7.0'));
+const BOOK_SEARCH = ['find.jsonl', ['find', 'why is my read stale']];
+const LESSON_SEARCH = ['lesson-find.jsonl', ['--book', 'lesson.md', 'find', 'election']];
+
+describe.each([
+  { release: '0.7.0', unfinished: REFUSAL, section: 'cp-or-ap', lesson: 'lesson', searches: [BOOK_SEARCH, LESSON_SEARCH] },
+  { release: '0.8.0', unfinished: SALE, section: 'is-all-closed', lesson: 'course', searches: [BOOK_SEARCH] },
+])('the files of $release', ({ release, unfinished, section, lesson, searches }) => {
+  beforeEach(() => copyRelease(release));
 
   // The short course may take other sections, so neither its length nor a position in it is compared.
-  const SHORT_COURSE = { active: true, place: 'fine-print/cp-or-ap' };
+  const SHORT_COURSE = { active: true, place: `${unfinished.chapter}/${section}` };
 
   it('stay on the short course at the stored place, with every result', async () => {
     const term = open();
-    await term.waitForText(REFUSAL.resumesAt);
+    await term.waitForText(unfinished.resumesAt);
     await quit(term);
     const { at, ...results } = readJson(workspace.path, 'state/progress.json');
     const place = { chapter: at.chapter, section: at.section, typed: at.typed, shortCourse: SHORT_COURSE };
@@ -479,25 +520,22 @@ describe('the files of 0.7.0', () => {
     const storage = new ProgressStorage(storageId, progress);
     expect(storage.save(reader.state.progress)).toBeUndefined();
     const [text] = stored.values();
-    expect(JSON.parse(text).at).toMatchObject({ chapter: 'fine-print', section: 'cp-or-ap', shortCourse: SHORT_COURSE });
+    expect(JSON.parse(text).at).toMatchObject({ chapter: unfinished.chapter, section, shortCourse: SHORT_COURSE });
     expect(storage.loadName()).toBe('Page Sample');
   });
 
   it("include the scenes with mistakes in a lesson's CSV", () => {
     const { stdout, stderr, code } = workspace.run(
-      ['--book', 'lesson.md', 'progress', 'lesson-exported-progress.json', '--csv'],
+      ['--book', `${lesson}.md`, 'progress', `${lesson}-exported-progress.json`, '--csv'],
       '',
       home.env,
     );
     expect({ stderr, code }).toEqual({ stderr: '', code: 0 });
-    expectSameCsv(stdout, 'lesson-class.csv');
+    expectSameCsv(stdout, `${lesson}-class.csv`);
   });
 
   // The ranking and the excerpts may change.
-  it.each([
-    ['find.jsonl', ['find', 'why is my read stale']],
-    ['lesson-find.jsonl', ['--book', 'lesson.md', 'find', 'election']],
-  ])('have the fields that find gives for each result and its summary: %s', (file, args) => {
+  it.each(searches)('have the fields that find gives for each result and its summary: %s', (file, args) => {
     const [rows, released] = [runJson(...args), releasedRows(file)];
     const results = rows.slice(0, -1);
     expect(results).not.toEqual([]);
@@ -509,6 +547,62 @@ describe('the files of 0.7.0', () => {
     const { stdout, code } = workspace.run(['find', '--json', 'zzzqqq'], '', home.env);
     expect(code).toBe(1);
     expect(parseJsonLines(stdout)).toMatchObject(releasedRows('find-none.jsonl'));
+  });
+});
+
+describe('the lesson of 0.8.0, with a task, quizzes and a written history', () => {
+  beforeEach(() => copyRelease('0.8.0'));
+
+  it('passes author check and verify', () => {
+    expectSuccess('author', 'check', 'course.md');
+    expectSuccess('verify', 'course.md');
+  });
+
+  it('resumes inside the unfinished task, which can be completed, and keeps every answer', async () => {
+    const [releasedName, name] = ['progress-946ce14b.json', `progress-${seedOf(lessonPath('course.md')).toString(16)}.json`];
+    renameSync(join(home.stateFolder, releasedName), join(home.stateFolder, name));
+    expect(runJson('--book', 'course.md', 'progress')[0].chapters).toMatchObject([{ slug: 'seminar', done: 4, finished: true }]);
+    const term = open('learn', 'course.md');
+    await term.waitForText('> partition c');
+    term.send(`set room new; read room@c${keys.enter}`);
+    await term.waitForText('You did it');
+    await quit(term);
+    expectResultsKept(name, releasedName);
+  });
+
+  it('grades and stores the same answers as the release did', async () => {
+    const { chapter } = parseLesson(readFileSync(lessonPath('course.md'), 'utf8'), 'course.md');
+    const reader = new HeadlessReader([chapter]);
+    await reader.waitUntilIdle();
+    const { exercises } = readJson(workspace.path, 'state/progress-946ce14b.json').chapters.seminar;
+    for (const [slug, answer] of Object.entries({ overlap: 'three replicas', letter: '1', crossed: 'causal' })) {
+      await reader.type(`learn ${slug}`);
+      await reader.type(answer);
+      const { chapters } = JSON.parse(serializeProgress(reader.state.progress));
+      expect(chapters.seminar?.exercises[slug], reader.screen).toMatchObject(exercises[slug]);
+    }
+  });
+
+  it("resumes its presentation at the task's solution, with its elapsed time", async () => {
+    const { released, statePath } = restorePresentation('course.md');
+    const term = open('present', 'course.md', '--resume');
+    await term.waitForText('read room@c');
+    await quit(term);
+    const saved = readJson(statePath);
+    expect(saved).toMatchObject({ position: released.position, notes: released.notes });
+    expect(saved.elapsedMs).toBeGreaterThan(released.elapsedMs);
+  });
+
+  it('gives its recap as the context of the repeated guess', () => {
+    const { chapter } = parseLesson(readFileSync(lessonPath('course.md'), 'utf8'), 'course.md');
+    const { blocks } = chapter.sections.find(({ slug }) => slug === 'task');
+    const index = blocks.findIndex(({ name }) => name === 'other-side');
+    expect(JSON.stringify(contextOf(blocks, index, []))).toContain('Node c is cut off, and the room was changed through a.');
+  });
+
+  it('is exported in its language', () => {
+    expectSuccess('export', 'course.md', '-o', 'course.html');
+    expect(readFileSync(join(workspace.path, 'course.html'), 'utf8').match(/<html[^>]*>/)[0]).toContain('lang="en-GB"');
   });
 });
 

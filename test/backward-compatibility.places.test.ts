@@ -126,8 +126,8 @@ describe('an exercise that is added at the start of every section', () => {
   });
 });
 
-describe('the bookmarks of 0.7.0', () => {
-  const chapters = parseReleasedBook('0.7.0').map((chapter) => [chapter.slug, chapter] as const);
+describe.each(['0.7.0', '0.8.0'])('the bookmarks of %s', (release) => {
+  const chapters = parseReleasedBook(release).map((chapter) => [chapter.slug, chapter] as const);
 
   /** One for each number of revealed parts in each section, within and outside the short course. */
   function listBookmarks(chapter: Chapter): Bookmark[] {
@@ -149,16 +149,25 @@ describe('the bookmarks of 0.7.0', () => {
   });
 });
 
-describe('the short course of 0.7.0', () => {
-  const released = load(readProjectFile('test/compat/0.7.0/short-course.yaml')).sections;
-  const chapters = parseReleasedBook('0.7.0').filter(({ slug }) => slug in released);
+describe.each(['0.7.0', '0.8.0'])('the short course of %s', (release) => {
+  const { sections: released, stopBefore = {} } = load(readProjectFile(`test/compat/${release}/short-course.yaml`));
+  const chapters = parseReleasedBook(release).filter(({ slug }) => slug in released);
   const sectionsOf = (chapter) => chapter.sections.filter(({ slug }) => released[chapter.slug].includes(slug));
+
+  /** The tasks that the course asked for: those before the section's stop, if it had one. */
+  function listTasks(chapter: Chapter, section: Section): readonly string[] {
+    const stop = stopBefore[`${chapter.slug}/${section.slug}`];
+    if (stop === undefined) return progressKeysOf(section);
+    const end = section.blocks.findIndex((block) => (block.exercise?.slug ?? block.name) === stop);
+    expect(end, stop).toBeGreaterThan(0);
+    return progressKeysOf({ ...section, blocks: section.blocks.slice(0, end) });
+  }
 
   it('stays finished', () => {
     const at = { chapter: 'kubernetes', section: released.kubernetes.at(-1) };
     let progress = withBookmark(EMPTY_PROGRESS, { ...at, shortCourse: { active: true, place: `${at.chapter}/${at.section}` } });
     for (const chapter of chapters)
-      for (const name of sectionsOf(chapter).flatMap(progressKeysOf))
+      for (const name of sectionsOf(chapter).flatMap((section) => listTasks(chapter, section)))
         progress = recordExerciseProgress(progress, chapter.slug, name, { ...EMPTY_EXERCISE_PROGRESS, state: 'solved' });
     const { done, total, section } = summarizeCourse(book, resumeFromBookmark(book, progress).progress);
     expect(total).toBeGreaterThan(40);

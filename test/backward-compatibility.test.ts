@@ -95,7 +95,15 @@ describe.each(RELEASES)('files from release %s', (release) => {
 /** Grading is slow, so code that several releases share is graded only once. */
 const grades = new Map<string, ReturnType<CliWorkspace['run']>>();
 
-describe.each(['0.4.0', '0.5.0', '0.6.0', '0.7.0'])('lab code written for release %s', (release) => {
+const LAB_REPORTS = ['abd-passed.jsonl', 'durable-failed.jsonl'];
+
+describe.each([
+  ['0.4.0', LAB_REPORTS],
+  ['0.5.0', LAB_REPORTS],
+  ['0.6.0', LAB_REPORTS],
+  ['0.7.0', LAB_REPORTS],
+  ['0.8.0', ['durable-failed.jsonl', 'gossip-failed.jsonl']],
+])('lab code written for release %s', (release, reports) => {
   const workspace = new CliWorkspace();
   const home = new TemporaryHome();
   cpSync(join(PROJECT_ROOT, 'test/compat', release, 'lab'), workspace.path, { recursive: true });
@@ -111,7 +119,7 @@ describe.each(['0.4.0', '0.5.0', '0.6.0', '0.7.0'])('lab code written for releas
   });
 
   // The grader may draw other runs, and so find another counterexample.
-  it.each(['abd-passed.jsonl', 'durable-failed.jsonl'])('gets the grade and the JSON fields of %s', (name) => {
+  it.each(reports)('gets the grade and the JSON fields of %s', (name) => {
     const released = JSON.parse(readFixture(`${release}/lab/${name}`));
     const { format, lab, file, seed, passed, failure } = released;
     const key = JSON.stringify([lab, file, readFixture(`${release}/lab/${file}`)]);
@@ -121,6 +129,7 @@ describe.each(['0.4.0', '0.5.0', '0.6.0', '0.7.0'])('lab code written for releas
     const report = JSON.parse(stdout);
     expect(report).toMatchObject({ format, lab, file, seed, passed });
     expect(report.failure?.check).toBe(failure?.check);
+    expect(report.failure?.longerWait?.converged).toBe(failure?.longerWait?.converged);
     expectFieldsKept(report, released);
   });
 });
@@ -175,6 +184,28 @@ describe.each(['0.6.0', '0.7.0'])('the lab files of release %s', (release) => {
     const namesIn = (...path: string[]) => readFileSync(join(...path), 'utf8').match(/(?<=^declare \w+ )\w+/gm);
     expect(namesIn(workspace.path, 'lab.d.ts.txt')).toContain('ask');
     expect(namesIn(empty.path, 'lab.d.ts')).toEqual(expect.arrayContaining(namesIn(workspace.path, 'lab.d.ts.txt')));
+  });
+});
+
+describe('the exercise sheets of release 0.8.0', () => {
+  const workspace = new CliWorkspace();
+  cpSync(join(PROJECT_ROOT, 'test/compat/0.8.0/sheets'), workspace.path, { recursive: true });
+  afterAll(() => workspace.remove());
+
+  it.each([
+    ['bars.jsonl', ['bars.txt'], 1],
+    ['crossed.jsonl', ['crossed.txt'], 1],
+    ['crossed-all.jsonl', ['crossed.txt', '--model', 'all'], 1],
+    ['intervals.jsonl', ['intervals.txt'], 0],
+    ['untimed.jsonl', ['untimed.txt'], 3],
+  ])('get the verdicts, witnesses and fields of %s', (name, args, exitCode) => {
+    const { stdout, stderr, code } = workspace.run(['check', '--json', ...args]);
+    expect({ stderr, code }).toEqual({ stderr: '', code: exitCode });
+    const [rows, released] = [parseJsonLines(stdout), parseJsonLines(readFixture(`0.8.0/sheets/${name}`))];
+    // Models may be added, and reasons and notes may be reworded.
+    const comparable = rows.filter((row) => released.some(({ model }) => model === row.model));
+    expect(comparable).toMatchObject(released.map(({ reason, notes, ...row }) => row));
+    for (const [i, row] of comparable.entries()) expectFieldsKept(row, released[i]);
   });
 });
 
