@@ -229,7 +229,17 @@ export function onWriteTimer(env: CassandraEnv, state: CassandraState, effects: 
     finishWrite(env, state, effects, task, OK_RESULT);
     return;
   }
-  finishWrite(env, state, effects, task, writeTimeoutError(countedReplicas(task.level, ring, env.self, task.responded).length));
+  finishWrite(env, state, effects, task, writeTimeoutError(countReportedAcks(env, task)));
+}
+
+/**
+ * The number of responses in a timeout error. EACH_QUORUM includes a data centre's surplus
+ * (DatacenterSyncWriteResponseHandler.ackCount), but the number always stays below the required one
+ * (AbstractWriteResponseHandler.throwTimeout).
+ */
+function countReportedAcks(env: CassandraEnv, { level, responded, required }: WriteTask): number {
+  if (level === 'EACH_QUORUM') return Math.min(responded.length, required - 1);
+  return countedReplicas(level, env.config.ring, env.self, responded).length;
 }
 
 function finishWrite(env: CassandraEnv, state: CassandraState, effects: CassandraEffects, task: WriteTask, result: QueryResult): void {
