@@ -158,9 +158,10 @@ export function describeRemainingCopies(state: SessionState, op: OpId): string |
   if (write === undefined) return undefined;
   const holders = listWrites(state).find(({ n }) => n === op)?.holders ?? [];
   if (holders.length === 0 || holders.length >= replicasOf(state, write.operation.key).length) return undefined;
+  const example = state.system.hasLeader ? `, as when an old ${state.system.leaderTitle ?? 'leader'} discards it to follow a new one` : '';
   return (
     `The write #${op} is still stored on ${joinWithAnd(holders)}. The picture and \`expect some write lost\` call it lost ` +
-    'only once no node has it; `check no-lost-write` does if the last reads miss it.'
+    `only once no node has it${example}; \`check no-lost-write\` does if the last reads miss it.`
   );
 }
 

@@ -5,7 +5,7 @@ import { describeCauses } from './causes/replay-findings.ts';
 import { concludeCommand, describeAcknowledgedDuring } from './conclusion/conclude-command.ts';
 import { withObstacles } from './conclusion/obstacles.ts';
 import { describePending, describeQuietWait } from './conclusion/quiet-command.ts';
-import { diagnoseCommand } from './diagnosis/diagnose-command.ts';
+import { type CommandDiagnosis, diagnoseCommand } from './diagnosis/diagnose-command.ts';
 import { findRoute } from './facts/replication.ts';
 import { findObstacle, periodBetween } from './facts/waits.ts';
 import type { IndexedRun } from './indexed-run.ts';
@@ -29,7 +29,9 @@ export function summarizeCommand(
 ): readonly Clause[] {
   const conclusion = [...describeAcknowledgedDuring(run), ...concludeCommand(run, input.isWait === true)];
   const progress = findProgress(run, first, last);
-  const { events: rows, blamed } = diagnoseCommand(run, first, last);
+  const diagnosis = diagnoseCommand(run, first, last);
+  const isAside = conclusion.length > 0 && isAftermath(run, diagnosis, first);
+  const { events: rows, blamed } = isAside ? { events: [], blamed: [] } : diagnosis;
   const events = withWinningVote(run, rows, describeEvents(run, rows, conclusion.length > 0));
   const messages = `${input.gaps === true ? 'at least ' : ''}${count(lost.length, 'message')}`;
   const losses = lost.length === 0 ? [] : [clause('{n:quote} has caused the loss of {messages} so far', { n: input.n, messages })];
@@ -44,6 +46,13 @@ export function summarizeCommand(
   const hasLostWrite = input.facts.writes.some((life) => (life.lossBy(input.facts.after.row)?.row ?? 0) > input.facts.before.row);
   const sentences = [...oddities, ...(hasLostWrite ? [...conclusion, ...steps] : [...steps, ...conclusion])];
   return input.isWait === true && sentences.length === pending.length ? [...describeQuietWait(run), ...pending] : sentences;
+}
+
+/** True if the events changed nothing for long, and the faults behind them were already over: a late timeout, or a refused vote. */
+function isAftermath({ index, faults }: IndexedRun, { events, blamed }: CommandDiagnosis, first: number): boolean {
+  const rules = events.map((row) => index.trace.because(row).rule);
+  if (rules.some(({ effect, decides }) => effect === 'elected' || effect === 'stepped-down' || decides !== undefined)) return false;
+  return blamed.length > 0 && blamed.every((command) => !faults.isInEffect(command, first));
 }
 
 /** The latest step of background work, such as a rollout. Minor steps count only if there was no other. */

@@ -7,11 +7,13 @@ import { describeUnseenWrite } from './conclusion/unseen-write.ts';
 import type { Diagnosis } from './diagnosis/diagnose.ts';
 import { SYMPTOMS } from './diagnosis/diagnose.ts';
 import { listCauses } from './diagnosis/suspects.ts';
+import { findLeaderOutage } from './facts/leaders.ts';
 import { findWrongClocks } from './facts/node-conditions.ts';
 import { describeMechanism, describeTimeout } from './mechanism.ts';
 import type { Clause } from './text/clause.ts';
 import { clause, isSameClause } from './text/clause.ts';
 import { findOperationReasons, summarizeReasons } from './trace/protocol-decisions.ts';
+import type { DefaultInEffect } from './types.ts';
 
 /**
  * Summarizes an operation in a few sentences for a reader new to the system: the conclusion, with
@@ -24,16 +26,11 @@ export function summarizeOperation(diagnosis: Diagnosis, causes: readonly number
   const timeout = describeTimeout(diagnosis, account);
   const bare = account.length + timeout.length + trailing.length === 0 ? [describeBareOutcome(diagnosis)] : [];
   const blame = describeCauses(run, causes, [...account, ...trailing], now);
-  const situation = [
-    SYMPTOMS[result.kind],
-    ...(input.outcome === undefined ? (['pending'] as const) : []),
-    ...(input.inTransaction === true ? (['transaction'] as const) : []),
-  ];
   const options = findDecidingOptions(
     run,
     [...bare, ...account, ...trailing, ...blame, ...now],
     findOperationReasons(run, input.op),
-    situation,
+    listSituations(diagnosis),
     result.kind === 'stale' ? findOperationReasons(run, result.absence.write) : [],
   );
   const namesLimit = options.some(({ consequence }) => consequence === undefined);
@@ -41,11 +38,26 @@ export function summarizeOperation(diagnosis: Diagnosis, causes: readonly number
   return [...withOptions(story, options), ...blame, ...now, ...describeDiskRecovery(run, result.kind === 'ordinary' ? [] : causes)];
 }
 
-/** The same without the operation's own rules and without advice, for a replay that has shown its steps. */
+/** See `NotableDefault.when`. */
+function listSituations({ run, input, result }: Diagnosis): readonly DefaultInEffect['when'][] {
+  const symptom = SYMPTOMS[result.kind];
+  const situations: DefaultInEffect['when'][] = [symptom];
+  if (input.outcome === undefined) situations.push('pending');
+  if (input.inTransaction === true) situations.push('transaction');
+  if (symptom === 'unavailable' && findLeaderOutage(run, run.index.lastRow) !== undefined) situations.push('leader down');
+  if (result.kind === 'stale' && result.absence.kind === 'unapplied') situations.push('unapplied');
+  if ((input.reading?.repeated.length ?? 0) > 0) situations.push('duplicate');
+  return situations;
+}
+
+/** The summary without the operation's own rules and without advice, for a replay that has shown its steps. */
 export function concludeOperationReplay(diagnosis: Diagnosis): readonly Clause[] {
   const { run, input, result } = diagnosis;
   const causes = listCauses(diagnosis);
-  const all = giveAccount(diagnosis, causes, []);
+  // The replay of a read does not show that the missed write was acknowledged with less than was asked for.
+  const rules = result.kind === 'stale' ? describeMechanism(diagnosis).leading : [];
+  const weakened = rules.filter(({ rule }) => rule?.weakensAcknowledgement === true);
+  const all = giveAccount(diagnosis, causes, weakened);
   const isNews = (sentence: Clause): boolean => !all.routine.includes(sentence);
   const [account, now] = [all.account.filter(isNews), all.now.filter(isNews)];
   // An option can keep a write from replicating, which no step shows.

@@ -1,9 +1,8 @@
 import type { MachineId } from '../../core/ids.ts';
 import { Problem } from '../../core/problem.ts';
-import { buildBriefOverview, inspectNode } from '../../session/cluster-overview.ts';
+import { inspectNode, listBlockedRivals } from '../../session/cluster-overview.ts';
 import type { CommandContext, CommandResult, TimelineEntry } from '../../session/command.ts';
 import type { SessionState } from '../../session/state.ts';
-import { isBlockedLeader } from '../../view/cluster/node-state.ts';
 import { figureBlock } from '../../view/diagram/figure.ts';
 import { drawSequenceDiagram, type Participant } from '../../view/diagram/sequence-diagram.ts';
 import { buildSequenceDiagram } from '../../why/index.ts';
@@ -76,8 +75,5 @@ function roleOf(state: SessionState, machineId: MachineId): Participant['role'] 
 
 /** A diagram has no hollow star, so of several leaders it marks only those that can commit. */
 export function isDrawnAsLeader(state: SessionState, machineId: MachineId): boolean {
-  if (inspectNode(state, machineId).leaderTerm === undefined) return false;
-  const overview = buildBriefOverview(state, new Map(), []);
-  const leaders = overview.nodes.filter(({ leads }) => leads);
-  return leaders.length === 1 || leaders.some((node) => node.name === state.name(machineId) && !isBlockedLeader(node, overview));
+  return inspectNode(state, machineId).leaderTerm !== undefined && !listBlockedRivals(state).includes(machineId);
 }

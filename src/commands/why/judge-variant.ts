@@ -120,12 +120,26 @@ export class VariantJudge {
       const write = missedWrite === undefined ? undefined : resultIn(run, missedWrite);
       if (missedWrite !== undefined && write?.outcome !== 'ok') return unacknowledged(write);
       if (replayed.stale === true) return { kind: 'same' };
+      if (this.replacesMissedWrite(run)) return { kind: 'inconclusive' };
       return succeeded ? better('the read is not stale') : { kind: 'refused', effect: 'the read fails instead' };
     }
     if (!succeeded) return { kind: 'as bad' };
     if (!isFaster(replayed, result)) return { kind: 'same' };
     const took = formatDuration(replayed.tookUs);
     return better(replayed.stale === true ? `the read takes ${took} but is stale` : `the operation takes ${took}`);
+  }
+
+  /** True if a later write, which had failed, succeeds in the replay. A fresh read then says nothing about the missed write. */
+  private replacesMissedWrite(run: VariantRun): boolean {
+    const { result, missedWrite = result.n } = this.observed;
+    const [missed] = writesOfCommand(this.session.state, missedWrite);
+    return this.otherOperations(run).some(([original, replayed]) => {
+      const isNewSuccess = original.n > missedWrite && original.outcome === 'fail' && replayed.outcome === 'ok';
+      return (
+        isNewSuccess &&
+        writesOfCommand(run.branch.state, replayed.n).some(({ key, value }) => key === result.key && value !== missed?.value)
+      );
+    });
   }
 
   /** Compares a replay with a run in which the operation is pending, after it has waited as long. */

@@ -3,7 +3,7 @@ import { joinWithAnd } from '../../core/text.ts';
 import { assertDefined } from '../../core/unreachable.ts';
 import { isOverwrite } from '../../history/missing-updates.ts';
 import type { Operation } from '../../history/operation.ts';
-import { inspectNode } from '../../session/cluster-overview.ts';
+import { inspectNode, isVoter, listBlockedRivals } from '../../session/cluster-overview.ts';
 import type { SessionInternals, TimelineEntry, TraceOptions } from '../../session/command.ts';
 import { findFates } from '../../session/find-fates.ts';
 import { operationHistoryOf } from '../../session/history-operations.ts';
@@ -148,7 +148,8 @@ function takeSnapshot(state: SessionState, row: number, readsAtOnce: boolean): S
   };
   if (readsAtOnce) for (const node of state.nodes.keys()) valuesOn(node);
   const oddities = state.system.probeCluster?.(state.world.machines, state.world.config as object) ?? [];
-  return { row, atUs: state.world.nowUs, valuesOn, oddities };
+  const voters = [...state.nodes.keys()].filter((node) => isVoter(state, node));
+  return { row, atUs: state.world.nowUs, valuesOn, oddities, voters, blockedLeaders: listBlockedRivals(state) };
 }
 
 function listValues(state: SessionState, node: MachineId): ReadonlyMap<string, ShownValue> {

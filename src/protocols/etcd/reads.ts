@@ -229,7 +229,8 @@ function answerRound(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects): voi
 function answerRead(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, read: WaitingRead): void {
   const rule = env.config.leaseReads && memory.raft.voters.length > 1 ? rules.leaseReadAnswered : rules.readAnswered;
   const asksMajority = memory.raft.role === 'leader' && memory.raft.voters.length > 1;
-  const check = asksMajority ? 'with a majority that it was still the leader' : 'that its data was up to date';
+  const source = memory.raft.role === 'leader' ? '' : 'with the leader ';
+  const check = asksMajority ? 'with a majority that it was still the leader' : `${source}that its data was up to date`;
   effects.because?.(rule, { node: env.self, check, rev: memory.store.rev, applied: memory.raft.applied, index: memory.reads.index });
   replyRead(env, memory, effects, read);
 }

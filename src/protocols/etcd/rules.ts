@@ -5,7 +5,7 @@ export const etcdRules = defineRules({
   forwarded: {
     effect: 'noted',
     template: '{node:node} forwarded the write to its leader, {leader:node}',
-    unansweredSummary: 'a write needs a leader with a majority. {node:node} forwarded it to {leader:node}, but got no confirmation',
+    unansweredSummary: '{node:node} forwarded the write to its leader, {leader:node}, and got no confirmation',
   },
   noLeaderWrite: {
     effect: 'waited',

@@ -193,10 +193,15 @@ function explainQuorum<K, W, C>(
   const done = slots.filter((slot) => slot.done);
   const standIns = done.filter((slot) => !isPrimary(slot));
   const isSloppy = standIns.length > 0 && done.length - standIns.length < need;
+  const isCountedAgain = facts.have.length < need;
+  const sloppyQuorum = isCountedAgain ? `a sloppy quorum of ${need}, in which one node counted again as a fallback` : 'sloppy quorum';
   if (isSloppy) {
-    const counted = facts.have.length < need ? 'counted again ' : '';
+    const counted = isCountedAgain ? 'counted again ' : '';
     const replaced = [...new Set(standIns.map(({ home }) => home))];
     effects.because?.(kind === 'put' ? rule.sloppyWrite : rule.sloppyRead, { ...facts, fallbacks: nodesOf(standIns), replaced, counted });
+    const hasUnheardPrimary = slots.some((slot) => isPrimary(slot) && !slot.done);
+    if (kind === 'get' && hasUnheardPrimary && copy === dialect.store.empty)
+      effects.because?.(rule.emptyFallback, { key, fallbacks: nodesOf(standIns) });
   } else
     effects.because?.(
       kind === 'put' ? rule.writeQuorumReached : copy === dialect.store.empty ? rule.keyNotFound : rule.readQuorumReached,
@@ -207,7 +212,7 @@ function explainQuorum<K, W, C>(
   else
     explainNewSibling(effects, dialect.siblingsOf(copy, config), request.by, {
       ...facts,
-      quorum: isSloppy ? 'sloppy quorum' : 'write quorum',
+      quorum: isSloppy ? sloppyQuorum : 'write quorum',
     });
 }
 

@@ -56,6 +56,7 @@ export const quorumRules = defineRules({
     caption:
       '{have:nodes} had answered, meeting the read quorum of {need}, with {fallbacks:nodes} {counted}as {fallbacks?a fallback|fallbacks} for {replaced:nodes} (sloppy quorum)',
   },
+  emptyFallback: { template: '{fallbacks:nodes} had no version of {key}', effect: 'noted', caption: null, isDrawn: false },
   keyNotFound: {
     template: '{have:nodes} responded ({need} required): {key} was not found',
     summary: 'the read needed a quorum of {need}, and did not find {key} on {have:nodes}',

@@ -145,14 +145,14 @@ export const zkRules = defineRules({
     effect: 'answered',
     template: '{node:node} served the read from its local state at zxid {zxid}, without checking that it is up to date',
     summary: '{node:node} served the read locally, without checking that its data was up to date',
-    staleSummary: '{node:node} served the read locally. Only a `sync` before it makes a server catch up with the leader',
+    staleSummary: '{node:node} served the read locally. A `sync` before it makes a server catch up with its leader, or fails',
     caption: '{node:node} answered from its own data, without checking that it was up to date',
   },
   separateSession: {
     effect: 'answered',
     template: 'the client had seen zxid {seen}, but in its separate session at {other:node}',
     staleSummary:
-      "{node:node} served the read locally, without checking that its data was up to date. One session cannot move to a server that is behind it, but this read used a separate session from the client's requests at {other:node}",
+      "{node:node} served the read locally, in a separate session from the client's requests at {other:node}. A `sync` before it makes a server catch up with its leader, or fails",
     caption: null,
     isDrawn: false,
   },
@@ -168,8 +168,8 @@ export const zkRules = defineRules({
   notServing: {
     effect: 'refused',
     template: '{node:each} had no leader and closed the connection (ZooKeeperServer not running)',
-    summary: '{node:each} had no leader, and a server can serve clients only as part of a quorum',
-    unansweredSummary: '{node:each} had no leader, and a server can serve clients only as part of a quorum',
+    summary: '{node:each} had no leader, and a server without one serves no clients',
+    unansweredSummary: '{node:each} had no leader, and a server without one serves no clients',
     caption: "{node:each} had no leader, so {node?it|they} closed the client's connection",
   },
   readOnly: {

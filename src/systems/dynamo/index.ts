@@ -10,7 +10,7 @@ import { SYSTEM_CATALOG } from '../catalog.ts';
 import { inspectQuorumNode, type ReplicaValueView } from '../helpers.ts';
 import type { System } from '../system.ts';
 import { dynamoClient } from './client.ts';
-import { operations } from './operations.ts';
+import { alternatives, operations } from './operations.ts';
 import { configure, type DynamoConfig, options } from './options.ts';
 import { type DynamoPut, type DynamoSiblings, liveVersions, probeCopy, server } from './store.ts';
 
@@ -56,6 +56,7 @@ export const dynamo: System = {
   probeCopy,
   keepsConcurrentWrites: () => true,
   owners: (key, config) => primaryReplicasOf(config as DynamoConfig, key),
+  alternatives,
   notableDefaults: [
     { option: 'merge', rules: ['cartsMerged'], when: 'stale', consequence: 'an item stays if any sibling has it, even after a removal' },
   ],

@@ -1,7 +1,8 @@
 import { isProblem, type Problem } from '../../core/problem.ts';
 import { parseDuration } from '../../core/units.ts';
-import { standardOperations } from '../helpers.ts';
-import type { OperationCall, OperationSpec } from '../system.ts';
+import type { Outcome } from '../../sim/process.ts';
+import { alternativesOnOtherNodes, standardOperations } from '../helpers.ts';
+import type { AlternativeCommand, OperationCall, OperationSpec } from '../system.ts';
 import type { DynamoRequest } from './client.ts';
 import { type DynamoConfig, parseQuorumSize } from './options.ts';
 
@@ -35,3 +36,13 @@ export const operations: readonly OperationSpec[] = [
   },
   { ...standardOperations.remove, help: 'like append, but removes an item', example: 'remove cart milk', buildRequest: requestFor('take') },
 ];
+
+export function alternatives(call: OperationCall, outcome: Outcome, nodes: readonly string[]): readonly AlternativeCommand[] {
+  const others = alternativesOnOtherNodes(call, outcome, nodes);
+  if (outcome.status === 'ok') return others;
+  const smallerQuorum =
+    call.kind === 'read'
+      ? { options: { R: '1' }, caveat: 'may be stale' }
+      : { options: { R: '1', W: '1' }, caveat: 'one replica; reads may miss it' };
+  return [smallerQuorum, ...others];
+}

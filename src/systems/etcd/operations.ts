@@ -80,7 +80,7 @@ export function suggestAlternatives(call: OperationCall, outcome: Outcome, nodes
 /** Waits for a member that has just returned, or removes one that has not. */
 function suggestMembershipRemedies(nodes: readonly string[]): readonly AlternativeCommand[] {
   return [
-    { first: { verb: 'wait 10s', nodes: [] } },
+    { wait: '10s' },
     ...nodes.map((node) => ({ first: { verb: 'member remove', nodes: [node] }, caveat: `removes ${node} for good` })),
   ];
 }

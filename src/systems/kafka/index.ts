@@ -70,6 +70,13 @@ export const kafka: System = {
       rules: ['acknowledgedByLeader'],
       consequence: 'min.insync.replicas does not apply to the acknowledgement',
     },
+    {
+      option: 'acks',
+      value: '1',
+      rules: ['fetched'],
+      when: 'duplicate',
+      consequence: 'the producer is not idempotent: that needs acks=all',
+    },
     { option: 'min.insync.replicas', rules: ['onlyLeaderInSync'], consequence: 'one replica is enough' },
     {
       option: 'unclean.leader.election.enable',

@@ -9,7 +9,7 @@ import type { ControllerManagerState } from './controllers/manager-state.ts';
 import type { StoreState } from './inspect.ts';
 import { processStateOf, workloadsOf } from './inspect.ts';
 import { kubectlRules } from './kubectl/state.ts';
-import type { Endpoints, Node, Pod } from './objects.ts';
+import type { Endpoints, Node, Pod, Workload } from './objects.ts';
 import { decodeObject, objectNameOf, routableEndpoints } from './objects.ts';
 import { rules } from './rules.ts';
 import type { Container, KubeConfig } from './types.ts';
@@ -19,6 +19,7 @@ import type { KubeletState } from './worker/kubelet.ts';
 const REASONS = {
   notDelivered: 'the control plane had taken {pod} out of the Service, but kube-proxy on {node:node} had not received the update',
   noController: 'no controller manager was active, so nothing could take {pod} out of the Service',
+  unscaled: '{app} has not been scaled to {wanted} yet, because no controller manager is active until one acquires the lease',
   nodeStillReady:
     '{pod} was still in the Service, because {at:node} had not been marked NotReady, which takes {grace:time} without a heartbeat',
   reachabilityUnknown:
@@ -38,6 +39,8 @@ const REASONS = {
 
 /** Says what a listing of pods does not show, or why the pod to which a connection was routed was still in its Service. */
 export function probeDecision({ rule, facts }: TracedReason, machines: readonly Machine[], config: KubeConfig): ProbedReason | undefined {
+  const [unscaled] = rule === kubectlRules.podsReady || rule === kubectlRules.unstarted ? probeUnscaled(machines, config) : [];
+  if (unscaled !== undefined) return unscaled;
   if (rule === kubectlRules.podsReady)
     return [...probeStoppedPods(machines, config), ...probeKubelets(machines, config), ...probeMovedKubelets(machines, config)][0];
   if (rule === kubectlRules.unstarted) return probeAssignment(facts as { at: MachineId; pod: string }, machines);
@@ -81,6 +84,20 @@ function probeAssignment({ at, pod }: { at: MachineId; pod: string }, machines: 
   const informer = kubeletCacheOf(machines[at]);
   if (informer === undefined || informer.items.has(`pods/${pod}`)) return undefined;
   return { template: REASONS.unassigned, facts: { at, pod, server: currentApiServer(informer), unreachable: at }, explains: ['ok'] };
+}
+
+/** Finds the workloads whose number of pods is wrong, with no controller to correct it. */
+function probeUnscaled(machines: readonly Machine[], config: KubeConfig): readonly ProbedReason[] {
+  const controlPlane = machines.slice(0, config.controlPlaneSize);
+  if (controlPlane.some(runsControllers)) return [];
+  const store = findNewestStore(machines, config);
+  const keys = [...(store?.keys.map.keys() ?? [])];
+  const owners = keys.flatMap((key) => (key.startsWith('pods/') ? (readObject<Pod>(store, key)?.owner ?? []) : []));
+  return keys.flatMap((key): readonly ProbedReason[] => {
+    const wanted = readObject<Partial<Workload>>(store, key)?.replicas;
+    if (wanted === undefined || owners.filter((owner) => owner === key).length === wanted) return [];
+    return [{ template: REASONS.unscaled, facts: { app: objectNameOf(key), wanted }, explains: ['ok', 'slow'] }];
+  });
 }
 
 /** Each worker starts with the API server at its own position. */

@@ -185,6 +185,13 @@ export const rules = defineRules({
       '{worker:node} became NotReady after {grace:time} without a heartbeat (node-monitor-grace-period). Pods are evicted from such a node after another {limit:time}',
     caption: null,
   },
+  nothingToEvict: {
+    effect: 'detected',
+    decides: NODE_HEALTH,
+    template: '{worker:node} is NotReady, and its pods are already marked for deletion',
+    summary: '{worker:node} is NotReady',
+    caption: null,
+  },
   runtimeDown: {
     effect: 'detected',
     decides: NODE_HEALTH,

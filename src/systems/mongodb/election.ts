@@ -96,6 +96,9 @@ export function explainMissingPrimary(env: MongoEnv, member: MemberState, effect
     need: env.config.majority,
     unreachable,
   });
+  const { frozenUntilUs } = member;
+  if (request?.kind === 'hello' && seesMajority(env, member) && env.monotonicUs() < frozenUntilUs)
+    effects.because(rules.stillFrozen, { node: env.self, frozenUntilUs });
 }
 
 export function onHeartbeat(env: MongoEnv, member: MemberState, effects: MongoEffects, from: MachineId, heartbeat: Heartbeat): void {

@@ -91,7 +91,7 @@ export const operations: readonly OperationSpec[] = [
 
 /** Suggests another read or write concern, or another member. */
 export function alternatives(call: OperationCall, outcome: Outcome, nodes: readonly string[]): readonly AlternativeCommand[] {
-  if (call.kind === 'admin') return outcome.status === 'fail' ? [{ first: { verb: 'wait 1m', nodes: [] } }] : [];
+  if (call.kind === 'admin') return outcome.status === 'fail' ? [{ wait: '1m' }] : [];
   const others = alternativesOnOtherNodes(call, outcome, nodes);
   if (call.kind !== 'read') return [...others, { options: { w: '1' }, caveat: 'may be rolled back' }];
   if (outcome.status === 'ok') return [{ options: { readConcern: 'linearizable', readPreference: undefined } }, ...others];

@@ -185,6 +185,13 @@ export const rules = defineRules({
     decides: { topic: 'majority', local: true },
     caption: null,
   },
+  stillFrozen: {
+    effect: 'noted',
+    template: '{node:node} does not seek election yet, because it stepped down on request',
+    decisionSummary: '{node:node} had stepped down on request, and so could not seek election for 60 s',
+    decides: { topic: 'freeze', explains: ['unavailable'], sharedFact: 'frozenUntilUs' },
+    caption: null,
+  },
   noPrimaryKnown: {
     effect: 'noted',
     template: '{node:node} knows of no primary',

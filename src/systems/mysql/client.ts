@@ -2,7 +2,14 @@ import { createSqlClient } from '../../protocols/mvcc/sql-client.ts';
 import type { QueryResult } from '../../protocols/mvcc/sql-server.ts';
 import type { SqlStatement } from '../../protocols/mvcc/sql-statement.ts';
 import type { CallTimeouts, CloseReason } from '../../sim/process.ts';
-import { type AdminCommand, type IsolationLevel, type MysqlConfig, type Query, SERVER_GONE_ERROR } from './types.ts';
+import {
+  type AdminCommand,
+  CONNECTION_REFUSED_ERROR,
+  type IsolationLevel,
+  type MysqlConfig,
+  type Query,
+  SERVER_GONE_ERROR,
+} from './types.ts';
 
 /** A statement or admin command passed to the client library. */
 export interface MysqlRequest {
@@ -26,7 +33,7 @@ const IDLE_TIMEOUTS: CallTimeouts = { dialUs: 10_000_000, idleUs: 7_200_000_000,
 const CONNECTION_LOST_ERROR = 'ERROR 2013 (HY000): Lost connection to MySQL server during query';
 /** The client errors CR_CONN_HOST_ERROR (with the operating system's errno) and CR_SERVER_LOST. */
 const CONNECTION_ERRORS: Readonly<Record<CloseReason | 'clientTimeout', string>> = {
-  refused: "ERROR 2003 (HY000): Can't connect to MySQL server (111)",
+  refused: CONNECTION_REFUSED_ERROR,
   unreachable: "ERROR 2003 (HY000): Can't connect to MySQL server (110)",
   reset: CONNECTION_LOST_ERROR,
   closed: CONNECTION_LOST_ERROR,

@@ -11,7 +11,7 @@ import {
 } from '../helpers.ts';
 import type { AlternativeCommand, OperationCall, OperationSpec } from '../system.ts';
 import type { MysqlRequest } from './client.ts';
-import { type AdminCommand, type IsolationLevel, READ_ONLY_ERROR, type ReplicationThread } from './types.ts';
+import { type AdminCommand, CONNECTION_REFUSED_ERROR, type IsolationLevel, READ_ONLY_ERROR, type ReplicationThread } from './types.ts';
 
 /**
  * Wraps a command parser so that it builds a full request, including the isolation level and
@@ -120,5 +120,6 @@ export const operations: readonly OperationSpec[] = [
 
 /** Suggests other servers for a read, or for a write that a read-only replica rejected. */
 export function suggestAlternatives(call: OperationCall, outcome: Outcome, nodes: readonly string[]): readonly AlternativeCommand[] {
-  return call.kind === 'read' || outcome.error === READ_ONLY_ERROR ? alternativesOnOtherNodes(call, outcome, nodes) : [];
+  const isWrongNode = outcome.error === READ_ONLY_ERROR || (call.kind !== 'admin' && outcome.error === CONNECTION_REFUSED_ERROR);
+  return call.kind === 'read' || isWrongNode ? alternativesOnOtherNodes(call, outcome, nodes) : [];
 }

@@ -143,3 +143,5 @@ export type MysqlEnv = Env<ReplicationLogEntry<BinlogTransaction>, MysqlConfig>;
 export type MysqlEffects = Effects<MysqlMessage>;
 
 export const mysqlTimers = timerKinds({ replicaReconnect: 'background', status: 'once', semiSync: 'once', lockWait: 'once' });
+
+export const CONNECTION_REFUSED_ERROR = "ERROR 2003 (HY000): Can't connect to MySQL server (111)";

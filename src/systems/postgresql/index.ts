@@ -64,7 +64,21 @@ export const postgresql: System = {
   leaderProbe,
   probeCopy,
   alternatives: suggestAlternatives,
+  manualFailover: (node) => `promote ${node}`,
+  manualRecovery: ({ followers }, error) =>
+    error === ''
+      ? {
+          commands: followers.map((node) => `pg_wal_replay_resume ${node}`),
+          risk: 'applies every write that was held back',
+        }
+      : undefined,
   notableDefaults: [
+    {
+      option: 'synchronous_commit',
+      rules: ['confirmed', 'confirmedBySome'],
+      when: 'unapplied',
+      consequence: 'a commit waits for a standby to flush the write; remote_apply also waits for its replay',
+    },
     {
       option: 'synchronous_standby_names',
       disables: ['synchronous_commit'],

@@ -12,7 +12,7 @@ import { SYSTEM_CATALOG } from '../catalog.ts';
 import { inspectQuorumNode, type ReplicaValueView } from '../helpers.ts';
 import type { System } from '../system.ts';
 import { riakClient, riakClientRules } from './client.ts';
-import { operations } from './operations.ts';
+import { alternatives, operations } from './operations.ts';
 import { configure, options, type RiakConfig } from './options.ts';
 import { crdtValueOf, latestSibling, type RiakPut, siblingsOf } from './riak-object.ts';
 import { probeCopy, server } from './store.ts';
@@ -79,6 +79,7 @@ export const riak: System = {
   keepsConcurrentWrites: (config) => (config as RiakConfig).allowMult,
   owners: (key, config) => [...new Set(primaryReplicasOf(config as RiakConfig, key))],
   consistencyOptions: [{ pw: 'quorum' }, { pr: 'quorum' }],
+  alternatives,
   notableDefaults: [
     {
       option: 'allow_mult',
@@ -90,7 +91,12 @@ export const riak: System = {
     { option: 'last_write_wins', value: 'true', rules: ['latest'], consequence: 'a read returns only one sibling' },
     { option: 'dvv_enabled', value: 'false', rules: ['versions'], consequence: 'even a value that a writer had read can remain a sibling' },
     { option: 'merge', rules: ['cartsMerged'], when: 'stale', consequence: 'an item stays if any sibling has it, even after a removal' },
-    { option: 'notfound_ok', rules: ['keyNotFound'], when: 'stale', consequence: 'a "not found" response counts towards the quorum' },
+    {
+      option: 'notfound_ok',
+      rules: ['keyNotFound', 'emptyFallback'],
+      when: 'stale',
+      consequence: 'a "not found" response counts towards the quorum',
+    },
     { option: 'net_ticktime', whenSet: true, rules: ['failureUndetected', 'markedDown'] },
     {
       option: 'delete_mode',

@@ -2,11 +2,12 @@ import { majoritySize } from '../../core/majority.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
 import { parseDuration } from '../../core/units.ts';
 import type { QuorumRequirement } from '../../protocols/quorum/types.ts';
-import { standardOperations } from '../helpers.ts';
-import type { OperationCall, OperationSpec, Options } from '../system.ts';
+import type { Outcome } from '../../sim/process.ts';
+import { alternativesOnOtherNodes, standardOperations } from '../helpers.ts';
+import type { AlternativeCommand, OperationCall, OperationSpec, Options } from '../system.ts';
 import type { RiakRequest } from './client.ts';
 import { validateFieldUpdate, validateIncrement } from './map-crdt.ts';
-import { parseQuorumOption, type RiakConfig } from './options.ts';
+import { DEFAULT_NET_TICKTIME, parseQuorumOption, type RiakConfig } from './options.ts';
 
 /** The data type that an operation belongs to, as the protocol names it. */
 const DATATYPE_BY_KIND: Readonly<Record<string, string>> = {
@@ -138,3 +139,12 @@ export const operations: readonly OperationSpec[] = [
     buildRequest: requestFor('field'),
   },
 ];
+
+export function alternatives(call: OperationCall, outcome: Outcome, nodes: readonly string[]): readonly AlternativeCommand[] {
+  const others = alternativesOnOtherNodes(call, outcome, nodes);
+  if (outcome.status !== 'unknown') return others;
+  // Erlang has marked a silent node down after 1.25 times net_ticktime.
+  const seconds = Math.ceil(Number(call.options['net_ticktime'] ?? DEFAULT_NET_TICKTIME) * 1.25);
+  const caveat = call.kind === 'read' ? 'may be stale' : 'reads elsewhere may miss it';
+  return [{ wait: `${seconds}s`, caveat }, ...others];
+}

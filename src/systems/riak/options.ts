@@ -18,6 +18,8 @@ export interface RiakConfig extends QuorumSettings {
   readonly bucketProperties: Options;
 }
 
+export const DEFAULT_NET_TICKTIME = '60';
+
 const WRITES = ['set', 'delete', 'append', 'remove', 'add', 'update'] as const;
 const READS = ['read', 'delete', 'append', 'remove', 'update'] as const;
 const QUORUM_VALUES = 'a number, quorum, all or one';
@@ -100,7 +102,7 @@ export const options: readonly OptionSpec[] = [
     on: ['use'],
     values: 'integer',
     range: [4, 3600],
-    default: '60',
+    default: DEFAULT_NET_TICKTIME,
     help: 'seconds without a response before Erlang marks a node down',
   },
   { name: 'timeout', on: ['use', 'config', 'read', ...WRITES], values: 'duration', help: 'client timeout' },
@@ -146,7 +148,7 @@ export function configure(settings: Options, names: readonly string[]): RiakConf
   const allowMult = settings['allow_mult'] !== 'false' && !lastWriteWins;
   if (settings['datatype'] !== undefined && !allowMult)
     return new Problem('a bucket with a datatype must allow siblings', 'leave out allow_mult=false and last_write_wins=true');
-  const silenceUs = Number(settings['net_ticktime'] ?? '60') * US_PER_S;
+  const silenceUs = Number(settings['net_ticktime'] ?? DEFAULT_NET_TICKTIME) * US_PER_S;
   return {
     ring: new TokenRing(names.length, Math.min(n, names.length)),
     n,

@@ -102,7 +102,7 @@ export const operations: readonly OperationSpec[] = [
 /** Suggests the same command on other servers, unless it was sent to the fenced store. */
 export function suggestAlternatives(call: OperationCall, outcome: Outcome, nodes: readonly string[]): readonly AlternativeCommand[] {
   // Locks are global, so another server would give the same result.
-  return call.verb === 'lock' || call.verb === 'unlock' || nodes[outcome.node ?? 0] === undefined
-    ? []
-    : alternativesOnOtherNodes(call, outcome, nodes);
+  if (call.verb === 'lock' || call.verb === 'unlock' || nodes[outcome.node ?? 0] === undefined) return [];
+  const others = alternativesOnOtherNodes(call, outcome, nodes);
+  return call.verb === 'read' && outcome.status === 'ok' ? [{ first: { verb: 'sync' } }, ...others] : others;
 }

@@ -1,6 +1,7 @@
 import type { MachineId } from '../../core/ids.ts';
 import type { Absence } from '../diagnosis/absence.ts';
 import { leadersOf } from '../facts/leaders.ts';
+import { wasErasedAfterReplication } from '../facts/replication.ts';
 import type { IndexedRun } from '../indexed-run.ts';
 import { type Clause, clause } from '../text/clause.ts';
 import { findOperationReasons, summarizeReasons } from '../trace/protocol-decisions.ts';
@@ -23,8 +24,8 @@ export function describeMissedWrite(
 ): MissedWriteRules {
   const { trace, lastRow } = run.index;
   const serving = read === undefined ? [] : [read];
-  // A write that a merge overruled had reached the replica, however it was acknowledged.
-  if (absence.kind === 'overruled') return { acknowledgement: [], serving };
+  // A write that a merge overruled or a fault erased had reached the replica, however it was acknowledged.
+  if (absence.kind === 'overruled' || wasErasedAfterReplication(run, absence.life)) return { acknowledgement: [], serving };
   const summarize = (rows: readonly number[]): readonly Clause[] => summarizeReasons(run, rows, 'staleSummary').slice(-1);
   const decisions = findOperationReasons(run, absence.write, ['answered', 'stored']);
   const weakened = summarize(

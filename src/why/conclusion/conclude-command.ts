@@ -41,7 +41,8 @@ export function concludeCommand(run: IndexedRun, isWait: boolean): readonly Clau
   const rivals = describeRivalLeaders(run, key, after);
   const hasWaited = isWait && (after.atUs - before.atUs >= CONVERGENCE_US || after.atUs === before.atUs);
   const isDivergent = replicasDiffer(run, key, after) && (hasWaited || rivals.length > 0 || events.length > 0);
-  const values = isDivergent || losses.length > 0 ? describeValues(run, key, after) : [];
+  const hasNewSiblings = gains.length > 0 && facts.replicasOf(key).some((node) => after.valuesOn(node).get(key)?.isSiblings === true);
+  const values = isDivergent || hasNewSiblings || losses.length > 0 ? describeValues(run, key, after) : [];
   const isHinted = earlier.some((life) => life.write.key === key && life.nodesWith(['hinted'], after.row).length > 0);
   const isUnexplained = isWait && rivals.length + stranded.length === 0 && (isHinted || replicasDiffer(run, key, after));
   // After a short wait, a lag is news only if a fault causes it.

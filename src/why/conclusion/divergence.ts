@@ -4,13 +4,13 @@ import { assertDefined } from '../../core/unreachable.ts';
 import { describeDefault } from '../causes/defaults-and-recovery.ts';
 import { leadersOf } from '../facts/leaders.ts';
 import { findDetached } from '../facts/node-conditions.ts';
-import { findReplicationObstacles, findUnappliedWriteEvents } from '../facts/replication.ts';
+import { findReplicationObstacles, findUnappliedWriteEvents, isOffPath } from '../facts/replication.ts';
 import { findObstacle, periodBetween } from '../facts/waits.ts';
 import type { WriteLife } from '../facts/write-life.ts';
 import type { IndexedRun } from '../indexed-run.ts';
 import type { Clause } from '../text/clause.ts';
 import { clause } from '../text/clause.ts';
-import { findStandingDecisions, summarizeReasons } from '../trace/protocol-decisions.ts';
+import { findStandingDecisions, lastSummary, summarizeReasons } from '../trace/protocol-decisions.ts';
 import { listComparedReplicas } from './cluster-state.ts';
 import { claimCopies, describeFailedRepairs, describeHints } from './copies.ts';
 import { describeConditions } from './node-conditions.ts';
@@ -40,6 +40,9 @@ function describeLack(run: IndexedRun, life: WriteLife, nodes: readonly MachineI
   const option = run.context.defaults?.find(({ when }) => when === 'diverged');
   const failures = describeFailedRepairs(run, op);
   if (option !== undefined) return [lack(nodes), describeDefault(option), ...failures];
+  const { origin } = life;
+  if (origin !== undefined && nodes.every((node) => isOffPath(run, origin, node)))
+    return [lack(nodes), ...lastSummary(run, op, ['stored'])];
 
   const obstacles = nodes.flatMap((node) =>
     findReplicationObstacles(run, { node: findFeeder(run, life, node), row: after.row }, [node], after.row, after.atUs),

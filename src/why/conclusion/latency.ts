@@ -129,10 +129,12 @@ function findSlowingObstacles(
   }
   // A client may also contact other nodes, for metadata, so a server's long wait comes first.
   for (const wait of waits) {
-    const { proc, need, rows } = wait;
+    const { proc, rows } = wait;
+    // A wait can end by giving up on a peer, as when Kafka shrinks its in-sync set.
+    const need = run.index.trace.need(rows[0] ?? 0);
     const period = periodBetween(run, rows[0] ?? 0, run.index.lastRow);
     const obstacles = need.of.flatMap((peer) => findObstacle(run, proc, peer, period, input.op) ?? []);
-    if (preventQuorum(wait, obstacles) && (period.toUs - period.fromUs) * 2 > tookUs) return obstacles;
+    if (preventQuorum({ ...wait, need }, obstacles) && (period.toUs - period.fromUs) * 2 > tookUs) return obstacles;
   }
   return bystanders.length > 0 ? bystanders : findClientObstacles(run, input, MESSAGE_OBSTACLES);
 }

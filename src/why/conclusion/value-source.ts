@@ -14,7 +14,7 @@ import { clause, commandsCitedBy, nodesIn } from '../text/clause.ts';
 import { formatInlineValue } from '../text/format.ts';
 import { findOperationReasons, lastSummary, summarizeReasons } from '../trace/protocol-decisions.ts';
 import type { OperationToExplain } from '../types.ts';
-import { claimCopies, claimFate } from './copies.ts';
+import { claimCopies, claimFate, describeLateOverwrite } from './copies.ts';
 import { describeDisagreement, describeDisturbances, describeOverlap, describeRoutes, describeSurvivedElection } from './value-arrival.ts';
 import { describeLoss } from './write-fate.ts';
 
@@ -202,6 +202,9 @@ function describeRival(run: IndexedRun, reading: Reading, life: WriteLife, state
   const state = reading.states.get(life);
   const holders = life.nodesWith(HELD, row);
   const atUs = run.timeUs(row);
+  const overwrite =
+    state === 'superseded' && leadersOf(run, life.write.key, row).length > 0 ? describeLateOverwrite(run, life, 0, row) : [];
+  if (overwrite.length > 0) return overwrite;
   if (state === 'superseded' || life.lossBy(row) !== undefined) {
     const verb = state === 'superseded' ? 'superseded' : status === 'ok' ? 'lost' : 'dropped';
     // Only a rule that names the winner explains a conflict, and the rules already given may have done so.

@@ -1,10 +1,11 @@
-import { NO_OP } from '../../core/ids.ts';
+import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
+import { majoritySize } from '../../core/majority.ts';
 import { compareNumbers } from '../../core/order.ts';
 import type { CloseReason } from '../../sim/process.ts';
 import { TRACE_FINISHED, TRACE_REPLIED, TRACE_RESPONSE } from '../../sim/trace.ts';
 import type { BrokenConnection, Diagnosis, Unavailable } from '../diagnosis/diagnose.ts';
 import type { FailedElection } from '../facts/elections.ts';
-import { findFailedElection } from '../facts/elections.ts';
+import { findFailedElection, findSuccession } from '../facts/elections.ts';
 import {
   findClientAttempts,
   findObstacle,
@@ -150,10 +151,30 @@ function describeBlockedWait(run: IndexedRun, { wait, obstacles }: BlockedWait, 
   const isDelayed = obstacles.length > 0 && obstacles.every(({ fault }) => fault.kind === 'delay');
   if (hadNoLeader && isDelayed) return [clause('no election finished within the election timeout'), ...causes];
   if (wait.need.isElection) return causes;
-  if (isIntroduced) return causes;
+  if (isIntroduced) return [...causes, ...describeSuccession(run, wait)];
   const waiting = clause('{node:node} waited for {what:clause}', { node: wait.proc, what: clause(wait.need.what, wait.need.facts) });
   const [first, ...rest] = causes;
-  return [first === undefined ? waiting : clause('{waiting:clause}, but {first:clause}', { waiting, first }), ...rest];
+  return [
+    first === undefined ? waiting : clause('{waiting:clause}, but {first:clause}', { waiting, first }),
+    ...rest,
+    ...describeSuccession(run, wait),
+  ];
+}
+
+/** For a node that waited in vain for its leader: says who took over meanwhile, or why nobody could. */
+function describeSuccession(run: IndexedRun, wait: QuorumWait): readonly Clause[] {
+  const succession = findSuccession(run, wait);
+  const title = run.context.facts.leaderTitle;
+  if (succession === undefined) return [];
+  if (succession.kind === 'no majority') {
+    const template = 'electing another {title} needs a majority, {need} of {size} nodes, which {node:node} could not reach';
+    return [clause(template, { title, node: wait.proc, need: majoritySize(succession.voters), size: succession.voters })];
+  }
+  const { node, takeoverRow } = succession.leader;
+  const atUs = run.timeUs(takeoverRow);
+  const facts = { node, title, us: atUs - run.timeUs(wait.rows[0] ?? 0) };
+  const template = '{node:node} was elected {title} after {us:time}, but a forwarded request is not sent again';
+  return [clause(template, facts, { kind: 'leaders', nodes: [node], atUs })];
 }
 
 /** Gives the votes that a node had and needed, and why the others were missing. */
@@ -170,14 +191,16 @@ function describeFailedElection(run: IndexedRun, election: FailedElection, cause
 
 /** Reports that the client turned to another node because the one that it tried first was down. */
 export function describeClientFailover(run: IndexedRun, input: OperationToExplain): readonly Clause[] {
-  const [first] = findClientAttempts(run, input.op, endOf(input));
   const node = input.outcome?.node;
-  const obstacles = findClientObstacles(run, input, ['down']).filter(
-    (obstacle) => obstacle.node === first?.server && obstacle.node !== node,
-  );
-  return node === undefined
-    ? []
-    : describeObstacles(run, obstacles).map((cause) => clause('{cause:clause}, so the client used {node:node}', { cause, node }));
+  return node === undefined ? [] : describeDetour(run, input.op, node, endOf(input));
+}
+
+/** The same for any operation that had reached `node` by `toUs`. */
+export function describeDetour(run: IndexedRun, op: OpId, node: MachineId, toUs: number): readonly Clause[] {
+  const [first] = findClientAttempts(run, op, toUs);
+  const outage = first && findObstacle(run, first.client, first.server, first.period, op, ['down']);
+  if (outage === undefined || outage.node === node || outage.fault.process !== undefined) return [];
+  return describeObstacles(run, [outage]).map((cause) => clause('{cause:clause}, so the client used {node:node}', { cause, node }));
 }
 
 /** Reports that the client went straight on from the node that it asked first to a leader, where it was held up. */

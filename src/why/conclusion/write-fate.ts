@@ -43,7 +43,7 @@ export function describeLoss(run: IndexedRun, op: OpId, life: WriteLife | undefi
   return [clause('the write did not survive {command:command}', { command: outage.command }), ...stated];
 }
 
-/** The split brain, if there is one, the replicas' values, and what the split means for an acknowledged write. */
+/** Any rival leaders, the replicas' values, and what the rivalry means for an acknowledged write. */
 export function describeKeyNow(run: IndexedRun, key: string | undefined, acknowledged?: WriteLife): readonly Clause[] {
   if (key === undefined) return [];
   const { now } = run.context.facts;

@@ -1,5 +1,6 @@
 import { maxOf } from '../../core/arrays.ts';
 import type { MachineId } from '../../core/ids.ts';
+import { majoritySize } from '../../core/majority.ts';
 import type { IndexedRun } from '../indexed-run.ts';
 import { findBackgroundReasons, findReasons } from '../trace/protocol-decisions.ts';
 import type { QuorumWait } from '../trace/quorum-waits.ts';
@@ -43,6 +44,26 @@ export function findFailedElection(run: IndexedRun, wait: QuorumWait): FailedEle
     stepDown: hasSteppedDown ? change : undefined,
     refusals: answers.filter((row) => trace.because(row).facts['candidate'] === node),
   };
+}
+
+export type Succession =
+  | { readonly kind: 'elected'; readonly leader: LeaderPeriod }
+  | { readonly kind: 'no majority'; readonly voters: number };
+
+/** What became of the leadership on a node's side while it waited for a leader that was out of its reach. */
+export function findSuccession({ context, faults, index }: IndexedRun, { proc, need, rows }: QuorumWait): Succession | undefined {
+  const { leadership, before } = context.facts;
+  const { lastRow } = index;
+  const [first = 0] = rows;
+  const [awaited, ...others] = need.of;
+  const wasLeader = leadership.periods.some(({ node, row }) => node === awaited && row <= first);
+  if (awaited === undefined || others.length > 0 || !wasLeader || !before.voters.includes(proc)) return undefined;
+  const isReachable = (node: MachineId): boolean => node === proc || faults.outages(node, proc, lastRow, lastRow).length === 0;
+  if (isReachable(awaited)) return undefined;
+  const leader = leadership.leadersAt(lastRow).findLast(({ node, takeoverRow }) => takeoverRow > first && isReachable(node));
+  if (leader !== undefined) return { kind: 'elected', leader };
+  const voters = before.voters.length;
+  return before.voters.filter(isReachable).length < majoritySize(voters) ? { kind: 'no majority', voters } : undefined;
 }
 
 /** A change of leader between a write and a later row, in which the new leader had the write. */

@@ -19,7 +19,7 @@ export function findLeaderOutage({ context: { facts }, faults }: IndexedRun, row
   return last === undefined || facts.leadership.leadersAt(row).length > 0 ? undefined : faults.on(last.node, ['down', 'off'], last.endRow);
 }
 
-/** The leaders in a split brain, if there is one. A paused node is left out, because it serves nobody. */
+/** The nodes that consider themselves leader, if there are several. A paused node is left out, because it serves nobody. */
 export function findRivalLeaders(run: IndexedRun, key: string, { row, atUs }: Snapshot): readonly MachineId[] {
   const isPaused = (node: MachineId): boolean =>
     run.faults.during(node, row, row).some(({ kind, toUs }) => kind === 'paused' && toUs > atUs);

@@ -54,6 +54,10 @@ export interface Snapshot {
   readonly atUs: number;
   /** What `System.probeCluster` found. */
   readonly oddities: readonly ProbedReason[];
+  /** The nodes that count towards the cluster's majority. */
+  readonly voters: readonly MachineId[];
+  /** Of several leaders, those that cannot commit. The picture gives them a hollow star. */
+  readonly blockedLeaders: readonly MachineId[];
   /** The values that a node shows, by key. */
   readonly valuesOn: (node: MachineId) => ReadonlyMap<string, ShownValue>;
 }

@@ -31,12 +31,14 @@ export function explainNodeHealth(
   const shown = unhealthy.find(({ at }) => isShown(at));
   if (shown === undefined) return;
   const { at: worker, node } = shown;
-  const evictedAfterUs = pods.find((pod) => pod.at === worker && pod.evictedAfterUs !== undefined)?.evictedAfterUs;
+  const hosted = pods.filter((pod) => pod.at === worker);
+  const evictedAfterUs = hosted.find((pod) => pod.evictedAfterUs !== undefined)?.evictedAfterUs;
   const { all, most } = classifyDisruption(unhealthy.length, workers.length);
   const listsWorkers = read.some(({ key }) => key.startsWith('pods/') || key.startsWith('nodes/'));
   const scope = { call: effects.op, ...(listsWorkers ? { notReady: shown.at } : {}) };
   const facts = { ...scope, worker, unreachable: worker, grace: graceUs, limit: evictedAfterUs ?? tolerationOf(env.config, node) };
   if (evictedAfterUs !== undefined) effects.because(rules.tolerationExpired, facts);
+  else if (hosted.length > 0 && hosted.every(({ deleting }) => deleting)) effects.because(rules.nothingToEvict, facts);
   else if (all || (most && !node.unreachable))
     effects.because(rules.evictionsSuspended, {
       ...scope,

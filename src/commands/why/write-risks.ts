@@ -1,0 +1,76 @@
+import type { MachineId, OpId } from '../../core/ids.ts';
+import { inspectNode } from '../../session/cluster-overview.ts';
+import type { SessionInternals } from '../../session/command.ts';
+import type { FollowedWrite, SessionState } from '../../session/state.ts';
+import { classifyWrite, copyOn, hasLiveCopy, replicasOf, statusOf } from '../../session/write-fate.ts';
+import { isLoss } from '../../sim/copy-state.ts';
+
+// What a remedy risks: its own write, or those that were acknowledged before it.
+
+/** Checks whether a write since command `after` went to an isolated node or to one of two leaders. */
+export function findWriteRisk(branch: SessionInternals, after: number): string | undefined {
+  const { state } = branch;
+  const write = branch
+    .path()
+    .flatMap(({ n }) => (n > after ? (state.results.get(n) ?? []) : []))
+    .findLast(({ kind }) => state.system.operations.some((spec) => spec.verb === kind && spec.kind !== 'read' && spec.kind !== 'admin'));
+  if (write?.node === undefined || !state.servers.includes(write.node)) return undefined;
+  const node = state.nodeId(write.node);
+  const running = listRunningServers(state);
+  const { network } = state.world;
+  const reachable = running.filter((id) => id === node || network.areConnected(node, id));
+  const term = leaderTermOf(state, node);
+  // Where an operator attaches the replicas, they forward no writes.
+  if (term === 0 && state.system.verbs.includes('follow')) return `${write.node} is a replica; its source misses the write`;
+  // Other nodes, such as Kubernetes workers or the leaders of other shards, are neither rivals nor part of a majority.
+  const replicas = state.system.owners?.(write.key ?? '', state.world.config as object, state.servers.length);
+  const isReplica = (id: MachineId): boolean => replicas?.includes(id) ?? true;
+  const rival = term === 0 ? undefined : running.filter(isReplica).find((id) => id !== node && leaderTermOf(state, id) >= term);
+  if (rival !== undefined) return `may be lost: ${state.name(rival)} also takes writes`;
+  const reached = reachable.filter(isReplica);
+  if (reachable.length === running.length || reached.length * 2 > (replicas ?? state.servers).length) return undefined;
+  return term === 0 ? `${write.node} is cut off; reads elsewhere miss it` : `may be lost: ${write.node} is cut off`;
+}
+
+/** Zero if the node does not believe that it is the leader. */
+export function leaderTermOf(state: SessionState, node: MachineId): number {
+  return state.system.hasLeader ? (inspectNode(state, node).leaderTerm ?? 0) : 0;
+}
+
+export function listRunningServers({ servers, world }: SessionState): readonly MachineId[] {
+  return [...servers.keys()].filter((node) => world.machines[node]?.up === true);
+}
+
+function listSurvivingWrites(state: SessionState): readonly FollowedWrite[] {
+  return state.followedWrites.filter((write) => statusOf(state, write.op) === 'ok' && hasLiveCopy(state, write));
+}
+
+/** The acknowledged writes that a replica lacks, although another node has them. */
+export function listWritesMissingOn(state: SessionState, node: MachineId): readonly FollowedWrite[] {
+  return listSurvivingWrites(state).filter(
+    (write) => replicasOf(state, write.operation.key).includes(node) && copyOn(state, write, node) === undefined,
+  );
+}
+
+/** True if a leader lacks an acknowledged write, which the other nodes may discard once they follow it. */
+export function isLeaderBehind(state: SessionState): boolean {
+  return listRunningServers(state).some((node) => listWritesMissingOn(state, node).length > 0 && leaderTermOf(state, node) > 0);
+}
+
+/** The acknowledged writes that a node has in one state, and that are lost in a later one. */
+export function listNewLosses(before: SessionState, after: SessionState): readonly OpId[] {
+  const surviving = listSurvivingWrites(before).map(({ operation }) => operation.id);
+  return after.followedWrites
+    .filter((write) => surviving.includes(write.operation.id) && isLoss(classifyWrite(after, write)))
+    .map(({ operation }) => operation.id);
+}
+
+/** After a manual failover, nothing stops the old leader from leading again when it restarts. */
+export function findNewRival(before: SessionState, after: SessionState): string | undefined {
+  const running = listRunningServers(after);
+  const restarted = running.find((node) => before.world.machines[node]?.up === false && leaderTermOf(after, node) > 0);
+  if (restarted === undefined || after.system.manualFailover?.(after.name(restarted), after.world.config as object) === undefined)
+    return undefined;
+  const hasRival = running.some((node) => node !== restarted && leaderTermOf(after, node) > 0);
+  return hasRival ? `${after.name(restarted)} returns as a second ${after.system.leaderTitle}` : undefined;
+}
