@@ -10,6 +10,7 @@ import { listProjects } from './harness/projects.ts';
 const SLOW_TESTS = [
   'backward-compatibility.replay',
   'seeds/',
+  'why/first-experiments/first-experiments',
   'transcripts',
   'properties/systems',
   'book.test',

@@ -48,6 +48,7 @@ const PROJECT_BY_PREFIX: readonly (readonly [string, ProjectName])[] = [
   ['why/book-path/', 'random'],
   ['why/claims/', 'random'],
   ['why/explanation-properties.', 'random'],
+  ['why/first-experiments/', 'random'],
   ['why/remedies.', 'random'],
   ['why/remedy-spelling.', 'random'],
   ['why/rule-coverage.', 'random'],

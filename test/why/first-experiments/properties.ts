@@ -1,0 +1,246 @@
+import { deepEqual } from '../../../src/core/copy.ts';
+import { isProblem } from '../../../src/core/problem.ts';
+import type { Session } from '../../../src/session/session.ts';
+import type { ClusterOverview, NodeOverview, ResultRecord } from '../../../src/view/view-model.ts';
+import { type Clause, claimsOf, codeQuotedBy, commandsCitedBy, nodesIn, withNestedClauses } from '../../../src/why/text/clause.ts';
+import { runCommands, type Scene } from './run-scene.ts';
+import { listServers, repairOf } from './scenes.ts';
+
+/** The only wording that the properties depend on. No claim or rule records these statements. */
+const TERMS = {
+  stale: /read is stale/,
+  lag: /not (yet )?caught up|on its way/,
+  splitBrain: /split brain/,
+  election: /elected|bec[ao]me|took over|taken over|new leader/,
+  manualFailover: /\b(promote|replicaof)\b/,
+  lossWarning: /los[et]|erase/,
+};
+
+// Results and cluster state.
+
+const isBad = ({ outcome, stale }: ResultRecord): boolean => outcome === 'fail' || outcome === 'unknown' || stale === true;
+const isWrite = ({ kind }: ResultRecord): boolean => ['set', 'apply', 'cas', 'delete'].includes(kind);
+const isRepair = ({ kind }: ResultRecord): boolean => kind === 'heal' || kind === 'restart';
+
+function leadersOf({ nodes }: ClusterOverview): readonly string[] {
+  return nodes.filter((node) => node.leads && node.condition === 'up' && node.auxiliary !== true).map(({ name }) => name);
+}
+
+function hasSiblings({ nodes }: ClusterOverview): boolean {
+  return nodes.some(({ values }) => values.some(({ siblings }) => siblings === true));
+}
+
+/** A node's value for a key: none if it is absent, and several if there are siblings. */
+function valuesOn(node: NodeOverview | undefined, key: string | undefined): readonly unknown[] {
+  return [node?.values.find((stored) => stored.key === key)?.value ?? []].flat();
+}
+
+function findNode({ nodes }: ClusterOverview, name: string | undefined): NodeOverview | undefined {
+  return nodes.find((node) => node.name === name);
+}
+
+/** True if some node has the write's value or, for a delete, if no running node has the key. A scene never repeats a value. */
+function isStored({ nodes }: ClusterOverview, { kind, key, value }: ResultRecord): boolean {
+  if (kind === 'delete') return nodes.every((node) => node.condition !== 'up' || valuesOn(node, key).length === 0);
+  return nodes.some((node) => valuesOn(node, key).includes(value));
+}
+
+// Experiments on forks.
+
+function sendTo({ command }: ResultRecord, node: string | undefined): string {
+  return command.replace(/@\w+/, '').replace(/\b[xy]\b/, `$&@${node}`);
+}
+
+function settleAfter(session: Session, commands: readonly string[] = []): Session {
+  const fork = session.fork();
+  runCommands(fork, [...commands, 'settle'].join('; '));
+  return fork;
+}
+
+/** The result of the last command, or undefined if the system rejects one of them. */
+function attempt(session: Session, line: string): ResultRecord | undefined {
+  if (isProblem(session.parse(line))) return undefined;
+  const rows = runCommands(session.fork(), line);
+  return rows.some(({ outcome }) => outcome === 'invalid') ? undefined : rows.at(-1);
+}
+
+function succeeds(session: Session, line: string): boolean {
+  const result = attempt(session, line);
+  return result !== undefined && !isBad(result);
+}
+
+function holds(session: Session, expectation: string): boolean {
+  const [{ held, error }] = runCommands(session.fork(), `expect ${expectation}`);
+  if (held === undefined) throw new Error(`expect ${expectation}: ${error}`);
+  return held;
+}
+
+function forkBefore(session: Session, { n }: ResultRecord): Session {
+  return session.forkAt(session.path().find((entry) => entry.n === n)?.prev);
+}
+
+/** The commands to repeat without the fault. A refused write is left out, or it would replace the value in question. */
+function storyOf({ rows, fault }: Scene): readonly ResultRecord[] {
+  return rows.filter((row) => row.n > fault.n && !isRepair(row) && row.outcome !== 'fail');
+}
+
+/** The settled cluster, had the writes gone to the same nodes without any fault. */
+function settleWithoutFault(scene: Scene): ClusterOverview {
+  const commands = storyOf(scene).map((row) => (isWrite(row) && row.outcome === 'ok' ? sendTo(row, row.node) : row.command));
+  return settleAfter(forkBefore(scene.session, scene.fault), commands).overview();
+}
+
+/** The explained operation's result without the fault. `lastSteps` run just before it. */
+function resultWithoutFault(scene: Scene, ...lastSteps: readonly string[]): ResultRecord | undefined {
+  const { session, fault, result } = scene;
+  const earlier = storyOf(scene).filter(({ n }) => n < result.n);
+  const commands = [...earlier.map(({ command }) => command), ...lastSteps, result.command];
+  return attempt(forkBefore(session, fault), commands.join('; '));
+}
+
+// The answer.
+
+const cites = (sentence: Clause, { n }: ResultRecord): boolean => commandsCitedBy(sentence).includes(n);
+
+/** True if a template has the term, or a word that is filled into it does. */
+function mentions(sentences: readonly Clause[], term: RegExp): boolean {
+  const texts = sentences.flatMap(withNestedClauses).flatMap(({ template, facts }) => [template, facts['verb']]);
+  return texts.some((text) => typeof text === 'string' && term.test(text));
+}
+
+/** Each property returns true if it holds in the scene, or does not apply to it. */
+export const PROPERTIES = {
+  'a fault blamed for a missing write makes a difference'(scene) {
+    const { session, sentences, rows, fault } = scene;
+    const claims = sentences.filter((sentence) => cites(sentence, fault)).flatMap(claimsOf);
+    const missing = claims.flatMap((claim) => (claim.kind === 'copies' && claim.state === 'missing' ? [claim] : []));
+    if (missing.length === 0) return true;
+    const healthy = settleWithoutFault(scene);
+    return missing.every(({ write, key, nodes }) => {
+      const atOrigin = valuesOn(findNode(healthy, rows[write - 1].node), key);
+      return nodes.every((node) => deepEqual(valuesOn(findNode(healthy, session.state.name(node)), key), atOrigin));
+    });
+  },
+
+  'a fault blamed for a bad result makes a difference'(scene) {
+    const { sentences, blamed, fault, result } = scene;
+    const isBlamed = blamed.includes(fault.n) && sentences.some((sentence) => cites(sentence, fault));
+    if (!isBad(result) || !isBlamed) return true;
+    // Without `settle`, ordinary replication lag would acquit a fault that blocks replication.
+    const healthy = resultWithoutFault(scene, 'settle');
+    return (['outcome', 'error', 'stale', 'value'] as const).some((field) => !deepEqual(healthy?.[field], result[field]));
+  },
+
+  'a fault that makes the difference is named'(scene) {
+    const { sentences, fault, result } = scene;
+    if (!isBad(result) || sentences.some((sentence) => cites(sentence, fault))) return true;
+    const healthy = resultWithoutFault(scene);
+    return healthy === undefined || isBad(healthy);
+  },
+
+  'time cures a stale read that is put down to lag'({ session, sentences, result }) {
+    if (result.stale !== true || !mentions(sentences, TERMS.lag)) return true;
+    return succeeds(session, `settle; wait 1m; ${result.command}`);
+  },
+
+  'a remedy works'({ session, remedies, result }) {
+    return remedies.every(([line, caveat]) => {
+      if (line === 'wait') return settleAfter(session, [line]).state.results.get(result.n)?.outcome === 'ok';
+      return caveat === undefined ? succeeds(session, line) : attempt(session, line)?.outcome === 'ok';
+    });
+  },
+
+  'a remedy keeps the last acknowledged value of every key, or warns'({ session, rows, remedies }) {
+    const writes = rows.filter((row) => isWrite(row) && row.outcome !== 'fail');
+    // A later write may replace an acknowledged one even if its own outcome is unknown.
+    const isKept = (overview: ClusterOverview, { key, n }: ResultRecord): boolean =>
+      writes.some((write) => write.key === key && write.n >= n && isStored(overview, write));
+    return remedies.every(([line, caveat = '']) => {
+      // The last command is the retry, which is meant to overwrite.
+      const steps = line.split('; ').slice(0, -1);
+      if (steps.length === 0 || TERMS.lossWarning.test(caveat)) return true;
+      const remedied = settleAfter(session, steps).overview();
+      const lost = writes.filter((write) => write.outcome === 'ok' && !isKept(remedied, write));
+      return lost.every((write) => !isKept(settleAfter(session).overview(), write));
+    });
+  },
+
+  'a full remedy is offered if a simple one exists'({ session, fault, result, remedies }) {
+    if (!isBad(result) || remedies.some(([line]) => succeeds(session, line))) return true;
+    const retries = [result.command, ...listServers(session).map((node) => sendTo(result, node))];
+    const clusters = [settleAfter(session), settleAfter(session, [repairOf(fault.kind)])];
+    return !clusters.some((cluster) => retries.some((retry) => succeeds(cluster, retry)));
+  },
+
+  'a manual failover is named if the primary is down'({ session, overview, sentences, result, remedies }) {
+    if (!isWrite(result) || !isBad(result) || leadersOf(overview).length > 0) return true;
+    const commands = [...remedies.map(([line]) => line), ...sentences.flatMap(codeQuotedBy)];
+    if (commands.some((line) => TERMS.manualFailover.test(line)) || mentions(sentences, TERMS.manualFailover)) return true;
+    const node = overview.nodes.find(({ condition }) => condition === 'up')?.name;
+    const failovers = node === undefined ? [] : [`promote ${node}`, `replicaof ${node} none`];
+    return !failovers.some((failover) => succeeds(session, `${failover}; ${sendTo(result, node)}`));
+  },
+
+  'an election during an unanswered operation is told'({ session, overview, sentences, rows, result }) {
+    if (result.outcome !== 'unknown' || result !== rows.at(-1)) return true;
+    const before = leadersOf(forkBefore(session, result).overview());
+    const side = overview.sides.find((names) => names.includes(result.node ?? ''));
+    const elected = leadersOf(overview).filter((name) => !before.includes(name) && (side?.includes(name) ?? true));
+    const isAboutLeader = (part: Clause): boolean =>
+      part.rule?.effect === 'elected' || claimsOf(part).some(({ kind }) => kind === 'leaders') || mentions([part], TERMS.election);
+    const named = sentences.flatMap(withNestedClauses).filter(isAboutLeader).flatMap(nodesIn);
+    return elected.every((name) => named.includes(session.state.nodeId(name)));
+  },
+
+  '"split brain" means that two nodes acknowledge writes'({ session, overview, sentences, rows }) {
+    if (!mentions(sentences, TERMS.splitBrain)) return true;
+    const [write] = rows.filter(isWrite);
+    const acknowledging = leadersOf(overview).filter((name) => {
+      const result = attempt(session, sendTo(write, name));
+      return result?.outcome === 'ok' && result.node === name;
+    });
+    return acknowledging.length >= 2;
+  },
+
+  "one crash does not turn one client's acknowledged writes into siblings"(scene) {
+    const { overview, rows, fault } = scene;
+    const isSingleCrash = /^crash \w+$/.test(fault.command);
+    const areAcknowledged = rows.filter(isWrite).every(({ outcome }) => outcome === 'ok');
+    if (!isSingleCrash || !areAcknowledged || !hasSiblings(overview)) return true;
+    return hasSiblings(settleWithoutFault(scene));
+  },
+
+  'a connected node is not said to lack votes'({ sentences, rows, result }) {
+    const isRepaired = rows.some((row) => isRepair(row) && row.n < result.n);
+    const countsTooFewVotes = ({ rule, facts }: Clause): boolean =>
+      'need' in facts && (rule === undefined ? 'votes' in facts : rule.decides?.topic === 'majority');
+    return !isRepaired || !sentences.flatMap(withNestedClauses).some(countsTooFewVotes);
+  },
+
+  'the result, `why` and `expect` agree on "stale"'({ session, sentences, result: { n, stale } }) {
+    if (stale === undefined) return true;
+    return mentions(sentences, TERMS.stale) === stale && holds(session, `op ${n} stale`) === stale;
+  },
+
+  '`show` marks the replica behind a stale read'({ overview, result: { stale, node, key, value, latest } }) {
+    // Where concurrent versions are kept, `show` deliberately calls neither stale.
+    if (stale !== true || ['couchdb', 'dynamo', 'riak'].includes(overview.system)) return true;
+    const isLatestStored = overview.nodes.some((other) => valuesOn(other, key).includes(latest));
+    const isStillBehind = valuesOn(findNode(overview, node), key).includes(value);
+    if (!isLatestStored || !isStillBehind) return true;
+    return overview.staleValues?.some((marked) => marked.node === node && marked.key === key) === true;
+  },
+
+  '`why`, `expect` and the stored values agree on "lost"'({ session, sentences, rows }) {
+    const claims = sentences.flatMap(claimsOf);
+    const lost = claims.flatMap((claim) => (claim.kind === 'commit' && claim.fate === 'lost' ? [rows[claim.write - 1]] : []));
+    return lost.every((write) => {
+      // A node that has lost all its data looks as if it had kept a delete.
+      if (write.kind === 'delete') return holds(session, `some write of ${write.key} lost`);
+      const isGone = !isStored(settleAfter(session).overview(), write);
+      return isGone && holds(session, `some write of ${write.key} ${write.value} and lost`);
+    });
+  },
+} satisfies Record<string, (scene: Scene) => boolean>;
+
+export type PropertyName = keyof typeof PROPERTIES;

@@ -1,0 +1,90 @@
+import type { Session } from '../../../src/session/session.ts';
+import { supportsVerb } from '../../harness/session-scripts.ts';
+import { runScript } from '../claims/random-sessions.ts';
+
+// A scene is a settled write, one fault and a story. In a story, F is a node that is down or in the
+// minority, H is a healthy one, and REPAIR is `heal` or `restart`.
+
+const OPENING = 'set x old; settle';
+
+const FAULTS = ['partition FIRST', 'partition FIRST SECOND', 'crash FIRST', 'crash LAST', 'crash FIRST SECOND'];
+
+const STORIES = [
+  'set x apple',
+  'set x@F apple',
+  'set x@H apple',
+  'read x',
+  'read x@F',
+  'read x@H',
+  'set x apple; read x',
+  'set x@F apple; read x@H',
+  'set x@H apple; read x@F',
+  'set x@F apple; set x@H banana',
+  'set x apple; REPAIR; read x@F',
+  'set x@F apple; REPAIR; read x@F',
+  'set x apple; REPAIR; settle; read x@F',
+  'set x@F apple; set x@H banana; REPAIR; settle',
+  'set x@F apple; set x@H banana; REPAIR; settle; read x@F',
+
+  'cas x old apple',
+  'set x@H apple; cas x@F old banana',
+
+  'delete x',
+  'delete x@H; REPAIR; read x@F',
+
+  'read y',
+  'set y apple; read x@F',
+
+  'wait 15s; set x apple',
+  'set x@H apple; wait 15s; read x@F',
+];
+
+/** The nodes to which a client can send a request. */
+export function listServers(session: Session): readonly string[] {
+  const { nodes } = session.overview();
+  return nodes.filter(({ role, auxiliary }) => auxiliary !== true && role !== 'worker').map(({ name }) => name);
+}
+
+/** Returns undefined if a placeholder has no value. */
+function fill(template: string, values: Readonly<Record<string, string | undefined>>): string | undefined {
+  const filled = template.replace(/[A-Z]+/g, (placeholder) => values[placeholder] ?? placeholder);
+  return /[A-Z]/.test(filled) ? undefined : filled;
+}
+
+function listFaults([first, ...others]: readonly string[]): readonly string[] {
+  if (others.length === 0) return [`crash ${first}`];
+  return FAULTS.flatMap((fault) => fill(fault, { FIRST: first, SECOND: others[0], LAST: others.at(-1) }) ?? []);
+}
+
+function spellScene(fault: string, story: string, servers: readonly string[]): string | undefined {
+  const [verb, ...targets] = fault.split(' ');
+  const rest = servers.filter((node) => !targets.includes(node));
+  const isolatesRest = verb === 'partition' && rest.length < targets.length;
+  const [faulty, healthy] = isolatesRest ? [rest, targets] : [targets, rest];
+  return fill(`${OPENING}; ${fault}; ${story}`, { F: faulty[0], H: healthy[0], REPAIR: repairOf(verb) });
+}
+
+export function repairOf(faultVerb: string): string {
+  return faultVerb === 'crash' ? 'restart' : 'heal';
+}
+
+const REPLICAS: Readonly<Record<string, number>> = { old: 2, apple: 3, banana: 4 };
+
+/** On Kubernetes, a key is a Deployment and its value is the number of replicas. */
+function toDeployments(commands: string): string {
+  return commands
+    .replace(/set (\S+) (\w+)/g, (_, key, value) => `apply ${key} replicas=${REPLICAS[value]}`)
+    .replaceAll('read ', 'get deployment ')
+    .replaceAll('delete ', 'delete deployment ');
+}
+
+/** The scripts of all the scenes for which a system has the verbs and the nodes. */
+export function listScripts(system: string): readonly string[] {
+  const session = runScript(`use ${system}`);
+  const servers = listServers(session);
+  const unsupported = ['cas', 'delete'].filter((verb) => !supportsVerb(session, verb));
+  const stories = STORIES.filter((story) => !unsupported.some((verb) => story.includes(verb)));
+  return listFaults(servers)
+    .flatMap((fault) => stories.flatMap((story) => spellScene(fault, story, servers) ?? []))
+    .map((commands) => `use ${system}; ${system === 'kubernetes' ? toDeployments(commands) : commands}`);
+}
