@@ -93,7 +93,7 @@ function describeWinReason(winner: CrdtItem, losers: readonly CrdtItem[]): strin
 type ContextSource = 'client' | 'replica';
 
 const CONCURRENCY: Readonly<Record<ContextSource, string>> = {
-  client: 'counted as concurrent (the later client wrote without first reading the other value)',
+  client: 'counted as concurrent (the later client had not seen the other value)',
   replica: 'had not seen each other',
 };
 

@@ -6,7 +6,6 @@ import { assertDefined } from '../core/unreachable.ts';
 import type { Machine } from '../sim/entities.ts';
 import type { NetworkFaultRule } from '../sim/network/network.ts';
 import type { KeyFilter, NodeState } from '../systems/index.ts';
-import { isBlockedLeader } from '../view/cluster/node-state.ts';
 import type { ClientOverview, ClusterOverview, CutLink, NodeOverview } from '../view/view-model.ts';
 import { listWrites, markLostValues } from './lost-writes.ts';
 import { findStaleValues } from './stale-values.ts';
@@ -289,15 +288,4 @@ function faultsOf(state: SessionState, texts: ReadonlyMap<number, string>, shown
 /** True if the node counts towards the cluster's majority. */
 export function isVoter({ system, world }: SessionState, node: MachineId): boolean {
   return world.machines[node]?.removed === false && system.isVoter?.(node, world.config as object) === true;
-}
-
-/** If several nodes consider themselves leader, those of them that cannot commit. */
-export function listBlockedRivals(state: SessionState): readonly MachineId[] {
-  const { leaderProbe } = state.system;
-  const leaders = state.world.machines
-    .slice(0, state.servers.length)
-    .filter((machine) => machine.up && (leaderProbe?.leaderTerm(machine) ?? 0) > 0);
-  if (leaders.length < 2) return [];
-  const overview = buildBriefOverview(state, new Map(), []);
-  return overview.nodes.filter((node) => node.leads && isBlockedLeader(node, overview)).map(({ name }) => state.nodeId(name));
 }

@@ -57,7 +57,7 @@ describe('an ordinary scene gets its textbook term', () => {
     ],
     ['kafka; append log m1; partition a; append log m2 @a acks=1; crash a; wait 15s; read log@b', /acks ?= ?1/i],
     ['mongodb; set x 1; partition a; set x 2 @a w=1; wait 30s; heal; wait 10s; read x', /w[=:] ?1|write concern/i],
-    ['mongodb; set x old; partition c; set x new; read x@c readPreference=secondary', /read ?preference/i],
+    ['mongodb; set x old; partition c; set x new; ana@c: read x readPreference=secondary', /read ?preference/i],
     ['mongodb; partition a; set x 1 @a w=majority wtimeout=2s', /majority/i],
     ['mongodb; set x 1; partition a; set x 2 @a w=1; wait 20s; heal; wait 20s; read x', /roll(ed|s)?.?back|\bw ?[=:] ?1|write concern/i],
     ['mongodb; set x 1; partition a; set x 2 @a w=1; read x@a readConcern=majority', /read ?concern|majority.commit|commit point/i],

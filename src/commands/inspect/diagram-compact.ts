@@ -1,11 +1,11 @@
 import type { MachineId } from '../../core/ids.ts';
 import { Problem } from '../../core/problem.ts';
-import { inspectNode, listBlockedRivals } from '../../session/cluster-overview.ts';
 import type { CommandContext, CommandResult, TimelineEntry } from '../../session/command.ts';
 import type { SessionState } from '../../session/state.ts';
 import { figureBlock } from '../../view/diagram/figure.ts';
 import { drawSequenceDiagram, type Participant } from '../../view/diagram/sequence-diagram.ts';
 import { buildSequenceDiagram } from '../../why/index.ts';
+import { isDrawnAsLeader } from './rival-leaders.ts';
 import { traceSession } from './trace-context.ts';
 
 /** The limit on events traced for the commands before and after the operation being drawn. */
@@ -71,9 +71,4 @@ function roleOf(state: SessionState, machineId: MachineId): Participant['role'] 
   if (!machine.up) return 'down';
   if (machine.paused) return 'paused';
   return isDrawnAsLeader(state, machineId) ? 'leader' : undefined;
-}
-
-/** A diagram has no hollow star, so of several leaders it marks only those that can commit. */
-export function isDrawnAsLeader(state: SessionState, machineId: MachineId): boolean {
-  return inspectNode(state, machineId).leaderTerm !== undefined && !listBlockedRivals(state).includes(machineId);
 }

@@ -6,7 +6,8 @@ import { foldDiagram } from '../../view/diagram/fold-repeats.ts';
 import { drawSpaceTimeDiagram } from '../../view/diagram/space-time-diagram.ts';
 import { buildSpaceTimeDiagram } from '../../why/index.ts';
 import { rejectExtraArguments } from '../arguments.ts';
-import { compactDiagram, isDrawnAsLeader } from './diagram-compact.ts';
+import { compactDiagram } from './diagram-compact.ts';
+import { isDrawnAsLeader } from './rival-leaders.ts';
 import { traceSession } from './trace-context.ts';
 
 /** Limit on the number of events traced for one diagram. */

@@ -3,7 +3,7 @@ import { joinWithAnd } from '../../core/text.ts';
 import { assertDefined } from '../../core/unreachable.ts';
 import { isOverwrite } from '../../history/missing-updates.ts';
 import type { Operation } from '../../history/operation.ts';
-import { inspectNode, isVoter, listBlockedRivals } from '../../session/cluster-overview.ts';
+import { inspectNode, isVoter } from '../../session/cluster-overview.ts';
 import type { SessionInternals, TimelineEntry, TraceOptions } from '../../session/command.ts';
 import { findFates } from '../../session/find-fates.ts';
 import { operationHistoryOf } from '../../session/history-operations.ts';
@@ -13,6 +13,7 @@ import { isLostOrHidden } from '../../sim/copy-state.ts';
 import type { StoredEntry } from '../../systems/system.ts';
 import { displayValue } from '../../view/operation-result.ts';
 import { FactRecorder, lifeOf, type RunToExplain, type ShownValue, type Snapshot } from '../../why/index.ts';
+import { listBlockedRivals } from '../inspect/rival-leaders.ts';
 import { type ReplayContext, traceSession } from '../inspect/trace-context.ts';
 
 /** Limit on the events traced for commands other than those being explained. */

@@ -113,7 +113,7 @@ export function alternatives(call: OperationCall, outcome: Outcome, nodes: reado
   const contacted = outcome.node === undefined ? undefined : nodes[outcome.node];
   if (call.verb === 'replicate' || contacted === undefined) return [];
   const others = alternativesOnOtherNodes(call, outcome, nodes);
-  if (call.kind === 'read')
+  if (call.kind === 'read' && outcome.status === 'ok')
     return [...others.map(({ node = '' }) => ({ first: { verb: 'replicate', nodes: [node, contacted] } })), ...others];
   if (outcome.error?.startsWith('409') !== true) return others;
   const options = { rev: undefined };

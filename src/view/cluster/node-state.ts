@@ -24,7 +24,9 @@ export function isBlockedLeader(node: NodeOverview, overview: ClusterOverview): 
   const { name, commitQuorum } = node;
   const { nodes, sides, cutLinks = [] } = overview;
   const isInMinority = isMinorityLeader(node, overview);
-  if (commitQuorum === undefined) return isInMinority || isDeposedLeader(node, overview);
+  // A node that has made itself a cluster of one has taken no votes from this leader.
+  const peers = nodes.filter((other) => other.commitQuorum?.need !== 0);
+  if (commitQuorum === undefined) return isInMinority || isDeposedLeader(node, { ...overview, nodes: peers });
   const hasRival = nodes.some((other) => other.leads && other.name !== name);
   const side = sides.find((names) => names.includes(name)) ?? [];
   const cutOff = cutLinks.flatMap(({ from, to }) => (from === name ? [to] : to === name ? [from] : []));

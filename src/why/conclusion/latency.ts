@@ -134,7 +134,10 @@ function findSlowingObstacles(
     const need = run.index.trace.need(rows[0] ?? 0);
     const period = periodBetween(run, rows[0] ?? 0, run.index.lastRow);
     const obstacles = need.of.flatMap((peer) => findObstacle(run, proc, peer, period, input.op) ?? []);
-    if (preventQuorum({ ...wait, need }, obstacles) && (period.toUs - period.fromUs) * 2 > tookUs) return obstacles;
+    if (!preventQuorum({ ...wait, need }, obstacles) || (period.toUs - period.fromUs) * 2 <= tookUs) continue;
+    // A crash may have been noticed at once, whereas silence takes a timeout.
+    const silent = obstacles.filter(({ fault }) => fault.kind !== 'down');
+    return silent.length > 0 ? silent : obstacles;
   }
   return bystanders.length > 0 ? bystanders : findClientObstacles(run, input, MESSAGE_OBSTACLES);
 }

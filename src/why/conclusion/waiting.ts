@@ -23,7 +23,7 @@ import { type Clause, clause, commandsCitedBy, nodesIn } from '../text/clause.ts
 import { summarizeReasons } from '../trace/protocol-decisions.ts';
 import { lastRowOfWait, type QuorumWait } from '../trace/quorum-waits.ts';
 import { isSlowOperation, type OperationToExplain } from '../types.ts';
-import { describeObstacles, describeWaitFor, groupObstacles } from './obstacles.ts';
+import { describeObstacles, describeWaitFor, groupObstacles, withObstacles } from './obstacles.ts';
 import { describeBlockedHolder, findLockHolders } from './other-operations.ts';
 
 // Who waited for whom during an operation, and which fault held them up. The run's trace ends
@@ -151,24 +151,29 @@ function describeBlockedWait(run: IndexedRun, { wait, obstacles }: BlockedWait, 
   const isDelayed = obstacles.length > 0 && obstacles.every(({ fault }) => fault.kind === 'delay');
   if (hadNoLeader && isDelayed) return [clause('no election finished within the election timeout'), ...causes];
   if (wait.need.isElection) return causes;
-  if (isIntroduced) return [...causes, ...describeSuccession(run, wait)];
+  if (isIntroduced) return [...causes, ...describeSuccession(run, wait, causes)];
   const waiting = clause('{node:node} waited for {what:clause}', { node: wait.proc, what: clause(wait.need.what, wait.need.facts) });
   const [first, ...rest] = causes;
   return [
     first === undefined ? waiting : clause('{waiting:clause}, but {first:clause}', { waiting, first }),
     ...rest,
-    ...describeSuccession(run, wait),
+    ...describeSuccession(run, wait, causes),
   ];
 }
 
 /** For a node that waited in vain for its leader: says who took over meanwhile, or why nobody could. */
-function describeSuccession(run: IndexedRun, wait: QuorumWait): readonly Clause[] {
+function describeSuccession(run: IndexedRun, wait: QuorumWait, stated: readonly Clause[]): readonly Clause[] {
   const succession = findSuccession(run, wait);
   const title = run.context.facts.leaderTitle;
   if (succession === undefined) return [];
   if (succession.kind === 'no majority') {
     const template = 'electing another {title} needs a majority, {need} of {size} nodes, which {node:node} could not reach';
-    return [clause(template, { title, node: wait.proc, need: majoritySize(succession.voters), size: succession.voters })];
+    const { voters } = succession;
+    const lack = clause(template, { title, node: wait.proc, need: majoritySize(voters.length), size: voters.length });
+    const end = periodBetween(run, run.index.lastRow, run.index.lastRow);
+    const outages = voters.flatMap((voter) => findObstacle(run, wait.proc, voter, end, NO_OP, ['off', 'down', 'cut', 'paused']) ?? []);
+    const untold = outages.filter(({ fault }) => !stated.flatMap(commandsCitedBy).includes(fault.command));
+    return [withObstacles(run, lack, [], untold)];
   }
   const { node, takeoverRow } = succession.leader;
   const atUs = run.timeUs(takeoverRow);

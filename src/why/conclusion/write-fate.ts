@@ -5,7 +5,7 @@ import { TRACE_FINISHED } from '../../sim/trace.ts';
 import { findLastLeaderWithout, findRivalLeaders, leadersOf } from '../facts/leaders.ts';
 import { findDiscardReasons, findReplicationObstacles, wasErasedAfterReplication } from '../facts/replication.ts';
 import { lifeOf } from '../facts/run-facts.ts';
-import { findObstacle, periodBetween } from '../facts/waits.ts';
+import { findLocalWait, findObstacle, periodBetween } from '../facts/waits.ts';
 import { APPLIED, type CopyChange, HELD, type WriteLife } from '../facts/write-life.ts';
 import type { IndexedRun } from '../indexed-run.ts';
 import { type Clause, clause, condenseClauses } from '../text/clause.ts';
@@ -145,8 +145,9 @@ export function describeUncertainWrite(run: IndexedRun, input: OperationToExplai
     return [clause('what became of the write is unknown, because the run is too long to trace')];
   if (life.origin === undefined) {
     const nodes = run.index.underwayTo(op).filter((node) => run.faults.on(node, ['paused', 'slow']) !== undefined);
-    const template =
-      nodes.length === 0 ? 'no node has the write' : 'no node has the write yet, but the request is still queued at {nodes:nodes}';
+    // A statement that waits for a lock outlasts its client's timeout.
+    const absent = findLocalWait(run, op) === undefined ? 'no node has the write' : 'no node has the write yet';
+    const template = nodes.length === 0 ? absent : 'no node has the write yet, but the request is still queued at {nodes:nodes}';
     return [clause(template, { nodes }, claimCopies(life, facts.replicasOf(key), 'missing', atUs))];
   }
   const failover = describeLeaderWithout(run, life, row, isIntroduced);

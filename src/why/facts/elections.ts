@@ -48,7 +48,7 @@ export function findFailedElection(run: IndexedRun, wait: QuorumWait): FailedEle
 
 export type Succession =
   | { readonly kind: 'elected'; readonly leader: LeaderPeriod }
-  | { readonly kind: 'no majority'; readonly voters: number };
+  | { readonly kind: 'no majority'; readonly voters: readonly MachineId[] };
 
 /** What became of the leadership on a node's side while it waited for a leader that was out of its reach. */
 export function findSuccession({ context, faults, index }: IndexedRun, { proc, need, rows }: QuorumWait): Succession | undefined {
@@ -62,8 +62,8 @@ export function findSuccession({ context, faults, index }: IndexedRun, { proc, n
   if (isReachable(awaited)) return undefined;
   const leader = leadership.leadersAt(lastRow).findLast(({ node, takeoverRow }) => takeoverRow > first && isReachable(node));
   if (leader !== undefined) return { kind: 'elected', leader };
-  const voters = before.voters.length;
-  return before.voters.filter(isReachable).length < majoritySize(voters) ? { kind: 'no majority', voters } : undefined;
+  const { voters } = before;
+  return voters.filter(isReachable).length < majoritySize(voters.length) ? { kind: 'no majority', voters } : undefined;
 }
 
 /** A change of leader between a write and a later row, in which the new leader had the write. */
