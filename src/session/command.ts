@@ -122,6 +122,8 @@ export interface CommandScope {
  * while it ran.
  */
 export interface CommandResult {
+  /** How the command was understood, if that may surprise. */
+  readonly note?: string | undefined;
   readonly blocks: readonly Block[];
   /** Extra fields for the command's JSON record. A client operation supplies the whole record. */
   readonly row?: Partial<ResultRecord>;

@@ -1,6 +1,7 @@
 import { DURATION_UNIT_PATTERN } from '../core/units.ts';
 import { formatValue } from '../lang/format.ts';
 import type { Statement, StatementOption, WordToken } from '../lang/statement.ts';
+import { systemNameFor } from '../systems/concepts.ts';
 import { findSystem, type System } from '../systems/index.ts';
 import { findOptionSpec } from './options.ts';
 
@@ -51,7 +52,7 @@ function withAssignment(statement: Statement, system: System): Statement {
  * `use cassandra rf=3 d e f`, the `d` is a node, not "days".
  */
 function withClusterUnits(statement: Statement): Statement {
-  const system = findSystem(statement.words[0]?.text ?? '');
+  const system = findSystem(systemNameFor(statement.words[0]?.text ?? ''));
   if (system === undefined) return statement;
   return withUnits(statement, ({ name }, unit) => {
     const spec = findOptionSpec(system, name.text, 'use');
