@@ -4,6 +4,7 @@ import { assertDefined } from '../core/unreachable.ts';
 import type { Command } from '../session/command.ts';
 import { Session } from '../session/session.ts';
 import type { SessionOptions } from '../session/types.ts';
+import { findConcept, systemNameFor } from '../systems/concepts.ts';
 import { findSystem, unknownSystemProblem } from '../systems/index.ts';
 import type { AnalysisSource } from './analysis-source.ts';
 import { configCommand, switchClientCommand } from './cluster/client-and-config.ts';
@@ -95,19 +96,29 @@ export function listCommands(source: AnalysisSource): readonly Command[] {
 export function openSessionWith(commands: readonly Command[], options: SessionOptions): Session {
   const problem = validateSessionOptions(commands, options);
   if (problem !== undefined) throw new Error(problem.toString());
-  const system = assertDefined(findSystem(options.system ?? 'etcd'), 'the system was checked');
+  const system = assertDefined(findSystem(systemNameFor(options.system ?? 'etcd')), 'the system was checked');
   const nodes = options.nodes ?? system.nodes ?? defaultNodeNames(3);
+  const settings = findConcept(options.system ?? '')?.settings?.(nodes.length) ?? {};
   return new Session(
     commands,
-    { system, nodes, seed: options.seed ?? 1, net: 'lan', far: [], options: {}, leader: system.hasLeader ? 0 : NO_MACHINE, cold: false },
+    {
+      system,
+      nodes,
+      seed: options.seed ?? 1,
+      net: 'lan',
+      far: [],
+      options: settings,
+      leader: system.hasLeader ? 0 : NO_MACHINE,
+      cold: false,
+    },
     options,
   );
 }
 
 /** Validates a front end's `--system` and `--nodes` options by the same rules as `use`. */
 function validateSessionOptions(commands: readonly Command[], options: SessionOptions): Problem | undefined {
-  if (options.system !== undefined && findSystem(options.system) === undefined) return unknownSystemProblem(options.system);
+  if (options.system !== undefined && findSystem(systemNameFor(options.system)) === undefined) return unknownSystemProblem(options.system);
   if (options.nodes === undefined) return undefined;
-  const parsed = openSessionWith(commands, {}).parse(`use ${options.system ?? 'etcd'} ${options.nodes.join(' ')}`);
+  const parsed = openSessionWith(commands, {}).parse(`use ${systemNameFor(options.system ?? 'etcd')} ${options.nodes.join(' ')}`);
   return isProblem(parsed) ? parsed : undefined;
 }

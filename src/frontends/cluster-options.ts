@@ -2,6 +2,7 @@ import { isProblem, Problem } from '../core/problem.ts';
 import { clipInput } from '../core/text.ts';
 import { isValidName } from '../lang/validate-name.ts';
 import type { SessionOptions } from '../session/types.ts';
+import { findConcept } from '../systems/concepts.ts';
 import { findSystemInfo, unknownSystemProblem } from '../systems/index.ts';
 
 /** The unvalidated values of `--system`, `--nodes`, `--seed` and `--code`. */
@@ -28,6 +29,7 @@ export function parseClusterArgs(args: ClusterArgs): SessionOptions | Problem {
 }
 
 function parseSystem(text: string): string | Problem {
+  if (findConcept(text) !== undefined) return text.toLowerCase();
   const entry = findSystemInfo(text);
   if (entry !== undefined) return entry.name;
   const { what, remedy } = unknownSystemProblem(text);

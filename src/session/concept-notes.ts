@@ -1,12 +1,26 @@
-import { formatValue } from '../lang/format.ts';
-import { findConcept } from '../systems/concepts.ts';
-import type { Options } from '../systems/index.ts';
-import type { ClusterSetup } from './state.ts';
+import { Problem } from '../core/problem.ts';
+import type { Statement } from '../lang/statement.ts';
+import { findConcept, findConceptIn } from '../systems/concepts.ts';
+import type { Options, System } from '../systems/index.ts';
+import { UnavailableCommand, UnknownCommand } from './command-suggestions.ts';
+import { findSettingNamedBy, formatSettings } from './options.ts';
 
-export const formatSettings = (settings: Options = {}): readonly string[] =>
-  Object.entries(settings).map(([name, value]) => `${name}=${formatValue(value)}`);
+/** If `name` is an idea, names the real system and settings that it starts. */
+export function describeConcept(name: string, nodeCount: number, given: Options = {}): string | undefined {
+  const concept = findConcept(name);
+  return concept && `Here, ${name} is ${[concept.system, ...formatSettings({ ...concept.settings?.(nodeCount), ...given })].join(' ')}`;
+}
 
-/** If `name` is an idea, names the real system and settings that it started. */
-export function describeConcept(name: string, { system, options }: ClusterSetup): string | undefined {
-  return findConcept(name) && `Here, ${name} is ${[system.name, ...formatSettings(options)].join(' ')}`;
+/** If the refused part of a line names an idea, adds how to get it. */
+export function pointToConcept(problem: Problem, { verb, verbAt, words, options }: Statement, system: System): Problem {
+  const tokens = [{ ...verbAt, text: verb }, ...words, ...options.flatMap(({ name, value }) => [name, value])];
+  const idea = findConceptIn(tokens.filter(({ to }) => to > (problem.at?.from ?? 0)).map(({ text }) => text));
+  if (idea === undefined || (verb === 'use' && findConcept(words[0]?.text ?? '') !== undefined)) return problem;
+  const [setting] = verb === 'use' ? [] : formatSettings(findSettingNamedBy(system, verb, idea));
+  const pointer = setting === undefined ? `\`use ${idea}\` starts such a cluster` : `the setting is ${setting}`;
+  const remedy = problem.remedy === undefined ? pointer : `${pointer}; ${problem.remedy}`;
+  if (problem instanceof UnknownCommand) return new UnknownCommand(problem.what, remedy, verbAt);
+  return problem instanceof UnavailableCommand
+    ? new UnavailableCommand(problem.what, remedy, verbAt)
+    : new Problem(problem.what, remedy, problem.at);
 }

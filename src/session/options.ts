@@ -2,6 +2,7 @@ import { isProblem, Problem } from '../core/problem.ts';
 import { didYouMean } from '../core/suggest.ts';
 import { clipInput } from '../core/text.ts';
 import { parseDuration } from '../core/units.ts';
+import { formatValue } from '../lang/format.ts';
 import type { StatementOption } from '../lang/statement.ts';
 import { withAsciiDashes } from '../lang/unicode-characters.ts';
 import type { OptionSpec, Options, System } from '../systems/index.ts';
@@ -94,4 +95,18 @@ function parseTypedValue(spec: OptionSpec, kind: Exclude<OptionSpec['values'], r
 
 function rangeRemedy(spec: OptionSpec): string {
   return spec.range === undefined ? `for example: ${spec.name}=1` : `use a value from ${spec.range[0]} to ${spec.range[1]}`;
+}
+
+export const formatSettings = (settings: Options = {}): readonly string[] =>
+  Object.entries(settings).map(([name, value]) => `${name}=${formatValue(value)}`);
+
+/** The setting that a bare word stands for: one of an option's values, or the name of a switch. */
+export function findSettingNamedBy(system: System, verb: string, word: string): Options | undefined {
+  const isWord = (text: string): boolean => text.toLowerCase() === word.toLowerCase();
+  for (const { name, aliases = [], values, valueAliases = {} } of visibleOptionsOf(system, verb)) {
+    if (values === 'boolean' && [name, ...aliases].some(isWord)) return { [name]: 'true' };
+    const value = typeof values === 'string' ? undefined : [...values, ...Object.keys(valueAliases)].find(isWord);
+    if (value !== undefined) return { [name]: valueAliases[value] ?? value };
+  }
+  return undefined;
 }

@@ -1,4 +1,5 @@
 import { compareCodeUnits } from '../core/order.ts';
+import { CONCEPT_NAMES } from '../systems/concepts.ts';
 import { listAvailableSystems } from '../systems/index.ts';
 import type { SessionInternals } from './command.ts';
 import { visibleOptionsOf } from './options.ts';
@@ -43,9 +44,13 @@ function argumentCandidates(session: SessionInternals, verb: string, typed: stri
     return typeof spec.values === 'string' ? (spec.values === 'boolean' ? ['true', 'false'] : []) : spec.values;
   }
   const options = visibleOptionsOf(system, verb).map((option) => `${option.name}=`);
+  const clusters = [...listAvailableSystems().map((other) => other.name), ...CONCEPT_NAMES];
   switch (verb) {
+    case 'compare':
+    case 'pacelc':
+      return clusters;
     case 'use':
-      return [...listAvailableSystems().map((other) => other.name), ...options, 'seed=', 'net=', 'nodes=', 'leader=', 'boot='];
+      return [...clusters, ...options, 'seed=', 'net=', 'nodes=', 'leader=', 'boot='];
     case 'help':
       return ['all', 'script', 'workshop', ...allVerbs(session), ...listAvailableSystems().map((other) => other.name)];
     case 'expect':

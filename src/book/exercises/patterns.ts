@@ -65,13 +65,11 @@ const isNode = (word: string | undefined, session: SessionApi): boolean => sessi
 
 /** `read c` looks like a read at c, but it reads the key c. */
 export function explainNodeAsKey(
-  { rows, n, statement }: CommandReply,
+  { misreading, statement }: CommandReply,
   session: SessionApi,
   taught: readonly Statement[],
 ): readonly Block[] {
-  const key = rows.find((row) => row.n === n)?.key;
-  if (key === undefined || !isNode(key, session)) return [];
-  const wasWritten = session.operations().some((earlier) => earlier.id !== n && earlier.key === key && earlier.effect !== 'read');
-  const pattern = wasWritten ? undefined : patternFor(statement, session, taught);
+  const key = misreading?.nodeAsKey;
+  const pattern = key === undefined ? undefined : patternFor(statement, session, taught);
   return pattern === undefined ? [] : [textBlock([`That used ${key} as a key, not as a node; usage: `, styled(pattern, 'command')])];
 }

@@ -81,8 +81,11 @@ function* runPartition(context: CommandContext, groups: readonly (readonly WordT
   const sides = [...new Set(group.values())].sort(compareNumbers);
   const main = sides.reduce((largest, side) => (count(side) > count(largest) ? side : largest), sides[0] as number);
   for (const machineId of unnamed) if (machineId >= nodes) group.set(machineId, main);
+  // Naming one side may be meant to add to the earlier partition. Naming all sides cannot be.
+  const earlier = groups.length === 1 ? state.world.network.rules.find(({ kind }) => kind === 'partition') : undefined;
+  const replaced = earlier && context.session.commandTexts.get(earlier.command);
   addRules(context, [{ kind: 'partition', command: context.n, group, open: [] }], [...group.keys()], (rule) => rule.kind !== 'partition');
-  return networkResult(context);
+  return { ...networkResult(context), note: replaced && `This replaces \`${replaced}\`. For more sides, separate them with |.` };
 }
 
 export const partitionCommand: Command<readonly (readonly WordToken[])[]> = {

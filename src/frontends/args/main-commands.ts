@@ -1,6 +1,7 @@
 import { type Command, Option } from 'commander';
 import { isProblem } from '../../core/problem.ts';
 import { parseDuration, US_PER_MS } from '../../core/units.ts';
+import { describeConcept } from '../../session/concept-notes.ts';
 import type { SessionOptions } from '../../session/types.ts';
 import { LEARNER_SYSTEM } from '../../systems/index.ts';
 import { type ClusterArgs, parseClusterArgs } from '../cluster-options.ts';
@@ -37,7 +38,7 @@ export async function openTextbook(chapter: string | undefined, options: GlobalO
 
 function addClusterOptions(command: Command): Command {
   return command
-    .option('--system <name>', 'the system to start with (default: etcd)')
+    .option('--system <name>', 'the system or idea to start with (default: etcd)')
     .option('--nodes <names>', 'comma-separated node names (default: a,b,c)')
     .option('--seed <number>', 'random seed (default: 1)')
     .addOption(codeOption());
@@ -47,7 +48,11 @@ async function validateClusterArgs(args: ClusterArgs): Promise<SessionOptions | 
   const code = await loadCodeOption(args.code);
   if (code === false) return undefined;
   const options = parseClusterArgs(code === undefined ? args : { system: LEARNER_SYSTEM, ...args });
-  if (!isProblem(options)) return options;
+  if (!isProblem(options)) {
+    const note = describeConcept(options.system ?? '', options.nodes?.length ?? 3);
+    if (note !== undefined) process.stderr.write(`${note}\n`);
+    return options;
+  }
   process.stderr.write(formatErrorMessage(options));
   process.exitCode = EXIT_CODE.usage;
   return undefined;
@@ -124,12 +129,16 @@ export function addMainCommands(program: Command): void {
   addClusterOptions(program.command('repl'))
     .helpGroup(HELP_GROUP.learners)
     .description('start an interactive prompt on a simulated cluster')
+    .argument('[system]', 'short for --system: a system, or an idea such as ap or sync')
     .option('--no-picture', 'do not draw the cluster above the prompt')
     .addHelpText(
       'after',
-      '\nExamples:\n  cap-tutor repl\n  cap-tutor repl --system cassandra --nodes a,b,c,d,e\n  echo "read x" | cap-tutor repl\n',
+      '\nExamples:\n  cap-tutor repl\n  cap-tutor repl ap\n  cap-tutor repl --system cassandra --nodes a,b,c,d,e\n  echo "read x" | cap-tutor repl\n',
     )
-    .action((_: object, command: Command) => startRepl(command.optsWithGlobals()));
+    .action(async (system: string | undefined, own: ClusterArgs, command: Command) => {
+      if (system !== undefined && own.system !== undefined) reportUsageError('the system is given twice; remove --system');
+      else await startRepl({ ...command.optsWithGlobals(), ...(system === undefined ? {} : { system }) });
+    });
 }
 
 export function addRunCommand(program: Command): void {

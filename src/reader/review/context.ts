@@ -6,6 +6,7 @@ import type { CommandLine, PageBlock } from '../../book/types.ts';
 import { commandNamed } from '../../commands/index.ts';
 import { assertDefined } from '../../core/unreachable.ts';
 import { textWithAmpersand } from '../../lang/format.ts';
+import { systemNameFor } from '../../systems/concepts.ts';
 import { findSystemInfo } from '../../systems/index.ts';
 
 /**
@@ -51,7 +52,7 @@ const hasEmphasis = (nodes: readonly ProseNode[]): boolean => descendantsOf(node
 function describeSetup(setup: readonly CommandLine[]): readonly ProseNode[] {
   const all = statementsOf(setup);
   const use = all.findLast(({ verb }) => verb === 'use');
-  const system = findSystemInfo(use?.words[0]?.text ?? '');
+  const system = findSystemInfo(systemNameFor(use?.words[0]?.text ?? ''));
   const sinceUse = use === undefined ? all : all.slice(all.lastIndexOf(use));
   const changes = sinceUse.filter(({ verb }) => commandNamed(verb)?.changes !== 'view' && system?.viewVerbs?.includes(verb) !== true);
   if (changes.length === 0) return [];

@@ -212,6 +212,7 @@ const rest = ['rest'];
 export const operations: readonly OperationSpec[] = [
   {
     verb: 'apply',
+    typeNames: resourceTypes.flatMap(({ names }) => names),
     kind: 'merge',
     params: rest,
     registerTemplate: 'apply {key} image={value}',

@@ -49,6 +49,12 @@ export const options: readonly OptionSpec[] = [
     on: ['use', 'config'],
     values: 'text',
     default: '',
+    suggestForUnknownNode(value, nodes) {
+      const standbys = parseStandbyNames(value, nodes);
+      if (isProblem(standbys) || standbys.unknown.length === 0 || standbys.members.length > 0) return undefined;
+      const count = /^all$/i.test(value) ? nodes.length - 1 : Number(value) || 1;
+      return /^(none|off|0)$/i.test(value) || count === 0 ? '' : `ANY ${count} (*)`;
+    },
     help: 'the standbys that a commit waits for: "FIRST 1 (b, c)", "ANY 1 (b, c)", "b, c" (the same as FIRST 1), or "" for none',
   },
   {
