@@ -16,11 +16,12 @@ export function pointToConcept(problem: Problem, { verb, verbAt, words, options 
   const tokens = [{ ...verbAt, text: verb }, ...words, ...options.flatMap(({ name, value }) => [name, value])];
   const idea = findConceptIn(tokens.filter(({ to }) => to > (problem.at?.from ?? 0)).map(({ text }) => text));
   if (idea === undefined || (verb === 'use' && findConcept(words[0]?.text ?? '') !== undefined)) return problem;
-  const [setting] = verb === 'use' ? [] : formatSettings(findSettingNamedBy(system, verb, idea));
+  const spellings = verb === 'use' ? [] : (findConcept(idea)?.names ?? []);
+  const [setting] = spellings.flatMap((name) => formatSettings(findSettingNamedBy(system, verb, name)));
   const pointer = setting === undefined ? `\`use ${idea}\` starts such a cluster` : `the setting is ${setting}`;
-  const remedy = problem.remedy === undefined ? pointer : `${pointer}; ${problem.remedy}`;
+  const remedy = problem.remedy === undefined || problem.hasExample || verb === 'use' ? pointer : `${pointer}; ${problem.remedy}`;
   if (problem instanceof UnknownCommand) return new UnknownCommand(problem.what, remedy, verbAt);
   return problem instanceof UnavailableCommand
-    ? new UnavailableCommand(problem.what, remedy, verbAt)
+    ? new UnavailableCommand(problem.what, `${problem.remedy}; ${pointer}`, verbAt)
     : new Problem(problem.what, remedy, problem.at);
 }

@@ -81,9 +81,9 @@ function* runPartition(context: CommandContext, groups: readonly (readonly WordT
   const sides = [...new Set(group.values())].sort(compareNumbers);
   const main = sides.reduce((largest, side) => (count(side) > count(largest) ? side : largest), sides[0] as number);
   for (const machineId of unnamed) if (machineId >= nodes) group.set(machineId, main);
-  // Naming one side may be meant to add to the earlier partition. Naming all sides cannot be.
-  const earlier = groups.length === 1 ? state.world.network.rules.find(({ kind }) => kind === 'partition') : undefined;
-  const replaced = earlier && context.session.commandTexts.get(earlier.command);
+  // Two partitions in a row were probably meant to add up, unless the second names all its sides.
+  const previous = context.needsOutput && groups.length === 1 ? context.session.head?.statement : undefined;
+  const replaced = previous?.verb === 'partition' ? previous.text : undefined;
   addRules(context, [{ kind: 'partition', command: context.n, group, open: [] }], [...group.keys()], (rule) => rule.kind !== 'partition');
   return { ...networkResult(context), note: replaced && `This replaces \`${replaced}\`. For more sides, separate them with |.` };
 }
