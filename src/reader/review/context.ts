@@ -6,8 +6,7 @@ import type { CommandLine, PageBlock } from '../../book/types.ts';
 import { commandNamed } from '../../commands/index.ts';
 import { assertDefined } from '../../core/unreachable.ts';
 import { textWithAmpersand } from '../../lang/format.ts';
-import { systemNameFor } from '../../systems/concepts.ts';
-import { findSystemInfo } from '../../systems/index.ts';
+import { findSystemInfo, systemNameFor } from '../../systems/index.ts';
 
 /**
  * The text above the question in `blocks[index]` when it is repeated: its recap, or else its lead-in
