@@ -2,6 +2,7 @@ import { Command, CommanderError } from 'commander';
 import manifest from '../package.json' with { type: 'json' };
 import { didYouMean } from './core/suggest.ts';
 import { sanitizeForTerminal } from './core/text.ts';
+import { addExamplesToErrors } from './frontends/args/argument-errors.ts';
 import { addAuthorCommand, addBookCommands } from './frontends/args/book-commands.ts';
 import { addCheckCommand } from './frontends/args/check.ts';
 import { addCompareCommand } from './frontends/args/compare.ts';
@@ -81,6 +82,7 @@ function buildProgram(): Command {
   addPacelcCommand(program);
   addReproduceCommand(program);
   addHelpCommand(program);
+  addExamplesToErrors(program);
   // Set after the subcommands exist so that they do not inherit it. An excess argument here is an
   // unknown command.
   program.allowExcessArguments().action(async (options: GlobalOptions) => {

@@ -21,5 +21,6 @@ export { runPacelcCommand } from './pacelc.ts';
 export { printQuestions, printSkills } from './practice.ts';
 export { runRepl } from './repl/repl.ts';
 export { runReproduceCommand } from './reproduce/reproduce.ts';
+export { formatAdvice } from './run/advice.ts';
 export { exportProgress, importProgressFile } from './transfer-progress.ts';
 export { runVerifyCommand } from './verify/verify.ts';

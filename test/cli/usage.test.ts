@@ -62,6 +62,29 @@ describe('invalid arguments', () => {
   });
 });
 
+describe('a refusal leads on', () => {
+  it.each([
+    [['run'], 'run split.cap'],
+    [['author', 'new'], 'author new talk.md'],
+    [['export'], 'export -o book.html'],
+    [['chapters', '1'], 'chapters'],
+  ])('%j gets an example', (args, example) => {
+    expect(workspace.run(args).stderr).toContain(`  for example: cap-tutor ${example}\n`);
+  });
+
+  it.each([
+    ['crash leader', 'crash a'],
+    ['use etcd p q r\nisolate the leader', 'partition p'],
+    ['partition a,b c', undefined],
+    ["use postgres\nconfig synchronous_standby_names = 'FIRST 2 b, c'", undefined],
+  ])('run advises only a valid line for %j', (script, advice) => {
+    for (const file of ['-', workspace.writeFile('advice.cap', script)]) {
+      const { stderr, code } = workspace.run(['run', file], script);
+      expect([/Try: (.*)/.exec(stderr)?.[1], code]).toEqual([advice, 2]);
+    }
+  });
+});
+
 describe('cap-tutor author', () => {
   it('prints the guide and reports a failed expectation with its line', () => {
     const guide = workspace.run(['author']);

@@ -1,7 +1,7 @@
 import type { MachineId } from '../../core/ids.ts';
 import { compareNumbers } from '../../core/order.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
-import { formatDuration } from '../../core/units.ts';
+import { formatDuration, parseDuration } from '../../core/units.ts';
 import { ArgumentReader, sourceSpanOf } from '../../lang/argument-reader.ts';
 import type { Statement, WordToken } from '../../lang/statement.ts';
 import { partitionSidesOf } from '../../session/cluster-overview.ts';
@@ -49,7 +49,7 @@ function parseGroups(statement: Statement): readonly (readonly WordToken[])[] | 
   if (problem !== undefined) return problem;
   if (groups.some((group) => group.length === 0)) {
     const empty = groups.length === 1 ? 'partition needs the nodes of one side' : 'one side of this partition is empty';
-    return new Problem(empty, 'for example: partition a b, or partition a | b c', statement.place);
+    return new Problem(empty, { before: 'for example: ', example: 'partition a b, or partition a | b c' }, statement.place);
   }
   return groups;
 }
@@ -67,11 +67,14 @@ function* runPartition(context: CommandContext, groups: readonly (readonly WordT
   const nodes = state.servers.length;
   const rest = unnamed.filter((machineId) => machineId < nodes);
   if (rest.length === 0 && groups.length === 1) {
+    // In `partition a,b c`, the space separates the sides.
+    const typed = context.statement.words.map(({ text }) => text);
+    const meant = typed.length > 1 && typed.some((text) => /.,./.test(text)) ? typed : [state.servers[0], state.servers.slice(1).join(' ')];
     return new Problem(
       'the other side of this partition would be empty',
-      state.nodes.length === 1
+      nodes === 1
         ? `a single node can only be separated from its clients: partition ${state.currentClient}`
-        : `leave a node out, or name both sides: partition ${state.nodes[0]} | …`,
+        : `leave a node out, or name both sides: partition ${meant.join(' | ').replaceAll(',', ' ')}`,
       context.statement.place,
     );
   }
@@ -249,6 +252,8 @@ export const delayCommand: Command<DelayArgs> = {
     const reader = new ArgumentReader(statement, 'delay a b 50ms');
     const link = parseLink(reader);
     if (isProblem(link)) return link;
+    if (reader.remaining === 0 && !isProblem(parseDuration(link.to.text)))
+      return new Problem('delay needs two nodes', { before: 'for example: ', example: `delay a b ${link.to.text}` }, sourceSpanOf(link.to));
     const us = reader.duration();
     return isProblem(us) ? us : (rejectExtraArguments(reader) ?? { us, ...link });
   },

@@ -71,11 +71,13 @@ export function addAuthorCommand(program: Command): void {
     .command('new')
     .description('write a starter workshop')
     .argument('<file>', 'a new .md or .cap file')
+    .addHelpText('after', '\nExamples:\n  cap-tutor author new talk.md\n')
     .action(async (file: string) => {
       process.exitCode = (await import('../lazy-commands.ts')).createLesson(file);
     });
   author
     .command('check')
+    .addHelpText('after', '\nExamples:\n  cap-tutor author check talk.md\n')
     .description('run every block and exercise in the chapters and report any failures')
     .argument('<chapter...>', 'files, or numbers of built-in chapters')
     .option('--seeds <number>', 'number of seeds to test (default: 3)')

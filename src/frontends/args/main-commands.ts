@@ -86,7 +86,15 @@ async function runScripts(args: readonly string[], options: RunArgs): Promise<vo
   const echo = options.echo ?? process.stdout.isTTY === true;
   const limit = limitUs === undefined ? {} : { limitMs: limitUs / US_PER_MS };
   const scripts = await expandPatterns(args);
-  process.exitCode = await runScriptFiles({ scripts, format, echo, ascii: options.ascii === true, session, ...limit });
+  process.exitCode = await runScriptFiles({
+    loadAdvice: loadLazyCommands,
+    scripts,
+    format,
+    echo,
+    ascii: options.ascii === true,
+    session,
+    ...limit,
+  });
 }
 
 async function startRepl(options: ClusterArgs & GlobalOptions & { readonly picture: boolean }): Promise<void> {

@@ -50,7 +50,7 @@ export async function parseScript(
       return { statements: [], problems: [{ problem: new Problem('`run` takes a script, but this file is Markdown', remedy), origin }] };
     }
     if (isProblem(parsed) && problems.length === MAX_PARSE_ERRORS)
-      return { statements: [], problems: [...problems, { problem: TOO_MANY_ERRORS, origin }] };
+      return { statements, problems: [...problems, { problem: TOO_MANY_ERRORS, origin }] };
     if (isProblem(parsed)) problems.push({ problem: parsed, origin });
     else pushAll(statements, locateStatements(parsed, origin));
   }

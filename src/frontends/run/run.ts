@@ -2,6 +2,7 @@ import { fstatSync } from 'node:fs';
 import { listCommands, openSessionWith } from '../../commands/command-table.ts';
 import { isProblem, Problem, type SourceSpan } from '../../core/problem.ts';
 import { formatDuration, US_PER_MS } from '../../core/units.ts';
+import { originalTextOf, type Statement } from '../../lang/statement.ts';
 import { checkScriptVersion } from '../../session/script.ts';
 import type { CommandReply, SessionApi, SessionOptions } from '../../session/types.ts';
 import { loadSystems } from '../../systems/index.ts';
@@ -36,6 +37,8 @@ export interface RunOptions {
   readonly limitMs?: number;
   /** The validated system, nodes and seed. */
   readonly session: SessionOptions;
+  /** Called only after an error, because advice needs every command and system. */
+  loadAdvice(): Promise<typeof import('./advice.ts')>;
 }
 
 /** Implements `cap-tutor run`. Returns the exit code. */
@@ -122,10 +125,14 @@ class ScriptRunner {
       this.deadlineMs = performance.now() + (this.options.limitMs ?? Number.POSITIVE_INFINITY);
       prepared.push({ file, ...(await this.openScript(file, text)), remainingMs: this.deadlineMs - performance.now() });
     }
-    for (const { file, parsed } of prepared) {
+    for (const { file, parsed, session } of prepared) {
       if (parsed === undefined || parsed.problems.length === 0) continue;
       this.reporter.begin(file, this.options.scripts.length > 1);
-      for (const { problem, origin } of parsed.problems) this.reportLineError(problem, origin);
+      for (const { problem, origin } of parsed.problems) {
+        this.reportLineError(problem, origin);
+        const earlier = parsed.statements.flatMap((other) => (other.origin.line < origin.line ? (other.statement ?? []) : []));
+        await this.printAdvice(origin.source, problem, session, earlier);
+      }
       this.reporter.end(undefined);
     }
     return this.exitCodes.size > 0 ? undefined : prepared;
@@ -203,6 +210,7 @@ class ScriptRunner {
         return 'interrupted';
       }
       this.reportReply(reply, origin);
+      if (reply.problem !== undefined) await this.printAdvice(originalTextOf(statement), reply.problem, session);
       await waitForDrain(process.stdout);
       if (reply.quit === true) return 'quit';
     }
@@ -240,8 +248,10 @@ class ScriptRunner {
         }
         await loadSystems(source);
         const statements = session.parse(source, { system: session.system }, { file: '-', line });
-        if (isProblem(statements)) this.reportLineError(statements, origin);
-        else {
+        if (isProblem(statements)) {
+          this.reportLineError(statements, origin);
+          await this.printAdvice(source, statements, session);
+        } else {
           const stopped = await this.runStatements(session, locateStatements(statements, origin));
           if (stopped !== undefined) return stopped;
         }
@@ -285,6 +295,11 @@ class ScriptRunner {
     process.stderr.write(formatDiagnostic(problem, origin));
     this.reporter.refused(problem, origin);
     this.recordExitCode(code);
+  }
+
+  private async printAdvice(line: string, problem: Problem, session: SessionApi, earlier: readonly Statement[] = []): Promise<void> {
+    const { formatAdvice } = await this.options.loadAdvice();
+    process.stderr.write(formatAdvice(line, problem, session, earlier));
   }
 
   private reportFileError(problem: Problem, file = '-'): void {

@@ -11,7 +11,7 @@ import { CLIENT_PREFIX } from './parse-line.ts';
 import { type Caller, translateCommand } from './translate.ts';
 
 const TOOL_PROMPT = /^\w+> +/;
-const AT_NODE = /(?:\s|(?<=\bget [\w./:-]{1,256}))@([\w./-]+)$/i;
+const AT_NODE = /(?:\s|(?<=\bget [\w./:-]{1,256}|\b(?:show|start|stop|reset) [\w\\ ]{1,64}|\)))@([\w./-]+)$/i;
 
 /** Resolves a statement as a command of our language or, failing that, of a real tool. */
 export function resolveWithTools(

@@ -55,7 +55,7 @@ export const options: readonly OptionSpec[] = [
       const count = /^all$/i.test(value) ? nodes.length - 1 : Number(value) || 1;
       return /^(none|off|0)$/i.test(value) || count === 0 ? '' : `ANY ${count} (*)`;
     },
-    help: 'the standbys that a commit waits for: "FIRST 1 (b, c)", "ANY 1 (b, c)", "b, c" (the same as FIRST 1), or "" for none',
+    help: 'the standbys that a commit waits for: "FIRST 1 (b, c)", "ANY 2 (b, c)", "b, c" (the same as FIRST 1), or "" for none',
   },
   {
     name: 'wal_sender_timeout',

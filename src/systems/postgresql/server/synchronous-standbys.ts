@@ -13,7 +13,7 @@ export interface SyncStandbyConfig {
 }
 
 const TOKEN = /\s*("(?:[^"]|"")*"|[A-Za-z_\u0080-\uffff][\w$\u0080-\uffff]*|\d+|\*|[(),]|\S)/y;
-const SYNTAX_HINT = 'for example, synchronous_standby_names="FIRST 1 (b, c)", "ANY 1 (b, c)" or "b, c" (the same as FIRST 1)';
+const SYNTAX_HINT = 'for example, synchronous_standby_names="FIRST 1 (b, c)", "ANY 2 (b, c)" or "b, c" (the same as FIRST 1)';
 
 function tokenize(text: string): string[] {
   const tokens: string[] = [];

@@ -1,0 +1,124 @@
+import { likelyTypoOf } from '../../core/suggest.ts';
+import { clipInput } from '../../core/text.ts';
+import type { CommandContext } from '../../session/command.ts';
+import type { SessionState } from '../../session/state.ts';
+import { displayValue } from '../../view/operation-result.ts';
+import type { ResultRecord } from '../../view/view-model.ts';
+import type { Assertion, AssertionResult } from './assertions.ts';
+
+// Notes on valid assertions that probably test something other than what was meant. They never change a verdict.
+
+const KEYWORDS = ['fail', 'unknown', 'stale', 'fresh', 'none', 'error', 'converged'];
+
+/** The keys and values of the operations before command `next`. */
+interface UsedWords {
+  readonly keys: Set<string>;
+  readonly values: Set<string>;
+  next: number;
+}
+
+/** Extended as commands run, so that a long script stays linear. Time travel replaces the state. */
+const usedWordsCache = new WeakMap<SessionState, UsedWords>();
+
+function usedWords({ state, n }: CommandContext): UsedWords {
+  const used: UsedWords = usedWordsCache.get(state) ?? {
+    keys: new Set(),
+    values: new Set(),
+    next: state.calls.map.keys().next().value ?? n,
+  };
+  usedWordsCache.set(state, used);
+  for (; used.next < n; used.next++) {
+    const call = state.calls.get(used.next);
+    if (call === undefined) continue;
+    if (call.key !== undefined) used.keys.add(call.key);
+    for (const value of [call.value, call.expected, state.results.get(used.next)?.value])
+      if (typeof value === 'string') used.values.add(value);
+  }
+  return used;
+}
+
+/** Describes a word that is not among the `known` ones of its kind. */
+export function noteUnused(word: string, kind: string, known: Iterable<string>, advice = ''): string {
+  const nearest = likelyTypoOf(word.toLowerCase(), known);
+  const remedy = nearest === undefined ? advice : `Did you mean ${clipInput(nearest)}?`;
+  return `"${clipInput(word)}" was read as a ${kind}, but no operation has used it. ${remedy}`.trimEnd();
+}
+
+export function noteUnusedKey(context: CommandContext, key: string): string | undefined {
+  const { keys } = usedWords(context);
+  return keys.has(key) || keys.has(context.state.system.canonicalKey?.(key) ?? key) ? undefined : noteUnused(key, 'key', keys);
+}
+
+/** A number may be computed, and quotes say that a value is meant. */
+export function noteUnusedValue(
+  context: CommandContext,
+  word: string | null,
+  isNegated: boolean,
+  record?: ResultRecord,
+): string | undefined {
+  if (word === null || !/^\p{L}[\p{L}_-]*$/u.test(word)) return undefined;
+  const { values } = usedWords(context);
+  if (values.has(word) || context.statement.words.some(({ text, quoted }) => quoted && text === word)) return undefined;
+  const advice = suggestKeyword(word.toLowerCase()) ?? (record && suggestFromResult(record));
+  // A failure already shows the value that was found.
+  return advice === undefined && !isNegated ? undefined : noteUnused(word, 'value', values, advice ?? '`help expect` lists the keywords.');
+}
+
+function suggestKeyword(word: string): string | undefined {
+  if (/\blos[est]\b/.test(word)) return 'To test for loss: `expect some write lost`, or `expect not some write lost`.';
+  const keyword = KEYWORDS.find((known) => word.startsWith(known)) ?? likelyTypoOf(word, KEYWORDS);
+  return keyword && `The keyword is used as in \`expect ${keyword}\`.`;
+}
+
+function suggestFromResult({ outcome, answered, stale, value }: ResultRecord): string | undefined {
+  if (answered !== true) return `If you mean the outcome, write \`${outcome}\`.`;
+  if (Array.isArray(value) && value.length > 1) return 'For several values, write `siblings` and list them.';
+  if (stale === true) return 'For this result, write `stale`.';
+  return value === null ? 'For no value, write `none`.' : undefined;
+}
+
+/** `result` is that of the assertion without the `not` before it. */
+export function noteMisreading(
+  context: CommandContext,
+  assertion: Assertion,
+  result: AssertionResult,
+  isNegated: boolean,
+): string | undefined {
+  const { holds, inapplicable, record, stored } = result;
+  if (assertion.kind === 'not')
+    return noteMisreading(context, assertion.assertion, { ...result, holds: !holds && !inapplicable }, !isNegated);
+  if (holds) return undefined;
+  switch (assertion.kind) {
+    case 'value':
+      return noteUnusedValue(context, assertion.value, isNegated, record);
+    case 'siblings':
+      return assertion.values.map((value) => noteUnusedValue(context, value, isNegated)).find(Boolean);
+    case 'holds':
+      if (Array.isArray(stored) && stored.flat().includes(assertion.value))
+        return `One item never equals a whole set or list. To match it, write \`= ${displayValue(stored)}\`.`;
+      return (stored === null ? noteUnusedKey(context, assertion.key) : undefined) ?? noteUnusedValue(context, assertion.value, isNegated);
+    case 'outcome':
+      if (assertion.outcome !== 'fail' || record?.outcome !== 'unknown') return undefined;
+      return '`fail` means that it certainly had no effect, but this outcome is `unknown`. `not ok` covers both, and `ok` excludes both.';
+    case 'error': {
+      const { part } = assertion;
+      if (record?.error === undefined || !isNegated) return undefined;
+      const quotesAnotherError = part.includes(' ') && !record.error.toLowerCase().includes(part.toLowerCase());
+      if (quotesAnotherError) return undefined;
+      return `"${clipInput(part)}" was read as exact text, which "${clipInput(record.error, 100)}" lacks. \`error\` alone means any error.`;
+    }
+    case 'row':
+      return noteMisspeltCell(assertion.cells, record?.table?.flatMap((row) => Object.values(row).map(String)) ?? []);
+    default:
+      return undefined;
+  }
+}
+
+/** Numbered names, such as `shop-1` and `shop-2`, are alike without being misspelt. */
+function noteMisspeltCell(expected: readonly string[], cells: readonly string[]): string | undefined {
+  for (const word of expected.filter((cell) => !cells.includes(cell) && !/\d/.test(cell))) {
+    const similar = cells.find((cell) => likelyTypoOf(word.toLowerCase(), [cell.toLowerCase()]));
+    if (similar !== undefined) return `"${clipInput(word)}" was read as the exact text of a cell. Did you mean ${clipInput(similar)}?`;
+  }
+  return undefined;
+}
