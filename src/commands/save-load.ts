@@ -43,10 +43,13 @@ function parseSaveArgs(statement: Statement): SaveArgs | Problem {
 /** Extensions that suggest a format other than a script. */
 const OTHER_FORMAT = /\.(?:html?|md|markdown|cast|svg|png|gif|jpe?g|mp4|webm|pdf|pptx?|docx?|jsonl?|edn|csv|xml|ya?ml|sh|[cm]?[jt]s)$/i;
 
-function formatNote(path: string): readonly Block[] {
+function describeScript(path: string): Block {
   const extension = OTHER_FORMAT.exec(path)?.[0];
-  if (extension === undefined) return [];
-  return [textBlock([`The file is a cap-tutor script: save does not convert to ${extension}. Scripts usually end in .cap.`])];
+  if (extension !== undefined)
+    return textBlock([`The file is a cap-tutor script: save does not convert to ${extension}. Scripts usually end in .cap.`]);
+  // Quoting differs between shells.
+  const file = /^[\w./][\w./-]{0,59}$/.test(path) ? path : 'FILE';
+  return textBlock(['In the shell: ', styled(`cap-tutor run ${file}`, 'command'), ' or ', styled(`cap-tutor present ${file}`, 'command')]);
 }
 
 export const saveCommand: Command<SaveArgs> = {
@@ -59,7 +62,7 @@ export const saveCommand: Command<SaveArgs> = {
         'scripts, it replaces any file, after copying different content to tour.cap.bak (then .bak.2, .bak.3 and so on).',
     ]),
     textBlock([
-      'The script holds every use, comment, view and expect, but no refused or undone commands and no other timelines. A failed expect ' +
+      'The script holds every use, comment, view and expect, but no help, refused or undone commands or other timelines. A failed expect ' +
         'becomes a comment. Numbers, as in cancel 4, are adjusted to match. In the book or a presentation, it holds the scene so far ' +
         'and the lines that you typed.',
     ]),
@@ -78,7 +81,7 @@ export const saveCommand: Command<SaveArgs> = {
     const written = files.write(path, context.session.recording(), force ?? inScript);
     if (isProblem(written)) return written;
     const backupNote = written.backup === undefined ? '' : `; its previous content is in the backup ${written.backup}`;
-    return { blocks: [textBlock([`saved ${clipInput(path, 60)}${backupNote}`]), ...formatNote(path)], row: written };
+    return { blocks: [textBlock([`saved ${clipInput(path, 60)}${backupNote}`]), describeScript(path)], row: written };
   }),
 };
 

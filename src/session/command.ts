@@ -38,13 +38,13 @@ export interface Command<A = unknown> {
    * read-only. `travel`: moves along the timeline (undo, rewind).
    */
   readonly changes: 'world' | 'view' | 'travel';
-  /** Set on a command that only shows documentation, and so says nothing about the cluster. */
+  /** Set on a command that only shows documentation, and so says nothing about the cluster. `save` leaves it out. */
   readonly isReference?: true;
   /** True if a statement shows no data, role or result, and changes none, so that it cannot give away an answer. */
   readonly revealsNothing?: (statement: Statement) => boolean;
   /** Set on a command of the `faults` group that ends a fault. */
   readonly repairs?: true;
-  /** False if `save` leaves the command out, because it manages files or selects a timeline. */
+  /** False if `save` leaves the command out, because it manages files, lists options or selects a timeline. */
   readonly recorded?: false;
   parse(statement: Statement, scope: CommandScope): A | Problem;
   /**
