@@ -80,7 +80,7 @@ describe('the picture above the prompt', () => {
     await term.waitForText('x=apple');
     term.send(keys.ctrl('u'));
     await term.waitForTextGone('zzz');
-    expect((await quit(term)).split('\n').slice(1, 4)).toEqual([
+    expect((await quit(term)).split('\n').slice(2, 5)).toEqual([
       'etcd 0 s> set x apple',
       expect.stringContaining('✓ ok'),
       expect.stringMatching(/ms> ?$/),
@@ -119,6 +119,15 @@ describe('the picture above the prompt', () => {
     expect(term.scrollback()).toMatch(/\(command\s+1\)/);
     expect(term.screen()).not.toContain('┌ a');
     term.send('picture on\r');
+    await term.waitForText('┌ a');
+  });
+
+  it.each(['help', 'systems', 'use redis; help failover', 'help script'])('leaves the answer to %s on the screen', async (line) => {
+    const term = await startRepl({}, ['--system', 'postgresql']);
+    term.send(`${line}\r# end`);
+    await term.waitForText('> # end');
+    expect(term.screen()).toContain(`> ${line}\n`);
+    term.send('\r');
     await term.waitForText('┌ a');
   });
 

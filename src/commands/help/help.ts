@@ -14,6 +14,7 @@ import { noArgumentsParser } from '../arguments.ts';
 import { renderModelHelp } from './consistency-models.ts';
 import { type HelpTopic, parseHelpTopic, renderGlossaryEntry } from './glossary.ts';
 import { HELP_GUIDES, type HelpGuide } from './guides.ts';
+import { listStarterExamples } from './starter.ts';
 
 const GROUPS: readonly (readonly [Command['group'], string])[] = [
   ['data', 'Reading and writing'],
@@ -24,42 +25,15 @@ const GROUPS: readonly (readonly [Command['group'], string])[] = [
   ['session', 'Session'],
 ];
 
-/** The commands a beginner needs, as runnable examples. */
-const STARTER_COMMANDS: readonly (readonly [example: string, description: string])[] = [
-  ['set x apple', 'write the value apple to the key x'],
-  ['read x@c', 'read x from node c; without @c, from your default node'],
-  ['partition c', 'isolate c from the other nodes'],
-  ['heal', 'remove all network faults'],
-  ['crash a', 'stop node a; restart a starts it again'],
-  ['wait 2s', 'advance simulated time by two seconds'],
-  ['show', 'show the role and data of each node'],
-  ['state c', 'show the details of one node, such as its versions or term'],
-  ['why', 'explain the last result and what would change it'],
-  ['systems', 'list the systems that can be simulated'],
-  ['use cassandra', 'start a new cluster of that system'],
-  ['compare redis', 'replay your commands on another system, side by side'],
-  ['undo', 'undo the last command'],
-];
-
 function twoColumns(rows: readonly (readonly Line[])[]): Block {
   const left = { title: '', align: 'left' } as const;
   return { kind: 'table', columns: [left, left], rows };
 }
 
-function starterHelp({ state }: CommandContext): CommandResult {
-  // If the system has no `set` or `read`, list its own first operations instead.
-  const known = STARTER_COMMANDS.filter(([example], i) => i > 1 || state.system.verbs.includes(example.split(' ')[0] ?? ''));
-  const systemExamples = state.system.operations
-    .slice(0, STARTER_COMMANDS.length - known.length)
-    .map((op) => [op.example, op.help] as const);
-  const rows = [...systemExamples, ...known].map(([example, description]): Line[] => [['  ', styled(example, 'command')], [description]]);
-  return {
-    blocks: [
-      twoColumns(rows),
-      textBlock(['help all', styled(' lists every command · ', 'dim'), 'help partition', styled(' explains one', 'dim')]),
-      textBlock(['glossary quorum', styled(' defines a term · ', 'dim'), 'help book', styled(" lists the book's commands", 'dim')]),
-    ],
-  };
+function starterHelp({ session }: CommandContext): CommandResult {
+  const rows = listStarterExamples(session).map(([example, description]): Line[] => [['  ', styled(example, 'command')], [description]]);
+  const more = ['help all', styled(' lists every command · see also ', 'dim'), 'help delay, help book, glossary'];
+  return { blocks: [twoColumns(rows), textBlock(more)] };
 }
 
 function fullHelp(context: CommandContext): CommandResult {
@@ -303,15 +277,7 @@ export const systemsCommand: Command<null> = {
 };
 
 function renderSystemTable(): Block {
-  return {
-    kind: 'table',
-    columns: [
-      { title: 'system', align: 'left' },
-      { title: 'version', align: 'left' },
-      { title: '', align: 'left' },
-    ],
-    rows: listAvailableSystems().map((system) => [[styled(system.name, 'strong')], [system.version], [system.tagline]]),
-  };
+  return twoColumns(listAvailableSystems().map(({ name, tagline }) => [[styled(name, 'strong')], [tagline]]));
 }
 
 export const optionsCommand: Command<null> = {
@@ -322,6 +288,7 @@ export const optionsCommand: Command<null> = {
   group: 'session',
   changes: 'view',
   revealsNothing: () => true,
+  recorded: false,
   parse: noArgumentsParser('options'),
   run: synchronousCommand((context: CommandContext) => {
     const { state } = context;

@@ -1,3 +1,4 @@
+import { suggestFirstLine } from '../../commands/help/starter.ts';
 import { openSession } from '../../commands/index.ts';
 import { describeUnclear, FREE_PROMPT_GUIDANCE, renderAdvice, renderDefinitions, renderGuidance } from '../../commands/prompt/interpret.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
@@ -41,6 +42,8 @@ export class ReplDriver {
   readonly ascii: boolean;
   private readonly history = new CommandHistoryWriter();
   private picture: PictureMode;
+  /** The rows taken by the last input line with its output, and by its last command alone. */
+  private printedRows = { line: 0, command: 0 };
   private historyWarning: string | undefined;
   private memory: MemoryGuard | undefined;
   private readonly session: SessionApi;
@@ -69,7 +72,12 @@ export class ReplDriver {
 
   /** Starts with a blank row, which separates the picture from the last output. */
   drawPicture(): readonly Line[] {
-    const lines = this.picture === 'on' ? drawLivePicture(this.session, process.stdout.columns || 80, process.stdout.rows || 24) : [];
+    if (this.picture !== 'on') return [];
+    const rows = process.stdout.rows || 24;
+    const { line, command } = this.printedRows;
+    const answerRows = line <= rows ? line : command;
+    // The blank row and the prompt take two.
+    const lines = drawLivePicture(this.session, process.stdout.columns || 80, rows, rows - answerRows - 2);
     return lines.length === 0 ? [] : [[], ...lines];
   }
 
@@ -85,6 +93,7 @@ export class ReplDriver {
         styled('help', 'command'),
         ' lists the commands, Tab completes, Ctrl-D exits.',
       ]),
+      textBlock(['Try: ', styled(suggestFirstLine(this.session), 'command')]),
     ]);
   }
 
@@ -121,6 +130,7 @@ export class ReplDriver {
   async runLine(source: string, isTyped: boolean = true): Promise<boolean> {
     this.interrupted = false;
     this.play = undefined;
+    if (isTyped) this.printedRows = { line: 1, command: 0 };
     if (this.runPictureCommand(source)) return false;
     const statements = this.session.parse(source);
     if (isProblem(statements)) {
@@ -139,6 +149,7 @@ export class ReplDriver {
           if (this.memory?.problem !== undefined) this.print(problemBlocks(this.memory.problem, source));
           return false;
         }
+        this.printedRows.command = 0;
         this.print(reply.blocks);
         const listsCommands = statement.verb === 'help' && statement.words.every(({ text }) => text === 'all');
         if (listsCommands && this.picture !== 'unavailable') this.print([PICTURE_HELP]);
@@ -187,6 +198,9 @@ export class ReplDriver {
   }
 
   private print(blocks: readonly Block[]): void {
-    for (const line of render(blocks, renderOptionsFor(process.stdout, this.ascii))) process.stdout.write(`${line}\n`);
+    const lines = render(blocks, renderOptionsFor(process.stdout, this.ascii));
+    for (const line of lines) process.stdout.write(`${line}\n`);
+    this.printedRows.line += lines.length;
+    this.printedRows.command += lines.length;
   }
 }

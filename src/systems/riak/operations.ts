@@ -95,7 +95,7 @@ function validateBucketType(
   if (datatype !== undefined && type !== undefined && type !== datatype)
     return new Problem(
       `Operation type is \`${type}\` but  bucket type is \`${datatype}\`.`,
-      `${verb} needs a different bucket type: use riak datatype=${type}`,
+      `${USAGE_HINTS[datatype]} (${verb} needs a bucket with datatype=${type})`,
     );
   if (kind === 'count' && !allowMult) return new Problem("Counters require bucket property 'allow_mult=true'", 'use riak allow_mult=true');
   return kind === 'count' ? validateIncrement(value ?? '', 'add x 3') : undefined;
