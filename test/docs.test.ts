@@ -7,6 +7,7 @@ import { buildSync } from 'esbuild';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { check } from '../src/library/index.ts';
 import { SYSTEM_CATALOG } from '../src/systems/catalog.ts';
+import { CONCEPT_NAMES } from '../src/systems/concepts.ts';
 import { lacksPosix } from './harness/platform.ts';
 import { CLI_PATH, PROJECT_ROOT } from './harness/terminal.ts';
 
@@ -112,6 +113,16 @@ describe('examples', () => {
       return `use cassandra; ${commands}; expect converged; expect x@a = 2; expect some write 1 and ${test}`;
     });
     runNode([CLI_PATH, 'run', '-'], scripts.join('\n'));
+  });
+
+  it('every idea has a line that runs', () => {
+    const lines = captures(read(reference('language')), /^\| [^|]+ \| `(.+)` \| \d+\.\d+ \|/gm).join('\n');
+    expect(captures(lines, /^use ([\w-]+)/gm).sort()).toEqual([...CONCEPT_NAMES].sort());
+    runNode([CLI_PATH, 'run', '-'], lines);
+  });
+
+  it('the script in the README runs', () => {
+    expect(runNode([CLI_PATH, 'run', '-'], examples('README.md', 'cap').join(''))).toContain('STALE');
   });
 
   it('only the stale read among the JSON histories is invalid', () => {
