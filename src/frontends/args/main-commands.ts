@@ -145,6 +145,7 @@ export function addMainCommands(program: Command): void {
     )
     .action(async (system: string | undefined, own: ClusterArgs, command: Command) => {
       if (system !== undefined && own.system !== undefined) reportUsageError('the system is given twice; remove --system');
+      else if (system?.endsWith('.cap') === true) reportUsageError('too many arguments: repl takes no script; use cap-tutor run FILE');
       else await startRepl({ ...command.optsWithGlobals(), ...(system === undefined ? {} : { system }) });
     });
 }
