@@ -54,6 +54,7 @@ A scene that does not start with \`use\` continues with the same cluster.
 ${FENCE}cap try
 heal
 read x@c
-expect new
+expect new  # your last read returns the new value
+# hint: c can catch up only over a working network.
 ${FENCE}
 `;

@@ -1,6 +1,6 @@
 import '../harness/systems.ts';
 import { describe, expect, it } from 'vitest';
-import { solutionOf, visibleCommandsOf } from '../../src/book/command-lines.ts';
+import { closingExpectationsOf, solutionOf, visibleCommandsOf } from '../../src/book/command-lines.ts';
 import { parseGeneratedCommand } from '../../src/book/parse/fields.ts';
 import { parseLesson } from '../../src/book/parse/lesson.ts';
 import { wouldMeet } from '../../src/book/run/try-block.ts';
@@ -21,6 +21,16 @@ describe.each(withTasks.map((chapter) => [chapter.file, chapter]))('every task o
     expect(checkTryBlocks(chapter, openSession)).toEqual({ errors: [], advice: [] });
   });
 
+  it('has labels and one hint, which quote no command of the solution', () => {
+    for (const { name, lines, hints } of chapter.sections.flatMap(triesOf)) {
+      const labels = closingExpectationsOf(lines).map(({ remark }) => remark);
+      expect.soft(labels, name).not.toContain(undefined);
+      expect.soft(hints, name).toHaveLength(1);
+      for (const { text } of solutionOf(lines).filter(({ words }) => words.length > 0))
+        expect.soft([...labels, ...hints].join(' ').replaceAll('`', ' '), name).not.toContain(`${text} `);
+    }
+  });
+
   it('takes at most three commands, in any spelling, and ticks for no other key', () => {
     for (const { block, start, goal } of prepareTryBlocks(chapter, openSession)) {
       const meets = (lines) => runToCompletion(wouldMeet(start, parseGeneratedCommand(lines.join('; ')).statements, goal));
@@ -37,6 +47,20 @@ describe.each(withTasks.map((chapter) => [chapter.file, chapter]))('every task o
       if (key !== undefined && withOtherKey.at(-1) !== solution.at(-1)) expect.soft(meets(withOtherKey), place).toBe(false);
     }
   });
+});
+
+it.each([
+  ['late-commit', 'pause b 20s; set seat ben; set seat ben; wait 20s', false],
+  ['late-commit', 'pause b 20s; set seat ben; wait 20s', true],
+  ['late-commit', 'crash b; set seat ben; restart b; wait 10s', true],
+  ['quick', 'delay a c 5s; set seat ben; read seat@c', true],
+  ['order-saved', 'config synchronous_standby_names=b; set order ana; kill a', true],
+  ['slow-clock', 'skew a -5s; set seat ana; read seat', true],
+  ['stale-count', 'partition cp3; scale shop replicas=3; get deploy shop @cp3 resourceVersion=0', true],
+])('the task %s judges %s as %s', (task, line, expected) => {
+  const chapter = withTasks.find(({ sections }) => sections.flatMap(triesOf).some(({ name }) => name === task));
+  const { start, goal } = prepareTryBlocks(chapter, openSession).find(({ block }) => block.name === task);
+  expect(runToCompletion(wouldMeet(start, parseGeneratedCommand(line).statements, goal))).toBe(expected);
 });
 
 describe('the short course', () => {

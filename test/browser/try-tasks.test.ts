@@ -52,11 +52,15 @@ it.each([
   await main.getByText('Your turn.').waitFor();
   expect(await main.innerText()).not.toContain('promote b');
   await button(page, 'Hint').tap();
-  await expectUncovered(answer.getByText('Next, type'));
+  await expectUncovered(answer.getByText('One way'));
   for (const command of ['crash a', 'promote b', 'read order @b']) {
     await expectUncovered(main.locator('p', { hasText: 'Try it:' }));
-    await button(page, 'More').tap();
-    await button(page, command).tap();
+    await button(page, `${command.slice(0, -1)}NODE`).tap();
+    await page
+      .getByRole('group', { name: 'Completions' })
+      .getByRole('button', { name: command.slice(-1), exact: true })
+      .tap();
+    await button(page, 'Run command').tap();
     await expect.poll(() => answer.locator('.log-command').innerText()).toMatch(new RegExp(`\\d\\s+${command}$`));
     await expectUncovered(answer);
   }

@@ -18,7 +18,8 @@ use mysql a b; cut a b; ana: set order ana
 crash a  # a dies
 promote b
 read order@b
-expect none; expect leader b
+expect none; expect leader b  # b leads without the order
+# hint: Replace the source.
 ~~~
 
 The order is lost.
@@ -36,7 +37,7 @@ read order@b
 expect ben
 ~~~
 `);
-const SOLUTION = /crash a|a dies|promote b|is lost/;
+const SOLUTION = /crash a|a dies|promote b|is lost|Replace the source/;
 
 describe('a task in a presentation', () => {
   function type(show, text) {
@@ -60,7 +61,9 @@ describe('a task in a presentation', () => {
     const show = new HeadlessPresentation(lesson);
     const task = show.screen;
     type(show, 'hint');
-    expect(show.screen).toContain('Next, type `promote b`');
+    expect(show.screen).toContain('Replace the source.');
+    type(show, 'hint');
+    expect(show.screen).toContain('`crash a`, then `promote b`');
     type(show, 'crash a; promote b; read order@b');
     expect(show.screen).toContain('✓ That is it');
     type(show, 'reset');
@@ -91,9 +94,8 @@ describe('a task on paper', () => {
   });
 });
 
-it("sorts a task's commands among similar ones in the page's buttons", async () => {
+it("puts a task's commands, to be completed, first among the page's buttons", async () => {
   const task = parse('~~~cap try\nuse cassandra; set x 1\npartition b\nread x@b level=all\nexpect not ok\n~~~');
   const buttons = commandButtonsFor((await readerAt('talk', {}, [task])).state);
-  expect(buttons.filter((text) => text.startsWith('partition'))).toEqual(['partition a', 'partition b', 'partition c']);
-  expect(buttons).toEqual(expect.arrayContaining(['read x level=all @a', 'read x level=all @b', 'read x level=one @b']));
+  expect(buttons).toEqual(['partition NODE', 'read x level=VALUE @NODE', 'play', 'why', 'show', 'help']);
 });

@@ -4,12 +4,14 @@
 import { commandNamed } from '../../commands/index.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
 import { UnknownNode } from '../../lang/argument-reader.ts';
+import { formatStatement } from '../../lang/format.ts';
 import { parseLine } from '../../lang/parse.ts';
-import type { Statement } from '../../lang/statement.ts';
+import type { Statement, WordToken } from '../../lang/statement.ts';
 import { UnavailableCommand, UnknownCommand } from '../../session/command-suggestions.ts';
 import type { CommandReply, SessionApi } from '../../session/types.ts';
 import { findSystem } from '../../systems/index.ts';
 import { type Block, styled, textBlock } from '../../view/block.ts';
+import type { ClusterOverview } from '../../view/view-model.ts';
 import { statementsOf } from '../command-lines.ts';
 import type { CommandLine } from '../types.ts';
 import { codeSpansOf } from './hints.ts';
@@ -28,6 +30,24 @@ export function commandPattern(verb: string, system: string): string | undefined
   if (spec.params.length === 0 || spec.params.includes('rest')) return spec.pattern;
   const placeholders = spec.params.map((name) => name.replace(/\W.*/, '').toUpperCase());
   return [verb, ...placeholders, ...(spec.kind === 'read' ? ['@NODE'] : [])].join(' ');
+}
+
+const DURATION = /^[+-]?[\d.]+(us|ms|s|m|min|h|d)$/;
+
+/** A command with placeholders for what the reader has to decide: nodes, durations and settings. */
+export function patternOf(command: Statement, { nodes }: ClusterOverview): string {
+  const { words, options, at, client } = command;
+  const mask = (word: WordToken, otherwise: string = word.text): WordToken => {
+    if (nodes.some(({ name }) => name === word.text)) return { ...word, text: 'NODE' };
+    return { ...word, text: DURATION.test(word.text) ? 'DURATION' : otherwise };
+  };
+  return formatStatement({
+    ...command,
+    words: words.map((word) => mask(word)),
+    options: options.map(({ name, written = name.text, value }) => ({ name: { ...name, text: written }, value: mask(value, 'VALUE') })),
+    ...(at && { at: mask(at) }),
+    ...(client?.home && { client: { ...client, home: mask(client.home) } }),
+  });
 }
 
 /** The patterns that a question quotes. A value in capitals, as in `level=ONE`, may be the solution. */

@@ -1,5 +1,5 @@
 import { solutionOf } from '../../book/command-lines.ts';
-import { commandPattern } from '../../book/exercises/patterns.ts';
+import { commandPattern, patternOf } from '../../book/exercises/patterns.ts';
 import { parseGeneratedCommand } from '../../book/parse/fields.ts';
 import { formatValue } from '../../lang/format.ts';
 import { findSystem } from '../../systems/index.ts';
@@ -11,7 +11,6 @@ import { disclosureOf } from '../controller/disclosure.ts';
 import type { ClusterSnapshot } from '../playback/record-run.ts';
 import { openTask, type ReaderState } from '../state/reader-state.ts';
 import { visibleSnapshot } from '../state/selectors.ts';
-import { variantsOf } from './command-variants.ts';
 import { headerSnapshot } from './header.ts';
 import { commandsToTry, exampleCommands, levelCommands, requestsFor } from './suggestions.ts';
 
@@ -34,10 +33,9 @@ export function commandButtonsFor(state: BookState): readonly string[] {
   const corrections = panel.log.length > 0 ? ['undo', 'reset'] : [];
   const [task, start] = [openTask(reading), visibleSnapshot(reading)];
   if (task !== undefined && start !== undefined) {
-    // The solution is sorted among similar commands. They stay in place while the reader works.
-    const variants = solutionOf(task.lines).flatMap((command) => variantsOf(command, start.overview));
-    const candidates = [...variants, ...requestButtons(start), ...faultsFor(start)];
-    return [...new Set([...candidates.sort(), ...viewsOf(snapshot), ...corrections])];
+    // Sorting hides the order of the solution.
+    const patterns = solutionOf(task.lines).map((command) => patternOf(command, start.overview));
+    return [...new Set([...patterns.sort(), ...corrections, ...viewsOf(snapshot), 'help'])];
   }
   const hasOwnCluster = panel.log.some(({ command = '' }) => /(^|;)\s*use\b/i.test(command));
   const others = isExercise

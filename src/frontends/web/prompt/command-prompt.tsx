@@ -1,6 +1,6 @@
 import { type KeyboardEvent, type ReactElement, type Ref, useEffect, useId, useImperativeHandle } from 'react';
 import { PLACEHOLDER } from '../../../book/exercises/patterns.ts';
-import { currentInteractivePart } from '../../../reader/state/reader-state.ts';
+import { currentInteractivePart, openTask } from '../../../reader/state/reader-state.ts';
 import { commandButtonsFor, isOperation, withReplay } from '../../../reader/wording/command-buttons.ts';
 import { headerSnapshot } from '../../../reader/wording/header.ts';
 import { nextStepButton } from '../../../reader/wording/next-step.ts';
@@ -34,6 +34,7 @@ export function CommandPrompt({ ref }: { readonly ref?: Ref<PromptHandle> | unde
   // biome-ignore lint/correctness/useExhaustiveDependencies: the same line may mark nothing in the next question
   useEffect(() => dispatch({ type: 'edit-line', line: editor.text }), [dispatch, editor.text, question]);
   const isLevel = showsLevel(state);
+  const isTask = state.link === undefined && openTask(state.reading) !== undefined;
   const pick = (command: string): void => (PLACEHOLDER.test(command) ? editor.fill(command) : editor.run(command));
   useImperativeHandle(ref, () => ({ pick, focus: () => editor.field.current?.focus({ preventScroll: true }) }));
   // Enter never leaves a level that is still open.
@@ -81,7 +82,7 @@ export function CommandPrompt({ ref }: { readonly ref?: Ref<PromptHandle> | unde
         Tab completes a word. The up and down arrows recall earlier commands.
       </span>
       {editor.text === '' ? (
-        <CommandButtons label="Commands to try" commands={suggestions} onPick={isLevel ? pick : runSuggestion} />
+        <CommandButtons label="Commands to try" commands={suggestions} onPick={isLevel || isTask ? pick : runSuggestion} />
       ) : (
         <CommandButtons label="Completions" commands={editor.candidates.slice(0, MAX_CANDIDATES)} onPick={editor.complete} />
       )}
