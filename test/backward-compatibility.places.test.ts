@@ -4,7 +4,8 @@ import { gunzipSync } from 'node:zlib';
 import { load } from 'js-yaml';
 import { describe, expect, it } from 'vitest';
 import { listChapters, parseBook } from '../src/book/contents.ts';
-import { progressKeysOf } from '../src/book/exercises/progress-keys.ts';
+import { isScored, progressKeyOf, progressKeysOf } from '../src/book/exercises/progress-keys.ts';
+import { kindOf } from '../src/book/exercises/registry.ts';
 import { parseLesson } from '../src/book/parse/lesson.ts';
 import { type Bookmark, EMPTY_EXERCISE_PROGRESS, EMPTY_PROGRESS, recordExerciseProgress, withBookmark } from '../src/book/progress.ts';
 import { listCoursePlaces } from '../src/book/short-course.ts';
@@ -68,6 +69,34 @@ function expectPinnedTargets(lesson: string, chapters: readonly Chapter[]): void
   expect(pinned).not.toEqual([]);
   expect(addresses.map((address) => `${lesson} ${address} ${targetOf(chapters, address)}`)).toEqual(pinned);
 }
+
+/** How each question and exercise counts, by its stored name. */
+function listScoring(chapters: readonly Chapter[]): Record<string, string> {
+  const entries = chapters.flatMap(({ slug, sections }) =>
+    sections
+      .flatMap(({ blocks }) => blocks)
+      .filter(progressKeyOf)
+      .map((block) => {
+        const scoring = 'exercise' in block ? kindOf(block.exercise).scoring : 'question';
+        return [`${slug}/${progressKeyOf(block)}`, isScored(block) ? scoring : 'guess'];
+      }),
+  );
+  return Object.fromEntries(entries);
+}
+
+// A change here moves the marks of a class that upgrades during a term.
+describe.each(RELEASES.slice(RELEASES.indexOf('0.8.0')))('the questions of %s are scored as released', (release) => {
+  it('in the book', () => {
+    const released = listScoring(parseReleasedBook(release));
+    expect(new Set(Object.values(released))).toEqual(new Set(['question', 'guess', 'exercise', 'ungraded']));
+    expect(listScoring(book)).toMatchObject(released);
+  });
+
+  it.each(WORKSHOPS)('in %s', (file) => {
+    const released = listScoring(parseWorkshop(file, readReleasedTexts(release)[file]));
+    expect(listScoring(parseWorkshop(file, readProjectFile(`chapters/workshops/${file}`)))).toMatchObject(released);
+  });
+});
 
 describe('released addresses', () => {
   it('open the same sections, exercises and levels in the book', () => {

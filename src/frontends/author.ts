@@ -8,7 +8,7 @@ import type { SessionFactory } from '../book/types.ts';
 import { describeAcceptedAnswers, findExerciseAdvice, validateChapter } from '../book/validate/chapter.ts';
 import { lintChapter, lintMeasuredNumbers, lintReadingTime } from '../book/validate/lint.ts';
 import { findUnrecordedPictures, validatePictures } from '../book/validate/pictures.ts';
-import { findHiddenTerms, findRemarkNotes, findUnknownQuestions } from '../book/validate/surprises.ts';
+import { findConfusableChoices, findHiddenTerms, findRemarkNotes, findUnknownQuestions } from '../book/validate/surprises.ts';
 import { checkTryBlocks } from '../book/validate/try-blocks.ts';
 import { pushAll } from '../core/arrays.ts';
 import { isProblem, Problem } from '../core/problem.ts';
@@ -132,6 +132,7 @@ function findProblems(text: string, file: string, { seeds, strict }: CheckOption
     ...(isProblem(chapter.lang) ? [chapter.lang] : []),
     ...findUnrecordedPictures(chapter),
     ...findExerciseAdvice(chapter, withFirstSeed),
+    ...findConfusableChoices(chapter),
     ...tries.advice,
     ...(document ? [...findRemarkNotes(chapter, document, lines), ...findUnknownQuestions(chapter, document, lines)] : []),
     ...(isBuiltInChapter(chapter) ? [] : findHiddenTerms(chapter)),

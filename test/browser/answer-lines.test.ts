@@ -50,9 +50,9 @@ describe.each([LAPTOP, SMALL_PHONE])('at $width x $height', (viewport) => {
     const page = await questionAt('3.1');
     await page.keyboard.type('1');
     expect(await markedOn(page).innerText()).toContain('0.1 ms');
-    await page.keyboard.type('60');
+    await page.keyboard.type('60 ms');
     expect(await markedOn(page).innerText()).toContain('160 ms');
-    expect(await promptOf(page).inputValue()).toBe('160');
+    expect(await promptOf(page).inputValue()).toBe('160 ms');
     expect([await isUncovered(markedOn(page)), await isUncovered(promptOf(page))]).toEqual([true, true]);
     expect(await page.locator('.feedback').count()).toBe(0);
 
@@ -133,6 +133,15 @@ test('a digit typed at the prompt marks its choice, and one typed on the page re
   await page.keyboard.type('2');
   expect(await promptOf(page).inputValue()).toBe('2');
   expect(await markedOn(page).innerText()).toContain('it times out');
+});
+
+test('a loose fit is shown in full, and its number answers', async () => {
+  const page = await openPage(await exportSection(UNSCORED_GUESS));
+  await promptOf(page).pressSequentially('times out\n');
+  await page.getByText('Type 2 for "it times out".').first().waitFor();
+  expect(await page.locator('.feedback').count()).toBe(0);
+  await page.keyboard.type('2\n');
+  await page.locator('.feedback', { hasText: '✓ Correct' }).waitFor();
 });
 
 test('a wrong guess that is not scored is neutral', async () => {

@@ -79,15 +79,15 @@ async function answerInBoth(page: Page, reader: HeadlessReader, part: Interactiv
     case 'run':
       await expectNoDisclosure(page, reader);
       await main.locator('.choice:enabled').last().click();
-      return reader.type(String(part.prediction?.choices.length));
+      return reader.type(`${part.prediction?.choices.length})`);
     case 'timeline':
       await main.locator('.choice:enabled').first().click();
-      return reader.type('1');
+      return reader.type('1)');
     case 'drill': {
       const { form, answer } = questionOf(part.exercise);
       if (form.choices !== undefined) {
         await main.locator('.choice:enabled').first().click();
-        return reader.type('1');
+        return reader.type('1)');
       }
       await main.getByLabel('Answer with').fill(answer);
       await main.getByLabel('Answer with').press('Enter');
@@ -106,7 +106,7 @@ async function answerInBoth(page: Page, reader: HeadlessReader, part: Interactiv
       await main.getByRole('button', { name: 'Go to the prompt' }).click();
       for (const { source } of part.exercise.probes) await typeInBoth(page, reader, source);
       await main.locator('.choice:enabled').first().click();
-      return reader.type('1');
+      return reader.type('1)');
     case 'do':
       await main.getByRole('button', { name: 'Go to the prompt' }).click();
       for (const { source } of part.exercise.solution) await typeInBoth(page, reader, source);

@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { questionOf } from '../../src/book/exercises/drill/parse.ts';
 import { exerciseProgress } from '../../src/book/progress.ts';
+import { findConfusableChoices } from '../../src/book/validate/surprises.ts';
 import { practiceRoundOf } from '../../src/reader/controller/book-state.ts';
-import { findFittingChoices } from '../../src/reader/controller/choice-words.ts';
+import { formatChapterScore, scoreChapter } from '../../src/reader/progress/score.ts';
 import { nextEnterAction } from '../../src/reader/state/navigation.ts';
 import { currentInteractivePart } from '../../src/reader/state/reader-state.ts';
 import { parse } from '../export/helpers.ts';
@@ -26,28 +27,67 @@ const recordOf = ({ state }) =>
 const isOpen = ({ state }) => ['exercise', 'prediction'].includes(nextEnterAction(state.reading).action);
 const sectionOf = ({ state: { reading } }) => reading.scenes[reading.scene].number;
 
-describe('words', () => {
+/** The last choice is right. */
+function quiz(...texts) {
+  const choices = JSON.stringify(texts.map((text, i) => ({ text, correct: i === texts.length - 1 })));
+  return parse(`~~~exercise\nkind: quiz\nslug: q\ntitle: Q\nquestion: Which?\nchoices: ${choices}\n~~~`);
+}
+
+describe('a quiz', () => {
+  it.each(['partition tolerance', 'open', 'find the leader', 'heal', '1, 2', '5'])('takes the whole choice `%s`', async (line) => {
+    const reader = await questionAt('talk', [quiz('other', line)]);
+    await reader.type(line);
+    expect(recordOf(reader).state).toBe('solved');
+  });
+
   it.each([
-    ['160', ['0.1 ms', '80 ms', '160 ms'], [2]],
-    ['160ms', ['0.1 ms', 'about 160 ms', '160 s'], [1]],
-    ['1 ms', ['0.1 ms', '80 ms'], []],
-    ['2 nodes', ['one node', 'two nodes'], [1]],
-    ['neither', ['both of them', 'neither of them'], [1]],
-    ['pc el', ['PC/EC', 'PC/EL', 'PA/EL'], [1]],
-    ['pc', ['PC/EC', 'PC/EL', 'PA/EL'], [0, 1]],
-    ['carl and mara', ['only Mara', 'Mara and Carl'], [1]],
-    ['mara', ['only Mara', 'Mara and Carl'], [0]],
-    ['ben then ana', ['Ana, then Ben', 'Ben, then Ana'], [1]],
-    ['acknowledged but lost', ['it is acknowledged, and kept', 'it is acknowledged, and then lost'], [1]],
-    ['acknowledged', ['it is not acknowledged', 'it fails'], []],
-    ['can', ["Ben can't", 'it waits'], []],
-    ['a', ['a timeout error', 'free'], []],
-    ['a', ['only node a', 'a and b'], [0]],
-    ['the', ['the old value', 'an error'], []],
-    ['-5', ['5 seats', '-5 seats'], [1]],
-    ['日本', ['東京', '日本'], [1]],
-  ])('`%s` among %j fits %j', (line, choices, expected) => {
-    expect(findFittingChoices(choices, line, true)).toEqual(expected);
+    ['1', '3'],
+    ['3', '5'],
+  ])('asks once about a digit with two readings, and takes %s for "%s"', async (line, text) => {
+    const reader = await questionAt('talk', [quiz('3', '4', '5')]);
+    await reader.type('3');
+    expect(reader.screen).toContain('Type 1 for "3", or 3 for "5".');
+    expect(recordOf(reader).attempts).toBe(0);
+    await reader.type(line);
+    expect(recordOf(reader).answer.text).toBe(text);
+  });
+
+  it('takes `3)` as a position', async () => {
+    const reader = await questionAt('talk', [quiz('3', '4', '5')]);
+    await reader.type('3)');
+    expect(recordOf(reader).state).toBe('solved');
+  });
+
+  it('warns its author of choices that cannot be told apart', () => {
+    expect(findConfusableChoices(quiz('Yes.', 'yes', '1', '4', 'R > W', 'R < W')).map(({ what }) => what)).toEqual([
+      'choices 1 and 2 read the same when typed',
+      'choice 3 is "1", the number of another choice',
+    ]);
+    expect(book.flatMap(findConfusableChoices)).toEqual([]);
+  });
+});
+
+it('a design asks about a digit with two readings', async () => {
+  const reader = await practise('design-etcd-cluster', 2);
+  await reader.type('3');
+  expect(reader.screen).toContain('Type 1 for "three", or 3 for "five".');
+});
+
+describe.each(['skip', 'solution', 'next'])('an answer that `%s` has shown', (line) => {
+  it.each([
+    ['1.3', '1)'],
+    ['when-ok', '1 2 3'],
+    ['talk', '2'],
+  ])('is no first try at %s', async (place, answer) => {
+    const chapters = place === 'talk' ? [quiz('no', 'yes')] : book;
+    const first = await questionAt(place, chapters);
+    await first.press('return');
+    expect(first.screen).toContain('give up its score.');
+    await first.type(line);
+    const reader = await questionAt(place, chapters);
+    Object.assign(reader.state, { progress: first.state.progress });
+    await reader.answer(answer);
+    expect(scoreChapter(chapters[reader.state.chapter], reader.state.progress)).toMatchObject({ right: 0, unscored: 1 });
   });
 });
 
@@ -65,7 +105,7 @@ describe('an answer at the prompt', () => {
     expect(sectionOf(reader)).toBe('4.9');
   });
 
-  it.each(['160', '160 ms', '160ms'])('may be the value %s', async (line) => {
+  it.each(['160 ms', '160ms'])('may be the value %s', async (line) => {
     const reader = await questionAt('3.1');
     await reader.answer(line);
     expect(recordOf(reader).state).toBe('solved');
@@ -73,7 +113,7 @@ describe('an answer at the prompt', () => {
 
   it.each([
     ['leader-latency', 1, '160 ms'],
-    ['tail-latency', 1, '280'],
+    ['tail-latency', 1, '280 ms'],
     ['design-etcd-cluster', 2, '3 linearizable'],
   ])('is right in practice %s with seed %i: %s', async (topic, seed, line) => {
     const reader = await practise(topic, seed);
@@ -91,14 +131,16 @@ describe('an answer at the prompt', () => {
     ['12', 'Type the number beside a choice'],
     ['1 2', 'Type the number beside a choice'],
     ['170 ms', 'Type the number beside a choice'],
-    ['ms', 'That fits choices 1, 2 and 3'],
+    ['ms', 'Not counted yet. Type 1 for'],
+    ['160', 'for "160 ms, two round trips"'],
+    ['2 ms', 'for "160 ms, two round trips"'],
     ['banana', 'with a number from 1 to 3'],
   ])('`%s` is not scored, and the reply says what to type', async (line, reply) => {
     const reader = await questionAt('3.1');
     await reader.type(line);
     expect(reader.screen).toContain(reply);
     expect(isOpen(reader)).toBe(true);
-    await reader.answer('160');
+    await reader.answer('160 ms');
     expect(recordOf(reader).state).toBe('solved');
   });
 
@@ -144,6 +186,22 @@ it.each(['slow', 'read', 'succeeds?'])('`%s` is an unfinished command or a quest
   const reader = await questionAt('talk', [parse(GUESS)]);
   await reader.type(line);
   expect(isOpen(reader)).toBe(true);
+});
+
+it.each([
+  ['partition tolerance', false],
+  ['partition b', true],
+])('typing the choice `%s` at a guess leaves it open: %s', async (line, expected) => {
+  const reader = await questionAt('talk', [parse(GUESS.replace('it times out', line))]);
+  await reader.answer(line);
+  expect(isOpen(reader)).toBe(expected);
+});
+
+it('a right guess has its own line in the results', async () => {
+  const lesson = parse(GUESS);
+  const reader = await questionAt('talk', [lesson]);
+  await reader.answer('2');
+  expect(formatChapterScore(lesson, reader.state.progress, '')).toContain('Guesses, which are not scored: 1 of 1 right.');
 });
 
 it('a wrong guess that is not scored gets no ✗', async () => {

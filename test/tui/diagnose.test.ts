@@ -244,3 +244,9 @@ it("prints the probes' results with the question, and the fault only with the an
   expect(question.join('\n')).not.toMatch(/partition c|Sign of/);
   expect(answer.join('\n')).toMatch(/c is partitioned[\s\S]*Sign of partitioned[\s\S]*partition c/);
 });
+
+it('records that skip has shown the answer', async () => {
+  const reader = await start();
+  await reader.type('skip');
+  expect(recordOf(reader)).toMatchObject({ sawSolution: true, attempts: 0 });
+});

@@ -17,7 +17,7 @@ export async function readStraightThrough(chapter: number) {
     const action = player ? 'step' : hasMoreBelow(reader.state) ? 'scroll' : nextEnterAction(reading).action;
     if (action === 'chapter') return runs;
     if (action === 'prediction' || action === 'exercise') {
-      await reader.type(action === 'prediction' ? '1' : 'skip');
+      await reader.type(action === 'prediction' ? '1)' : 'skip');
       await reader.finishPlayback();
       runs.push([]);
       continue;

@@ -55,7 +55,7 @@ async function practising(topic = '', chapters = lesson): Promise<HeadlessReader
 async function answer(reader: HeadlessReader, correctly: boolean): Promise<void> {
   const { part } = reader.state.activity.round.current;
   const [right] = runStateOf(reader.state.reading, part).recording.correctChoices;
-  await reader.type(String((correctly ? right : 1 - right) + 1));
+  await reader.type(`${(correctly ? right : 1 - right) + 1})`);
   await reader.finishPlayback();
 }
 
@@ -182,7 +182,7 @@ describe('the results of a round', () => {
     reader.dispatch({ type: 'start-practice', options: { topic: 'kafka-acks', seed: 1, count: 1 } });
     await reader.waitUntilIdle();
     const { part } = reader.state.activity.round.current;
-    await reader.type(String(runStateOf(reader.state.reading, part).recording.correctChoices[0] + 1));
+    await reader.type(`${runStateOf(reader.state.reading, part).recording.correctChoices[0] + 1})`);
     await reader.finishPlayback();
     await reader.press('return');
     expect(reader.screen).toMatch(/1 of 1 +│ 10\.3 +│ once read/);

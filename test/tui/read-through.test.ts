@@ -78,7 +78,7 @@ function expectCleanPageBreak({ state, screen }: HeadlessReader): void {
 async function solve(reader: HeadlessReader): Promise<void> {
   const part = assertDefined(currentInteractivePart(reader.state.reading), 'an interactive part is open');
   if (part.kind === 'run') {
-    await reader.answer(String(part.prediction?.choices.length));
+    await reader.answer(`${part.prediction?.choices.length})`);
     const miss = part.prediction?.isUnscored ? 'Your guess \\(not scored\\)' : '✗ Your answer';
     expect.soft(reader.screen).toMatch(new RegExp(`(✓ Correct|${miss}): `));
     return;
@@ -91,7 +91,7 @@ async function solve(reader: HeadlessReader): Promise<void> {
   if (part.exercise.kind === 'timeline') return reader.type('2');
   if (part.exercise.kind === 'drill') {
     const { form, answer, explanation } = questionOf(part.exercise);
-    await reader.type(form.choices === undefined ? answer : String(form.choices.indexOf(answer) + 1));
+    await reader.type(form.choices === undefined ? answer : `${form.choices.indexOf(answer) + 1})`);
     expect.soft(reader.screen).toContain('✓ Correct: ');
     const withoutSidePanel = reader.screen.replace(/│.*/g, '');
     expect.soft(withoutSidePanel.replace(/\s+/g, ' ')).toContain(plainText(parseFragment(explanation)).slice(-30));
@@ -101,7 +101,7 @@ async function solve(reader: HeadlessReader): Promise<void> {
     const { probes, faults, actual } = part.exercise;
     for (const { source } of probes) await reader.type(source);
     for (const { text } of faults) expect.soft(reader.screen).toContain(text);
-    await reader.type(String(faults.findIndex(({ text }) => text === actual.text) + 1));
+    await reader.type(`${faults.findIndex(({ text }) => text === actual.text) + 1})`);
     expect(reader.screen).toContain(`✓ Correct: ${actual.text}`);
     return;
   }
@@ -116,9 +116,9 @@ async function solve(reader: HeadlessReader): Promise<void> {
 
 async function askForHelp(reader: HeadlessReader): Promise<void> {
   const part = assertDefined(currentInteractivePart(reader.state.reading), 'an interactive part is open');
-  if (part.kind === 'run') return reader.type('1');
+  if (part.kind === 'run') return reader.type('1)');
   if (part.exercise.kind === 'explain') return reader.press('return', 'return');
-  if (part.exercise.kind === 'timeline') return reader.type('1');
+  if (part.exercise.kind === 'timeline') return reader.type('1)');
   await reader.type('hint');
   await reader.type('skip');
 }
@@ -257,7 +257,7 @@ describe('reopening the book', () => {
   it('restores the position, answers and typed commands', async () => {
     const reader = new HeadlessReader(book, { place: { chapter: 0, scene: 0 } });
     while (!takesCommands(currentInteractivePart(reader.state.reading))) {
-      if (nextEnterAction(reader.state.reading).action === 'prediction') await reader.type('1');
+      if (nextEnterAction(reader.state.reading).action === 'prediction') await reader.type('1)');
       else await reader.press('return');
       await reader.finishPlayback();
     }

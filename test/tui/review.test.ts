@@ -41,7 +41,7 @@ function missing(...names: readonly string[]): ReaderProgress {
 function currentRun({ state }: HeadlessReader) {
   const run = revealedParts(state.reading).find((part) => part.kind === 'run') ?? expect.unreachable('no run is shown');
   const [correct = -1] = runStateOf(state.reading, run).recording?.correctChoices ?? [];
-  return { run, correct, right: String(correct + 1), wrong: correct === 0 ? '2' : '1' };
+  return { run, correct, right: `${correct + 1})`, wrong: correct === 0 ? '2)' : '1)' };
 }
 
 describe('a repeated prediction', () => {

@@ -19,15 +19,15 @@ describe('why after a question', () => {
     expect(remark).not.toContain('a b c');
   });
 
-  it("gives only a drill's feedback while the second try is open, and then its explanation", async () => {
-    const firstTry = ['practice linearizable-order', '5 4 3 2 1'];
-    const open = await answerOf('1.1', ...firstTry, 'why');
-    expect(open.remark).toContain('Try once more');
-    expect(open.remark).not.toContain('Correct answer');
-    const closed = await answerOf('1.1', ...firstTry, '5 4 3 2 1', 'why');
-    expect(closed.remark).not.toContain('Try once more');
-    expect(closed.remark.length).toBeGreaterThan(open.remark.length);
-    expect(closed.screen).not.toContain('etcd');
+  it.each([1, 2])('points to the section after %i tries at a drill in practice', async (tries) => {
+    const { remark } = await answerOf('1.1', 'practice linearizable-order', ...Array(tries).fill('5 4 3 2 1'), 'why');
+    expect(remark).toMatch(/^`learn` opens \d+\.\d+ .*, which teaches this\.$/);
+  });
+
+  it('explains the run in practice', async () => {
+    const { remark, blocks } = await answerOf('1.1', 'practice Cluster size and fault tolerance', '1)', 'why');
+    expect(remark).toBeUndefined();
+    expect(JSON.stringify(blocks)).toMatch(/quorum|majority|leader/);
   });
 
   it('gives the written explanation of a question about a history', async () => {

@@ -1,5 +1,8 @@
 import { Problem } from '../../core/problem.ts';
+import { normalizeChoice } from '../choice-words.ts';
+import { kindOf } from '../exercises/registry.ts';
 import type { MarkdownDocument } from '../markdown/document.ts';
+import { parseTitle } from '../markdown/fragment.ts';
 import type { Chapter } from '../types.ts';
 
 // Valid lessons that would show more or less than their author may expect.
@@ -30,6 +33,24 @@ export function findUnknownQuestions({ file }: Chapter, document: MarkdownDocume
       return new Problem('this fence has choices:, but readers see it as code', remedy, { file, line, from: 0, to: opening.length });
     });
   });
+}
+
+/** Choices that a typed answer cannot tell apart. */
+export function findConfusableChoices({ file, sections }: Chapter): readonly Problem[] {
+  return sections
+    .flatMap(({ blocks }) => blocks)
+    .flatMap((block) => {
+      if (block.kind !== 'run' && block.kind !== 'exercise') return [];
+      const choices = block.kind === 'run' ? block.prediction?.choices : kindOf(block.exercise).writtenChoices?.(block.exercise);
+      const at = { ...(block.kind === 'run' ? (block.prediction ?? block) : block.exercise).at, file };
+      const texts = (choices ?? []).map(({ text }) => normalizeChoice(parseTitle(text)));
+      return texts.flatMap((text, i) => {
+        const twin = texts.indexOf(text);
+        if (twin < i) return [new Problem(`choices ${twin + 1} and ${i + 1} read the same when typed`, 'reword one', at)];
+        const isOtherNumber = texts.some((_, other) => other !== i && text === `${other + 1}`);
+        return isOtherNumber ? [new Problem(`choice ${i + 1} is "${text}", the number of another choice`, 'write it as a word', at)] : [];
+      });
+    });
 }
 
 const isNoteMark = (line: string): boolean => line.trimEnd() === '???';

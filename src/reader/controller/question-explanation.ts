@@ -2,10 +2,11 @@ import { escapeMarkdown } from '../../book/exercises/substitution.ts';
 import { plainText } from '../../book/markdown/model.ts';
 import { concernsLastResult } from '../../commands/expect/expect.ts';
 import { commandNamed } from '../../commands/index.ts';
+import { teachingSection } from '../practice/skills.ts';
 import { choiceExpectationsOf, type ExercisePart, type RunPart, takesCommands } from '../state/page-parts.ts';
 import { currentInteractivePart, exerciseStateOf, isPartFinished, type ReaderState, runStateOf } from '../state/reader-state.ts';
 import { questionViewOf } from '../state/selectors.ts';
-import { type BookState, type ReducerResult, withoutEffects } from './book-state.ts';
+import { type BookState, practiceRoundOf, type ReducerResult, withoutEffects } from './book-state.ts';
 import { appendToLog } from './command-log.ts';
 import { showReference } from './reference-pages.ts';
 
@@ -20,12 +21,17 @@ export function explainQuestion(state: BookState, line: string): ReducerResult |
   const { reading, panel, link } = state;
   if (!WHY.test(line) || link !== undefined || panel.log.some(({ changedCluster }) => changedCluster === true)) return undefined;
   const part = reading.selectedRun ?? currentInteractivePart(reading);
+  const skill = practiceRoundOf(state)?.current?.request.skill;
+  // In practice, the written explanation is already on the page.
+  if (skill !== undefined && part?.kind === 'run') return undefined;
   const paragraphs = part?.kind === 'run' ? explainRun(reading, part) : part && explainExercise(reading, part);
   if (paragraphs === undefined) return undefined;
   const remark = [...new Set(paragraphs)].filter((text) => text !== '').join('\n\n');
   // Before the first attempt, there is only help to give.
   if (remark === '') return withoutEffects(showReference(state, { kind: 'lesson-help' }, line));
-  return withoutEffects(appendToLog(state, { command: line, blocks: [], remark, isHelp: true }));
+  const section = skill && teachingSection(state.chapters, skill);
+  const pointer = section && `\`learn\` opens ${section.number} ${escapeMarkdown(section.title)}, which teaches this.`;
+  return withoutEffects(appendToLog(state, { command: line, blocks: [], remark: pointer ?? remark, isHelp: true }));
 }
 
 function explainRun(reading: ReaderState, run: RunPart): readonly string[] | undefined {

@@ -12,7 +12,7 @@ import { optionLabel, toPuzzleResult } from '../puzzle/rules.ts';
 import type { DesignExercise, DesignIncident } from './parse.ts';
 import { substituteChoices } from './parse.ts';
 
-/** A lone digit is always a choice's number, so an option that is a digit is shown as a word. */
+/** A lone digit is usually a choice's number, so an option that is a digit is shown as a word. */
 const spellDigit = (option: string): string => (/^\d$/.test(option) ? (NUMBER_WORDS[Number(option)] ?? option) : option);
 
 export const designRules: PuzzleRules<DesignExercise> = {

@@ -13,6 +13,7 @@ export const diagnoseKind: ExerciseKind<DiagnoseExercise> = {
   parsers: { diagnose: parseDiagnoseExercise },
   markdownFields: ['explanation'],
   scoring: 'question',
+  writtenChoices: ({ faults }) => faults,
   minutes: 2.5,
   player: diagnosisInteraction,
   readingText: ({ faults, actual }) => [...faults.map(({ text }) => text), actual.explanation],

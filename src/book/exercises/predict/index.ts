@@ -17,6 +17,7 @@ export const predictKind: ExerciseKind<PredictExercise> = {
   parsers: { predict: parsePredictExercise, judge: parseHistoryExercise },
   markdownFields: ['feedback', 'rule', 'change'],
   scoring: 'question',
+  writtenChoices: ({ choices }) => choices,
   // It is timed like the example that it becomes.
   minutes: 0,
   player: {

@@ -19,7 +19,7 @@ export interface TimelineState {
 export const timelineInteraction: Interaction<TimelineExercise, TimelineState> = {
   initial: { picks: [], revealed: false },
   instructions: () => ({
-    keys: [styled('1, 2 …', 'strong'), ' after which node, then Enter   ', styled('skip', 'strong'), ' shows the answer'],
+    keys: [styled('1, 2 …', 'strong'), ' after which node, then Enter   ', styled('skip', 'strong'), ' reveals (no score)'],
     reminder: 'Type a number for each row, or press Enter again to see the answers.',
     presenterKeys: [
       ['1-9', 'choose'],

@@ -1,0 +1,51 @@
+import { NUMBER_WORDS } from '../core/text.ts';
+
+/** Words that a reader may add or leave out. "a" is not among them, because it also names a node. */
+const FILLERS = new Set('an the it its is are and but only about on at node nodes'.split(' '));
+const QUANTITY = `(?:about )?(?:-?\\d+(?:[.,]\\d+)*|(?:${NUMBER_WORDS.join('|')})\\b)(?: ?[\\p{L}%]+)?`;
+/** A first clause that is an answer by itself. The first item of a list, as in "10, then 20", is not. */
+const SHORT_ANSWER = new RegExp(`^(?:(?:yes|no)(?=[,;:.] )|${QUANTITY}(?=[,;:.] (?!-?\\d|(?:and|or|then) )))`, 'iu');
+
+/** Words, numbers and single symbols, in lower case and without end punctuation. */
+function tokensOf(text: string): readonly string[] {
+  const tokens = text.toLowerCase().match(/\d+(?:\.\d+)?|[\p{L}\p{M}]+|\S/gu) ?? [];
+  const last = tokens.findLastIndex((token) => !/^[.,;:!?。]$/.test(token));
+  return last < 0 ? tokens : tokens.slice(0, last + 1);
+}
+
+/** Equal for texts that differ only in case, spacing and end punctuation. */
+export const normalizeChoice = (text: string): string => tokensOf(text).join(' ');
+
+/** For a loose fit, in which `PC/EL` and `two nodes` read as `pc el` and `2`. */
+const wordsOf = (text: string): readonly string[] =>
+  tokensOf(text)
+    .filter((token) => /[\p{L}\p{S}\d]/u.test(token) && !FILLERS.has(token))
+    .map((word) => (NUMBER_WORDS.includes(word) ? `${NUMBER_WORDS.indexOf(word)}` : word));
+
+const indexesWhere = (choices: readonly string[], fits: (choice: string) => boolean): readonly number[] =>
+  choices.flatMap((choice, i) => (fits(choice) ? [i] : []));
+
+/** The only choice whose whole text, or else whose leading yes, no or quantity, is the line. No other words are scored. */
+export function findSpelledChoice(choices: readonly string[], line: string): number | undefined {
+  const typed = normalizeChoice(line);
+  const whole = indexesWhere(choices, (choice) => normalizeChoice(choice) === typed);
+  if (whole.length > 0) return whole.length === 1 ? whole[0] : undefined;
+  const [first, second] = indexesWhere(choices, (choice) => normalizeChoice(choice.split(/[,;:.] /)[0] ?? '') === typed);
+  return second === undefined && SHORT_ANSWER.test(choices[first ?? -1] ?? '') ? first : undefined;
+}
+
+/** The choices that a line may mean: those with the same words and, if it `mayBePartial`, those with more. */
+export function findFittingChoices(choices: readonly string[], line: string, mayBePartial: boolean): readonly number[] {
+  const typed = wordsOf(line);
+  if (typed.length === 0) return [];
+  // A single letter may be an article, or be meant as "the first choice".
+  const allowsMore = mayBePartial && typed.some((word) => word.length > 1 || /\d/.test(word));
+  return indexesWhere(choices, (choice) => {
+    const words = wordsOf(choice);
+    return typed.every((word) => words.includes(word)) && (allowsMore || words.every((word) => typed.includes(word)));
+  });
+}
+
+/** The choices that a digit may mean: the one that it numbers, and those that begin with its value. */
+export const findDigitReadings = (choices: readonly string[], digit: string): readonly number[] =>
+  choices.flatMap((choice, i) => (i + 1 === Number(digit) || wordsOf(choice)[0] === digit ? [i] : []));
