@@ -90,7 +90,7 @@ export const operations: readonly OperationSpec[] = [
   },
   {
     verb: 'sync',
-    wording: { text: 'synced with the leader', style: 'dim' },
+    wording: { text: 'synced with the leader', style: 'dim', showsLatency: true },
     kind: 'admin',
     params: ['key?'],
     help: 'wait until the server has applied everything its leader has committed, so that the next read sees it',
