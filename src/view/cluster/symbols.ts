@@ -12,7 +12,7 @@ export const PICTURE_SYMBOLS: readonly PictureSymbol[] = [
   { symbol: '[a b: x=1]', meaning: 'nodes a and b, which both store 1 under the key x', terminalOnly: true },
   { symbol: 'a…f', meaning: 'all nodes from a to f', terminalOnly: true },
   { symbol: '★', meaning: 'the leader or primary' },
-  { symbol: '☆', meaning: 'a cut-off or replaced leader that cannot commit; a write that it still acknowledges may be lost' },
+  { symbol: '☆', meaning: 'a cut-off or replaced leader that cannot commit writes' },
   { symbol: '✗', meaning: 'a node that has crashed, lost its power or disk, or been removed' },
   { symbol: '║', meaning: 'a paused node', terminalOnly: true },
   { symbol: '═ 80 ms ═', meaning: 'a slow link, with its round-trip time', terminalOnly: true },
