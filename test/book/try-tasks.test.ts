@@ -55,6 +55,8 @@ it.each([
   ['late-commit', 'crash b; set seat ben; restart b; wait 10s', true],
   ['quick', 'delay a c 5s; set seat ben; read seat@c', true],
   ['order-saved', 'config synchronous_standby_names=b; set order ana; kill a', true],
+  ['new-siblings', 'carl: set cart wine; ana: set cart soup; read cart', true],
+  ['new-siblings', 'ana: set cart wine; ana: set cart soup; read cart', false],
   ['slow-clock', 'skew a -5s; set seat ana; read seat', true],
   ['stale-count', 'partition cp3; scale shop replicas=3; get deploy shop @cp3 resourceVersion=0', true],
 ])('the task %s judges %s as %s', (task, line, expected) => {
