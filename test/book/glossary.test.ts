@@ -115,7 +115,13 @@ describe('the glossary', () => {
 
   it('points to the section that marks each term, and no term is marked twice', () => {
     const marks = sections.flatMap(({ number, terms }) => terms.map((word) => ({ word, number })));
-    expect(marks.filter(({ word, number }) => glossary.lookUp(word)?.section !== number)).toEqual([]);
+    const rule =
+      'A marked term needs an entry in chapters/glossary with its section. If a new section has moved these numbers, ' +
+      'put it just before Sources, because released sections keep their numbers. Otherwise add or correct the entry';
+    expect(
+      marks.filter(({ word, number }) => glossary.lookUp(word)?.section !== number),
+      rule,
+    ).toEqual([]);
     expect(new Set(marks.map(({ word }) => word)).size).toBe(marks.length);
   });
 

@@ -15,6 +15,8 @@ const PROJECT_BY_PREFIX: readonly (readonly [string, ProjectName])[] = [
   ['tui/', 'terminal'],
   ['harness/terminal.', 'terminal'],
 
+  // An edit to the book can move a released address.
+  ['backward-compatibility.places.', 'quick'],
   ['backward-compatibility.', 'process'],
   ['cli/', 'process'],
   ['docs.', 'process'],

@@ -15,6 +15,8 @@ describe("the explanations on the book's own path", () => {
     const text = listPlaces(chapter).map(formatPlace).join('\n');
     if (process.env.UPDATE === '1') writeFileSync(join(PROJECT_ROOT, path), text);
     expect(text).toContain('> why');
-    expect(text).toBe(readProjectFile(path));
+    expect(text, `A changed example needs a new recording: run npm run test:update -- book-path -t ${name}, and read the diff`).toBe(
+      readProjectFile(path),
+    );
   });
 });
