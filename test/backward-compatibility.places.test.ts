@@ -7,7 +7,14 @@ import { listChapters, parseBook } from '../src/book/contents.ts';
 import { isScored, progressKeyOf, progressKeysOf } from '../src/book/exercises/progress-keys.ts';
 import { kindOf } from '../src/book/exercises/registry.ts';
 import { parseLesson } from '../src/book/parse/lesson.ts';
-import { type Bookmark, EMPTY_EXERCISE_PROGRESS, EMPTY_PROGRESS, recordExerciseProgress, withBookmark } from '../src/book/progress.ts';
+import {
+  type Bookmark,
+  chapterProgress,
+  EMPTY_EXERCISE_PROGRESS,
+  EMPTY_PROGRESS,
+  recordExerciseProgress,
+  withBookmark,
+} from '../src/book/progress.ts';
 import { listCoursePlaces } from '../src/book/short-course.ts';
 import type { Chapter, Section } from '../src/book/types.ts';
 import { isProblem } from '../src/core/problem.ts';
@@ -16,6 +23,7 @@ import { findLocation } from '../src/reader/controller/locations.ts';
 import { resumeFromBookmark } from '../src/reader/controller/start.ts';
 import { numberWorkshopScenes } from '../src/reader/links/scene-numbers.ts';
 import { anchorBookmark, partIds } from '../src/reader/progress/anchors.ts';
+import { isFinished, markFinished } from '../src/reader/progress/score.ts';
 import { summarizeCourse } from '../src/reader/progress/short-course.ts';
 import { contentSectionsOf } from '../src/reader/reference/back-matter.ts';
 import { buildScenes } from '../src/reader/state/page-parts.ts';
@@ -63,11 +71,24 @@ function listAddresses(chapters: readonly Chapter[]): string[] {
 /** Each line of addresses.txt is the book or a workshop, an address in it, and its target. */
 const pinnedLines = readProjectFile('test/compat/addresses.txt').trim().split('\n');
 
-function expectPinnedTargets(lesson: string, chapters: readonly Chapter[]): void {
+const ADDRESS_RULE =
+  'Released sections and exercises keep their numbers and slugs. Restore them, and put new text under a ### heading ' +
+  'or in a section just before Sources ("Add a section" in .github/CONTRIBUTING.md). Do not edit addresses.txt';
+const SCORING_RULE = 'Released questions keep their names and scoring. Restore the name=, slug:, kind: or scored: that changed';
+const LAYOUT_RULE = 'Released exercises keep their numbers. Append the missing ones to exercises: in chapters/released-layout.yaml';
+const BOOKMARK_RULE = 'A stored bookmark opens its own section. Restore the slug of the section';
+const FINISHED_RULE =
+  'A finished course stays finished. List a section that joins it under added: in chapters/short-course.yaml, ' +
+  'and put a new question in such a section or outside the course';
+
+function expectPinnedTargets(lesson: string, chapters: readonly Chapter[], rule: string = ADDRESS_RULE): void {
   const pinned = pinnedLines.filter((line) => line.startsWith(`${lesson} `));
   const addresses = pinned.map((line) => line.split(' ')[1]);
   expect(pinned).not.toEqual([]);
-  expect(addresses.map((address) => `${lesson} ${address} ${targetOf(chapters, address)}`)).toEqual(pinned);
+  expect(
+    addresses.map((address) => `${lesson} ${address} ${targetOf(chapters, address)}`),
+    rule,
+  ).toEqual(pinned);
 }
 
 /** How each question and exercise counts, by its stored name. */
@@ -89,12 +110,12 @@ describe.each(RELEASES.slice(RELEASES.indexOf('0.8.0')))('the questions of %s ar
   it('in the book', () => {
     const released = listScoring(parseReleasedBook(release));
     expect(new Set(Object.values(released))).toEqual(new Set(['question', 'guess', 'exercise', 'ungraded']));
-    expect(listScoring(book)).toMatchObject(released);
+    expect(listScoring(book), SCORING_RULE).toMatchObject(released);
   });
 
   it.each(WORKSHOPS)('in %s', (file) => {
     const released = listScoring(parseWorkshop(file, readReleasedTexts(release)[file]));
-    expect(listScoring(parseWorkshop(file, readProjectFile(`chapters/workshops/${file}`)))).toMatchObject(released);
+    expect(listScoring(parseWorkshop(file, readProjectFile(`chapters/workshops/${file}`))), SCORING_RULE).toMatchObject(released);
   });
 });
 
@@ -119,7 +140,10 @@ describe('released addresses', () => {
       ...levels.map(({ slug }, i) => `book levels/${i + 1} levels/${slug}`),
       ...WORKSHOPS.flatMap((file) => linesOf(file, parseWorkshop(file, texts[file]))),
     ];
-    expect(lines.filter((line) => !pinnedLines.includes(line))).toEqual([]);
+    expect(
+      lines.filter((line) => !pinnedLines.includes(line)),
+      'Every released address is pinned. Append these to test/compat/addresses.txt',
+    ).toEqual([]);
   });
 });
 
@@ -137,10 +161,9 @@ describe('an exercise that is added at the start of every section', () => {
     }));
   };
 
-  // A failure after a release means that `exercises` in chapters/released-layout.yaml lacks its new ones.
   it.each(['predict', 'drill'])('takes a number after the released ones in the book, as a %s', (kind) => {
     const edited = addEverywhere(parseReleasedBook(RELEASES.at(-1)), kind);
-    expectPinnedTargets('book', edited);
+    expectPinnedTargets('book', edited, LAYOUT_RULE);
     expect(targetOf(edited, '1.2.1')).toBe('one-seat/and-c-cut-off/added');
     expect(targetOf(edited, '5.5.3')).toBe('reader/and-after-the-cut/added');
   });
@@ -172,7 +195,7 @@ describe.each(['0.7.0', '0.8.0'])('the bookmarks of %s', (release) => {
     for (const at of listBookmarks(released)) {
       const { chapter, reading } = resumeFromBookmark(book, withBookmark(EMPTY_PROGRESS, at));
       const opened = `${book[chapter].slug}/${reading.scenes[reading.scene].slug}`;
-      expect(opened, JSON.stringify(at)).toBe(`${at.chapter}/${at.section}`);
+      expect(opened, `${BOOKMARK_RULE} in ${JSON.stringify(at)}`).toBe(`${at.chapter}/${at.section}`);
       expect(reading.revealedCounts[reading.scene], JSON.stringify(at)).toBeGreaterThan(0);
     }
   });
@@ -200,7 +223,17 @@ describe.each(['0.7.0', '0.8.0'])('the short course of %s', (release) => {
         progress = recordExerciseProgress(progress, chapter.slug, name, { ...EMPTY_EXERCISE_PROGRESS, state: 'solved' });
     const { done, total, section } = summarizeCourse(book, resumeFromBookmark(book, progress).progress);
     expect(total).toBeGreaterThan(40);
-    expect({ done, section }).toEqual({ done: total, section: listCoursePlaces().length });
+    expect({ done, section }, FINISHED_RULE).toEqual({ done: total, section: listCoursePlaces().length });
+  });
+
+  it('has chapters that stay finished in the whole book', () => {
+    let progress = EMPTY_PROGRESS;
+    for (const chapter of chapters)
+      for (const name of chapter.sections.flatMap(progressKeysOf))
+        progress = recordExerciseProgress(progress, chapter.slug, name, { ...EMPTY_EXERCISE_PROGRESS, state: 'solved' });
+    const resumed = resumeFromBookmark(book, markFinished(progress, chapters)).progress;
+    const finished = book.filter((chapter) => isFinished(chapter, chapterProgress(resumed, chapter.slug)));
+    expect(finished.map(({ slug }) => slug)).toEqual(Object.keys(released));
   });
 
   it('keeps its place, or takes the next section that is still on the course', () => {

@@ -1,6 +1,6 @@
 import { statementsOf } from '../../book/command-lines.ts';
 import { chapterProgress } from '../../book/progress.ts';
-import { listCoursePlaces } from '../../book/short-course.ts';
+import { listCoursePlaces, shortCourse } from '../../book/short-course.ts';
 import type { Line } from '../../view/block.ts';
 import type { TrackedWrite } from '../../view/tracked-writes.ts';
 import type { BookState } from '../controller/book-state.ts';
@@ -33,6 +33,10 @@ export function headerSnapshot({ panel, reading, link }: BookState): {
 /** Says why the header has no cluster, if an exercise hides it. */
 export const hiddenClusterNote = ({ reading, link }: BookState): string | undefined =>
   link === undefined && isClusterHidden(reading) ? 'The cluster is hidden until you answer. You see only what a client sees.' : undefined;
+
+/** The question that the header asks until there is a cluster, as Markdown. */
+export const headerSummary = (state: BookState): string =>
+  currentCoursePosition(state) === listCoursePlaces().length ? shortCourse().finaleHeader : currentChapter(state).summary;
 
 export const clusterLabel = (state: BookState, snapshot: ClusterSnapshot): Line => [
   ...(snapshot === state.panel.followUpSnapshot ? [{ text: 'after the test  ', style: 'accent' } as const] : []),

@@ -1,7 +1,13 @@
 import { parseTitle } from '../../../book/markdown/fragment.ts';
-import { currentChapter } from '../../../reader/controller/book-state.ts';
 import { buildBookClusterModel, drawHeaderCluster } from '../../../reader/format/cluster-model.ts';
-import { clusterLabel, diagramOptions, formatChapterProgress, headerSnapshot, hiddenClusterNote } from '../../../reader/wording/header.ts';
+import {
+  clusterLabel,
+  diagramOptions,
+  formatChapterProgress,
+  headerSnapshot,
+  headerSummary,
+  hiddenClusterNote,
+} from '../../../reader/wording/header.ts';
 import { type Line, styled } from '../../../view/block.ts';
 import { drawStage } from '../../../view/cluster/stage.ts';
 import type { StageModel } from '../../../view/cluster/stage-model.ts';
@@ -51,7 +57,7 @@ export function centreVertically(rows: readonly string[], height: number): reado
 }
 
 function renderPlaceholder(state: TuiState, width: number): readonly string[] {
-  const text = hiddenClusterNote(state) ?? (state.activity.kind === 'practice' ? undefined : parseTitle(currentChapter(state).summary));
+  const text = hiddenClusterNote(state) ?? (state.activity.kind === 'practice' ? undefined : parseTitle(headerSummary(state)));
   return text === undefined ? [] : createRowRenderer(width, state.look).indent(1, (draw) => draw.wrap([{ text, style: 'dim' }]));
 }
 
