@@ -172,6 +172,11 @@ describe('chapter lint', () => {
     expect(lintReadingTime(parseLesson(talk, 'talk.md').chapter)).toEqual([]);
   });
 
+  it("does not hold a task's hint to the width of a command", () => {
+    const task = codeFence('cap try', `set x 1\nexpect ok\n# hint: ${'word '.repeat(30)}`);
+    expect(lint(`${words}\n\n${task}`)).toEqual([]);
+  });
+
   it('accepts a well-formed page', () => {
     expect(lint(`${words}\n\n| ${'wide '.repeat(30)} |\n| --- |\n\n${codeFence('cap', 'set x apple # ★ ▲ ╱')}`)).toEqual([]);
   });

@@ -4,6 +4,7 @@ import { expandBackground } from '../background.ts';
 import { visibleCommandsOf } from '../command-lines.ts';
 import { isCommandFence, isTranscriptFence, MarkdownDocument, type Segment } from '../markdown/document.ts';
 import { descendantsOf } from '../markdown/model.ts';
+import { HINT_LINE } from '../parse/fence.ts';
 import { estimateReadingMinutes } from '../parse/reading-time.ts';
 import { findNumberMarkers } from '../transcripts/measured-numbers.ts';
 import type { Chapter } from '../types.ts';
@@ -82,6 +83,8 @@ function lintLineWidths(segments: readonly Segment[], lines: readonly string[], 
 
 function maxWidthFor(segment: { readonly kind: string; readonly info?: string }, line: string): number {
   const { info = '' } = segment;
+  // A hint cannot be split, and is wrapped when shown.
+  if (isCommandFence(info) && HINT_LINE.test(line.trim())) return Number.POSITIVE_INFINITY;
   // `expect` lines are hidden from the reader, so the command limit does not apply to them.
   if (isCommandFence(info) && !/^\s*expect\b/.test(line)) return MAX_COMMAND_WIDTH;
   if (isTranscriptFence(info)) return line.startsWith('>') ? MAX_COMMAND_WIDTH + 2 : MAX_OUTPUT_WIDTH;
