@@ -7,7 +7,7 @@ import { runCommandLine } from '../compare/run-comparison.ts';
 
 /**
  * The workload for every system: three clients at three sites, once on a healthy network and once
- * with the first node partitioned. Each key is updated only once, so that stores with siblings or
+ * with the first site partitioned. Each key is updated only once, so that stores with siblings or
  * revisions can be checked like the others.
  */
 
@@ -34,7 +34,7 @@ export interface SideAvailability {
 
 export interface PartitionedRunResult {
   /**
-   * Availability on each side two minutes into the partition. The minority contains the first node.
+   * Availability on each side two minutes into the partition. The minority contains the first site.
    */
   readonly minority: SideAvailability;
   readonly majority: SideAvailability;
@@ -49,6 +49,13 @@ const CLIENTS = ['ana', 'ben', 'carl'] as const;
 type Client = (typeof CLIENTS)[number];
 const PRICES = ['p1', 'p2', 'p3', 'p4', 'p5', 'p6'];
 const isOk = ({ outcome }: ResultRecord): boolean => outcome === 'ok';
+
+/** The nodes in the order that the workload uses them: the leader, if any, changes places with the first. */
+export function sitesOf(session: SessionInternals): readonly string[] {
+  const { nodes, leader } = session.state.setup;
+  const [first, leaderName] = [nodes[0], nodes[leader]];
+  return first === undefined || leaderName === undefined ? nodes : nodes.with(leader, first).with(0, leaderName);
+}
 
 /**
  * Runs workload commands on a fork of the session. The first rejected command is stored in
@@ -75,7 +82,7 @@ class WorkloadRunner {
    * require before an update.
    */
   *prepare(keys: readonly string[]): Generator<void, void> {
-    const { nodes } = this.session.state.setup;
+    const nodes = sitesOf(this.session);
     for (const [i, client] of CLIENTS.entries()) yield* this.run(`as ${client}@${nodes[i] ?? nodes.at(-1)}`);
     for (const key of keys) yield* this.put('ana', key, 'old');
     yield* this.run('wait 2s');
@@ -182,7 +189,7 @@ export function* runHealthyWorkload(session: SessionInternals): Generator<void, 
 
 export function* runPartitionedWorkload(session: SessionInternals): Generator<void, PartitionedRunResult | Problem> {
   const runner = new WorkloadRunner(session);
-  const { nodes } = session.state.setup;
+  const nodes = sitesOf(session);
   // Isolate the largest possible minority. A single node can only be partitioned from its clients.
   const minorityNodes = [nodes[0], ...nodes.slice(3, 2 + ((nodes.length - 1) >> 1))].join(' ');
   yield* runner.prepare(['early', 'east', 'west']);

@@ -108,7 +108,11 @@ export const postgresql: System = {
     },
   ],
   configurations: [
-    { with: '', note: 'There is no automatic failover: an isolated primary keeps accepting writes, and its standbys become stale.' },
+    {
+      with: '',
+      usually: 'PA/EL',
+      note: 'There is no automatic failover: an isolated primary keeps accepting writes, and its standbys become stale.',
+    },
     {
       with: 'synchronous_standby_names="ANY 1 (b, c)"',
       usually: 'PC/EC',
