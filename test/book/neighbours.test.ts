@@ -19,7 +19,7 @@ const FAIR_SHORTCUTS = {
   'one actor': ['two-receipts', 'stale-on-purpose', 'find-the-bug', 'beat-quorum'],
   // The task leaves the value open, the write is rejected anyway, or the value only names a buyer.
   'other value': [
-    ...['stale-read', 'last-write-wins', 'lease', 'fencing', 'synchronous', 'cap', 'pacelc'],
+    ...['stale-read', 'last-write-wins', 'lease', 'fencing', 'synchronous', 'cap', 'pacelc', 'two-experiments'],
     ...['refuse-rather', 'stale-on-purpose', 'find-the-bug', 'catch-it', 'beat-quorum', 'double-payout'],
   ],
 };
