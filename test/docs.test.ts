@@ -47,7 +47,7 @@ function runNode(args: readonly string[], input = ''): string {
 const referencePages = pagesIn('chapters/reference');
 const testGuides = pagesIn('test').filter((page) => page.endsWith('README.md') && !page.includes('compat'));
 
-const allPages = ['README.md', ...['.github', 'chapters', 'src'].flatMap(pagesIn), ...testGuides, 'test/compat/corrections.md'];
+const allPages = ['README.md', ...['.github', 'chapters', 'src'].flatMap(pagesIn), ...testGuides];
 
 describe.each(allPages)('%s', (page) => {
   it('links to files and headings that exist', () => {

@@ -1,6 +1,7 @@
 import { createClientLibrary } from '../../protocols/client-library.ts';
 import type { CopsRequest } from './operations.ts';
 import type { CopsReply, Dependency } from './types.ts';
+import { SERVER } from './types.ts';
 
 /**
  * The nearest dependencies of a client's next write: its last write and everything it has read
@@ -22,7 +23,7 @@ const CONNECTION_ERRORS = {
 const SILENCE_US = 10_000_000;
 
 export const copsClient = createClientLibrary<CopsRequest, CopsReply, object, ClientSession>({
-  server: 'cops',
+  server: SERVER,
   callTimeouts: { dialUs: SILENCE_US, silenceUs: SILENCE_US },
   session: () => ({ context: [] }),
   timeoutUs: ({ timeoutUs }) => timeoutUs,

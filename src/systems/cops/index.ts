@@ -9,7 +9,7 @@ import { operations, options } from './operations.ts';
 import { probeCopy } from './probe.ts';
 import { rules } from './rules.ts';
 import { server } from './server.ts';
-import { copsTimers } from './types.ts';
+import { copsTimers, SERVER } from './types.ts';
 
 /**
  * COPS: a causally consistent store that stays available during partitions and never exposes a
@@ -33,7 +33,7 @@ export const cops: System = {
   guarantees: [{ model: 'causal', with: '', requiresStickyClients: true }],
   rules: [...Object.values(rules), ...Object.values(meshRules), ...Object.values(clientRules)],
   program: {
-    processes: [{ name: 'cops', process: server, timers: copsTimers }],
+    processes: [{ name: SERVER, process: server, timers: copsTimers }],
     client: { name: 'client', process: copsClient, timers: clientTimers },
     periodUs: 500_000,
     describe: describeMessage,

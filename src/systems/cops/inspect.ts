@@ -3,11 +3,11 @@ import { nodeReference } from '../../core/references.ts';
 import type { Machine } from '../../sim/entities.ts';
 import type { KeyFilter, NodeState } from '../system.ts';
 import { recoverState } from './server.ts';
-import { type CopsMessage, type CopsState, type CopsWrite, lamportTimeOf, originNodeOf } from './types.ts';
+import { type CopsMessage, type CopsState, type CopsWrite, lamportTimeOf, originNodeOf, SERVER } from './types.ts';
 
 /** Describes a data centre's visible and pending writes, recovered from disk if it is down. */
 export function inspect(machine: Machine, _config: object, _all: readonly Machine[], _nowUs: number, filter: KeyFilter): NodeState {
-  const { memory, disk } = machine.process('cops');
+  const { memory, disk } = machine.process(SERVER);
   const records = disk.records as readonly CopsWrite[];
   const state = (memory as CopsState | undefined) ?? recoverState(machine.self, records);
   const role = memory === undefined ? 'down' : 'data centre';

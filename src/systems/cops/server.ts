@@ -14,6 +14,7 @@ import {
   lamportTimeOf,
   makeVersion,
   originNodeOf,
+  SERVER,
 } from './types.ts';
 
 /**
@@ -23,7 +24,6 @@ import {
  */
 
 const RECONNECT_DELAY_US = 500_000;
-const SERVER = 'cops';
 
 export const server: Process<CopsState, CopsWrite, CopsMessage, object> = {
   boot(env, effects) {

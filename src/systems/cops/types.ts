@@ -68,3 +68,6 @@ export type CopsEnv = Env<CopsWrite, object>;
 export type CopsEffects = Effects<CopsMessage>;
 
 export const copsTimers = timerKinds({ followAgain: 'background' });
+
+/** The name of the server process. */
+export const SERVER = 'cops';
