@@ -22,6 +22,6 @@ export function pointToConcept(problem: Problem, { verb, verbAt, words, options 
   const remedy = problem.remedy === undefined || problem.hasExample || verb === 'use' ? pointer : `${pointer}; ${problem.remedy}`;
   if (problem instanceof UnknownCommand) return new UnknownCommand(problem.what, remedy, verbAt);
   return problem instanceof UnavailableCommand
-    ? new UnavailableCommand(problem.what, `${problem.remedy}; ${pointer}`, verbAt)
+    ? new UnavailableCommand(problem.what, `${problem.remedy}; for the idea, type \`use ${idea}\``, verbAt)
     : new Problem(problem.what, remedy, problem.at);
 }

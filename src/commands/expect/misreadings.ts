@@ -87,6 +87,9 @@ export function noteMisreading(
   const { holds, inapplicable, record, stored } = result;
   if (assertion.kind === 'not')
     return noteMisreading(context, assertion.assertion, { ...result, holds: !holds && !inapplicable }, !isNegated);
+  // A misspelt key has no value either. Before any operation, an absent key is a fair thing to assert.
+  if (holds && assertion.kind === 'holds' && stored === null && usedWords(context).keys.size > 0)
+    return noteUnusedKey(context, assertion.key);
   if (holds) return undefined;
   switch (assertion.kind) {
     case 'value':

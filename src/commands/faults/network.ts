@@ -49,7 +49,7 @@ function parseGroups(statement: Statement): readonly (readonly WordToken[])[] | 
   if (problem !== undefined) return problem;
   if (groups.some((group) => group.length === 0)) {
     const empty = groups.length === 1 ? 'partition needs the nodes of one side' : 'one side of this partition is empty';
-    return new Problem(empty, { before: 'for example: ', example: 'partition a b, or partition a | b c' }, statement.place);
+    return new Problem(empty, { before: 'for example: ', example: 'partition a' }, statement.place);
   }
   return groups;
 }
@@ -86,7 +86,7 @@ function* runPartition(context: CommandContext, groups: readonly (readonly WordT
   for (const machineId of unnamed) if (machineId >= nodes) group.set(machineId, main);
   // Two partitions in a row were probably meant to add up, unless the second names all its sides.
   const previous = context.needsOutput && groups.length === 1 ? context.session.head?.statement : undefined;
-  const replaced = previous?.verb === 'partition' ? previous.text : undefined;
+  const replaced = previous?.verb === 'partition' && previous.text !== context.statement.text ? previous.text : undefined;
   addRules(context, [{ kind: 'partition', command: context.n, group, open: [] }], [...group.keys()], (rule) => rule.kind !== 'partition');
   return { ...networkResult(context), note: replaced && `This replaces \`${replaced}\`. For more sides, separate them with |.` };
 }

@@ -1,7 +1,6 @@
 import { Problem } from '../../core/problem.ts';
-import { findSystem, systemNameFor } from '../../systems/index.ts';
-
-const systemOf = (configuration: string) => findSystem(systemNameFor(configuration.trim().split(' ')[0] ?? ''));
+import { findSettingNamedBy, formatSettings } from '../../session/options.ts';
+import { systemOf } from '../compare/run-comparison.ts';
 
 /**
  * Explains a rejected argument that is a setting of the system before it, as in `cassandra quorum`
@@ -14,11 +13,9 @@ export function explainStraySetting(args: readonly string[], index: number): Pro
   if (system === undefined) return undefined;
   const settings: string[] = [];
   for (const word of args.slice(index)) {
-    const isWord = (value: string): boolean => value.toLowerCase() === word.toLowerCase();
-    const option = system.options.find(({ values }) => Array.isArray(values) && values.some(isWord));
-    if (/^[\w.-]+=/.test(word)) settings.push(word);
-    else if (option !== undefined) settings.push(`${option.name}=${word}`);
-    else break;
+    const [setting] = /^[\w.-]+=/.test(word) ? [word] : formatSettings(findSettingNamedBy(system, 'use', word));
+    if (setting === undefined) break;
+    settings.push(setting);
   }
   if (settings.length === 0) return undefined;
   const configuration = JSON.stringify([previous, ...settings].join(' '));

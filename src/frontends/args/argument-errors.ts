@@ -18,5 +18,7 @@ export function addExamplesToErrors(parent: Command, prefix: string = parent.nam
 function findExample(command: Command, name: string): string {
   const help: string[] = [];
   command.configureOutput({ writeOut: (text) => help.push(text) }).outputHelp();
-  return new RegExp(`(?<=^  )${name}( \\S+)+`, 'm').exec(help.join(''))?.[0] ?? name;
+  const own = new RegExp(`(?<=^  )${name}( \\S+)+`, 'm').exec(help.join(''))?.[0];
+  const [subcommand] = command.commands;
+  return own ?? (subcommand === undefined ? name : findExample(subcommand, `${name} ${subcommand.name()}`));
 }
