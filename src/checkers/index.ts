@@ -38,8 +38,12 @@ function withSessionsAsProcesses(model: ConsistencyModel): ConsistencyModel {
   return {
     ...model,
     needsProcesses: true,
-    check: ({ columns, types }, options) =>
-      model.check({ columns: columns.session === undefined ? columns : { ...columns, process: columns.session }, types }, options),
+    check({ columns, types }, options) {
+      const { session, process } = columns;
+      if (session === undefined) return model.check({ columns, types }, options);
+      const processOfSession = (id: number): number => process[session.indexOf(id)];
+      return model.check({ columns: { ...columns, process: session, processOfSession }, types }, options);
+    },
   };
 }
 

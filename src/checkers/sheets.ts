@@ -1,6 +1,6 @@
 import { isProblem, type Problem } from '../core/problem.ts';
 import { runToCompletion } from '../core/run-to-completion.ts';
-import { formatColumnValue, type HistoryColumns, operationAt, READ } from '../history/columns.ts';
+import { type HistoryColumns, operationAt } from '../history/columns.ts';
 import { readSheet } from '../history/formats/sheet/read-sheet.ts';
 import type { Operation } from '../history/operation.ts';
 import { operationsToColumns } from '../history/operations-to-columns.ts';
@@ -9,6 +9,8 @@ import { withInitialValues } from './initial-values.ts';
 import type { ConsistencyModel, TypedHistory, Validity, Verdict } from './model.ts';
 import { checkRequestedModel, type RequestedModel, resolveDataTypes } from './model-selection.ts';
 import { sequential } from './sequential.ts';
+import { describeProgress } from './shared/format.ts';
+import { describeConcurrentWrites, explainViolation, labelOperation } from './sheet-reasons.ts';
 
 // Judges a history from an exercise sheet with the ordinary checkers, and words each verdict as a
 // model answer would: with a legal order, or with the reason why there is none.
@@ -21,7 +23,7 @@ const EXPLAINED_BY: Readonly<Record<string, string>> = { linearizable: 'sequenti
 export interface SheetVerdict {
   readonly model: ConsistencyModel;
   readonly valid: Validity;
-  /** A clause in which `#n` is operation n. */
+  /** A clause in which `#n` is operation n. Any further lines are the orders of single readers. */
   readonly reason: string;
 }
 
@@ -31,23 +33,25 @@ export function parseSheet(text: string): TypedHistory | Problem {
   return isProblem(typed) ? typed : withInitialValues(typed, undefined);
 }
 
-/** An operation in the commonest notation, such as `W(x)1`. */
-export function labelOperation(columns: HistoryColumns, row: number): string {
-  const key = columns.key[row];
-  const value = formatColumnValue(columns, key, columns.value[row]) ?? 'nil';
-  return `${columns.effect[row] === READ ? 'R' : 'W'}(${columns.keys[key]})${value}`;
-}
-
-export function judgeSheet(requested: RequestedModel, sheet: TypedHistory, steps: number = DEFAULT_STEPS): SheetVerdict {
+/** Yields a line of progress. */
+export function* judgeSheet(
+  requested: RequestedModel,
+  sheet: TypedHistory,
+  steps: number = DEFAULT_STEPS,
+): Generator<string, SheetVerdict> {
   const { model } = requested;
-  const verdict = runToCompletion(checkRequestedModel(requested, sheet, { steps, order: true }));
+  const checker = checkRequestedModel(requested, sheet, { steps, order: true });
+  let step = checker.next();
+  for (; step.done !== true; step = checker.next()) yield describeProgress(model.name, step.value);
+  const verdict = step.value;
   const { valid } = verdict;
   // The order of a weaker model, such as the arbitration order of causal+, need not explain every read.
   const order = model.name === 'linearizable' || model.name === 'sequential' ? describeOrder(verdict, sheet.columns) : undefined;
   if (valid === true) return { model, valid, reason: order ?? describeViews(model, sheet) ?? model.says };
-  const weaker = valid === false ? findModel(EXPLAINED_BY[model.name] ?? '') : undefined;
-  const cause = weaker && judgeSheet({ model: weaker }, sheet, steps);
-  return { model, valid, reason: cause?.valid === false ? cause.reason : (verdict.reason ?? 'the step budget ran out') };
+  if (valid === 'undecided') return { model, valid, reason: verdict.reason ?? 'the step budget ran out' };
+  const weaker = findModel(EXPLAINED_BY[model.name] ?? '');
+  const cause = weaker && (yield* judgeSheet({ model: weaker }, sheet, Math.min(steps, DEFAULT_STEPS)));
+  return { model, valid, reason: cause?.valid === false ? cause.reason : explainViolation(model.name, verdict, sheet.columns) };
 }
 
 /** The verdicts that hold because `verdict` does. */
@@ -60,9 +64,11 @@ function describeOrder({ order, keys = [] }: Verdict, columns: HistoryColumns): 
     rows.map((row, i) => ({ row, at: Math.max(...rows.slice(0, i + 1).map((earlier) => columns.call[earlier])) })),
   );
   const rows = moments.length > 0 ? moments.sort((a, b) => a.at - b.at).map(({ row }) => row) : (order ?? []);
-  const steps = rows.map((row) => `#${columns.id[row]} ${labelOperation(columns, row)}`);
-  return steps.length === 0 ? undefined : `a legal order is ${steps.join(', ')}`;
+  return rows.length === 0 ? undefined : `a legal order is ${formatOrder(columns, rows)}`;
 }
+
+const formatOrder = (columns: HistoryColumns, rows: readonly number[]): string =>
+  rows.map((row) => `#${columns.id[row]} ${labelOperation(columns, row)}`).join(', ');
 
 /** Under causal consistency and PRAM, each client has its own legal order of all writes and its own reads. */
 function describeViews({ name }: ConsistencyModel, { columns }: TypedHistory): string | undefined {
@@ -70,9 +76,10 @@ function describeViews({ name }: ConsistencyModel, { columns }: TypedHistory): s
   const operations = Array.from(columns.id, (_, row) => operationAt(columns, row));
   const readers = new Set(operations.flatMap(({ effect, client }) => (effect === 'read' ? [client] : [])));
   const views = [...readers].map((reader) => findView(operations, reader, name === 'causal'));
-  if (views.length === 0 || views.includes(undefined)) return undefined;
-  const orders = [...readers].map((reader, i) => `${views[i]?.map((id) => `#${id}`).join(' ')} for ${reader}`);
-  return `each reader has its own legal order: ${orders.join('; ')}`;
+  if (views.length === 0 || !views.every((view) => view !== undefined)) return undefined;
+  const orders = [...readers].map((reader, i) => `${reader}: ${formatOrder(columns, views[i])}`);
+  const concurrent = name === 'causal' ? describeConcurrentWrites(columns, views) : undefined;
+  return `${concurrent === undefined ? '' : `${concurrent}, and `}each reader has its own legal order:\n${orders.join(';\n')}`;
 }
 
 /**
@@ -93,5 +100,5 @@ function findView(operations: readonly Operation[], reader: string, keepsLinks: 
   const ranked = view.map((operation, i) => ({ ...operation, callRank: 2 * i, returnRank: 2 * i + 1 }));
   const history = resolveDataTypes(operationsToColumns(ranked), undefined, NAME);
   const order = isProblem(history) ? undefined : runToCompletion(sequential.check(history, { steps: DEFAULT_STEPS, order: true })).order;
-  return order?.map((row) => view[row].id).filter((id) => id !== 0);
+  return order?.map((row) => view[row].id - 1).filter((row) => row >= 0);
 }

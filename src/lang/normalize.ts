@@ -1,7 +1,9 @@
 import { isProblem, Problem } from '../core/problem.ts';
+import { startsSheet } from '../core/sheet-shape.ts';
 import { DURATION_UNIT_PATTERN } from '../core/units.ts';
 import { OPENING_QUOTE, readQuotation } from './normalize-quotes.ts';
 import { PATH_COMMAND, readQuotedPath } from './quoted-paths.ts';
+import { quote } from './quoted-strings.ts';
 import { isCommandNumberPrefix, rewriteRulesFor, type SyntaxRewriteRule } from './syntax-rewrite-rules.ts';
 import { INVISIBLE_CHARACTERS } from './unicode-characters.ts';
 
@@ -25,7 +27,10 @@ export interface NormalizedLine {
 }
 
 /** Matches lines that may need normalizing. Most lines do not match and are returned unchanged. */
-const MAY_DIFFER = new RegExp(`[^\\w @.,;&=:/+|-]|[\\d.] +(?:${DURATION_UNIT_PATTERN}|x)\\b| (?:-|t|time|command) |: +(?:\\d|loses)`, 'i');
+const MAY_DIFFER = new RegExp(
+  `[^\\w @.,;&=:/+|-]|[\\d.] +(?:${DURATION_UNIT_PATTERN}|x)\\b| (?:-|t|time|command) |: +(?:\\d|loses)|check `,
+  'i',
+);
 /**
  * Matches prompts pasted along with a command: `> `, `$ `, and cap-tutor's own
  * `etcd alice 2.3 s> `, `3> ` (from `run --echo`) and `▶ ` or `▌ ` (from the book's examples).
@@ -90,6 +95,8 @@ class Normalizer {
     let equalsSigns = 0;
     for (let unit = this.visible[this.position]; unit !== undefined && !';&'.includes(unit.char); unit = this.visible[this.position]) {
       const { char } = unit;
+      const sheet = wordStart ? this.sheet(units) : undefined;
+      if (sheet !== undefined) return applySpellings(units.concat(sheet));
       if (
         char === '#' &&
         wordStart &&
@@ -109,6 +116,16 @@ class Normalizer {
       for (const next of quotation ?? [space && char !== '\t' ? { ...unit, char: ' ' } : unit]) units.push(next);
     }
     return applySpellings(units);
+  }
+
+  /** After `check`, an exercise sheet is quoted to the end of the line, so its `;` and `|` separate nothing. */
+  private sheet(preceding: readonly Unit[]): readonly Unit[] | undefined {
+    if (preceding.length > 200 || !/^check /i.test(maskQuoted(preceding))) return undefined;
+    const from = this.position;
+    const text = this.line.slice(from).trimEnd();
+    if (!startsSheet(text)) return undefined;
+    this.position = this.line.length;
+    return asQuoted(unitsOf(quote(text), this.span(from, from + text.length)));
   }
 
   private quotation(preceding: readonly Unit[]): readonly Unit[] | Problem | undefined {

@@ -1,8 +1,7 @@
 import { isProblem, Problem } from '../core/problem.ts';
-import { findSheetArgument } from '../core/sheet-shape.ts';
+import { resemblesSheet } from '../core/sheet-shape.ts';
 import { clipInput } from '../core/text.ts';
 import { sourceSpanOf } from './argument-reader.ts';
-import { quote } from './quoted-strings.ts';
 import { Scanner, type Token } from './scanner.ts';
 import type { SourceLocation, Statement, StatementOption, WordToken } from './statement.ts';
 
@@ -12,8 +11,6 @@ import type { SourceLocation, Statement, StatementOption, WordToken } from './st
  * chapters/reference/language.md for the grammar.
  */
 export function parseLine(source: string, location: SourceLocation = {}): readonly Statement[] | Problem {
-  const sheetAt = findSheetArgument(source);
-  if (sheetAt !== undefined) return parseSheetLine(source, sheetAt, location);
   const scanner = new Scanner(source, location);
   const tokens = scanner.scan();
   if (isProblem(tokens)) return tokens;
@@ -34,18 +31,10 @@ export function parseLine(source: string, location: SourceLocation = {}): readon
   return last === undefined || scanner.comment === undefined ? statements : statements.with(-1, { ...last, comment: scanner.comment });
 }
 
-/** A sheet takes the rest of the line as one quoted argument, so its `;` and `|` separate nothing. */
-function parseSheetLine(source: string, from: number, location: SourceLocation): readonly Statement[] | Problem {
-  const head = parseLine(source.slice(0, from), location);
-  if (isProblem(head)) return head;
-  const sheet = source.slice(from).trimEnd();
-  const to = from + sheet.length;
-  return head.map((statement) => ({
-    ...statement,
-    text: `${statement.text} ${quote(sheet)}`,
-    words: [...statement.words, { text: sheet, quoted: true, from, to, ...location }],
-    place: { ...statement.place, to },
-  }));
+/** The exercise sheet of a `check` command, if it has one. */
+export function findSheetWord({ verb, words }: Statement): WordToken | undefined {
+  const last = words.at(-1);
+  return verb === 'check' && last?.quoted === true && resemblesSheet(last.text) ? last : undefined;
 }
 
 /** Returns the comment, from its `#`, if the line holds a comment and no command. */

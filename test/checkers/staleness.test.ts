@@ -55,7 +55,7 @@ describe('regular', () => {
     expect(summarize('p w x 1', 'q r x 7')).toEqual(['#2 read 7, which had not been written', [1]]);
     expect(summarize('q r x 1', 'p w x 1', 'p w x 1')).toEqual(['#1 read 1 before #2 began to write it', [0, 1]]);
     expect(summarize('q r x nil @5-6', 'p w x 1 @1-2', 'p w x nil @7-8')).toEqual([
-      '#2 read no value although #1 had written 1 and before #2 began',
+      '#2 read no value although #1 had written 1 before #2 began',
       [0, 1],
     ]);
     expect(summarize('p w x 1', 'p w x 1', 'p w x nil', 'q r x 1', 'p w x 1')).toEqual([

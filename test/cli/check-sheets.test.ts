@@ -19,10 +19,23 @@ const OPPOSITE_JSON = jsonLines(
 describe('check, on a sheet', () => {
   it('reads standard input, and exits by the default model or by --model', () => {
     const { stdout, code } = workspace.run(['check', '-'], OPPOSITE);
-    expect(stdout).toMatch(/^P1: {2}#1 W\(x\)a\n.*✗ not linearizable, not sequential: two processes.*✓ causal: each reader/s);
+    expect(stdout).toMatch(/^P1: {2}#1 W\(x\)a\n.*✗ not linearizable, not sequential: two clients.*✓ causal: .*concurrent.*each\s+reader/s);
     expect(code).toBe(1);
     expect(workspace.run(['check', '--model', 'causal', '-'], OPPOSITE).code).toBe(0);
     expect(workspace.run(['check', '-'], 'A: W(x)1; B: R(x)nil').code).toBe(3);
+  });
+
+  it('reads an argument that names no file, and blames the reader in text and JSON', () => {
+    const sheet = 'A: W(x)1; B: W(x)2; C: R(x)1 R(x)2 R(x)1';
+    expect(workspace.run(['check', '--model', 'causal', sheet]).stdout).toContain('what C reads');
+    expect(workspace.run(['check', '--model', 'causal', '--json', sheet]).stdout).toContain('what process C saw');
+    expect(workspace.run(['check', 'r(1).txt']).stderr).toContain('no such file');
+  });
+
+  it('shows a session guarantee only if it is violated or asked for', () => {
+    const sheet = 'A: W(x)1 R(x)nil';
+    expect(workspace.run(['check', sheet]).stdout).toMatch(/^(?!.*monotonic).*not read-your-writes/s);
+    expect(workspace.run(['check', '--model', 'all', sheet]).stdout).toContain('monotonic-reads');
   });
 
   it('lets --initial settle a value that nothing writes', () => {

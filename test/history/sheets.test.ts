@@ -1,11 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import { findModel } from '../../src/checkers/index.ts';
-import { judgeSheet, labelOperation, parseSheet } from '../../src/checkers/sheets.ts';
+import { labelOperation } from '../../src/checkers/sheet-reasons.ts';
+import { judgeSheet, parseSheet } from '../../src/checkers/sheets.ts';
 import { judgeSheetModels, renderSheetReport } from '../../src/commands/check/sheet-report.ts';
 import { isProblem } from '../../src/core/problem.ts';
 import { SeededRandom } from '../../src/core/random.ts';
+import { runToCompletion } from '../../src/core/run-to-completion.ts';
 import { joinPastedSheet, looksLikeSheet } from '../../src/core/sheet-shape.ts';
 import { readHistory } from '../../src/history/read.ts';
+import { findSheetWord, parseLine } from '../../src/lang/parse.ts';
 import { render } from '../../src/view/render.ts';
 
 function sheetOf(text) {
@@ -20,8 +23,8 @@ function understood(text) {
   return Array.from(columns.id, (_, row) => `${columns.dictionary.text(columns.process[row])} ${labelOperation(columns, row)}`).join(', ');
 }
 
-const verdictOf = (name, text) => judgeSheet({ model: findModel(name) }, sheetOf(text));
-const validities = (text) => judgeSheetModels(sheetOf(text), []).map(({ valid }) => valid);
+const verdictOf = (name, text) => runToCompletion(judgeSheet({ model: findModel(name) }, sheetOf(text)));
+const validities = (text) => runToCompletion(judgeSheetModels(sheetOf(text), [])).map(({ valid }) => valid);
 
 describe('a sheet', () => {
   it.each([
@@ -35,6 +38,8 @@ describe('a sheet', () => {
     'P1: |--Wx1--|\nP2:     |--Rx1--|',
     'P1: [-- write(x,1) --]\nP2:     [-- read(x) -> 1 --]',
     'P1: W(x)1[1,4]; P2: R(x)1[2,3]',
+    'P1: |–Wx1–|\nP2:   |—Rx1—|',
+    'P1: w(x,“1”); P2: r(x) –> ‘1’',
     'initially z=0; P1: W(x)1; P2: R(x)1',
   ])('is read in the notation %j', (text) => {
     expect(understood(text)).toBe('P1 W(x)1, P2 R(x)1');
@@ -44,6 +49,10 @@ describe('a sheet', () => {
     ['A: R(x)1W(x)2; B: W(x)1', 'A R(x)1, A W(x)2, B W(x)1'],
     ['A: R(x)NIL R(y)⊥', 'A R(x)nil, A R(y)nil'],
     ['initially x=007; A: R(x)007 W(x)7', 'A R(x)007, A W(x)7'],
+    ['Zoë: W(é)grün; 小明：R(e\u0301)grün', 'Zoë W(é)grün, 小明 R(é)grün'],
+    ['A: W(x)-1 W(x)1.5; B: R(x)−1 Rx1.5', 'A W(x)-1, A W(x)1.5, B R(x)-1, B R(x)1.5'],
+    ['A: W(1); B: R(0) R(1)', 'A W(1), B R(0), B R(1)'],
+    ...['-1', '+1', '1.50', '-0.5', 'grün', '1é', '红'].map((value) => [`initially é=${value}; A: R(é)${value}`, `A R(é)${value}`]),
     ['initially 1a; A: R(x)1a', 'A R(x)1a'],
   ])('keeps the values of %j', (text, operations) => {
     expect(understood(text)).toBe(operations);
@@ -55,7 +64,19 @@ describe('a sheet', () => {
     ['A: W(x)0\nB: R(x)0', 2, /written one or the initial value/],
     ['A: write(x)->ok', 1, /may be the reply/],
     ['w1(x)c1', 1, /may end a transaction/],
-    ['A: W(x)1.5', 1, /expected a read or write/],
+    ['A: W(x)1.5.2', 1, /one word or number/],
+    ['A: W(x)1,5', 1, /comma/],
+    ['A: W(x R(x)1', 1, /not closed/],
+    ['A: W(x) R(x)1', 1, /a value/],
+    ['A: W(1) R(x)1', 1, /only some/],
+    ['A: W(1)5', 1, /needs a key/],
+    ['A: write 7 @1-3', 1, /needs brackets/],
+    ['A: W(x)1[1.5,2]', 1, /whole numbers/],
+    ['A: cas(x,1,2)', 1, /only reads and writes/],
+    ['Mary Ann: W(x)1', 1, /name must be one word/],
+    ['小明: |-Wx1-|\nB: |-Rx1-|', 2, /wide/],
+    ['initially x=1; A: R(1)', 1, /have none/],
+    ['A: W(k)1; B: R(k)7', 1, /no model allows/],
     ['A: W(x)1 (timed out)', 1, /expected a read or write/],
     ['A: W(x)1\nB: R(x)?', 2, /not a value/],
     ['A: W(x)1\n   R(x)1', 2, /has no name/],
@@ -73,6 +94,14 @@ describe('a sheet', () => {
     const problem = isProblem(columns) ? columns : columns.sheet.initial;
     expect(problem).toMatchObject({ what: expect.stringMatching(what), remedy: expect.any(String), at: { line } });
   });
+
+  it.each(['> check S', '`check S`', 'set x 1; check S', 'check k-staleness=2 S', "check 'S'", '$ check causal “S”'])(
+    'is found in %s',
+    (line) => {
+      for (const sheet of ['Zoë: W(x)1; B: R(x)1', 'A: Wx1; B: Rx1', 'A: write 7'])
+        expect(findSheetWord(parseLine(line.replace('S', sheet)).at(-1)).text).toBe(sheet);
+    },
+  );
 
   it('is not read in part if the file is long', () => {
     const text = `A: W(x)1\n${'# a remark\n'.repeat(7000)}B: R(x)nil`;
@@ -103,13 +132,14 @@ describe('the verdict on a sheet', () => {
     'A: W(x)1; B: W(y)1; C: R(x)1 R(y)0; D: R(y)1 R(x)0',
     'A: W(x)1 R(y)0; B: W(y)1 R(x)0',
   ])('names the opposite orders in %s', (text) => {
-    expect(verdictOf('sequential', text).reason).toMatch(/^two processes see the writes #1 and #\d in opposite orders/);
+    expect(verdictOf('sequential', text).reason).toMatch(/^two clients see A's W\S+ and B's W\S+ in opposite orders/);
+    expect(verdictOf('causal', text).reason).toMatch(/^A's W\S+ and B's W\S+ are concurrent/);
   });
 
   it('gives the reason of a weaker model, and each reader its own order', () => {
     const text = 'A: W(x)a; B: R(x)a W(x)b; C: R(x)b R(x)a';
-    expect(verdictOf('sequential', text).reason).toContain('comes causally after');
-    expect(verdictOf('pram', text).reason).toContain('#3 #4 #1 #5 for C');
+    expect(verdictOf('sequential', text).reason).toContain("A's W(x)a → B's R(x)a → B's W(x)b → C's R(x)b → C's R(x)a");
+    expect(verdictOf('pram', text).reason).toContain('C: #3 W(x)b, #4 R(x)b, #1 W(x)a, #5 R(x)a');
   });
 });
 
@@ -175,7 +205,7 @@ describe('random sheets', () => {
     let orders = 0;
     for (const text of cases.map(({ timed }) => timed[0])) {
       const { columns } = sheetOf(text);
-      for (const { model, valid, reason } of judgeSheetModels(sheetOf(text), [])) {
+      for (const { model, valid, reason } of runToCompletion(judgeSheetModels(sheetOf(text), []))) {
         if (valid !== true || !reason.includes('legal order')) continue;
         for (const order of reason.split(';').map((part) => [...part.matchAll(/#(\d+)/g)].map(([, n]) => n - 1))) {
           const values = new Map();
@@ -197,7 +227,11 @@ describe('random sheets', () => {
   it('fit a terminal of 80x24 with the command and the next prompt', () => {
     for (const text of cases.flatMap(({ untimed, timed }) => [untimed[0], timed[0]])) {
       const sheet = sheetOf(text);
-      const rows = render(renderSheetReport(sheet, judgeSheetModels(sheet, [])), { width: 80, colour: false, ascii: false });
+      const rows = render(renderSheetReport(sheet, runToCompletion(judgeSheetModels(sheet, []))), {
+        width: 80,
+        colour: false,
+        ascii: false,
+      });
       expect(rows.length, rows.join('\n')).toBeLessThanOrEqual(22);
     }
   });

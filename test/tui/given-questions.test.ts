@@ -54,13 +54,14 @@ describe('a question on a written history', () => {
   it('shows the history, and gets its answer from the checkers', async () => {
     const reader = await readerWith(JUDGE, '1');
     expect(textOf(reader)).toMatch(
-      /ana: #1 W\(x\)1 #2 R\(x\)2 .*Correct answer: causal\. Not sequential: two processes.* Causal: each reader/,
+      /ana: #1 W\(x\)1 #2 R\(x\)2 .*Correct answer: causal\. Not sequential: two clients.* Causal: ana's W.* are concurrent.* each reader/,
     );
   });
 
   it('cannot be answered with check, which works afterwards', async () => {
     const check = 'check ana: W(x)1 R(x)2; ben: W(x)2 R(x)1';
     expect(textOf(await readerWith(JUDGE, check))).toMatch(/Answer first(?!.*not sequential)/);
+    expect(textOf(await readerWith(JUDGE, `> ${check}`))).toMatch(/Answer first(?!.*not sequential)/);
     expect(textOf(await readerWith(JUDGE, '2', check))).toContain('✗ not linearizable, not sequential');
   });
 });

@@ -57,7 +57,7 @@ function describeViolation(columns: HistoryColumns, violation: CausalViolation):
       const summary =
         process === undefined
           ? 'no single order of writes explains what all processes saw'
-          : `no order of the writes explains what process ${columns.dictionary.text(process) ?? 'nil'} saw`;
+          : `no order of the writes explains what process ${columns.dictionary.text(columns.processOfSession?.(process) ?? process) ?? 'nil'} saw`;
       return `${summary}: ${orders.map((order) => describeOrdering(columns, order)).join(', and ')}`;
     }
     default:

@@ -5,6 +5,8 @@ import type { StepBudget } from '../shared/search-limits.ts';
 import type { CausalCheck, CausalCheckResult } from './checks.ts';
 import { buildEffectiveHistory, type EffectiveHistory, NONE } from './effective-operations.ts';
 
+const REFUTATIONS_PER_YIELD = 256;
+
 export interface ReadsFromSearchResult {
   /** The result for the first assignment that was not refuted, or undefined if all were refuted. */
   readonly outcome: Exclude<CausalCheckResult, { readonly because: unknown }> | undefined;
@@ -32,14 +34,19 @@ export function* searchReadsFrom(
   const assignments = enumerateReadsFrom(relation, budget);
   let last: ReadsFromSearchResult['last'];
   let refuted = 0;
+  const limit = budget.steps;
   for (let mapping = assignments.next(); mapping.done !== true; ) {
     const history = buildEffectiveHistory(columns, mapping.value, sessions);
-    const result = yield* check(history, budget);
+    const checker = check(history, budget);
+    let step = checker.next();
+    // The progress of a check starts again for each assignment, so later ones report the budget.
+    for (; step.done !== true; step = checker.next()) yield refuted === 0 ? step.value : { done: limit - budget.steps, of: limit };
+    const result = step.value;
     if (result === 'out' || !('because' in result)) return { outcome: result, conflictRows, refuted, last };
     const rows = withConfirmingReads(history, result.collectRows());
     for (const row of rows) conflictRows.add(row);
     last = result;
-    refuted++;
+    if (++refuted % REFUTATIONS_PER_YIELD === 0) yield { done: limit - budget.steps, of: limit };
     mapping = assignments.next(rows);
   }
   return { outcome: budget.steps < 0 ? 'out' : undefined, conflictRows, refuted, last };

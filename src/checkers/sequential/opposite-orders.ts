@@ -13,19 +13,27 @@ interface Observation {
 
 /** Describes a counterexample in which two processes see two writes in opposite orders, if this is one. */
 export function describeOppositeOrders(columns: HistoryColumns, witness: readonly number[]): string | undefined {
-  const { effect, status, process, id } = columns;
+  const { effect, status, id } = columns;
   const isPlain = (row: number): boolean => status[row] === OK && (effect[row] === READ || effect[row] === WRITE);
   if (witness.length > MAX_ROWS || !witness.every(isPlain)) return undefined;
-  const observations = listObservations(columns, witness);
-  const name = (rows: readonly number[]): string => rows.map((row) => `#${id[row]}`).join(' and ');
+  const opposite = findOppositeOrders(columns, witness);
+  if (opposite === undefined) return undefined;
+  const [{ first, second, rows }, other] = opposite;
+  const name = (some: readonly number[]): string => some.map((row) => `#${id[row]}`).join(' and ');
+  const evidence = `${name(rows)} put ${name([first])} first, but ${name(other.rows)} put ${name([second])} first`;
+  return `two processes see the writes ${name([first, second])} in opposite orders: ${evidence}`;
+}
+
+/** `rows` must be a few successful reads and writes. */
+export function findOppositeOrders(columns: HistoryColumns, rows: readonly number[]): readonly [Observation, Observation] | undefined {
+  const { process } = columns;
+  const observations = listObservations(columns, rows);
   for (const one of observations) {
     const { first, second } = one;
     const other = observations.find(
       (each) => each.first === second && each.second === first && process[each.rows[0]] !== process[one.rows[0]],
     );
-    if (other === undefined || first > second) continue;
-    const evidence = `${name(one.rows)} put ${name([first])} first, but ${name(other.rows)} put ${name([second])} first`;
-    return `two processes see the writes ${name([first, second])} in opposite orders: ${evidence}`;
+    if (other !== undefined && first < second) return [one, other];
   }
   return undefined;
 }
@@ -48,7 +56,7 @@ function listObservations(columns: HistoryColumns, witness: readonly number[]): 
 }
 
 /** Undefined unless exactly one write, or else only the initial state, can have supplied the read's value. */
-function findOnlySource({ effect, key, value, count }: HistoryColumns, read: number): number | 'initial' | undefined {
+export function findOnlySource({ effect, key, value, count }: HistoryColumns, read: number): number | 'initial' | undefined {
   const writes: number[] = [];
   for (let row = 0; row < count; row++) if (effect[row] !== READ && key[row] === key[read] && value[row] === value[read]) writes.push(row);
   if (value[read] === NO_VALUE) return writes.length === 0 ? 'initial' : undefined;

@@ -155,7 +155,7 @@ const guarantee: SessionGuarantee = {
 export const writesFollowReads = createSessionModel(guarantee, {
   name: 'writes-follow-reads',
   aliases: ['wfr', 'session-causality'],
-  says: 'a process that sees a write also sees everything the writer had read before writing it',
+  says: 'every process orders a write after the writes that its writer had read; writes that no read links may be seen in any order',
   source:
     'Terry et al., Session guarantees for weakly consistent replicated data, PDIS 1994, section 3.3; as it can be observed: Viotti & Vukolic, ACM Computing Surveys 49(1), 2016',
 });

@@ -1,5 +1,9 @@
 import { joinWithAnd } from '../../core/text.ts';
 import { formatColumnValue, type HistoryColumns } from '../../history/columns.ts';
+import type { CheckProgress } from '../model.ts';
+
+export const describeProgress = (model: string, { done, of }: CheckProgress): string =>
+  of > 0 ? `${model}: ${Math.floor((Math.min(done, of) / of) * 100)} %` : model;
 
 /** Formats the value that an operation read or wrote. */
 export function formatRowValue(columns: HistoryColumns, row: number): string {

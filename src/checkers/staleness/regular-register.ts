@@ -131,7 +131,7 @@ function violationFinding(
       reason: `${readText} before #${id[sources[0]]} began to write it`,
     };
   const last = early[early.length - 1];
-  const end = last === undefined || ret[last] === NEVER ? '' : `, after #${id[last]} had ended`;
-  const reason = `${readText} although #${id[overwrite]} had ${describePastWrite(columns, overwrite)}${end} and before #${id[read]} began`;
+  const end = last === undefined || ret[last] === NEVER ? '' : `, after #${id[last]} had ended and`;
+  const reason = `${readText} although #${id[overwrite]} had ${describePastWrite(columns, overwrite)}${end} before #${id[read]} began`;
   return { valid: false, witness: sortedUniqueRows([read, overwrite, last ?? read]), reason };
 }

@@ -1,39 +1,37 @@
 import { findModel } from '../../checkers/index.ts';
 import type { TypedHistory } from '../../checkers/model.ts';
 import type { RequestedModel } from '../../checkers/model-selection.ts';
-import { judgeSheet, labelOperation, listImplied, type SheetVerdict } from '../../checkers/sheets.ts';
+import { labelOperation, SESSION_VIOLATIONS } from '../../checkers/sheet-reasons.ts';
+import { judgeSheet, listImplied, type SheetVerdict } from '../../checkers/sheets.ts';
 import { groupBy } from '../../core/arrays.ts';
 import { operationAt } from '../../history/columns.ts';
 import { type Block, type Line, styled } from '../../view/block.ts';
 import { figureBlock } from '../../view/diagram/figure.ts';
 import { drawTimeline, type OperationInterval, type TimelineData } from '../../view/diagram/timeline.ts';
+import { textWidth } from '../../view/text-width.ts';
 
 /** The models that courses ask about, strongest first. */
-const COURSE_MODELS = [
-  'linearizable',
-  'sequential',
-  'causal',
-  'causal-convergent',
-  'pram',
-  'read-your-writes',
-  'monotonic-reads',
-  'monotonic-writes',
-  'writes-follow-reads',
-];
+const COURSE_MODELS = ['linearizable', 'sequential', 'causal', 'causal-convergent', 'pram', ...Object.keys(SESSION_VIOLATIONS)];
 
 export const listCourseModels = (): readonly RequestedModel[] =>
   COURSE_MODELS.flatMap((name) => findModel(name) ?? []).map((model) => ({ model }));
 
 /** Judges the `named` models or, if there are none, those of a course. */
-export function judgeSheetModels(sheet: TypedHistory, named: readonly RequestedModel[], steps?: number): readonly SheetVerdict[] {
-  const requested = named.length > 0 ? named : listCourseModels();
-  return requested.map((request) => judgeSheet(request, sheet, steps));
+export function* judgeSheetModels(
+  sheet: TypedHistory,
+  named: readonly RequestedModel[],
+  steps?: number,
+): Generator<string, readonly SheetVerdict[]> {
+  const verdicts: SheetVerdict[] = [];
+  for (const request of named.length > 0 ? named : listCourseModels()) verdicts.push(yield* judgeSheet(request, sheet, steps));
+  return verdicts;
 }
 
-/** The history as it was understood, and then the verdicts. */
-export function renderSheetReport(sheet: TypedHistory, verdicts: readonly SheetVerdict[]): readonly Block[] {
+/** The history as it was understood, and then the verdicts. A session guarantee is shown if it was asked for or is violated. */
+export function renderSheetReport(sheet: TypedHistory, verdicts: readonly SheetVerdict[], wereAskedFor: boolean): readonly Block[] {
+  const shown = verdicts.filter(({ model, valid }) => wereAskedFor || valid === false || !(model.name in SESSION_VIOLATIONS));
   const notes: Line = [styled(`note: ${sheet.columns.notes.join('; ')}`, 'dim')];
-  return [drawSheet(sheet), { kind: 'text', lines: [notes, ...renderVerdicts(verdicts)], hangingIndent: 2 }];
+  return [drawSheet(sheet), { kind: 'text', lines: [notes, ...renderVerdicts(shown)], hangingIndent: 2 }];
 }
 
 /** Draws bars only if the sheet has times, so that the picture claims no more than the text did. */
@@ -46,10 +44,10 @@ export function drawSheet({ columns }: TypedHistory): Block {
   const data: TimelineData = { operations, faults: [], nowUs: columns.ranks, ordered: true };
   // The last line of a timeline only says that it is not to scale.
   if (columns.sheet?.isTimed === true) return figureBlock({ kind: 'timeline', data }, (width) => drawTimeline(data, width).slice(0, -1));
-  const nameWidth = Math.max(...operations.map(({ client }) => client.length)) + 1;
+  const nameWidth = Math.max(...operations.map(({ client }) => textWidth(client)));
   const lines = [...groupBy(operations, ({ client }) => client)].map(
     ([client, own]): Line => [
-      styled(`${client}:`.padEnd(nameWidth), 'node'),
+      styled(`${client}:${' '.repeat(nameWidth - textWidth(client))}`, 'node'),
       ...own.flatMap(({ n, label }) => [styled(`  #${n} `, 'dim'), label]),
     ],
   );
@@ -68,10 +66,12 @@ function renderVerdicts(verdicts: readonly SheetVerdict[]): readonly Line[] {
     if (stronger !== undefined) return `because it is ${nameOf(stronger)}`;
     return definitions.length > 1 && definitions.includes(verdict) ? 'no read violates them' : verdict.reason;
   };
-  return [...groupBy(verdicts, keyOf)].map(([reason, same]): Line => {
+  return [...groupBy(verdicts, keyOf)].flatMap(([text, same]): readonly Line[] => {
+    const [reason, ...orders] = text.split('\n');
     const names = same.map(nameOf);
     const valid = same[0]?.valid;
-    if (valid === 'undecided') return [styled(`? ${names.join(', ')}`, 'unknown'), `: ${reason}`];
-    return [valid ? styled(`✓ ${names.join(', ')}`, 'ok') : styled(`✗ not ${names.join(', not ')}`, 'fail'), `: ${reason}`];
+    if (valid === 'undecided') return [[styled(`? ${names.join(', ')}`, 'unknown'), `: ${reason}`]];
+    const heading = valid ? styled(`✓ ${names.join(', ')}`, 'ok') : styled(`✗ not ${names.join(', not ')}`, 'fail');
+    return [[heading, `: ${reason}`], ...orders.map((order) => [`  ${order}`])];
   });
 }

@@ -1,6 +1,8 @@
-import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
+import { closeSync, existsSync, fstatSync, openSync, readSync } from 'node:fs';
 import { Socket } from 'node:net';
+import { Readable } from 'node:stream';
 import { isProblem, Problem } from '../../core/problem.ts';
+import { resemblesSheet } from '../../core/sheet-shape.ts';
 import { clipInput } from '../../core/text.ts';
 import type { HistoryColumns } from '../../history/columns.ts';
 import { type HistoryFormat, HistoryReader, hasCrLineEndings, replaceCrWithLf } from '../../history/read.ts';
@@ -35,6 +37,9 @@ export interface HistoryInput {
 export function openHistoryInput(path: string): HistoryInput | Problem {
   if (path === '-') return { path, file: 0, size: 0, stream: process.stdin };
   if (path.includes('\0')) return new Problem(`${clipInput(path, 200)}: invalid file name`);
+  // A missing file may have a name such as `C:\runs\a` or `r(1).txt`.
+  const isSheet = !existsSync(path) && resemblesSheet(path) && !/^\S*[\\/]|\.[a-z]{3,5}$/i.test(path);
+  if (isSheet) return { path: 'argument', file: 0, size: 0, stream: Readable.from([Buffer.from(path)]) };
   try {
     const file = openSync(path, 'r');
     const stats = fstatSync(file);

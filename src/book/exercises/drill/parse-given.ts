@@ -2,6 +2,7 @@ import { findModel, impliedModels } from '../../../checkers/index.ts';
 import type { ConsistencyModel, TypedHistory } from '../../../checkers/model.ts';
 import { judgeSheet, parseSheet, type SheetVerdict } from '../../../checkers/sheets.ts';
 import { isProblem, Problem, type SourceSpan } from '../../../core/problem.ts';
+import { runToCompletion } from '../../../core/run-to-completion.ts';
 import { capitalize } from '../../../core/text.ts';
 import { checkChoiceCount } from '../../parse/choices.ts';
 import { type MappingShape, toFilePosition, YamlFieldReader } from '../../parse/fields.ts';
@@ -54,7 +55,7 @@ export function parseRecordedJudge(map: YamlMap, at: SourceSpan): Parsed {
 
 function askAboutSheet(fields: YamlFieldReader, sheet: TypedHistory): GivenQuestion | undefined {
   const names = fields.texts('models');
-  const verdicts = parseModelChain(fields, names)?.map((model) => judgeSheet({ model }, sheet));
+  const verdicts = parseModelChain(fields, names)?.map((model) => runToCompletion(judgeSheet({ model }, sheet)));
   if (verdicts === undefined) return undefined;
   const open = verdicts.find(({ valid }) => valid === 'undecided');
   if (open !== undefined) return fields.reject('models', `${open.model.name} cannot be decided for this history`, open.reason);
@@ -90,4 +91,7 @@ function parseModelChain(fields: YamlFieldReader, names: readonly string[]): rea
 }
 
 const explainVerdict = ({ model, valid, reason }: SheetVerdict): string =>
-  escapeMarkdown(`${capitalize(valid === true ? model.name : `not ${model.name}`)}: ${reason}.`);
+  `${capitalize(valid === true ? model.name : `not ${model.name}`)}: ${reason}.`
+    .split('\n')
+    .map((line) => escapeMarkdown(line))
+    .join('  \n');

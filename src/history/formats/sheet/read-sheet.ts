@@ -2,7 +2,7 @@ import { isProblem, Problem } from '../../../core/problem.ts';
 import type { HistoryColumns } from '../../columns.ts';
 import type { Operation } from '../../operation.ts';
 import { operationsToColumns } from '../../operations-to-columns.ts';
-import { NIL, RowReader, type SheetOperation } from './rows.ts';
+import { NIL, NO_KEY, RowReader, type SheetOperation } from './rows.ts';
 
 type Timing = SheetOperation['timing'] | 'columns';
 
@@ -51,10 +51,18 @@ function findTiming({ operations, names, hasTimeAxis }: RowReader): Timing | Pro
     const sharesLine = names.size > 0 && earlier.some((other) => other.line === line && other.client !== client);
     const problem = timing === 'intervals' ? undefined : checkColumns(operation, timing, sharesLine);
     if (problem !== undefined) return problem;
+    if (timing !== 'intervals' && measureSkew(operation.row, operation.end) !== measureSkew(first.row, first.start))
+      return refuse('wide or combining characters make this column uncertain', 'give times instead, as in W(x)1[1,4]');
     if (earlier.some((other) => other.client === client && other.end >= start))
       return refuse(`${client} starts this before its last operation has ended`, 'a client runs one operation at a time');
   }
   return timing;
+}
+
+/** How far to the right of its index a character appears on a screen. */
+function measureSkew(row: string, index: number): number {
+  const count = (pattern: RegExp): number => row.slice(0, index).match(pattern)?.length ?? 0;
+  return count(/[\u2e80-\ud7a3\uff01-\uff60]/g) - count(/\p{Mn}/gu);
 }
 
 function checkColumns({ row, start, end, refuse }: SheetOperation, timing: Timing, sharesLine: boolean): Problem | undefined {
@@ -67,9 +75,11 @@ function checkColumns({ row, start, end, refuse }: SheetOperation, timing: Timin
 }
 
 /** Spells declared initial values as `--initial` takes them. An exercise may declare a key that it does not use. */
-function keepUsedKeys(declared: string, operations: readonly SheetOperation[]): string {
+function keepUsedKeys(declared: string, operations: readonly SheetOperation[]): string | Problem {
   const spell = (value: string): string => (NIL.test(value) ? 'nil' : value);
   if (!declared.includes('=')) return spell(declared);
+  if (operations[0].key === NO_KEY)
+    return operations[0].refuse('the initial value has a key, but the operations have none', 'write initially 0');
   const used = declared.split(',').flatMap((pair) => {
     const [name, value] = pair.split('=').map((side) => side.trim());
     const operation = operations.find(({ key }) => key.toLowerCase() === name.toLowerCase());
@@ -85,15 +95,23 @@ function inferInitialValues(operations: readonly SheetOperation[], isTimed: bool
     if (effect === 'write' || value === null) continue;
     const ofKey = operations.filter((other) => other.key === key);
     const write = ofKey.find((other) => other.effect === 'write' && other.value === value);
-    const remedy = `add "initially ${key}=${value}" or "initially nil"`;
+    const initial = key === NO_KEY ? value : `${key}=${value}`;
     const mayStartAsZero = value === '0' && ofKey.every((other) => other.value !== null);
     if (write === undefined) {
-      if (!mayStartAsZero) return refuse(`nothing writes ${value} to ${key}`, `correct it, or ${remedy}`);
-      zeros.add(`${key}=0`);
+      if (!mayStartAsZero)
+        return refuse(
+          `nothing writes ${value}${key === NO_KEY ? '' : ` to ${key}`}, so no model allows this read unless ${value} is the initial value`,
+          `add "initially nil" to see it fail; "initially ${initial}" allows the read, which can change the verdict`,
+        );
+      zeros.add(initial);
       continue;
     }
     const isWrittenFirst = isTimed && ofKey.every((other) => other === write || other.start > write.end);
-    if (mayStartAsZero && !isWrittenFirst) return refuse('this 0 may be the written one or the initial value', remedy);
+    if (mayStartAsZero && !isWrittenFirst)
+      return refuse(
+        'this 0 may be the written one or the initial value',
+        `add "initially ${initial}" or "initially nil"; the verdict can depend on which`,
+      );
   }
   return zeros.size === 0 ? 'nil' : [...zeros].join(', ');
 }

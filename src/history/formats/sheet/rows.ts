@@ -1,5 +1,5 @@
 import { isProblem, type Problem } from '../../../core/problem.ts';
-import { ROW_NAME } from '../../../core/sheet-shape.ts';
+import { ROW_NAME, simplifyTypography, WORD } from '../../../core/sheet-shape.ts';
 import { isComment } from '../../syntax/clean-pasted-text.ts';
 import { HistoryProblem } from '../../syntax/cursor.ts';
 
@@ -8,24 +8,49 @@ import { HistoryProblem } from '../../syntax/cursor.ts';
 const MAX_OPERATIONS = 40;
 const MAX_LINE_LENGTH = 2000;
 
-const sticky = (source: string): RegExp => new RegExp(source, 'iy');
+const sticky = (source: string): RegExp => new RegExp(source, 'iuy');
 const VERB = String.raw`(?<verb>write|read|put|get|w|r)_?(?<index>\d*)`;
-const KEY = String.raw`(?<key>[a-z]\w*)`;
+const KEY = String.raw`(?<key>(?![\d_])${WORD}+)`;
+/** The key of a sheet that names none. No sheet can spell it. */
+export const NO_KEY = '(register)';
+const NUMBER = String.raw`[-+]?\d+(?:\.\d+)?`;
+const LITERAL = `(?:${NUMBER}|${WORD}+|⊥)`;
 /** A number may touch the next operation. Otherwise the lookahead keeps the next operation or name from becoming a missing value. */
-const VALUE = String.raw`(?<quote>"?)(?<value>\d+(?=[wr]\()|(?:\w+|[⊥?])(?![\w(]|\.\d|"? ?:))\k<quote>`;
-/** `w(x,1)`, `W(x)1` and `Wx1`, each with its variants. */
+const VALUE = String.raw`(?<quote>"?)(?<value>${NUMBER}(?=[wr]\()|(?:${LITERAL}|\?)(?!${WORD}|\(|\.\d|"? ?:))\k<quote>`;
+/** `w(x,1)`, `W(x)1`, `Wx1` and `W(1)`, each with its variants. */
 const OPERATIONS = [
   String.raw`${VERB}\( *${KEY} *[,=] *${VALUE} *\)`,
-  String.raw`${VERB}\(${KEY}\)(?: *(?:->|=>|[=:→]) *(?![wr][a-z]\d)| (?=\d))?${VALUE}`,
-  String.raw`(?<verb>[wr])(?<key>[a-z])(?<value>\d+|\?)(?![\w(]|\.\d)`,
+  String.raw`${VERB}\(${KEY}\)(?: *(?:[-─=]>|[=:→]) *(?![wr][a-z]\d)| (?=[-+]?\d))?${VALUE}`,
+  String.raw`(?<verb>[wr])(?<key>[a-z])(?<value>${NUMBER}|\?)(?![\w(]|\.\d)`,
+  String.raw`${VERB}\( *(?<value>${NUMBER}) *\)(?![\d=])`,
 ].map(sticky);
+/** Why text is no operation. The first pattern that matches applies. */
+const FAULTS: readonly (readonly [pattern: RegExp, what: string, remedy: string])[] = [
+  [sticky(String.raw`${VERB}\([^()]*(?:\(|$)`), 'this bracket is not closed', 'write W(x)1 or W(x,1)'],
+  [
+    sticky(String.raw`${VERB}\( *[\d)"]`),
+    'this operation needs a key that starts with a letter',
+    'write W(x)1, or W(1) and R(1) for one register',
+  ],
+  [
+    sticky(String.raw`${VERB}\([^(),=]*\)(?=[\s;,|]|--|$)`),
+    'this operation needs a key and, right after it, a value',
+    'write W(x)1, or R(x)nil for no value',
+  ],
+  [sticky(String.raw`${VERB}\(`), 'a key must be one word, and a value one word or number', 'for example W(x)a or W(x,-1.5)'],
+  [sticky(`${VERB} `), 'this operation needs brackets right after its name', 'write W(x)1, or W(x)1[start,end] with times'],
+  [sticky(String.raw`\w+\(`), 'a sheet has only reads and writes', 'use W and R, or write the history as JSON Lines'],
+  [sticky(String.raw`[@[] *-?\d`), 'times must be two whole numbers of up to six digits', 'write W(x)1[start,end]'],
+  [sticky(String.raw`(?<=\d,)\d`), 'a comma ends a value', 'write a decimal point, as in W(x)1.5'],
+  [sticky('[^():;|]+:'), 'a name must be one word', 'use letters, digits and _, or put # before a remark'],
+];
 const NAME = sticky(ROW_NAME);
 const GAP = sticky(String.raw`(?:[\s,;·.→]|[-─]+>?|# .*)*`);
 const BAR_START = sticky('(?:[|[][-─]|├)[-─ ]*');
 const BAR_END = sticky(String.raw`[-─ ]*[|┤\]]`);
 const INTERVAL = sticky(String.raw` ?\[(\d{1,6}) *[,-] *(\d{1,6})\]`);
 const TIME_AXIS = sticky('time:? *(?:[-─]+[>►▶]|→)');
-const INITIAL_VALUES = sticky(String.raw`initial(?:ly)?:? +(\w+ *= *\w+(?:, *\w+ *= *\w+)*|\w+) *(?=[;#]|$)`);
+const INITIAL_VALUES = sticky(`initial(?:ly)?:? +(${WORD}+ *= *${LITERAL}(?:, *${WORD}+ *= *${LITERAL})*|${LITERAL}) *(?=[;#]|$)`);
 export const NIL = /^(?:nil|null|none|⊥)$/i;
 /** Courses use these names for times, transactions and replicas too. */
 const UNCLEAR_NAME = /^(?:init|initial(?:ly)?|[tl]\d+)$/i;
@@ -69,11 +94,11 @@ export class RowReader {
     this.file = file;
   }
 
-  readLine(source: string): Problem | undefined {
+  readLine(written: string): Problem | undefined {
+    const source = written.normalize('NFC');
     this.line++;
     if (isComment(source.trimStart())) return undefined;
-    // Both replacements keep the columns.
-    this.text = source.replace(/[₀-₉]/g, (digit) => digit.normalize('NFKC')).replaceAll('\u00a0', ' ');
+    this.text = simplifyTypography(source);
     this.at = 0;
     this.name = undefined;
     const { line, file } = this;
@@ -123,13 +148,15 @@ export class RowReader {
     const from = this.at;
     const hasBar = this.take(BAR_START) !== undefined;
     const found = OPERATIONS.reduce<RegExpExecArray | undefined>((match, pattern) => match ?? this.take(pattern), undefined)?.groups;
+    const fault = found === undefined ? FAULTS.find(([pattern]) => this.take(pattern)) : undefined;
+    if (fault !== undefined) return refuse(fault[1], fault[2]);
     if (found === undefined)
       return refuse(
         'expected a read or write with its value',
         'give each client a row, as in P1: W(x)1 R(y)0 or P1: |--Wx1--|; put # before a remark',
       );
     if (hasBar && this.take(BAR_END) === undefined) return refuse('this bar is not closed', 'end it with |');
-    const { verb, index = '', key, value } = found;
+    const { verb, index = '', key = NO_KEY, value } = found;
     const effect = /^[wp]/i.test(verb) ? 'write' : 'read';
     if (value === '?') return refuse('? is not a value', 'check each possible value in turn');
     if (effect === 'write' && /^(?:ok|ack|done)$/i.test(value))
@@ -166,6 +193,8 @@ export class RowReader {
     if (end < start) return refuse('this operation ends before it starts', 'write [start,end]');
     if (this.operations.length === MAX_OPERATIONS)
       return refuse(`a sheet holds at most ${MAX_OPERATIONS} operations`, 'write a long history as JSON Lines');
+    if (this.operations.some((other) => (other.key === NO_KEY) !== (key === NO_KEY)))
+      return refuse('only some operations have a key', 'give each one a key, as in W(x)1, or none, as in W(1)');
     const twin = this.operations.find((other) => other.key !== key && other.key.toLowerCase() === key.toLowerCase());
     if (twin !== undefined) return refuse(`the keys ${twin.key} and ${key} differ only in case`, 'spell them alike, or rename one');
     this.operations.push(operation);
