@@ -19,7 +19,9 @@ const OPPOSITE_JSON = jsonLines(
 describe('check, on a sheet', () => {
   it('reads standard input, and exits by the default model or by --model', () => {
     const { stdout, code } = workspace.run(['check', '-'], OPPOSITE);
-    expect(stdout).toMatch(/^P1: {2}#1 W\(x\)a\n.*✗ not linearizable, not sequential: two clients.*✓ causal: .*concurrent.*each\s+reader/s);
+    expect(stdout).toMatch(
+      /^P1: {2}#1 W\(x\)a\n.*✗ not linearizable, not sequential, not causal\+: two clients.*✓ causal: .*concurrent.*each\s+reader/s,
+    );
     expect(code).toBe(1);
     expect(workspace.run(['check', '--model', 'causal', '-'], OPPOSITE).code).toBe(0);
     expect(workspace.run(['check', '-'], 'A: W(x)1; B: R(x)nil').code).toBe(3);
