@@ -331,3 +331,10 @@ describe('history', () => {
     expect(outputOf(script, width).join('\n')).toMatch(/4 ana@a.*5 ana@c.*strawberry\s+STALE/s);
   });
 });
+
+it('draws a slow message leaving and arriving at their own times', () => {
+  const lanes = ['a', 'c'].map((name) => ({ name, kind: 'node' as const }));
+  const send: DiagramEvent = { kind: 'send', atUs: 26_000, id: 1, from: 1, to: 0, label: 'ack' };
+  const { steps } = buildDiagramSteps({ lanes, rows: [send, { kind: 'deliver', atUs: 51_000, id: 1 }] });
+  expect(steps.map(({ kind, atUs }) => `${kind} ${atUs}`)).toEqual(['leave 26000', 'arrive 51000']);
+});

@@ -53,6 +53,8 @@ export interface DiagramData {
 
 /** An idle period at least this long gets its own line in the diagram. */
 const MIN_IDLE_US = 100_000;
+/** A message that takes this long arrives on a line of its own, which gives the time. */
+const MIN_SLOW_MESSAGE_US = 1000;
 
 export type SendEvent = Extract<DiagramEvent, { kind: 'send' }>;
 
@@ -67,8 +69,8 @@ export type DiagramStep =
   | { readonly kind: 'quiet'; readonly atUs: number; readonly fromUs: number; readonly periodic: number };
 
 /**
- * Converts events to diagram lines. A message takes a single line, at its send time, only if its
- * receiver had no event while it was in flight; this preserves the order within each lane.
+ * Converts events to diagram lines. A message takes a single line, at its send time, only if it is
+ * fast and its receiver had no event meanwhile; this preserves the order within each lane.
  * `undrawn` counts periodic messages outside idle periods.
  */
 export function buildDiagramSteps(data: DiagramData): { readonly steps: readonly DiagramStep[]; readonly undrawn: number } {
@@ -131,7 +133,7 @@ function findSingleLineMessages(data: DiagramData): ReadonlySet<number> {
     } else if (row.kind === 'deliver') {
       const sent = sentAt.get(row.id);
       if (sent === undefined) return;
-      deliveredAt.set(row.id, i);
+      if (row.atUs - sent.send.atUs < MIN_SLOW_MESSAGE_US) deliveredAt.set(row.id, i);
       drawn[sent.send.to]?.push(i);
     } else if (row.kind === 'event' || row.kind === 'state') drawn[row.lane]?.push(i);
     else if (row.kind === 'fault') for (const lane of drawn) lane.push(i);
