@@ -53,6 +53,15 @@ describe('the changes on disk', () => {
     expect(text).toContain('a #2 ✗ x = "apple" #2: set x apple a #3 the power loss erased the change marked ✗, which was not flushed');
   });
 
+  it('say when a late message was sent', () => {
+    const source = `
+      async function add(key, n) { disk.set(key, n); send('a', { key, n }); await disk.flush(); }
+      function onMessage({ key, n }) { disk.set(key, n); }
+      function read(key) { return disk.get(key) ?? 0; }`;
+    const text = report('counter', source, 'delay a b 200ms; add x 4 @b; powerloss b; wait 1s; read x @a; expect 0');
+    expect(text).toContain('a #5 x = 4 from b: x n=4 (sent during #3)');
+  });
+
   it('show a lost update, and blame no flush', () => {
     const source = withFunction(
       'counter',

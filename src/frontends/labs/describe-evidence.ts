@@ -41,6 +41,8 @@ const place = (nodes: string, command: number, width: number = 0): Line => [
   '  ',
 ];
 
+const sendingNote = (command: number | undefined): string => (command === undefined ? '' : ` (sent during #${command})`);
+
 /** Selects the `limit` lowest-ranked items, and keeps their order. Later items win ties. */
 function selectRows<T>(items: readonly T[], limit: number, rankOf: (item: T) => number): readonly T[] {
   const chosen = new Set(
@@ -57,9 +59,9 @@ function describeReceived({ nodes, available }: Lab, { received }: Evidence, lim
   const operations = received.filter(({ count }) => count > 0 || (nodes.length > 1 && available !== 'isolated'));
   const isCut = operations.some(({ count, messages }) => count > Math.min(limit, messages.length));
   if (limit === 0 || operations.length === 0) return { lines: [], isCut };
-  const describe = ({ text, isAnswer, from }: ReceivedMessage): string => {
+  const describe = ({ text, isAnswer, from, sentDuring }: ReceivedMessage): string => {
     const senders = Object.entries(from).map(([node, count]) => (count === 1 ? node : `${node} (${count} times)`));
-    return `${isAnswer ? 'answer of' : 'from'} ${senders.join(', ')}: ${text}`;
+    return `${isAnswer ? 'answer of' : 'from'} ${senders.join(', ')}: ${text}${sendingNote(sentDuring)}`;
   };
   const rows = operations.flatMap(({ op, node, messages }) => {
     const shown = selectRows(messages, limit, ({ isBackground }) => Number(isBackground === true));
@@ -118,7 +120,8 @@ function listChangeRows(changes: readonly DiskChange[]): readonly DiskRow[] {
   const recordOf = ({ stored = '', erasedBy }: DiskChange): string => (erasedBy === undefined ? stored : `✗ ${stored}`);
   const rows: (DiskRow & { readonly content: string })[] = [];
   for (const change of changes) {
-    const { node, command, stored, cause, erasedBy } = change;
+    const { node, command, stored, erasedBy } = change;
+    const cause = change.cause + sendingNote(change.sentDuring);
     const content = JSON.stringify([command, stored, cause, erasedBy]);
     const equal = rows.slice(rows.findLastIndex((row) => row.nodes.includes(node)) + 1).find((row) => row.content === content);
     const record = stored === undefined ? 'no change by the message' : recordOf(change);

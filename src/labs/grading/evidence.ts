@@ -13,7 +13,7 @@ import type { DiskRecord } from '../runtime/types.ts';
 import { defectOf, recordsOf } from '../system/inspect.ts';
 import { clipData, describe, formatMessage, type Message } from '../system/messages.ts';
 import { rules } from '../system/rules.ts';
-import { listReceived, messageAt, type ReceivedMessages } from './received-messages.ts';
+import { type LateMessages, listReceived, messageAt, type ReceivedMessages } from './received-messages.ts';
 
 // What a replay of a failure shows of the disks and the logs. Nothing here interprets the learner's data.
 
@@ -36,6 +36,8 @@ export interface DiskChange {
   readonly stored?: string;
   /** The request, message or timer that the code was handling. */
   readonly cause: string;
+  /** For a message that arrived during a later command, the one during which it was sent. */
+  readonly sentDuring?: number;
   /** The number of the `powerloss` that erased it. */
   readonly erasedBy?: number;
   /** The name under which it is stored. */
@@ -85,7 +87,7 @@ export function collectEvidence({ setup, lines, state }: Trial, op: OpId | undef
   const values = valuesOf(history.filter((each) => (key ?? each.key) === each.key));
   const allValues = valuesOf(history);
   const trial = new Trial(new StatementCache(openSession(), LEARNER_SYSTEM), setup, Number.POSITIVE_INFINITY);
-  const { trace, events, logs } = observeReplay(trial, lines, values);
+  const { trace, events, logs, lateMessages } = observeReplay(trial, lines, values);
   // The trace counts towards the code's memory, so the replay of a busy store can stop where the run did not.
   if (trial.state.world.machines.some((machine) => defectOf(machine)?.isRunaway)) return undefined;
   const origins = new Set(events.flatMap(({ origin, record }) => (record === undefined ? [] : [origin])));
@@ -100,6 +102,7 @@ export function collectEvidence({ setup, lines, state }: Trial, op: OpId | undef
     command,
     ...(record === undefined ? { mentions: 'value' } : describeRecord(record, before)),
     cause: describeOrigin(trace, origin, state),
+    ...lateMessages.get(origin),
     ...(erasedBy === undefined ? {} : { erasedBy }),
   });
   const listed = events.filter(({ origin, record }) => record !== undefined || !origins.has(origin));
@@ -111,7 +114,7 @@ export function collectEvidence({ setup, lines, state }: Trial, op: OpId | undef
   const changes = listed.filter((event) => latest.has(event)).map(toChange);
   // An operation without a reply has decided nothing, unless that is the failure.
   const operations = history.filter(({ id, status }) => named.includes(id) && (status !== 'unknown' || id === op));
-  const received = operations.map((operation) => listReceived(trace, operation, state));
+  const received = operations.map((operation) => listReceived(trace, operation, state, lateMessages));
   const changeCount = events.filter(({ record }) => record).length;
   const parts = listFinalDisks(trial.state);
   const disks = parts.slice(0, MAX_DISK_PARTS);
@@ -126,7 +129,12 @@ function observeReplay(
   trial: Trial,
   lines: readonly string[],
   values: readonly string[],
-): { readonly trace: Trace; readonly events: readonly DiskEvent[]; readonly logs: readonly LogLine[] } {
+): {
+  readonly trace: Trace;
+  readonly events: readonly DiskEvent[];
+  readonly logs: readonly LogLine[];
+  readonly lateMessages: LateMessages;
+} {
   const trace = new Trace();
   // Code can write and log while the cluster starts.
   const state = SessionState.start(trial.setup, trace);
@@ -135,16 +143,21 @@ function observeReplay(
   const events: DiskEvent[] = [];
   const logs: LogLine[] = [];
   const nodes = state.world.machines.map((machine) => ({ machine, handler: 0, writes: [] as DiskEvent[], unseen: values }));
+  const lateMessages = new Map<number, { sentDuring: number }>();
+  const commandByRow: number[] = [];
   let row = 0;
   const observe = (): void => {
     const command = trial.n;
     while (row < trace.length) {
       const node = nodes[trace.machine(++row)];
+      commandByRow[row] = command;
       if (node === undefined) continue;
       if (trace.kind(row) < TRACE_CALL_CLOSED) node.handler = row;
       if (trace.kind(row) === TRACE_REASON && trace.because(row).rule === rules.logged)
         logs.push({ node: state.name(node.machine.self), command, text: String(trace.because(row).facts['text']) });
       const message = messageAt(trace, row);
+      const sentDuring = commandByRow[trace.cause(row)] ?? command;
+      if (message?.kind === 'peer' && sentDuring < command) lateMessages.set(row, { sentDuring });
       if (message?.kind !== 'peer' || message.message.kind === 'answer') continue;
       const unseen = node.unseen.filter((value) => !message.message.body.includes(value));
       if (unseen.length < node.unseen.length) events.push({ node: node.machine.self, command, origin: row });
@@ -169,7 +182,7 @@ function observeReplay(
     trial.execute(line);
     observe();
   }
-  return { trace, events, logs };
+  return { trace, events, logs, lateMessages };
 }
 
 /** Code that has waited for a flush is still handling whatever started the flush. */

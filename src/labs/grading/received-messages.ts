@@ -16,6 +16,8 @@ export interface ReceivedMessage {
   readonly isAnswer?: true;
   /** Set if no client's request led to it, as with a heartbeat. */
   readonly isBackground?: true;
+  /** The command during which it was sent, if that preceded the request. */
+  readonly sentDuring?: number;
   /** How often each node sent it. */
   readonly from: Readonly<Record<string, number>>;
 }
@@ -29,11 +31,14 @@ export interface ReceivedMessages {
   readonly count: number;
 }
 
+/** The messages that arrived during a later command than they were sent in, by trace row. */
+export type LateMessages = ReadonlyMap<number, { readonly sentDuring: number }>;
+
 export function messageAt(trace: Trace, row: number): Exclude<Message, { status: string }> | undefined {
   return trace.kind(row) === TRACE_MESSAGE ? (trace.data(row) as Exclude<Message, { status: string }>) : undefined;
 }
 
-export function listReceived(trace: Trace, { id, node }: Operation, state: SessionState): ReceivedMessages {
+export function listReceived(trace: Trace, { id, node }: Operation, state: SessionState, late: LateMessages): ReceivedMessages {
   const byContent = new Map<string, ReceivedMessage>();
   let hasBegun = false;
   for (let row = 1; row <= trace.length; row++) {
@@ -45,14 +50,17 @@ export function listReceived(trace: Trace, { id, node }: Operation, state: Sessi
     const received = messageAt(trace, row);
     if (!hasBegun || received?.kind !== 'peer') continue;
     const { kind, body } = received.message;
-    const known = byContent.get(`${kind} ${body}`) ?? {
+    const sentDuring = Math.min(late.get(row)?.sentDuring ?? id, id);
+    const content = `${sentDuring} ${kind} ${body}`;
+    const known = byContent.get(content) ?? {
       text: formatMessage(body),
       ...(kind === 'answer' && { isAnswer: true }),
       ...(trace.op(row) === NO_OP && { isBackground: true }),
+      ...(sentDuring < id && { sentDuring }),
       from: {},
     };
     const sender = state.name(trace.peer(row));
-    byContent.set(`${kind} ${body}`, { ...known, from: { ...known.from, [sender]: (known.from[sender] ?? 0) + 1 } });
+    byContent.set(content, { ...known, from: { ...known.from, [sender]: (known.from[sender] ?? 0) + 1 } });
   }
   return { op: id, node: state.name(node), messages: [...byContent.values()].slice(-MAX_MESSAGES), count: byContent.size };
 }

@@ -159,7 +159,7 @@ function describeWrongTotal(history: readonly Operation[], read: Operation): str
     .toSorted((a, b) => b - a)
     .reduce((left, amount) => (amount <= left ? left - amount : left), Number(read.value) - acknowledged);
   if (rest === 0) return undefined;
-  return `although the acknowledged adds come to ${acknowledged}${unknown.length === 0 ? '' : `, and the others to ${sum(unknown)}`}`;
+  return `although the acknowledged adds come to ${acknowledged}${unknown.length === 0 ? '' : `, and the unacknowledged ones to ${sum(unknown)}`}`;
 }
 
 function describeWrongValue(history: readonly Operation[], read: Operation, hasRestarted: RestartTest): string | undefined {
