@@ -121,9 +121,9 @@ describe('the embedded player', () => {
   });
 
   it.each([
-    'use etcd nodes=5;set x 1;settle;partition a b;set x 2;set x@c 3;heal;wait 3s',
-    'use kafka acks=1;append log m1;settle;partition a;append log@a m2;wait 15s;append log@b m3;heal;wait 15s',
-  ])('draws its text at full size, without idle links: %s', async (script) => {
+    ['use etcd nodes=5;set x 1;settle;partition a b;set x 2;set x@c 3;heal;wait 3s', '1'],
+    ['use kafka acks=1;append log m1;settle;partition a;append log@a m2;wait 15s;append log@b m3;heal;wait 15s', '0'],
+  ])('draws its text at full size, with idle links up to five nodes: %s', async (script, opacity) => {
     const page = await openPage(`${await exportPage('cap-60')}#view=player&run=${encodeURIComponent(script)}`, { viewport: FRAME });
     await page.getByRole('slider').fill('2');
     await expect.poll(() => findLayoutFaults(page)).toEqual([]);
@@ -133,7 +133,7 @@ describe('the embedded player', () => {
     const opacities = await page
       .locator('.cluster-stage .cluster-link')
       .evaluateAll((links) => links.map((link) => getComputedStyle(link).opacity));
-    expect(new Set(opacities)).toEqual(new Set(['0']));
+    expect(new Set(opacities)).toEqual(new Set([opacity]));
   });
 
   it('explains a bad link, saves nothing, and follows a corrected one', async () => {

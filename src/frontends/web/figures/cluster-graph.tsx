@@ -30,7 +30,7 @@ interface ClusterGraphProps {
 }
 
 /** With more nodes, a link that works is drawn only when it is pointed at. */
-const MAX_NODES_WITH_IDLE_LINKS = 4;
+const MAX_NODES_WITH_IDLE_LINKS = 5;
 const MAX_LABEL_WIDTH = 300;
 const LABEL_MARGINS = 15;
 const messageWidth = (label: string): number => Math.min(MAX_LABEL_WIDTH, measureText(label, 10.5, 500, 'mono') + LABEL_MARGINS);
