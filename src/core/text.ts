@@ -60,6 +60,9 @@ export function describeEquivalentTexts(first: string, second: string): string {
   return `${reveal(first)} and ${reveal(second)} look alike but differ, as composed and decomposed accents do; use one Unicode form`;
 }
 
+/** The full stop to put after `text`, which is none if it already ends a sentence. */
+export const fullStopAfter = (text: string): string => (/[.!?…。！？؟।]["'”“’»«」)]*\s*$/.test(text) ? '' : '.');
+
 export const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
 /** Returns the text of a line without its styles. */

@@ -1,6 +1,7 @@
+import { toPlainText } from '../core/text.ts';
 import type { ResultRecord } from './view-model.ts';
 
-export { toPlainText } from '../core/text.ts';
+export { toPlainText };
 
 /**
  * A semantic style, which the theme maps to a colour. Colour is never the only signal: a word or
@@ -97,3 +98,7 @@ export function styleCommands(sentence: string, style?: TextStyle): Line {
 export function textBlock(...lines: Line[]): Block {
   return { kind: 'text', lines };
 }
+
+/** A line's text as the web page shows it, without the backticks around commands. */
+export const visibleText = (line: Line): string =>
+  toPlainText(line.filter((piece) => typeof piece === 'string' || piece.style !== 'quote'));

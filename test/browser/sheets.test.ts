@@ -34,6 +34,14 @@ it('plays a quiz', async () => {
   await page.getByRole('button', { name: 'R<5>' }).click();
   const verdict = await page.getByRole('main').getByText('Your answer:').first().innerText();
   expect(verdict).toMatch(/R<5>\. R \+ W must exceed N\. Correct answer: five/);
+  expect(await page.locator('[aria-live]', { hasText: 'Your answer:' }).textContent()).toBe(verdict.trim());
+});
+
+it('adds no full stop to a choice that is a sentence', async () => {
+  const page = await openPage(await exportChapter(LESSON.replace('R<5>', 'Any R.').replace('five', 'It is five!')));
+  await page.getByRole('button', { name: 'Any R.' }).click();
+  const verdict = await page.getByRole('main').getByText('Your answer:').first().innerText();
+  expect(verdict.trim()).toBe('✗ Your answer: Any R. R + W must exceed N. Correct answer: It is five!');
 });
 
 it('draws a written history without invented times, and checks a pasted one', async () => {

@@ -1,4 +1,4 @@
-import { joinWithAnd } from '../../core/text.ts';
+import { fullStopAfter, joinWithAnd } from '../../core/text.ts';
 import { type Line, styled } from '../../view/block.ts';
 import { type ReplicaCount, replicaCountsOf } from '../../view/cluster/node-state.ts';
 import { lineWidth } from '../../view/line-layout.ts';
@@ -83,8 +83,8 @@ const nameWrite = ({ text, value }: TrackedWrite): string =>
 
 function describeAcknowledgement(write: TrackedWrite): Line {
   const { text, value } = write;
-  if (value === ONCE) return [`The rule is "${text}".`];
-  return [isClause(text) ? `${text}.` : `${nameWrite(write)} was acknowledged.`];
+  if (value === ONCE) return [`The rule is "${text}"${fullStopAfter(text)}`];
+  return [isClause(text) ? text + fullStopAfter(text) : `${nameWrite(write)} was acknowledged.`];
 }
 
 function describeKeptWrite(write: TrackedWrite, holders: string): Line {

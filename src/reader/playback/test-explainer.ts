@@ -1,7 +1,7 @@
 import type { ExerciseCluster } from '../../book/exercises/interaction.ts';
 import type { Task } from '../../book/types.ts';
 import { isProblem } from '../../core/problem.ts';
-import { capitalize } from '../../core/text.ts';
+import { capitalize, fullStopAfter } from '../../core/text.ts';
 import { parseLine } from '../../lang/parse.ts';
 import type { Statement } from '../../lang/statement.ts';
 import type { SessionApi } from '../../session/types.ts';
@@ -58,7 +58,7 @@ export class TestExplainer {
     else if (statement?.verb === 'why') this.wasAboutTest.set(session, isAboutTest);
     if (request?.verb !== 'why' || openGoal === undefined || result.blocks.some(isRemedies)) return result;
     const answer = result.problem === undefined ? result.blocks : [textBlock(['There is nothing to explain yet.'])];
-    return { ...result, problem: undefined, blocks: [...answer, textBlock([`Still to do: ${openGoal}.`])] };
+    return { ...result, problem: undefined, blocks: [...answer, textBlock([`Still to do: ${openGoal}${fullStopAfter(openGoal)}`])] };
   }
 }
 

@@ -1,3 +1,4 @@
+import { fullStopAfter } from '../../../core/text.ts';
 import type { Line } from '../../../view/block.ts';
 import type { PuzzleResult } from '../puzzle/rules.ts';
 import { matchesNearMiss, optionLabel } from '../puzzle/rules.ts';
@@ -55,7 +56,9 @@ export function explainDesign(question: DesignQuestion, solution: readonly strin
   if (result?.correct === true) return `✓ Correct. ${cost}`;
   const answer = solution === undefined ? '' : `Correct answer: ${codeSpan(formatAnswer(question, solution))}.  \n${cost}`;
   const missed = question.incidents[result?.results.findIndex(({ held }) => !held) ?? -1];
-  return missed === undefined ? answer : `✗ Not met: ${escapeMarkdown(missed.text)}. ${missed.feedback ?? ''}  \n${answer}`;
+  return missed === undefined
+    ? answer
+    : `✗ Not met: ${escapeMarkdown(missed.text)}${fullStopAfter(missed.text)} ${missed.feedback ?? ''}  \n${answer}`;
 }
 
 export const formatAnswer = ({ choose }: DesignQuestion, answer: readonly string[]): string =>

@@ -1,7 +1,8 @@
-import { type Line, styled, textBlock, toPlainText } from '../../../view/block.ts';
+import { type Line, styled, textBlock, visibleText } from '../../../view/block.ts';
 import { statementsOf } from '../../command-lines.ts';
 import { recordFirstAnswer } from '../../progress.ts';
 import type { ExerciseUpdate, Interaction, Simulation } from '../interaction.ts';
+import { escapeMarkdown } from '../substitution.ts';
 import type { ExerciseInput, ExerciseView, ViewPart } from '../view.ts';
 import { describeVerdict, HELP_ACTIONS, textParts } from '../view.ts';
 import { FaultyCluster } from './cluster.ts';
@@ -123,7 +124,7 @@ function viewDiagnosis(exercise: DiagnoseExercise, state: DiagnosisState): Exerc
     // A presentation shows the lesson after its demonstration.
     ...textParts(state.revealedBy === 'presentation' ? undefined : lesson),
   ];
-  return { title, question, parts, actions: [], announcement: [...verdict.map(toPlainText), actual.explanation] };
+  return { title, question, parts, actions: [], announcement: [...verdict.map(visibleText).map(escapeMarkdown), actual.explanation] };
 }
 
 function describeEvidence(evidence: Evidence | undefined): readonly Line[] {

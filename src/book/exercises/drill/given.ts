@@ -1,7 +1,7 @@
 import { parseSheet } from '../../../checkers/sheets.ts';
 import { drawSheet } from '../../../commands/check/sheet-report.ts';
 import { isProblem } from '../../../core/problem.ts';
-import { capitalize } from '../../../core/text.ts';
+import { capitalize, fullStopAfter } from '../../../core/text.ts';
 import { escapeMarkdown } from '../substitution.ts';
 import { choiceForm } from './answer-forms.ts';
 import type { DrillQuestion } from './drill.ts';
@@ -26,7 +26,7 @@ export function poseGivenQuestion({ choices, sheet: text, explanation }: GivenQu
   const answer = right?.text ?? '';
   const findMistake = (given: string): string | undefined => {
     const feedback = choices.find((choice) => choice.text === given)?.feedback ?? '';
-    return given === answer ? undefined : `${feedback} Correct answer: **${escapeMarkdown(answer)}**.`.trim();
+    return given === answer ? undefined : `${feedback} Correct answer: **${escapeMarkdown(answer)}**${fullStopAfter(answer)}`.trim();
   };
   const form = choiceForm(choices.map((choice) => choice.text));
   const question = { prompt: '', form, answer, findMistake, explanation: explanation ?? right?.feedback ?? '' };

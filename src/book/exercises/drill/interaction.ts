@@ -1,3 +1,4 @@
+import { fullStopAfter } from '../../../core/text.ts';
 import { styled } from '../../../view/block.ts';
 import { recordFirstAnswer } from '../../progress.ts';
 import type { ExerciseUpdate, Instructions, Interaction } from '../interaction.ts';
@@ -122,7 +123,7 @@ function inviteSecondTry({ findMistake }: DrillQuestion, given: string): PartOf<
   return {
     kind: 'feedback',
     correct: false,
-    markdown: `✗ Your answer: ${given}. ${mistake}  \nTry once more. Only the first try is scored.`,
+    markdown: `✗ Your answer: ${given}${fullStopAfter(given)} ${mistake}  \nTry once more. Only the first try is scored.`,
   };
 }
 
@@ -130,9 +131,14 @@ function inviteSecondTry({ findMistake }: DrillQuestion, given: string): PartOf<
 function feedbackOn(question: DrillQuestion, given: string | undefined, isSecondTry: boolean): PartOf<'feedback'> {
   const { answer, explanation, findMistake } = question;
   const explain = (verdict: string): string => `${verdict}  \n${explanation}`.trim();
-  if (given === undefined) return { kind: 'feedback', markdown: explain(`Answer: **${escapeMarkdown(answer)}**.`) };
+  if (given === undefined) return { kind: 'feedback', markdown: explain(`Answer: **${escapeMarkdown(answer)}**${fullStopAfter(answer)}`) };
   const praise = isSecondTry ? '✓ Correct on the second try' : '✓ Correct';
-  if (isCorrect(question, given)) return { kind: 'feedback', correct: true, markdown: explain(`${praise}: **${escapeMarkdown(given)}**.`) };
-  const correction = findMistake?.(given) ?? `Correct answer: **${escapeMarkdown(answer)}**.`;
-  return { kind: 'feedback', correct: false, markdown: explain(`✗ Your answer: ${escapeMarkdown(given)}. ${correction}`) };
+  if (isCorrect(question, given))
+    return { kind: 'feedback', correct: true, markdown: explain(`${praise}: **${escapeMarkdown(given)}**${fullStopAfter(given)}`) };
+  const correction = findMistake?.(given) ?? `Correct answer: **${escapeMarkdown(answer)}**${fullStopAfter(answer)}`;
+  return {
+    kind: 'feedback',
+    correct: false,
+    markdown: explain(`✗ Your answer: ${escapeMarkdown(given)}${fullStopAfter(given)} ${correction}`),
+  };
 }

@@ -1,4 +1,5 @@
 import { isProblem } from '../../../core/problem.ts';
+import { fullStopAfter } from '../../../core/text.ts';
 import { styled } from '../../../view/block.ts';
 import { EMPTY_EXERCISE_PROGRESS } from '../../progress.ts';
 import type { SessionFactory, Task } from '../../types.ts';
@@ -225,6 +226,7 @@ function viewPuzzle<P extends Puzzle>(
 function formatFeedback({ correct, nearMiss, results }: PuzzleResult, retry: string): string {
   if (correct) return '✓ Correct.';
   const failed = results.find(({ held }) => !held);
-  const reason = nearMiss?.feedback ?? `Not met: ${failed?.text ?? ''}${failed?.actual === undefined ? '' : ` (${failed.actual})`}.`;
+  const unmet = `${failed?.text ?? ''}${failed?.actual === undefined ? '' : ` (${failed.actual})`}`;
+  const reason = nearMiss?.feedback ?? `Not met: ${unmet}${fullStopAfter(unmet)}`;
   return `✗ ${reason} ${retry}`;
 }

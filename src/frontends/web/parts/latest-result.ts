@@ -1,8 +1,9 @@
+import { withoutMarkup } from '../../../book/markdown/fragment.ts';
 import type { PagePart } from '../../../reader/state/page-parts.ts';
 import { exerciseViewOf, openTask, type ReaderState, revealedParts, runStateOf } from '../../../reader/state/reader-state.ts';
 import { commandRows, questionViewOf } from '../../../reader/state/selectors.ts';
 import { describeTask, predictionVerdict } from '../../../reader/wording/labels.ts';
-import { toPlainText } from '../../../view/block.ts';
+import { visibleText } from '../../../view/block.ts';
 
 export interface PartResult {
   /** The part's index in its scene. */
@@ -15,19 +16,19 @@ export interface PartResult {
 export function latestResult(reading: ReaderState): PartResult | undefined {
   const parts = revealedParts(reading);
   for (const [index, part] of [...parts.entries()].slice(reading.firstNewParts[reading.scene]).reverse()) {
-    const text = describeResult(reading, part)
-      .join('\n')
-      .replace(/`|\*\*/g, '');
+    const text = describeResult(reading, part).join('\n');
     if (text !== '') return { index, text };
   }
   return undefined;
 }
 
 function describeResult(reading: ReaderState, part: PagePart): readonly string[] {
-  if (part.kind === 'exercise') return exerciseViewOf(reading, part, 'pointer').announcement;
-  if (part === openTask(reading) && runStateOf(reading, part).isMet === true) return [toPlainText(describeTask(runStateOf(reading, part)))];
+  if (part.kind === 'exercise') return exerciseViewOf(reading, part, 'pointer').announcement.map(withoutMarkup);
+  if (part === openTask(reading) && runStateOf(reading, part).isMet === true) return [visibleText(describeTask(runStateOf(reading, part)))];
   if (part.kind !== 'run' || runStateOf(reading, part).state !== 'done') return [];
-  const results = commandRows(reading, part).map(({ source, result }) => `${source}: ${result.map(toPlainText).join(', ')}`);
+  const results = commandRows(reading, part).map(({ source, result }) => `${source}: ${result.map(visibleText).join(', ')}`);
   const question = questionViewOf(reading, part);
-  return question?.kind === 'graded' ? [...results.slice(-1), ...predictionVerdict(question).map(toPlainText), question.feedback] : results;
+  return question?.kind === 'graded'
+    ? [...results.slice(-1), ...predictionVerdict(question).map(visibleText), withoutMarkup(question.feedback)]
+    : results;
 }
