@@ -6,7 +6,7 @@ export const expandBackground = (blocks: readonly PageBlock[]): readonly PageBlo
 
 /** A section's passages of optional background, each with its index among the section's blocks. */
 export const backgroundsOf = ({ blocks }: Section): readonly { readonly block: BackgroundBlock; readonly part: number }[] =>
-  blocks.flatMap((block, part) => (block.kind === 'background' ? [{ block, part }] : []));
+  blocks.flatMap((block, part) => (block.kind === 'background' && !block.isDetails ? [{ block, part }] : []));
 
 /** The block that follows a claim's mark. */
 export function claimedBlock({ blocks }: Section, { block, innerBlock }: ClaimMarker): PageBlock | undefined {

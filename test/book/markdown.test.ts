@@ -273,3 +273,53 @@ describe('the handout', () => {
     );
   });
 });
+
+describe('<details>', () => {
+  const details = (body: string): string => `<details>\n<summary>Why <b>so</b>?</summary>\n\n${body}\n\n</details>`;
+
+  it.each([
+    [details('Secret.'), 'Why so?'],
+    [details('```sh\n# Secret </details>\n```'), 'Why so?'],
+    [details(details('Secret.')), 'Why so?'],
+    ['<DETAILS><summary>Why?</summary>Secret.</DETAILS>', 'Why?'],
+    ['<details>\n  <summary>\n  Why?\n  </summary><br><b>\n\nSecret.\n</b></details>', 'Why?'],
+    ['<details>\nSecret.\n</details>', 'Details'],
+  ])('folds %j', (source, title) => {
+    const text = `Before.\n${source}\nAfter.`;
+    expect(outline(text)).toEqual(['start prose background prose']);
+    expect(parse(text).sections[0]?.blocks[1]).toMatchObject({ title, isDetails: true });
+    expect(html(text)).toContain('Secret');
+  });
+
+  it.each([
+    ...['### H', '## H', 'H\n---', '<h3>H</h3>', RUN].map(details),
+    '<details open>\nText.\n</details>',
+    '<details>\nText.',
+    '<details>a</details> b',
+  ])('does not fold %j', (source) => {
+    expect(outline(source).join()).not.toContain('background');
+  });
+
+  it('keeps the numbers of a list that it divides', () => {
+    expect(html(`1. a\n${details('Secret.').replace(/^/gm, '   ')}\n1. b`)).toContain('<ol start="2">');
+  });
+});
+
+it.each(['Brewer', 'Eric Brewer,\n  2000', 'Brewer\n[^2]: Lynch'])('keeps the link definition below the footnote %j', (note) => {
+  const page = html(`See [a].\n\n[^1]: ${note}\n[a]: https://example.org/a`);
+  expect(page).toContain('<a href="https://example.org/a">a</a>');
+  expect(page).toContain('Brewer');
+});
+
+it.each([
+  '- a\n  - b\n  - c\n    - d\n    - e\n  - f\n- g',
+  '1. a\n   1. b\n   1. c\n1. d\n   - [x] e\n   - [ ] f',
+  '* a\n    * b\n        * c\n    * d\n* e',
+  '- a\n\t- b\n\t- c\n- d',
+])('keeps the nesting of %j with pauses anywhere', (list) => {
+  const lines = list.split('\n');
+  for (const pause of ['<!-- pause -->', '  <!-- pause -->\n<!-- note: n -->', '      <!-- pause -->']) {
+    expect(html(lines.join(`\n${pause}\n`))).toBe(html(list));
+    for (const i of lines.keys()) expect(html(lines.toSpliced(i, 0, pause).join('\n'))).toBe(html(list));
+  }
+});

@@ -26,6 +26,14 @@ test('optional background is closed until it is clicked', async () => {
   await main.getByText('An aardvark digs.').waitFor();
 });
 
+test('a <details> shows only its summary until it is clicked', async () => {
+  const page = await openPage(await exportChapter('# Talk\nWho digs?\n<details><summary>Answer</summary>An aardvark.</details>'));
+  const details = page.getByRole('main').locator('details.background');
+  expect(await details.innerText()).toBe('Answer');
+  await details.getByText('Answer').click();
+  await expect.poll(() => details.innerText()).toMatch(/^Answer\s+An aardvark\.$/);
+});
+
 test('the section that teaches a skill opens at its start', async () => {
   const question = '~~~guess\nask: Works?\nchoices: [{ outcome: ok }, { outcome: fail }]\n~~~\n~~~cap\nuse etcd\nset x 1\nread x\n~~~';
   const drill = '~~~exercise\nkind: drill\nskill: vector-timestamps\n~~~';

@@ -267,6 +267,15 @@ describe('a pause', () => {
     expect(screens.at(-1)).toMatch(/1\. one *\n +2\. two *\n +3\. three/);
   });
 
+  it('reveals nested items in place, and a <details> after its summary', () => {
+    const list = '1. one\n   1. two\n      <!-- pause -->\n   1. three\n1. four';
+    const source = `## Q\n${list}\n\n<details><summary>Why?</summary>Because.</details>`;
+    const screens = forwardUntil(new HeadlessPresentation(talk(source)), 'Because.');
+    const texts = ['two', 'three', 'Why?', 'Because.'];
+    expect(screens.map((screen) => texts.filter((text) => screen.includes(text)).length)).toEqual([1, 3, 4]);
+    expect(screens.at(-1)).toMatch(/\n( +)1\. one *\n\1 {3}1\. two *\n\1 {3}2\. three *\n\1[2]\. four/);
+  });
+
   it('changes no text outside a presentation', () => {
     const textOf = (source: string): unknown =>
       talk(source).sections[0]?.blocks.flatMap((block) => (block.kind === 'prose' ? [block.nodes] : []));

@@ -3,6 +3,7 @@ import { applyInlineTag, convertHtmlBlock, isPlaceholder, parseTag, startsHidden
 import { decodeEntities, InlineBuilder, imageOf } from './inline-builder.ts';
 import { type FormulaToken, type LessonLexer, MAX_PARAGRAPH, type RefusedToken } from './lexer.ts';
 import { type Heading, type Inline, type List, type ProseNode, plainText, textOf, textWithLineEnds, trimContent } from './model.ts';
+import { isReopened } from './open-lists.ts';
 import { TERM_MARK } from './source-runs.ts';
 
 type LessonToken = MarkedToken | FormulaToken | RefusedToken;
@@ -97,7 +98,11 @@ export class TokenConverter {
       kind: 'list',
       loose,
       ...(start === '' ? {} : { start }),
-      items: items.map(({ tokens, task, checked }) => ({ nodes: this.blocks(tokens), ...(task ? { checked: checked === true } : {}) })),
+      items: items.map((item) => ({
+        nodes: this.blocks(item.tokens),
+        ...(item.task && { checked: item.checked === true }),
+        ...(isReopened(item) && { isContinued: true }),
+      })),
     };
   }
 

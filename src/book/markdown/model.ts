@@ -29,8 +29,15 @@ export interface List {
   readonly start?: number;
   /** True if blank lines separate the items. */
   readonly loose: boolean;
-  /** Only a task has `checked`. */
-  readonly items: readonly { readonly nodes: readonly ProseNode[]; readonly checked?: boolean }[];
+  readonly items: readonly ListItem[];
+}
+
+interface ListItem {
+  readonly nodes: readonly ProseNode[];
+  /** Only a task has it. */
+  readonly checked?: boolean;
+  /** In a presentation, set for the rest of an item that a pause interrupted. It has no marker. */
+  readonly isContinued?: true;
 }
 
 export type TableRow = readonly (readonly Inline[])[];

@@ -2,6 +2,7 @@ import { pushAll } from '../../core/arrays.ts';
 import { isProblem, Problem, type SourceSpan } from '../../core/problem.ts';
 import { clipInput } from '../../core/text.ts';
 import type { SpeakerNote } from '../types.ts';
+import { MAX_NESTING } from './lexer.ts';
 import { extractNotes } from './speaker-notes.ts';
 
 // Prepares a lesson's lines for marked. Lessons differ from CommonMark in two ways that marked's
@@ -15,6 +16,7 @@ export interface SourceRun {
   readonly lineNumbers: number[];
   /** A `#` or `##` heading and a book fence each have a run of their own. */
   readonly kind: 'heading' | 'fence' | 'text';
+  followsPause?: boolean;
 }
 
 export interface SourceComment {
@@ -25,8 +27,9 @@ export interface SourceComment {
 
 /** The file lines of a passage of optional background, starting with its heading. */
 export interface BackgroundRange {
-  /** The heading's Markdown. */
+  /** The Markdown of the heading or summary. */
   readonly title: string;
+  readonly isDetails?: true;
   readonly line: number;
   readonly lastLine: number;
 }
@@ -57,6 +60,10 @@ const FENCE = /^([\s>]*(?:(?:[-+*]|\d+[.)])\s+)?)(`{3,}(?!`)|~{3,}(?!~))([^`]*)$
 const MARGIN = /^ {0,3}$/;
 const SCENE_HEADING = /^ {0,3}#{1,2}\s/;
 const SUBHEADING = /^ {0,3}#{3,6}\s/;
+const CLOSED_DETAILS = /^ {0,3}<details(?![^>]*\sopen[\s=>])[\s>]/i;
+const FOOTNOTE = /^ {0,3}\[\^[^\]]+\]:/;
+const DEFINITION = /^ {0,3}\[[^\]]+\]:/;
+const LIST_ITEM = /^\s*(?:[-+*]|\d+[.)])\s/;
 const HTML_LINE = /^ {0,3}<\/?[a-z][\w-]*(?:[\s>/]|$)/i;
 const RAW_ELEMENT = /^ {0,3}<(script|style|pre|textarea)(?:[\s>]|$)/i;
 /** Matches the start of a comment, or else an escape or code span, which may hide one. */
@@ -87,7 +94,7 @@ export function prepareSource(input: readonly string[], start: number): Prepared
     i = fence?.last ?? i;
   }
   const builder = new RunBuilder(lines, input, problems);
-  for (let i = start; i < lines.length; i++) i = builder.addFence(i) ?? builder.addRawElement(i) ?? builder.addLine(i);
+  for (let i = start; i < lines.length; i++) i = builder.addDetails(i) ?? builder.add(i);
   builder.endBackground(lines.length);
   const { backgrounds, runs, comments, unclosedFences } = builder;
   return { backgrounds, runs, comments, notes, linesWithoutNotes: lines, problems, unclosedFences };
@@ -132,6 +139,21 @@ function describeUnclosedFence(lines: readonly string[], index: number, { ticks,
 const isMarginFence = (line: string): boolean => MARGIN.test(FENCE.exec(line)?.[1] ?? 'none');
 const opensBookFence = (line: string): boolean => isMarginFence(line) && isBookFence(FENCE.exec(line)?.[3] ?? '');
 
+/** The index of the line that ends a `<details>`, provided that it holds no heading or book fence. */
+function findDetailsEnd(lines: readonly string[], index: number): number | undefined {
+  let depth = 0;
+  for (let i = index; i < lines.length && depth <= MAX_NESTING; i = (findFence(lines, i)?.last ?? i) + 1) {
+    const line = (lines[i] ?? '').replace(/`[^`]+`|<!--[^<]*-->/g, '');
+    const isUnderline = /^ {0,3}(?:=+|-+)\s*$/.test(line) && lines[i - 1]?.trim() !== '';
+    const isHeading = SCENE_HEADING.test(line) || SUBHEADING.test(line) || isUnderline || /<h[1-6][\s>]/i.test(line);
+    if (isHeading || opensBookFence(line)) break;
+    for (const [, slash] of line.matchAll(/<(\/?)details[\s>]/gi)) depth += slash === '' ? 1 : -1;
+    // Text after the closing tag must not be folded with it.
+    if (depth <= 0) return /<\/details>(?:\s*<[^<>]*>)*\s*$/i.test(line) ? i : undefined;
+  }
+  return undefined;
+}
+
 /** Each `add` method takes the index of a line, and returns that of the last line it consumed. */
 class RunBuilder {
   readonly runs: SourceRun[] = [];
@@ -146,6 +168,10 @@ class RunBuilder {
   private run: SourceRun;
   /** True from a line that starts with a tag until the next blank line. */
   private inHtml = false;
+  /** True from a footnote until the next blank line or definition. */
+  private inFootnote = false;
+  /** True from a list item until other text at the margin. */
+  private inList = false;
 
   constructor(lines: string[], linesWithNotes: readonly string[], problems: Problem[]) {
     this.lines = lines;
@@ -155,7 +181,34 @@ class RunBuilder {
     this.run = this.startRun('text');
   }
 
-  addFence(index: number): number | undefined {
+  add(index: number): number {
+    return this.addFence(index) ?? this.addRawElement(index) ?? this.addLine(index);
+  }
+
+  /** A `<details>` of prose folds like optional background. Its summary gets a run of its own. */
+  addDetails(index: number): number | undefined {
+    const opening = this.lines[index] ?? '';
+    const end = this.background === undefined && CLOSED_DETAILS.test(opening) ? findDetailsEnd(this.lines, index) : undefined;
+    if (end === undefined) return undefined;
+    const summaryRun = this.startRun('text');
+    const firstRun = this.runs.length;
+    const body = this.startRun('text');
+    let last = index - 1;
+    while (last < end) last = this.add(last + 1);
+    const indent = new RegExp(`^ {0,${opening.indexOf('<')}}`);
+    for (const { lines } of this.runs.slice(firstRun)) for (const [i, line] of lines.entries()) lines[i] = line.replace(indent, '');
+    const [head = '', summary = ''] = /^<details[^>]*>\s*<summary[^>]*>(.*?)<\/summary>/is.exec(body.lines.join('\n')) ?? [];
+    const title = summary.replace(/<(?!img)[^<>]*>|&nbsp;/g, '').trim() === '' ? 'Details' : summary;
+    summaryRun.lines.push(`<summary>${title}</summary>`);
+    summaryRun.lineNumbers.push(index + 1);
+    // A tag replaces each line of the summary, so the lines below it stay in an HTML block.
+    for (const [i, { length }] of head.split('\n').entries()) body.lines[i] = `<div>${body.lines[i]?.slice(length)}`;
+    this.backgrounds.push({ title: title.replace(/\s+/g, ' ').trim(), isDetails: true, line: index + 1, lastLine: last + 1 });
+    this.startRun('text');
+    return last;
+  }
+
+  private addFence(index: number): number | undefined {
     const fence = findFence(this.lines, index);
     if (fence === undefined) return undefined;
     const problem = fence.atMargin ? describeUnclosedFence(this.lines, index, fence) : undefined;
@@ -171,7 +224,7 @@ class RunBuilder {
   }
 
   /** A line that starts with `#` is no heading inside `<pre>`, `<style>` or `<script>`. */
-  addRawElement(index: number): number | undefined {
+  private addRawElement(index: number): number | undefined {
     const name = RAW_ELEMENT.exec(this.lines[index] ?? '')?.[1]?.toLowerCase();
     if (name === undefined) return undefined;
     const last = this.findLine(
@@ -183,7 +236,7 @@ class RunBuilder {
     return last;
   }
 
-  addLine(index: number): number {
+  private addLine(index: number): number {
     // The empty comment keeps the effect of the note, which ends the prose before it.
     if (this.lines[index] === '' && this.linesWithNotes[index] !== '') this.lines[index] = '<!-- -->';
     const source = this.lines[index] ?? '';
@@ -192,11 +245,19 @@ class RunBuilder {
     this.delimitBackground(text, index, this.comments.slice(commentCount));
     const isBlank = text.trim() === '';
     if (isBlank && source.trim() !== '') {
-      if (this.inHtml || !/^ {0,3}</.test(source)) return last;
-      if (last === index) this.startRun('text');
+      const isPause = this.comments[commentCount]?.text === 'pause';
+      const endsRun = /^ {0,3}</.test(source) || (isPause && this.inList);
+      if (this.inHtml || !endsRun) return last;
+      const followsPause = isPause || (this.run.followsPause === true && this.run.lines.every((line) => line.trim() === ''));
+      if (last === index) this.startRun('text').followsPause = followsPause;
     } else if (SCENE_HEADING.test(source)) this.startRun('heading');
     // A line that defines a term is Markdown, so a blank line ends the HTML block before it.
     if (this.inHtml && text.includes(TERM_MARK)) this.push('', index);
+    // To marked a footnote is a paragraph, which a definition cannot interrupt.
+    const isDefinition = DEFINITION.test(text);
+    if (this.inFootnote && isDefinition) this.push('', index);
+    if (isBlank || isDefinition) this.inFootnote = FOOTNOTE.test(text);
+    this.inList = LIST_ITEM.test(text) || (this.inList && !/^\S/.test(text));
     this.inHtml = !isBlank && (this.inHtml || HTML_LINE.test(text));
     this.push(text, index);
     if (this.run.kind === 'heading') this.startRun('text');

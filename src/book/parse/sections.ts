@@ -186,7 +186,7 @@ class SectionBuilder {
     if (range === undefined || line < range.line) return;
     this.nextBackground++;
     const blocks: PageBlock[] = [];
-    this.blocks.add({ kind: 'background', title: parseTitle(range.title), blocks, at });
+    this.blocks.add({ kind: 'background', title: parseTitle(range.title), ...(range.isDetails && { isDetails: true }), blocks, at });
     this.background = { blocks, lastLine: range.lastLine, outer: this.blocks };
     this.blocks = new BlockCollector(blocks);
   }

@@ -53,10 +53,11 @@ export function buildPresentationScenes(chapter: Chapter): readonly Presentation
 
 function sourceParts(original: PagePart, block: PageBlock | undefined, previous: PageBlock | undefined): readonly SourcePart[] {
   // A presenter has no use for a closed passage, so optional background is a step like any other.
+  // The summary of a `<details>` may be the question, so the step begins after it.
   if (original.kind === 'background' && block?.kind === 'background')
     return original.parts
-      .flatMap((inner, k) => sourceParts(inner, block.blocks[k], block.blocks[k - 1]))
-      .map((source, i) => (i === 0 ? { ...source, isPaused: previous !== undefined } : source));
+      .flatMap((inner, k) => sourceParts(inner, block.blocks[k], block.blocks[k - 1] ?? previous))
+      .map((source, i) => (i === (block.isDetails ? 1 : 0) ? { ...source, isPaused: i > 0 || previous !== undefined } : source));
   const pieces = block?.kind === 'prose' ? block.pieces : undefined;
   if (pieces === undefined) {
     const isPaused = previous?.kind === 'prose' && previous.pieces?.at(-1)?.nodes.length === 0;

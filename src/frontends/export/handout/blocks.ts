@@ -1,3 +1,4 @@
+import { escapeMarkdown } from '../../../book/exercises/substitution.ts';
 import type { ComparisonBlock, PageBlock, SessionFactory } from '../../../book/types.ts';
 import { runToCompletion } from '../../../core/run-to-completion.ts';
 import { compareScenarios } from '../../../reader/playback/compare-scenarios.ts';
@@ -44,7 +45,7 @@ export function printBlock(
 
 /** In an answer, runs are plain text, because `verify` no longer has their cluster there. */
 function printBackground(
-  { blocks }: Extract<PageBlock, { kind: 'background' }>,
+  { blocks, title, isDetails }: Extract<PageBlock, { kind: 'background' }>,
   examples: ExamplePrinter,
   open: SessionFactory,
   isInAnswer: boolean,
@@ -55,6 +56,7 @@ function printBackground(
       isInAnswer && inner.kind === 'run' ? [copy.withheld(inner.lines).transcript] : printBlock(inner, copy, open, isInAnswer),
     )
     .flatMap((printed) => ('answer' in printed ? [] : printed));
+  if (isDetails) return [`<details>\n<summary>${escapeMarkdown(title)}</summary>`, ...rest, '</details>'];
   // The marks make `verify` run these commands on a copy too.
   const opening = first.replace(/$/m, ` <!-- background -->\n\n*${LABELS.background}.*`);
   return [opening, ...rest, `*${LABELS.backgroundEnd}.*`, '<!-- /background -->'];

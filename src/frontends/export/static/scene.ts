@@ -20,6 +20,7 @@ function renderPart(part: PagePart, runner: SceneRunner, simulation: ChapterSimu
     case 'background': {
       // It stays open, because this text is also what is printed.
       const content = part.parts.map((inner) => renderPart(inner, runner, simulation));
+      if (part.isDetails) return content.join('\n');
       return element('div', [element('header', LABELS.background), ...content], { class: 's-background' });
     }
     case 'picture':

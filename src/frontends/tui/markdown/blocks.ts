@@ -101,10 +101,11 @@ function renderNested(nodes: readonly ProseNode[], width: number, glyphs: Markdo
 function renderList({ start, loose, items }: List, width: number, glyphs: MarkdownGlyphs): readonly string[] {
   const markerOf = (i: number): string =>
     start === undefined ? glyphs.bullet : `${start + i}.`.padStart(`${start + items.length - 1}.`.length);
-  const rendered = items.map(({ nodes, checked }, i) => {
+  const rendered = items.map(({ nodes, checked, isContinued }, i) => {
     const mark = checked === undefined ? markerOf(i) : checked ? glyphs.checked : glyphs.unchecked;
     const indent = styledWidth(mark) + 1;
-    return prefixLines(renderNested(nodes, narrow(width, indent), glyphs, loose), `${mark} `, ' '.repeat(indent));
+    const margin = ' '.repeat(indent);
+    return prefixLines(renderNested(nodes, narrow(width, indent), glyphs, loose), isContinued ? margin : `${mark} `, margin);
   });
   return joinBlocks(rendered, loose);
 }

@@ -1,6 +1,6 @@
 import type { ReactNode } from 'react';
 import type { BackgroundPart } from '../../../reader/state/page-parts.ts';
-import { LABELS } from '../../../reader/wording/labels.ts';
+import { foldedLabel, LABELS } from '../../../reader/wording/labels.ts';
 import { useBook } from '../book-context.ts';
 
 /** Optional background. The reader's state decides whether it is open, so links can open it too. */
@@ -15,7 +15,7 @@ export function Background({ part, children }: { readonly part: BackgroundPart; 
         if (target === currentTarget && currentTarget.open !== isOpen) dispatch({ type: 'toggle-background', part });
       }}
     >
-      <summary>{isOpen ? LABELS.background : `${LABELS.background}: ${part.title}`}</summary>
+      <summary>{isOpen && !part.isDetails ? LABELS.background : foldedLabel(part)}</summary>
       {isOpen && <div className="part-stack">{children}</div>}
     </details>
   );

@@ -22,7 +22,7 @@ export function PartView({ part }: { readonly part: PagePart }): ReactNode {
     case 'background':
       return (
         <Background part={part}>
-          {part.parts.map((inner, i) => (
+          {part.parts.slice(part.isDetails ? 1 : 0).map((inner, i) => (
             // biome-ignore lint/suspicious/noArrayIndexKey: this list is never reordered
             <PartView key={i} part={inner} />
           ))}
