@@ -42,13 +42,15 @@ export function explainViolation(model: string, { witness = [], reason = '' }: V
   const cycle = reads.map((read) => describeCycle(columns, witness, read)).find(Boolean);
   if (cycle !== undefined) return cycle;
   const story = narrate(columns, witness);
-  if (isSession && !hasKnownSources(columns, witness)) return `it fails whichever write of a repeated value is read: ${story}`;
+  if (isSession && !hasKnownSources(columns, witness))
+    return `a value has several possible sources, and each choice breaks the guarantee: ${story}`;
   if (isSession) return `${SESSION_VIOLATIONS[model]}: ${story}`;
   const stale = reads.map((read) => describeStaleRead(columns, witness, read)).find(Boolean);
   if (stale !== undefined) return stale;
   const readers = [...new Set(reads.map((row) => clientOf(columns, row)))];
   if (readers.length === 1) return `no order of the writes explains what ${readers[0]} reads: ${story}`;
-  if (model !== 'sequential' && model !== 'causal-convergent') return annotated;
+  if (model !== 'sequential' && model !== 'causal-convergent')
+    return hasKnownSources(columns, witness) ? `${annotated}; ${story}` : annotated;
   // Causal+ lets clients see writes to different keys in opposite orders.
   const needsOneOrder = model === 'sequential' || new Set(witness.map((row) => columns.key[row])).size === 1;
   const opposite = needsOneOrder ? findOppositeOrders(columns, witness) : undefined;

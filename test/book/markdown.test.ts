@@ -283,6 +283,7 @@ describe('<details>', () => {
     [details(details('Secret.')), 'Why so?'],
     ['<DETAILS><summary>Why?</summary>Secret.</DETAILS>', 'Why?'],
     ['<details>\n  <summary>\n  Why?\n  </summary><br><b>\n\nSecret.\n</b></details>', 'Why?'],
+    ['<details><summary>2*3*4 __init__</summary>Secret.</details>', '2*3*4 __init__'],
     ['<details>\nSecret.\n</details>', 'Details'],
   ])('folds %j', (source, title) => {
     const text = `Before.\n${source}\nAfter.`;
@@ -296,6 +297,11 @@ describe('<details>', () => {
     '<details open>\nText.\n</details>',
     '<details>\nText.',
     '<details>a</details> b',
+    '<details>a</details><details>b</details>',
+    '<details>\n<!-- n -->\n</details>\n\n## One\nText.',
+    '<details>a</details>\nNext\n---',
+    '<table><tr><td>\n<details>a</details>\n</td></tr></table>',
+    '1. a\n   <details>b</details>\n\n   - c',
   ])('does not fold %j', (source) => {
     expect(outline(source).join()).not.toContain('background');
   });

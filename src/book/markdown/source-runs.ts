@@ -27,7 +27,7 @@ export interface SourceComment {
 
 /** The file lines of a passage of optional background, starting with its heading. */
 export interface BackgroundRange {
-  /** The Markdown of the heading or summary. */
+  /** The Markdown of the heading, or the HTML of the summary. */
   readonly title: string;
   readonly isDetails?: true;
   readonly line: number;
@@ -61,6 +61,7 @@ const MARGIN = /^ {0,3}$/;
 const SCENE_HEADING = /^ {0,3}#{1,2}\s/;
 const SUBHEADING = /^ {0,3}#{3,6}\s/;
 const CLOSED_DETAILS = /^ {0,3}<details(?![^>]*\sopen[\s=>])[\s>]/i;
+export const UNDERLINE: RegExp = /^ {0,3}(?:=+|-+)\s*$/;
 const FOOTNOTE = /^ {0,3}\[\^[^\]]+\]:/;
 const DEFINITION = /^ {0,3}\[[^\]]+\]:/;
 const LIST_ITEM = /^\s*(?:[-+*]|\d+[.)])\s/;
@@ -144,15 +145,20 @@ function findDetailsEnd(lines: readonly string[], index: number): number | undef
   let depth = 0;
   for (let i = index; i < lines.length && depth <= MAX_NESTING; i = (findFence(lines, i)?.last ?? i) + 1) {
     const line = (lines[i] ?? '').replace(/`[^`]+`|<!--[^<]*-->/g, '');
-    const isUnderline = /^ {0,3}(?:=+|-+)\s*$/.test(line) && lines[i - 1]?.trim() !== '';
+    const isUnderline = UNDERLINE.test(line) && lines[i - 1]?.trim() !== '';
     const isHeading = SCENE_HEADING.test(line) || SUBHEADING.test(line) || isUnderline || /<h[1-6][\s>]/i.test(line);
     if (isHeading || opensBookFence(line)) break;
-    for (const [, slash] of line.matchAll(/<(\/?)details[\s>]/gi)) depth += slash === '' ? 1 : -1;
-    // Text after the closing tag must not be folded with it.
-    if (depth <= 0) return /<\/details>(?:\s*<[^<>]*>)*\s*$/i.test(line) ? i : undefined;
+    for (const tag of line.matchAll(/<(\/?)details[\s>]/gi)) {
+      depth += tag[1] === '' ? 1 : -1;
+      // Text after the closing tag must not be folded with it.
+      if (depth <= 0) return withoutTags(line.slice(tag.index)) === '' ? i : undefined;
+    }
   }
   return undefined;
 }
+
+/** A picture counts as content. */
+const withoutTags = (html: string): string => html.replace(/<(?!img)[^<>]*>|&nbsp;/g, '').trim();
 
 /** Each `add` method takes the index of a line, and returns that of the last line it consumed. */
 class RunBuilder {
@@ -172,6 +178,8 @@ class RunBuilder {
   private inFootnote = false;
   /** True from a list item until other text at the margin. */
   private inList = false;
+  /** The number of HTML tables and lists that are open. */
+  private openContainers = 0;
 
   constructor(lines: string[], linesWithNotes: readonly string[], problems: Problem[]) {
     this.lines = lines;
@@ -189,7 +197,7 @@ class RunBuilder {
   addDetails(index: number): number | undefined {
     const opening = this.lines[index] ?? '';
     const end = this.background === undefined && CLOSED_DETAILS.test(opening) ? findDetailsEnd(this.lines, index) : undefined;
-    if (end === undefined) return undefined;
+    if (end === undefined || !this.canFold(index, end)) return undefined;
     const summaryRun = this.startRun('text');
     const firstRun = this.runs.length;
     const body = this.startRun('text');
@@ -198,7 +206,7 @@ class RunBuilder {
     const indent = new RegExp(`^ {0,${opening.indexOf('<')}}`);
     for (const { lines } of this.runs.slice(firstRun)) for (const [i, line] of lines.entries()) lines[i] = line.replace(indent, '');
     const [head = '', summary = ''] = /^<details[^>]*>\s*<summary[^>]*>(.*?)<\/summary>/is.exec(body.lines.join('\n')) ?? [];
-    const title = summary.replace(/<(?!img)[^<>]*>|&nbsp;/g, '').trim() === '' ? 'Details' : summary;
+    const title = withoutTags(summary) === '' ? 'Details' : summary;
     summaryRun.lines.push(`<summary>${title}</summary>`);
     summaryRun.lineNumbers.push(index + 1);
     // A tag replaces each line of the summary, so the lines below it stay in an HTML block.
@@ -206,6 +214,15 @@ class RunBuilder {
     this.backgrounds.push({ title: title.replace(/\s+/g, ' ').trim(), isDetails: true, line: index + 1, lastLine: last + 1 });
     this.startRun('text');
     return last;
+  }
+
+  /** A fold is a block of its own, which must not divide a table or list item, or add a section. */
+  private canFold(first: number, last: number): boolean {
+    const [next = '', afterNext = ''] = this.lines.slice(last + 1, last + 3);
+    const isEmpty = withoutTags(this.lines.slice(first, last + 1).join('\n')) === '';
+    const precedesUnderlinedText = next.trim() !== '' && UNDERLINE.test(afterNext);
+    const dividesItem = this.inList && /^\s+\S/.test(next.trim() === '' ? afterNext : next);
+    return this.openContainers <= 0 && !isEmpty && !precedesUnderlinedText && !dividesItem;
   }
 
   private addFence(index: number): number | undefined {
@@ -259,6 +276,7 @@ class RunBuilder {
     if (isBlank || isDefinition) this.inFootnote = FOOTNOTE.test(text);
     this.inList = LIST_ITEM.test(text) || (this.inList && !/^\S/.test(text));
     this.inHtml = !isBlank && (this.inHtml || HTML_LINE.test(text));
+    if (this.inHtml) for (const [, slash] of text.matchAll(/<(\/?)(?:table|[uod]l)[\s>]/gi)) this.openContainers += slash === '' ? 1 : -1;
     this.push(text, index);
     if (this.run.kind === 'heading') this.startRun('text');
     return last;

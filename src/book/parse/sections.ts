@@ -3,7 +3,7 @@ import { isProblem, Problem, type SourceSpan } from '../../core/problem.ts';
 import { runLinesOf, statementsOf } from '../command-lines.ts';
 import { EXERCISE_KINDS } from '../exercises/registry.ts';
 import type { CodeFence, MarkdownDocument, ProseSegment, SceneHeading, Segment } from '../markdown/document.ts';
-import { parseTitle, titleOf } from '../markdown/fragment.ts';
+import { parseTitle, titleOf, withoutMarkup } from '../markdown/fragment.ts';
 import { MAX_NESTING, MAX_PARAGRAPH } from '../markdown/lexer.ts';
 import { definedTerms, imagesOf, inlineContentOf, type ProseNode } from '../markdown/model.ts';
 import { type SourceComment, wholeLineSpan } from '../markdown/source-runs.ts';
@@ -186,7 +186,8 @@ class SectionBuilder {
     if (range === undefined || line < range.line) return;
     this.nextBackground++;
     const blocks: PageBlock[] = [];
-    this.blocks.add({ kind: 'background', title: parseTitle(range.title), ...(range.isDetails && { isDetails: true }), blocks, at });
+    const title = range.isDetails ? withoutMarkup(`<summary>${range.title}</summary>`) : parseTitle(range.title);
+    this.blocks.add({ kind: 'background', title, ...(range.isDetails && { isDetails: true }), blocks, at });
     this.background = { blocks, lastLine: range.lastLine, outer: this.blocks };
     this.blocks = new BlockCollector(blocks);
   }

@@ -38,7 +38,7 @@ export function openHistoryInput(path: string): HistoryInput | Problem {
   if (path === '-') return { path, file: 0, size: 0, stream: process.stdin };
   if (path.includes('\0')) return new Problem(`${clipInput(path, 200)}: invalid file name`);
   // A missing file may have a name such as `C:\runs\a` or `r(1).txt`.
-  const isSheet = !existsSync(path) && resemblesSheet(path) && !/^\S*[\\/]|\.[a-z]{3,5}$/i.test(path);
+  const isSheet = !existsSync(path) && resemblesSheet(path) && !/^\S*[\\/]|\.[a-z]{2,5}$/i.test(path);
   if (isSheet) return { path: 'argument', file: 0, size: 0, stream: Readable.from([Buffer.from(path)]) };
   try {
     const file = openSync(path, 'r');

@@ -35,7 +35,7 @@ const FAULTS: readonly (readonly [pattern: RegExp, what: string, remedy: string]
   [
     sticky(String.raw`${VERB}\([^(),=]*\)(?=[\s;,|]|--|$)`),
     'this operation needs a key and, right after it, a value',
-    'write W(x)1, or R(x)nil for no value',
+    'write W(x)1, or R(x)nil for no value; without keys, every value must be a number',
   ],
   [sticky(String.raw`${VERB}\(`), 'a key must be one word, and a value one word or number', 'for example W(x)a or W(x,-1.5)'],
   [sticky(`${VERB} `), 'this operation needs brackets right after its name', 'write W(x)1, or W(x)1[start,end] with times'],
