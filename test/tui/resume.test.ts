@@ -88,7 +88,9 @@ describe('the chapters of 0.6.0', () => {
     const released = names.map((name) => parseLesson(files[name], name).chapter);
     const links = released.flatMap((chapter) => {
       const blocks = buildScenes(chapter).flatMap(({ parts }) => parts.flatMap((part) => part.name ?? []));
-      return [...blocks, ...blocks.map((block) => `${chapter.slug}/${block}`), ...headingTargets(chapter).keys()];
+      // The number after the last scene opened nothing, so a new section may take it.
+      const headings = [...headingTargets(chapter).keys()].filter((link) => link !== chapter.sections.at(-1).number);
+      return [...blocks, ...blocks.map((block) => `${chapter.slug}/${block}`), ...headings];
     });
     const sectionOf = (chapters, link) => {
       const { chapter, scene } = findLocation(chapters, link);
@@ -100,7 +102,10 @@ describe('the chapters of 0.6.0', () => {
   it.each(book.map((chapter, i) => [names[i], chapter]))('%s keeps its sections, tasks and bookmarks', (name, current) => {
     const released = parseLesson(files[name], name).chapter;
     const outline = ({ sections }) => sections.map(({ number, slug, title }) => `${number} ${slug} ${title}`);
-    expect(outline(current)).toEqual(outline(released));
+    // New sections go just before the sources, which are no scene and show no number.
+    const scenes = outline(released).slice(0, -1);
+    expect(outline(current).slice(0, scenes.length)).toEqual(scenes);
+    expect([released, current].map(({ sections }) => sections.at(-1).slug)).toEqual(['sources', 'sources']);
     const tasks = released.sections.flatMap(progressKeysOf).filter((task) => !REPLACED_TASKS.includes(task));
     expect(current.sections.flatMap(progressKeysOf)).toEqual(expect.arrayContaining(tasks));
 
