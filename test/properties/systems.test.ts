@@ -39,7 +39,7 @@ describe.each(systems)('$title', ({ name, verbs, operations }) => {
           expect(formatReply(assertDefined(reply, 'a command has a reply'))).not.toMatch(/undefined|NaN|\{\w+[:}]|has had no effect yet/);
         }
       }),
-      propertyRunsPerCase(120, systems.length, 12),
+      propertyRunsPerCase(120, systems.length, 20),
     );
     expect(failures + successes).toBeGreaterThan(20);
   });
