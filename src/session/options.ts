@@ -97,8 +97,12 @@ function rangeRemedy(spec: OptionSpec): string {
   return spec.range === undefined ? `for example: ${spec.name}=1` : `use a value from ${spec.range[0]} to ${spec.range[1]}`;
 }
 
+export function formatSetting(name: string, value: string): string {
+  return `${name}=${formatValue(value)}`;
+}
+
 export const formatSettings = (settings: Options = {}): readonly string[] =>
-  Object.entries(settings).map(([name, value]) => `${name}=${formatValue(value)}`);
+  Object.entries(settings).map(([name, value]) => formatSetting(name, value));
 
 /** The setting that a bare word stands for: one of an option's values, or the name of a switch. */
 export function findSettingNamedBy(system: System, verb: string, word: string): Options | undefined {

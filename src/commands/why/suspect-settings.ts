@@ -1,7 +1,6 @@
 import { isProblem } from '../../core/problem.ts';
-import { formatValue } from '../../lang/format.ts';
 import type { SessionInternals, TimelineEntry } from '../../session/command.ts';
-import { findOptionSpec } from '../../session/options.ts';
+import { findOptionSpec, formatSetting } from '../../session/options.ts';
 import { timelinePathTo } from '../../session/timeline.ts';
 import type { Options } from '../../systems/index.ts';
 import type { Factor } from '../../why/index.ts';
@@ -61,10 +60,6 @@ export function listConsistencyOptions(session: SessionInternals): readonly Opti
     return [options];
   });
   return [...required, ...(system.consistencyOptions ?? [])];
-}
-
-export function formatSetting(name: string, value: string): string {
-  return `${name}=${formatValue(value)}`;
 }
 
 export function isTimeLimit({ state }: SessionInternals, name: string): boolean {

@@ -1,10 +1,11 @@
 import { compareNumbers } from '../../core/order.ts';
 import type { Command, SessionInternals, TimelineEntry } from '../../session/command.ts';
+import { formatSetting, formatSettings } from '../../session/options.ts';
 import { type Counterfactual, type Factor, type ReplayFindings, type SaferSetting, SLOW_OPERATION_US } from '../../why/index.ts';
 import { parseCommands, repeatCommand } from './edit-statement.ts';
 import { type Observation, VariantJudge, type Verdict } from './judge-variant.ts';
 import { isAdministrative } from './observe-run.ts';
-import { defaultClientOf, defaultOf, formatSetting, isTimeLimit, listConsistencyOptions, listSettings } from './suspect-settings.ts';
+import { defaultClientOf, defaultOf, isTimeLimit, listConsistencyOptions, listSettings } from './suspect-settings.ts';
 import { entriesUntilResult, ReplayBudget, tryStatements } from './trial-run.ts';
 import { VariantRunner } from './variant-runs.ts';
 
@@ -177,7 +178,7 @@ class CauseSearch {
     const durable = session.state.system.durabilityOptions ?? [];
     const enabling = durable.filter((options) => disabling.some((name) => name in options));
     for (const options of new Set([...enabling, ...(isLost ? durable : listConsistencyOptions(session))])) {
-      const wanted = Object.entries(options).map(([name, value]) => formatSetting(name, value));
+      const wanted = formatSettings(options);
       const overrides = this.factors.filter(({ setting }) => setting !== undefined && setting.name in options);
       const replaced = [
         ...new Set(
