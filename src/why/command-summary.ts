@@ -48,7 +48,7 @@ export function summarizeCommand(
   return input.isWait === true && sentences.length === pending.length ? [...describeQuietWait(run), ...pending] : sentences;
 }
 
-/** True if the events changed nothing for long, and the faults behind them were already over: a late timeout, or a refused vote. */
+/** True if the events had no lasting effect, and the faults behind them were already over: a late timeout, or a refused vote. */
 function isAftermath({ index, faults }: IndexedRun, { events, blamed }: CommandDiagnosis, first: number): boolean {
   const rules = events.map((row) => index.trace.because(row).rule);
   if (rules.some(({ effect, decides }) => effect === 'elected' || effect === 'stepped-down' || decides !== undefined)) return false;

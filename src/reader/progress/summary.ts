@@ -32,7 +32,7 @@ export interface ProgressSummary {
   readonly levels: readonly LevelResult[];
   readonly labs: readonly LabResult[];
   readonly weakTopics: readonly string[];
-  /** `command` is one of the book's prompt. */
+  /** The suggested next step. `command` is typed at the book's prompt. */
   readonly next: { readonly reason: string; readonly command?: string };
 }
 
